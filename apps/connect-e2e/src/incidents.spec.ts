@@ -102,6 +102,23 @@ it("records that were deleted before a sink read them", async () => {
   await until(() => readFileSync(file, "utf8") === "a\nb\n");
 });
 
+it("a bad record that stops only its own partition", async () => {
+  const [name, file] = ["isolating", join(folder, "isolating")];
+  await cluster.createTopics({ "isolating-a": { records: ["1", "{2", "3"] }, "isolating-b": { records: ["4"] } });
+  const config = { "connector.class": "FileStreamSink", "topics.regex": "isolating-.*", file };
+  const json = { "value.converter": "JsonConverter", "value.converter.schemas.enable": "false" };
+  const lines = () => readFileSync(file, "utf8").split("\n").slice(0, -1);
+  await configure(name, { ...config, ...json, "errors.isolate.partitions": "true" });
+  await remedied("blocked-partition", openIncidents(admin, name), async (message) => {
+    expect(message).toContain("offset 1 of isolating-a-0");
+    await using producer = createProducer(cluster.client);
+    await producer.send({ topic: "isolating-b", value: "5" });
+    await eventually(() => expect(lines().sort()).toEqual(["1", "4", "5"]));
+    await configure(name, { ...config, ...STRINGS, "errors.isolate.partitions": "true" });
+  });
+  await eventually(() => expect(lines().slice(3)).toEqual(["{2", "3"]));
+});
+
 it("a file that was replaced while its source was stopped", async () => {
   const [name, file] = ["replaced", join(folder, "replaced")];
   writeFileSync(file, "old\n");

@@ -225,6 +225,20 @@ describe("a sink", () => {
     await task.stop();
   });
 
+  test.concurrent("that never waits for I/O stays in its group for longer than its session", async () => {
+    const properties = sink("busy", {
+      "block.ms": "50",
+      "consumer.override.session.timeout.ms": "6000",
+      "consumer.override.heartbeat.interval.ms": "500",
+    });
+    await fixture.send("busy", range(160));
+    const { task } = fixture.start(fixture.runtime({ "offset.flush.interval.ms": "60000" }), properties);
+    await eventually(() => expect(fixture.lines(properties.file!)).toContain(159), { timeoutMs: 60_000 });
+    await task.stop();
+    expect(await committed("busy")).toBe(160);
+    expect(fixture.lines(properties.file!)).toEqual(range(160));
+  });
+
   test.concurrent("writes a file before retention can delete its records", async () => {
     await fixture.admin.createTopic({ name: "expiring", configs: { "retention.bytes": "1000" } });
     await fixture.send("expiring", range(10));

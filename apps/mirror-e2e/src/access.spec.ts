@@ -231,3 +231,27 @@ describe("a mirror", () => {
     expect(await alice.send({ topic: "orders", value: "honey" })).toMatchObject({ partition: 0 });
   });
 });
+
+test("only a user who may read the configurations of connectors can make them wait for a standby", async () => {
+  const topic = "_moldau-connect-configs";
+  await target.createTopics({ [topic]: {} });
+  const { topicId } = (await here.describeTopics([topic]))[0]!;
+  const report = { clusterId: "c", mirror: "m", topicId, state: "following", primaryWaits: true, confirms: 0 } as const;
+  await using viewer = createAdmin(clientOf("viewer"));
+  await here.createAcls([allow("viewer", "describe", "cluster")]);
+  await eventually(() =>
+    expect(viewer.mirror({ action: "report", report })).rejects.toMatchObject({
+      code: KafkaError.TOPIC_AUTHORIZATION_FAILED,
+    }),
+  );
+  await here.createAcls([allow("viewer", "read", `topic:${topic}`)]);
+  await eventually(() => viewer.mirror({ action: "report", report }));
+  expect(await viewer.mirror({ action: "check", topic, asksStandbys: true })).toMatchObject({
+    standbys: [{ mirror: "m" }],
+    question: 1,
+  });
+  await expect(viewer.mirror({ action: "forget-standby" })).rejects.toMatchObject({
+    code: KafkaError.CLUSTER_AUTHORIZATION_FAILED,
+  });
+  expect((await here.mirror({ action: "forget-standby" })).standbys).toHaveLength(1);
+});

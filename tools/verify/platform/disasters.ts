@@ -6,9 +6,11 @@ import { commandsIn } from "./checks";
 import { ADMIN, Cluster } from "./cluster";
 import { JOBS, type LifeEvent } from "./life";
 import { readTopic } from "./outputs";
-import { APPLICATIONS, CLIENTS, type Shop } from "./shop";
+import { APPLICATIONS, CLIENTS, FORMER_WORKER, type Shop } from "./shop";
 
 type Workloads = MirrorReview["workloads"];
+
+const SLOWLY = { timeoutMs: 180_000, intervalMs: 1_000 };
 
 function sourceFlags(source: Cluster): string[] {
   return ["--source", source.bootstrap.join(), "--source-config", source.clientFile(ADMIN)];
@@ -73,16 +75,22 @@ export const restore: LifeEvent = {
   },
 };
 
-/** The site loses its programs, then its link to the standby, and after some more clicks its cluster. */
+/** The model has no such letter, so the outputs differ if any sink ever delivers it. */
+const LOST_LETTER = { order: -1, waitedMs: 0 };
+
+/** The site loses its programs, then its link to the standby, and after some more clicks and a letter its cluster. */
 export const failover: LifeEvent = {
   replays: [...JOBS, "declined", "sessions", "lake"],
   async happen(life) {
     const { shop, traffic } = life;
     const primary = shop.cluster;
     const standby = await Cluster.create(shop.machine, "standby", [shop.user]);
+    // The pattern also matches the topic in which the failback sets the lost letter aside.
+    shop.edit("connectors.yaml", { from: "topics: receipts,letters", to: "topics.regex: receipts|letters.*" });
+    await shop.apply();
 
     await traffic.during(async () => {
-      await standby.moldau("mirror", "create", "site", ...sourceFlags(primary), "--standby");
+      await standby.moldau("mirror", "create", "site", ...sourceFlags(primary), "--standby", "--primary-waits");
       await catchUp(standby, "site");
     });
     await shop.stop(CLIENTS, "SIGKILL");
@@ -97,6 +105,7 @@ export const failover: LifeEvent = {
     const copied = (await readTopic(shop, "clicks")).map(({ value }) => value.id);
     await traffic.advance(2);
     await traffic.sendClicks();
+    await shop.machine.run([...primary.kcat(ADMIN), "-P", "-t", "letters"], { input: JSON.stringify(LOST_LETTER) });
     const clicks = await readTopic(shop, "clicks");
     await primary.stop("SIGKILL");
 
@@ -109,7 +118,7 @@ export const failover: LifeEvent = {
     expect(lost.filter((id) => copied.includes(id))).toEqual([]);
     console.log(`  the report excuses ${lost.length} clicks`);
     await shop.source.query("DELETE FROM input.clicks WHERE id = ANY($1)", [lost]);
-    life.lostCluster = primary;
+    life.lost = { cluster: primary, clicks: lost };
     shop.cluster = standby;
     await expectTiered(standby);
     await shop.start(CLIENTS);
@@ -117,27 +126,37 @@ export const failover: LifeEvent = {
   },
 };
 
+/** The former primary returns with its Connect worker, which must not start its connectors. */
 export const failback: LifeEvent = {
   async happen(life) {
     const { shop, traffic } = life;
-    const [primary, standby] = [life.lostCluster!, shop.cluster];
+    const [{ cluster: primary, clicks }, standby] = [life.lost!, shop.cluster];
     await primary.start();
     await primary.untilHealthy();
     await traffic.during(async () => {
-      await primary.moldau("mirror", "create", "back", ...sourceFlags(standby), "--failback");
-      await catchUp(primary, "back");
+      const url = await shop.startFormerWorker(primary);
+      const tasks = [{ state: "UNASSIGNED", trace: expect.stringContaining("has taken them over") }];
+      await eventually(async () => {
+        const { text } = await shop.request(ADMIN, "connect", `${url}/connectors/mail/status`);
+        expect(JSON.parse(text)).toMatchObject({ tasks });
+      }, SLOWLY);
     });
     // A mirror does not copy passwords.
     await primary.moldau("user", "passwd", "shop", "--password-file", "secrets/shop/password");
     // Reminders and retries are still waiting, and no finished job after them may run again.
-    await traffic.during(() => shop.stop(["sql", "connect", ...APPLICATIONS]));
-    await shop.stop(["registry", "rest"]);
-    await catchUp(primary, "back");
-    await primary.moldau("mirror", "promote", "back", "--yes");
-    await primary.moldau("mirror", "delete", "back", "--yes");
+    await traffic.during(() => shop.stop(APPLICATIONS));
+    for (const result of ["has taken its topics back", "nothing to take back"])
+      expect(await primary.moldau("mirror", "failback", ...sourceFlags(standby), "--yes")).toContain(result);
+    await Promise.all([shop.stop(SERVICES), shop.machine.stop(FORMER_WORKER)]);
+    // The shop gives the standby up, so its connectors must not wait for it.
+    await standby.moldau("mirror", "delete", "site", "--delete-topics", "--yes");
     await standby.stop("SIGKILL");
     await expectTiered(primary);
     shop.cluster = primary;
+    const setAside = async (topic: string) =>
+      (await readTopic(shop, `${topic}.unmirrored-1`)).map(({ value }) => value);
+    expect((await setAside("clicks")).map(({ id }) => id).sort()).toEqual(clicks.toSorted());
+    expect(await setAside("letters")).toEqual([LOST_LETTER]);
     await shop.start(CLIENTS);
     // The password was set by hand, which `diff` reports until it has been applied.
     await shop.apply();

@@ -16,8 +16,8 @@ export interface Life {
   readonly random: SeededRandom;
   /** The package under test. */
   readonly newest: Installation;
-  /** The failover leaves it for the failback. */
-  lostCluster?: Cluster;
+  /** The failover leaves it for the failback, with the ids of the clicks that only it has. */
+  lost?: { readonly cluster: Cluster; readonly clicks: readonly unknown[] };
 }
 
 export interface LifeEvent {

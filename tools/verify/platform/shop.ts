@@ -24,6 +24,7 @@ export const APPLICATIONS = Object.keys(PARTS) as (keyof typeof PARTS)[];
 export type ClientName = Service | keyof typeof PARTS;
 export const CLIENTS: readonly ClientName[] = [...SERVICES, ...APPLICATIONS];
 
+export const FORMER_WORKER = "former-connect";
 export const FILES = ["-f", "resources", "--secrets", "secrets", "--prune"];
 
 export class Shop {
@@ -139,7 +140,14 @@ export class Shop {
     await this.machine.run(["sh", "-c", advice], { env: this.cluster.variables });
   }
 
-  /** A request with a body is a POST. */
+  /** Starts a second Connect worker, on a cluster that the shop does not use now. Returns its URL. */
+  async startFormerWorker(cluster: Cluster): Promise<string> {
+    const url = `https://127.0.0.1:${await freePort()}`;
+    await this.startService("connect", { cluster, url, processName: FORMER_WORKER });
+    return url;
+  }
+
+  /** A request with a body is a POST. `path` may be a whole URL. */
   async request({ username, password }: User, service: Service, path: string, body?: object, headers = {}) {
     const authorization = basicAuthorization(username, password);
     const response = await this.http.send({
@@ -162,8 +170,11 @@ export class Shop {
     return program;
   }
 
-  private async startService(name: Service): Promise<void> {
-    const { machine, cluster, urls } = this;
+  private async startService(
+    name: Service,
+    { cluster = this.cluster, url = this.urls[name], processName = name as string } = {},
+  ): Promise<void> {
+    const { machine, urls } = this;
     const https = ["ssl.keystore.type=PEM", `ssl.keystore.location=${KEYSTORE}`];
     const registry = `schema.registry.url=${urls.registry}`;
     const converter = [
@@ -197,7 +208,7 @@ export class Shop {
         ],
       },
     }[name];
-    const file = machine.write(`${name}.properties`, `listeners=${urls[name]}`, ...keys);
-    await machine.start(name, ["moldau", ...command, file], cluster.variables).printed(/ ready: /);
+    const file = machine.write(`${processName}.properties`, `listeners=${url}`, ...keys);
+    await machine.start(processName, ["moldau", ...command, file], cluster.variables).printed(/ ready: /);
   }
 }

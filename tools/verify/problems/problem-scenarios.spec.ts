@@ -193,6 +193,7 @@ const INCIDENTS: Record<IncidentId, object> = {
   "rewound-cascade": table,
   "attached-partition": { table: "public.all", ...table },
   "waiting-rows": { subject: "0", table: "orders", error: "It is not unique." },
+  "blocked-partition": { subject: "orders-0", error: "It is too long." },
   "missed-records": { subject: "orders", connectorName: "sink", partition: "orders-0", offset: 1, nextOffset: 5 },
   "truncated-log": { subject: "orders", connectorName: "sink", offset: 3, reason: "the log was truncated" },
   "protobuf-times": { field: "at", part: "value" },

@@ -29,7 +29,7 @@ export function mirrorCreate(parent: Command, session: Session): void {
       examples([
         ["moldau mirror create old --source kafka:9092 --dry-run", "check first"],
         ["moldau mirror create old --source kafka:9093 --source-config kafka.properties", "a secured source"],
-        ["moldau mirror create primary --source primary:9092 --standby", "a whole Moldau cluster"],
+        ["moldau mirror create primary --source primary:9092 --standby --primary-waits", "a whole Moldau cluster"],
         ["moldau mirror create shop --source kafka:9092 --topic 'shop.*' --rate 50MB", "some topics, at 50 MB/s"],
       ]),
     )

@@ -98,7 +98,9 @@ class Samples {
     const small = samples.slice(
       samples.findLastIndex((each) => (each.mirror.lagSeconds ?? Infinity) > SMALL_LAG_SECONDS) + 1,
     );
-    if (mirror.topics.length === 0 || small.length === 0) return false;
+    // Other patterns may have been chosen for topics that are about to be created.
+    const isEmpty = mirror.options.topics.includes("*") && mirror.notes.some((note) => note.isEmpty);
+    if ((mirror.topics.length === 0 && !isEmpty) || small.length === 0) return false;
     if (mirror.topics.some(({ state }) => state === "saving")) return false;
     if (mirror.notes.some(({ isPending }) => isPending)) return false;
     return mirror.lagRecords === 0 || small.at(-1)!.atMs - small[0]!.atMs > 1000 * SMALL_LAG_SECONDS;
@@ -154,25 +156,37 @@ async function watch(session: Session, samples: Samples): Promise<void> {
 }
 
 async function wait(session: Session, samples: Samples, flags: Flags): Promise<void> {
-  const { terminal } = session;
-  const interrupted = terminal.interrupted();
+  const result = await follow(session, samples, session.terminal.interrupted());
+  if (result === undefined) return void (session.exitCode = 130);
+  await print(session, await samples.reportsOf(result.mirrors), flags);
+  if (result.obstacle) throw new CliError(result.obstacle);
+}
+
+/** Prints the progress. Undefined if the user has interrupted it. @throws CliError if the mirror cannot catch up */
+export async function untilCaughtUp(
+  session: Session,
+  admin: Admin,
+  { name, interrupted }: { name: string; interrupted: AbortSignal },
+): Promise<MirrorStatus | undefined> {
+  const result = await follow(session, new Samples(session, admin, { name, includesPartitions: false }), interrupted);
+  if (result?.obstacle) throw new CliError(result.obstacle);
+  return result?.mirrors[0];
+}
+
+async function follow({ terminal }: Session, samples: Samples, interrupted: AbortSignal) {
   let reportedMs = terminal.wallMs() - REPORT_MS + SAMPLE_MS;
   while (!interrupted.aborted) {
     const mirrors = await samples.take();
     if (mirrors.length === 0) throw new CliError(NO_MIRRORS);
     const obstacle = mirrors.map(obstacleOf).find(Boolean);
-    if (obstacle || mirrors.every((mirror) => samples.hasCaughtUp(mirror))) {
-      await print(session, await samples.reportsOf(mirrors), flags);
-      if (obstacle) throw new CliError(obstacle);
-      return;
-    }
+    if (obstacle || mirrors.every((mirror) => samples.hasCaughtUp(mirror))) return { mirrors, obstacle };
     if (terminal.wallMs() - reportedMs >= REPORT_MS) {
       reportedMs = terminal.wallMs();
       for (const report of await samples.reportsOf(mirrors)) await terminal.notes.write(`${progressLine(report)}\n`);
     }
     await terminal.sleep(WAIT_POLL_MS, interrupted);
   }
-  session.exitCode = 130;
+  return undefined;
 }
 
 /** Why the mirror cannot catch up without an administrator. */

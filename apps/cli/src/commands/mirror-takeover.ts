@@ -9,6 +9,7 @@ import {
   type Session,
   showSeconds,
 } from "@moldau/admin-kit";
+import { isSetAsideTopic } from "@moldau/base";
 import type { MirroredTopicStatus, MirrorStatus } from "@moldau/extensions";
 import type { Admin } from "@moldau/client";
 import { hasEnded, isMirrored } from "@moldau/inspect";
@@ -60,10 +61,9 @@ export function mirrorPromote(parent: Command, session: Session): void {
 }
 
 async function promote(session: Session, admin: Admin, name: string, flags: PromoteFlags): Promise<void> {
-  let mirror = await describeMirror(admin, name);
-  const earlierId = mirror.promotion?.id;
-  if (mirror.phase !== "promoted") {
-    await warnAboutDifferences(session, mirror);
+  const before = await describeMirror(admin, name);
+  if (before.phase !== "promoted") {
+    await warnAboutDifferences(session, before);
     await confirm(
       session,
       flags,
@@ -71,44 +71,20 @@ async function promote(session: Session, admin: Admin, name: string, flags: Prom
         ? `This cluster will own ${namesText(flags.topic)}. Promote these topics?`
         : `Mirror ${name} will stop copying, and this cluster will own its topics. Promote it?`,
     );
-    mirror = await requestMirror(admin, {
-      action: "promote",
-      name,
-      quietMs: flags.quietPeriod,
-      isForced: flags.force,
-      topics: flags.topic,
-    });
   }
   const interrupted = session.terminal.interrupted();
-  const id = mirror.promotion?.id;
-  const staleUntilMs = session.terminal.nowMs() + session.settings().timeoutMs;
-  let shown: string | undefined;
-  while (mirror.phase !== "promoted" && !(mirror.promotion?.state === "done" && mirror.promotion.id === id)) {
-    const { promotion } = mirror;
-    if (hasEnded(mirror)) throw new CliError(`mirror ${name} was failed over before its promotion had ended`);
-    if (promotion === undefined || promotion.id !== id) {
-      throw new CliError(`the promotion of mirror ${name} was cancelled or replaced; see moldau mirror status ${name}`);
-    }
-    if (promotion.state === "declined") {
-      await session.print({ data: mirror, text: () => promotion.reasons.map(printable).join("\n") });
-      throw new CliError(`the promotion was declined, and mirror ${name} is still ${mirror.phase}`);
-    }
-    if (promotion.state !== "done" && promotion.state !== shown) {
-      shown = promotion.state;
-      await session.terminal.notes.write(`${STEPS[promotion.state]}\n`);
-    }
-    await session.terminal.sleep(POLL_MS, interrupted);
-    if (interrupted.aborted) return reportInterruption(session, "promotion");
-    const latest = await describeMirror(admin, name);
-    // Another gateway may not have learned of this promotion yet.
-    const isStale = earlierId !== id && latest.promotion?.id === earlierId && !hasEnded(latest);
-    if (!isStale || session.terminal.nowMs() >= staleUntilMs) mirror = latest;
+  const mirror = await runPromotion(session, admin, { before, flags, interrupted });
+  if (mirror === undefined) return reportInterruption(session, "promotion");
+  if (mirror.phase !== "promoted" && mirror.promotion?.state === "declined") {
+    const { reasons } = mirror.promotion;
+    await session.print({ data: mirror, text: () => reasons.map(printable).join("\n") });
+    throw new CliError(`the promotion was declined, and mirror ${name} is still ${mirror.phase}`);
   }
   const taken = new Set(mirror.topics.filter((topic) => !isMirrored(topic)).map((topic) => topic.name));
   const isChosen = (topic: MirroredTopicStatus) => flags.topic === undefined || taken.has(topic.name);
   const owned = await untilOwned(session, admin, { name, isChosen, interrupted });
   if (owned === undefined) return reportInterruption(session, "promotion");
-  const count = owned.topics.filter((topic) => isChosen(topic) && !/\.unmirrored-\d+$/.test(topic.name)).length;
+  const count = owned.topics.filter((topic) => isChosen(topic) && !isSetAsideTopic(topic.name)).length;
   const pauseMs = owned.promotion?.pauseMs;
   const pause = pauseMs === undefined ? "" : `, and writes were held for ${pauseMs} ms`;
   await session.print({
@@ -121,6 +97,46 @@ async function promote(session: Session, admin: Admin, name: string, flags: Prom
       ),
   });
   assertOwned(session, owned.topics.filter(isChosen));
+}
+
+/** Resolves when the promotion is done or declined; with undefined if the user has interrupted the wait. */
+export async function runPromotion(
+  session: Session,
+  admin: Admin,
+  { before, flags, interrupted }: { before: MirrorStatus; flags: PromoteFlags; interrupted: AbortSignal },
+): Promise<MirrorStatus | undefined> {
+  const { name } = before;
+  if (before.phase === "promoted") return before;
+  const earlierId = before.promotion?.id;
+  let mirror = await requestMirror(admin, {
+    action: "promote",
+    name,
+    quietMs: flags.quietPeriod,
+    isForced: flags.force,
+    topics: flags.topic,
+  });
+  const id = mirror.promotion?.id;
+  const staleUntilMs = session.terminal.nowMs() + session.settings().timeoutMs;
+  let shown: string | undefined;
+  while (mirror.phase !== "promoted") {
+    const { promotion } = mirror;
+    if (hasEnded(mirror)) throw new CliError(`mirror ${name} was failed over before its promotion had ended`);
+    if (promotion === undefined || promotion.id !== id) {
+      throw new CliError(`the promotion of mirror ${name} was cancelled or replaced; see moldau mirror status ${name}`);
+    }
+    if (promotion.state === "declined" || promotion.state === "done") break;
+    if (promotion.state !== shown) {
+      shown = promotion.state;
+      await session.terminal.notes.write(`${STEPS[promotion.state]}\n`);
+    }
+    await session.terminal.sleep(POLL_MS, interrupted);
+    if (interrupted.aborted) return undefined;
+    const latest = await describeMirror(admin, name);
+    // Another gateway may not have learned of this promotion yet.
+    const isStale = earlierId !== id && latest.promotion?.id === earlierId && !hasEnded(latest);
+    if (!isStale || session.terminal.nowMs() >= staleUntilMs) mirror = latest;
+  }
+  return mirror;
 }
 
 export function mirrorFailover(parent: Command, session: Session): void {
@@ -174,7 +190,7 @@ async function failOver(session: Session, admin: Admin, name: string, flags: Fai
 }
 
 /** A takeover puts this cluster's settings and ACLs into effect, and ends the copy of whatever is still missing. */
-async function warnAboutDifferences(session: Session, { notes }: MirrorStatus): Promise<void> {
+export async function warnAboutDifferences(session: Session, { notes }: MirrorStatus): Promise<void> {
   const warnings = notes.filter(
     ({ kind, level }) => ["config", "acl", "topic", "group"].includes(kind) && level !== "info",
   );
@@ -188,7 +204,7 @@ function totalLagOf(topics: readonly MirroredTopicStatus[]): Pick<MirrorStatus, 
 }
 
 /** Waits at most for `--timeout`, since a partition may have no leader. Undefined if the user has interrupted it. */
-async function untilOwned(
+export async function untilOwned(
   session: Session,
   admin: Admin,
   wait: { name: string; interrupted: AbortSignal; isChosen?: (topic: MirroredTopicStatus) => boolean },
@@ -204,7 +220,7 @@ async function untilOwned(
   return undefined;
 }
 
-function assertOwned(session: Session, topics: readonly MirroredTopicStatus[]): void {
+export function assertOwned(session: Session, topics: readonly MirroredTopicStatus[]): void {
   const unfinished = topics.filter(({ state }) => state !== "owned").map(({ name }) => name);
   if (unfinished.length === 0) return;
   const waited = showSeconds(session.settings().timeoutMs / 1000);

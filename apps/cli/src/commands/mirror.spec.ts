@@ -284,6 +284,16 @@ describe("status", () => {
     expect([status, JSON.parse(out)]).toMatchObject([0, [{ createdMs: 1 }]]);
   });
 
+  it("--wait ends if the source has no topics, and says what it waits for if a pattern matches none", async () => {
+    const empty = old({ topics: [], notes: [{ ...note("info", "topic", "It has no topic."), isEmpty: true }] });
+    expect((await moldau("mirror status --wait", [empty])).status).toBe(0);
+    const selective = { ...empty, options: { ...empty.options, topics: ["later"] } };
+    expect(await moldau("mirror status --wait", [selective], { stopsAfter: 10 })).toMatchObject({
+      status: 130,
+      err: expect.stringContaining("It has no topic."),
+    });
+  });
+
   it("--wait ends under steady traffic", async () => {
     expect((await moldau("mirror status --wait", [old({ lagRecords: 7, lagSeconds: 0.1 })])).status).toBe(0);
   });
@@ -406,6 +416,6 @@ it("completes the names of mirrors", async () => {
 it("the help of each command has examples", async () => {
   const { program } = createProgram(fakeTerminal(new FakeCluster()));
   const names = program.commands.find((each) => each.name() === "mirror")!.commands.map((each) => each.name());
-  expect(names).toHaveLength(12);
+  expect(names).toHaveLength(14);
   for (const name of names) expect((await moldau(`mirror ${name} --help`)).out).toMatch(`  moldau mirror ${name}`);
 });

@@ -1,10 +1,11 @@
-import { CliError, examples, plural, type Session } from "@moldau/admin-kit";
+import { CliError, examples, plural, printable, type Session } from "@moldau/admin-kit";
 import type { MirrorRequest, MirrorStatus } from "@moldau/extensions";
 import { isMirrored } from "@moldau/inspect";
 import type { Command } from "commander";
 import { confirm, describeMirror, requestMirror, withMirrorAdmin } from "../mirrors/requests";
 import { namesText, nextStep, notesText } from "../mirrors/words";
 import { mirrorCreate, mirrorUpdate } from "./mirror-create";
+import { mirrorFailback } from "./mirror-failback";
 import { mirrorList, mirrorStatus } from "./mirror-status";
 import { mirrorFailover, mirrorPromote } from "./mirror-takeover";
 
@@ -30,7 +31,9 @@ export function mirrorCommands(program: Command, session: Session): void {
     mirrorCutover,
     mirrorPromote,
     mirrorFailover,
+    mirrorFailback,
     mirrorStandby,
+    mirrorForgetStandby,
     mirrorResync,
     mirrorDelete,
   ])
@@ -103,6 +106,24 @@ function mirrorStandby(parent: Command, session: Session): void {
         "The topics become read-only, and records that the source lacks move to TOPIC.unmirrored-N. Continue?",
       );
       await change(session, { action: "standby", name }, `mirror ${name} follows its source again`);
+    });
+}
+
+function mirrorForgetStandby(parent: Command, session: Session): void {
+  parent
+    .command("forget-standby")
+    .description("let this cluster's connectors run although its standby is silent, or has taken them over")
+    .argument("[mirror]", "the name of the mirror at the standby; default: all standbys")
+    .option("-y, --yes", "do not ask for confirmation")
+    .addHelpText("after", examples([["moldau mirror forget-standby primary --yes", "the standby no longer exists"]]))
+    .action(async (name: string | undefined, flags: { yes?: boolean }) => {
+      await confirm(session, flags, "If the standby runs the connectors too, both write to their targets. Continue?");
+      const { standbys = [] } = await withMirrorAdmin(session, (admin) =>
+        admin.mirror({ action: "forget-standby", name }),
+      );
+      const lines = standbys.map(({ clusterId, mirror }) => `forgot the standby ${clusterId} (mirror ${mirror})`);
+      const none = `this cluster knows no standby${name === undefined ? "" : ` with the mirror ${name}`}`;
+      await session.print({ data: standbys, text: () => lines.map(printable).join("\n") || printable(none) });
     });
 }
 

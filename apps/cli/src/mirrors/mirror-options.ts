@@ -16,6 +16,7 @@ export interface MirrorFlags {
   schemas?: boolean;
   schemaTopic?: string;
   deletedTopics?: MirrorOptions["deletedTopics"];
+  primaryWaits?: boolean;
   /** Infinity removes the limit. */
   rate?: number;
 }
@@ -41,6 +42,11 @@ export function withMirrorOptions(command: Command): Command {
       ]),
     )
     .option(
+      "--primary-waits",
+      "the source starts its connectors only if this cluster confirms that it has not taken over",
+    )
+    .option("--no-primary-waits", "the source waits 20 seconds for that confirmation, which is the default")
+    .option(
       "--rate <size>",
       "bytes per second for the whole mirror, such as 50MB or 1GiB, or unlimited",
       byteRate("--rate"),
@@ -58,6 +64,7 @@ export function optionsOf(flags: MirrorFlags): Partial<MirrorOptions> {
     excludedGroups: patterns(flags.excludeGroup),
     copiesAcls: flags.acls,
     deletedTopics: flags.deletedTopics,
+    primaryWaits: flags.primaryWaits,
     schemaTopic: flags.schemas === false ? null : flags.schemaTopic,
     bytesPerSecondMax: flags.rate === Infinity ? null : flags.rate,
   };

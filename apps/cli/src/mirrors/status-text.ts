@@ -76,7 +76,7 @@ export function progressLine(report: MirrorReport): string {
   const ofSource = mirror.notes.find(({ kind, level }) => kind === "source" && level === "problem");
   const [failure = hasEnded(mirror) ? undefined : ofSource?.message] = retriedFailuresOf(mirror).keys();
   const remarks = [progressText(report), stopped > 0 && `${stopped} stopped`, failure && `retrying: ${failure}`];
-  const pending = mirror.notes.filter(({ isPending }) => isPending).map(({ message }) => message);
+  const pending = mirror.notes.filter(({ isPending, isEmpty }) => isPending ?? isEmpty).map(({ message }) => message);
   return printable([...words, ...remarks.filter(Boolean), ...pending].join("  "));
 }
 

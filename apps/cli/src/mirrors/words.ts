@@ -47,6 +47,8 @@ export function nextStep(mirror: MirrorStatus): string {
   if (hasEnded(mirror)) {
     if (topics.some(({ state }) => state !== "owned")) return "wait until the leaders have taken over all topics";
     if (mirror.awaitsReview) return "wait until the queries, applications and connectors have been checked";
+    if (mirror.isHandingBack)
+      return `repeat moldau mirror failback at the source; ${command("resume")} starts the connectors and queries here again`;
     return `move the remaining applications here; when none uses the source and you need no failback, run ${command("delete")}`;
   }
   if (isPaused) return `${command("resume")} continues the copy`;
@@ -56,7 +58,11 @@ export function nextStep(mirror: MirrorStatus): string {
   if (notes.some(({ level }) => level === "problem")) return "solve the problems, which prevent a promotion";
   if (phase === "draining") return `${command("promote")} waits for the promotion`;
   if (phase === "forwarding") return `point all applications at this cluster, then run ${command("promote")}`;
-  if (topics.length === 0 || mirror.lagRecords === null || isBehind(mirror)) {
+  if (
+    (topics.length === 0 && !notes.some(({ isEmpty }) => isEmpty)) ||
+    mirror.lagRecords === null ||
+    isBehind(mirror)
+  ) {
     return `${command("status")} --wait waits until the mirror has caught up`;
   }
   return `to move applications here, run ${command("cutover")}; a standby needs nothing more`;

@@ -11,6 +11,8 @@ export interface RuntimeOptions {
   readonly client: ClientOptions;
   /** The worker's `group.id`, which is the start of transactional ids. */
   readonly groupId: string;
+  /** `config.storage.topic`, by which the cluster knows whether these connectors have moved to it. */
+  readonly configTopic?: string | undefined;
   /** `offset.storage.topic`. It must exist. */
   readonly offsetsTopic: string;
   /** The worker's keys for which `isRuntimeKey` holds. */

@@ -26,6 +26,7 @@ export interface ThreadData {
     readonly sasl?: Exclude<SaslOptions, TokenSasl> | Omit<TokenSasl, "token"> | undefined;
   };
   readonly groupId: string;
+  readonly configTopic?: string | undefined;
   readonly offsetsTopic: string;
   readonly properties: Properties;
   readonly config: RuntimeConfig;

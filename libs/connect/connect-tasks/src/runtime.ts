@@ -47,7 +47,7 @@ class Runtime implements TaskRuntime {
   private loading: Promise<Catalog<PluginInfo>> | undefined;
 
   constructor(private readonly options: RuntimeOptions) {
-    const { client, groupId, offsetsTopic, properties } = options;
+    const { client, groupId, configTopic, offsetsTopic, properties } = options;
     ({ config: this.config, warnings: this.warnings } = readRuntimeConfig(properties));
     this.isExactlyOnce = this.config["exactly.once.source.support"] === "enabled";
     const { bootstrap, tls, sasl } = client;
@@ -59,7 +59,7 @@ class Runtime implements TaskRuntime {
     };
     const { sampleRatio } = (this.spans = new TaskSpans(options, this.config));
     this.pool = new ThreadPool({
-      data: { client: copied, groupId, offsetsTopic, properties, config: this.config, sampleRatio },
+      data: { client: copied, groupId, configTopic, offsetsTopic, properties, config: this.config, sampleRatio },
       spans: this.spans,
       token: hasTokens ? () => sasl.token() : undefined,
     });

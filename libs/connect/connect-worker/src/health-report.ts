@@ -81,6 +81,8 @@ function stateOf(
   if (failed) return { state: "failed", error: failed.trace };
   const retrying = local.find(({ outageMs = 0 }) => outageMs >= OUTAGE_MS_MIN);
   if (retrying) return { state: "retrying", error: retrying.lastError?.message };
+  const { obstacle } = herder.standbyGate;
+  if (obstacle !== undefined) return { state: "retrying", error: obstacle };
   const held = herder.group.assignment?.held ?? [];
   return { state: tasks.some((_, i) => held.includes(taskIdOf(name, i))) ? "unassigned" : "running" };
 }

@@ -27,6 +27,7 @@ export * from "./mirror-changes";
 export * from "./mirror-creation";
 export * from "./mirrored-groups";
 export * from "./mirrors";
+export * from "./standbys";
 export * from "./record-losses";
 export * from "./records";
 export * from "./retained-topics";

@@ -8,6 +8,7 @@ import type {
   MirrorReview,
   MirrorSource,
   MirrorStop,
+  StandbyReport,
   TenantChange,
   TopicPolicy,
 } from "@moldau/extensions";
@@ -34,7 +35,7 @@ export type MirrorCommand =
       readonly isFailback: boolean;
     }
   | { readonly kind: "update"; readonly source?: MirrorSource; readonly options?: Partial<MirrorOptions> }
-  | { readonly kind: "pause" | "resume" | "cutover" | "cancel-cutover" }
+  | { readonly kind: "pause" | "resume" | "cutover" | "cancel-cutover" | "hand-back" }
   | { readonly kind: "promote"; readonly quietMs: number; readonly isForced: boolean; readonly topics?: string[] }
   /** `topics` are those that the source still has. */
   | { readonly kind: "standby"; readonly topics: readonly { topicId: Uuid; sourceTopicId: Uuid }[] }
@@ -69,6 +70,12 @@ export type MirrorTopicChange =
   /** All partitions of a sealing topic have their control record. `handovers` is by partition. */
   | { readonly kind: "own-topic"; readonly topicId: Uuid; readonly handovers: readonly MirrorHandover[] };
 
+/** Changes of what this cluster knows about its own standbys. They name no mirror, so an earlier release rejects them. */
+export type StandbyChange =
+  | { readonly kind: "ask-standbys"; readonly topicId: Uuid }
+  | { readonly kind: "standby-report"; readonly report: StandbyReport }
+  | { readonly kind: "forget-standbys"; readonly mirror?: string | undefined };
+
 export interface GroupTransition {
   readonly groupId: string;
   /** The version that the caller has seen; absent for a new group. Another version rejects the whole change. */
@@ -83,6 +90,7 @@ export interface GroupTransition {
 export type MirrorChange =
   | MirrorCommand
   | MirrorTopicChange
+  | StandbyChange
   /** The steps of a promotion. Each is rejected unless that promotion is in the state before it. */
   | { readonly kind: "drain"; readonly promotionId: string }
   | { readonly kind: "take-over"; readonly promotionId: string; readonly pauseMs: number }
@@ -98,12 +106,14 @@ export type MirrorChange =
   | { readonly kind: "policy"; readonly name: string; readonly policy?: TopicPolicy }
   | { readonly kind: "reviewed"; readonly review: MirrorReview };
 
-/** A controller reports the revision of the changes that it knows. Release 0.4 has revision 0. */
-export const MIRROR_CHANGES_REVISION = 1;
+/** A controller reports the revision of the changes that it knows. Release 0.4 has revision 0, and 0.5 has 1. */
+export const MIRROR_CHANGES_REVISION = 2;
 
 /** A controller of a lower revision would fail at this change, or misread it. */
 export function revisionOf(change: MirrorChange, mirror: Mirror | undefined): number {
   switch (change.kind) {
+    case "hand-back":
+      return 2;
     case "promote":
       return change.topics ? 1 : 0;
     case "take-over":

@@ -81,6 +81,7 @@ export const MIRROR_TASKS = [
   "schemas",
   "workloads",
   "handover",
+  "standby",
 ] as const;
 export type MirrorTask = (typeof MIRROR_TASKS)[number];
 
@@ -143,7 +144,9 @@ export function formerIdsRecord(topicId: Uuid, ids: readonly Uuid[]): MetadataRe
 
 /** Removes what mirrors have stored about a topic that is being deleted. */
 export function forgetMirroredTopic(image: Configs, topicId: Uuid): MetadataRecord[] {
-  return [...mirroredTopic.removal(image, topicId), ...formerTopicIds.removal(image, topicId)];
+  return [mirroredTopic, formerTopicIds, storedDocuments.connectorWriters].flatMap((row) =>
+    row.removal(image, topicId),
+  );
 }
 
 export interface TopicOfMirror {

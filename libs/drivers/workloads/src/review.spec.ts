@@ -28,8 +28,10 @@ function review(
   topics: Record<string, TopicDraft>,
   groups: Record<string, RestoredGroup> = {},
   declared: Partial<WorkloadRecord>[] = [],
+  isTakeover = false,
 ) {
   return reviewWorkloads({
+    isTakeover,
     topics: new Map(
       Object.entries(topics).map(([name, draft]) => [
         name,
@@ -140,4 +142,20 @@ describe("a connector", () => {
   ])("with %j and a topic with %j", async (config, lines, text) =>
     expect(await noteFor(config, lines)).toContain(text),
   );
+});
+
+it("a failover lets a capture repair itself, and does not vouch for another connector's replication slot", async () => {
+  const connector = (name: string, more = {}) =>
+    json(`connector-${name}`, {
+      properties: { "connector.class": "PostgresConnector", "topic.prefix": name, ...more },
+    });
+  const topics = {
+    "_moldau-connect-configs": { records: [connector("shop", { capture: "true" }), connector("plain")] },
+    "_moldau-connect-offsets": { records: [json('["shop",{"server":"shop"}]', { lsn: 9 }, 20)] },
+    "shop.public.orders": { completeMs: 10 },
+  };
+  const { workloads, notes, appends } = await review(topics, {}, [], true);
+  expect(noteOf(workloads[0]!)).toMatch(/^The connector shop continues/);
+  expect(notes).toEqual([expect.stringContaining("moldau capture adopt plain")]);
+  expect(appends.size).toBe(0);
 });

@@ -10,7 +10,13 @@ import { isTemporaryFailure } from "./metadata/controller-queue";
 import type { Quorum } from "./quorum";
 
 /** The changes that are too frequent for the log. */
-const ROUTINE: ReadonlySet<MirrorChange["kind"]> = new Set(["notes", "groups", "complete-at", "own-topic"]);
+const ROUTINE: ReadonlySet<MirrorChange["kind"]> = new Set([
+  "notes",
+  "groups",
+  "complete-at",
+  "own-topic",
+  "ask-standbys",
+]);
 
 /** Handles the changes of mirrors. Gateways have authorized and validated them. */
 export function mirrorChanges(

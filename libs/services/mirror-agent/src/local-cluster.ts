@@ -48,7 +48,7 @@ export class LocalCluster {
     const revision = revisionOf(change, mirrorsOf(this.image).get(name));
     if (revision > 0 && (await this.synchronize(name)) < revision)
       throw new MirrorError(
-        "This needs release 0.5 on the controllers. Upgrade them first.",
+        `This needs release 0.${4 + revision} on the controllers. Upgrade them first.`,
         KafkaError.UNSUPPORTED_VERSION,
       );
     await this.#send(name, change);

@@ -28,6 +28,8 @@ export interface MirrorOptions {
    * makes it an ordinary topic, unless it has an application's internal state. `delete` deletes it.
    */
   deletedTopics?: "stop" | "keep" | "delete";
+  /** Whether the source's connectors wait for as long as this standby is silent when they start, instead of 20 seconds. */
+  primaryWaits?: boolean;
 }
 
 /**
@@ -53,7 +55,7 @@ export type MirrorRequest =
   | { action: "describe"; name?: string; includesPartitions?: boolean }
   | ({ action: "preview" | "create" } & NewMirror)
   | { action: "update"; name: string; source?: MirrorSource; options?: Partial<MirrorOptions> }
-  /** `resume` also retries stopped partitions. */
+  /** `resume` also retries stopped partitions, and undoes `hand-back`. */
   | { action: "pause" | "resume" | "cutover" | "cancel-cutover"; name: string }
   /**
    * Begins a promotion, or joins the one in progress. It needs `quietMs` without a write at the source that this cluster
@@ -63,8 +65,17 @@ export type MirrorRequest =
   | { action: "promote"; name: string; quietMs?: number; isForced?: boolean; topics?: string[] }
   /** After a takeover: saves the records that were written here since, and follows the source again. */
   | { action: "standby"; name: string }
-  /** Whether a service with its state in this topic has to wait for a takeover. It needs only Describe on the topic. */
-  | { action: "check"; name?: undefined; topic: string }
+  /** After a takeover: stops this cluster's connectors and queries, so that the former source can take them back. */
+  | { action: "hand-back"; name: string }
+  /**
+   * Whether a service with its state in this topic has to wait for a takeover. It needs only Describe on the topic.
+   * With `asksStandbys`, the standbys that copy the topic are asked to confirm that they have not taken it over.
+   */
+  | { action: "check"; name?: undefined; topic: string; asksStandbys?: boolean }
+  /** Sent by a standby to its source. It needs Describe on the cluster, and Read on the topic. */
+  | { action: "report"; name?: undefined; report: StandbyReport }
+  /** Lets this cluster's connectors run without the confirmation of the standbys with this mirror, or of any standby. */
+  | { action: "forget-standby"; name?: string }
   /** With `topics`, the mirror continues for the others. */
   | { action: "failover"; name: string; topics?: string[] }
   /** Deletes the local topic, and copies it again. */
@@ -78,6 +89,41 @@ export interface MirrorResponse {
   preview?: MirrorPreview;
   /** Of `check`: the mirror for which the service has to wait. */
   heldBy?: string;
+  /** Of `check`: the standbys that copy the topic. Of `forget-standby`: those that were forgotten. */
+  standbys?: Standby[];
+  /** Of `check` and `report`: the number of the question that a standby has to confirm. */
+  question?: number;
+  /** Of `check`, if the topic's connectors have moved to this cluster. */
+  term?: WriterTerm;
+}
+
+/** What a cluster knows about a mirror in another cluster that copies the configurations of its connectors. */
+export interface Standby {
+  clusterId: string;
+  mirror: string;
+  primaryWaits: boolean;
+  hasTakenOver: boolean;
+  /** The latest question that it has responded to. */
+  confirmed: number;
+}
+
+export interface StandbyReport extends Pick<Standby, "clusterId" | "mirror" | "primaryWaits"> {
+  /** The source's id of the topic. */
+  topicId: string;
+  state: "following" | "taken-over" | "deleted";
+  /**
+   * The source stores only a report that responds to its question. The standby reads its current state after it has
+   * received the question, so that a gateway with outdated metadata confirms nothing.
+   */
+  confirms?: number;
+}
+
+/** A period in which a cluster's connectors write to their targets instead of those of other clusters. */
+export interface WriterTerm {
+  /** By this cluster's clock. A target prefers the later of two terms. */
+  sinceMs: number;
+  /** The ids of those clusters. */
+  replaces: string[];
 }
 
 /** A complete sentence about one subject, with the remedy if there is one. */
@@ -92,6 +138,8 @@ export interface MirrorNote {
   affectsData?: boolean;
   /** Something is not copied yet, but will be without an administrator. */
   isPending?: boolean;
+  /** The source has no topic that the mirror selects. */
+  isEmpty?: boolean;
   /** The problem in the catalog of `moldau explain`. An `info` has none, nor has a note of release 0.5 or earlier. */
   id?: string;
 }
@@ -136,6 +184,8 @@ export interface MirrorStatus {
   /** Set from a failover until the workloads have been checked. They wait meanwhile. */
   awaitsReview?: boolean;
   review?: MirrorReview;
+  /** Set from `hand-back` until the mirror follows its source again. */
+  isHandingBack?: boolean;
   /** Sums over the topics that are still mirrored; null while the lag of a partition is unknown. */
   lagRecords: number | null;
   /** The largest lag of a partition. */

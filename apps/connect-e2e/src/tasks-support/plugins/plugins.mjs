@@ -78,14 +78,16 @@ export const lines = defineSink({
     "hold.from": { type: "int", documentation: "Records from this offset on are accepted, but never confirmed." },
     "start.at": { type: "int" },
     "put.ms": { type: "int", documentation: "Each record is a batch, and takes this long." },
+    "block.ms": { type: "int", documentation: "Each record is a batch, and blocks the thread for this long." },
   },
   start({ config }) {
     const holds = config["hold.from"] !== undefined;
     const confirmed = new Map();
     return {
-      batchSizeMax: config["put.ms"] && 1,
+      batchSizeMax: (config["put.ms"] ?? config["block.ms"]) && 1,
       async put(records) {
         if (config["put.ms"]) await delay(config["put.ms"]);
+        if (config["block.ms"]) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, config["block.ms"]);
         if (existsSync(`${config.file}.down`)) throw new RetriableError("The disk is full.");
         if (records.some(({ value }) => config.reject.includes(String(value.n))))
           throw new DataError("n is not welcome");

@@ -2,6 +2,7 @@ import { existsSync } from "node:fs";
 import { readdir, readFile, stat } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
 import { parseClientFile } from "@moldau/base";
+import type { ClientOptions } from "@moldau/client";
 import { isMirrorConnectionKey, MIRROR_FILE_KEYS, type MirrorSource } from "@moldau/extensions";
 import { usageError } from "../errors";
 import { parseBootstrap } from "../parse-options";
@@ -12,22 +13,19 @@ import { loginFile, readSettings } from "./target";
 /** The cluster keeps the files in its metadata. Java's list of public CAs has less than 200 KiB. */
 const FILE_BYTES_MAX = 512 * 1024;
 
+interface SourceFlags {
+  bootstrap?: readonly string[] | undefined;
+  configFile?: string | undefined;
+  env: Terminal["env"];
+}
+
 /**
  * The source of a mirror, from `--source` and `--source-config`. The result needs no file or variable of this machine.
  * Rejects with a usage error that shows no secret.
  */
-export async function readMirrorSource({
-  bootstrap,
-  configFile,
-  env,
-}: {
-  bootstrap?: readonly string[] | undefined;
-  configFile?: string | undefined;
-  env: Terminal["env"];
-}): Promise<MirrorSource> {
-  const text = configFile === undefined ? "" : await readText(configFile, "--source-config");
-  const settings = withProvidedValues(parseClientFile(text), { env });
-  const local = { env, readFile: (path: string) => readText(path, "the JAAS file") };
+export async function readMirrorSource(flags: SourceFlags): Promise<MirrorSource> {
+  const { bootstrap, configFile } = flags;
+  const { settings, local } = await readSourceConfig(flags);
   // This reports what no client can use, and references that no provider has replaced.
   const client = await readSettings(settings, local);
   const addresses = bootstrap?.length ? bootstrap : client.bootstrap;
@@ -45,10 +43,31 @@ export async function readMirrorSource({
     // For librdkafka, "probe" means the system's CAs.
     if (!path || (key === "ssl.ca.location" && path === "probe")) continue;
     properties.set(key, path);
-    const found = existsSync(path) ? path : resolve(dirname(configFile), path);
-    files.set(path, (await readBytes(found, key)).toString("base64"));
+    files.set(path, (await readBytes(locate(path, configFile), key)).toString("base64"));
   }
   return { ...source, properties: Object.fromEntries(properties), files: Object.fromEntries(files) };
+}
+
+/** How this program connects to that source itself. */
+export async function readSourceLogin(flags: SourceFlags): Promise<Pick<ClientOptions, "tls" | "sasl">> {
+  const { settings, local } = await readSourceConfig(flags);
+  const located = new Map(settings);
+  for (const key of MIRROR_FILE_KEYS) {
+    const path = settings.get(key)?.trim();
+    if (path && path !== "probe") located.set(key, locate(path, flags.configFile!));
+  }
+  const { tls, sasl } = await readSettings(located, local);
+  return { tls, sasl };
+}
+
+async function readSourceConfig({ configFile, env }: SourceFlags) {
+  const text = configFile === undefined ? "" : await readText(configFile, "--source-config");
+  const settings = withProvidedValues(parseClientFile(text), { env });
+  return { settings, local: { env, readFile: (path: string) => readText(path, "the JAAS file") } };
+}
+
+function locate(path: string, configFile: string): string {
+  return existsSync(path) ? path : resolve(dirname(configFile), path);
 }
 
 /** The section KafkaClient of a JAAS file, as a value of sasl.jaas.config. */

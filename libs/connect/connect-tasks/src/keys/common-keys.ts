@@ -166,6 +166,13 @@ export const sinkKeys = {
     group: COMMON,
     documentation: "A regular expression for the topics to read, instead of `topics`.",
   },
+  "errors.isolate.partitions": {
+    type: "boolean",
+    default: false,
+    group: ERRORS,
+    documentation:
+      "With `errors.tolerance=none`, a bad record stops only its partition, and is tried again every 10 seconds. The task does not fail.",
+  },
 } as const satisfies ConfigDefinition;
 
 /** The keys of the other kind of connector have their defaults. */

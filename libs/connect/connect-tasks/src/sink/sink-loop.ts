@@ -16,6 +16,7 @@ import type { Task } from "../connector/task";
 import { partitionName } from "../connector/topics";
 import type { Report } from "../messages";
 import type { Scope } from "../thread/scope";
+import { BlockedPartitions } from "./blocked-partitions";
 import { AddedPartitions, reportReset, reportTruncation } from "./missed-records";
 import { RetentionWatch } from "./retention-watch";
 import { SinkProgress } from "./sink-progress";
@@ -41,6 +42,8 @@ export class SinkLoop {
   private readonly consumer: Consumer;
   private readonly retention: RetentionWatch;
   private readonly added: AddedPartitions;
+  /** Set with `errors.isolate.partitions`. */
+  private readonly blocked: BlockedPartitions | undefined;
   /** By partition, the positions that have left the log, until the consumer has found the next one. */
   private readonly outOfRange = new Map<string, PartitionOffset>();
   /** The loop and the consumer's callbacks take turns, because a sink expects one call at a time. */
@@ -72,6 +75,8 @@ export class SinkLoop {
         onLost: (partitions) => this.onRevoked(partitions, { isLost: true }),
       }),
     );
+    if (task.connector.common["errors.isolate.partitions"])
+      this.blocked = new BlockedPartitions(this.consumer, scope.log);
     task.lag = () => this.lag();
   }
 
@@ -105,6 +110,7 @@ export class SinkLoop {
     const { consumer, writer } = this;
     const isReady = this.retryAtMs === undefined && this.unannounced.length === 0 && writer.oldest === undefined;
     this.setFetching(isReady && !this.scope.isPaused);
+    if (this.isFetching) this.blocked?.retryIfDue();
     const recordsMax = this.task.connector.clients.pollRecordsMax ?? writer.sink.batchSizeMax ?? BATCH_RECORDS;
     const hasWork = writer.oldest !== undefined && this.retryAtMs === undefined && !this.scope.isPaused;
     try {
@@ -119,8 +125,10 @@ export class SinkLoop {
   private setFetching(isFetching: boolean): void {
     if (isFetching === this.isFetching) return;
     this.isFetching = isFetching;
-    if (isFetching) this.consumer.resume();
-    else this.consumer.pause();
+    if (!isFetching) return this.consumer.pause();
+    this.consumer.resume();
+    const paused = this.blocked?.paused ?? [];
+    if (paused.length > 0) this.consumer.pause(paused);
   }
 
   private async step(polled: readonly IncomingRecord[]): Promise<void> {
@@ -160,12 +168,20 @@ export class SinkLoop {
 
   private async write(): Promise<void> {
     if (this.unannounced.length > 0) await this.announce();
-    if (!this.scope.isPaused) await this.writer.drain(DRAIN_MS);
+    if (!this.scope.isPaused) await this.writer.drain(DRAIN_MS).catch((error: unknown) => this.isolate(error));
     if (performance.now() - this.flushedMs < FLUSH_MS) return;
     // No poll has run since `add`, so the consumer's positions are those after the writer's records.
     if (this.writer.size === 0) this.progress.handledUpTo(this.positions());
     const expiring = this.writer.sink.flush && this.retention.expiring(this.progress.buffered(), Date.now());
     await this.flush({ isFinal: false, expiring });
+  }
+
+  /** The writer has written all records before the bad one. */
+  private isolate(error: unknown): void {
+    if (!this.blocked || !(error instanceof BadRecord)) throw error;
+    const place = error.record as PartitionOffset;
+    this.writer.discard((record) => partitionName(record) === partitionName(place));
+    this.blocked.block(place, error.message);
   }
 
   private positions(): PartitionOffset[] {
@@ -203,6 +219,7 @@ export class SinkLoop {
       await this.task.incidents.flush();
       await consumer.commit(offsets.map((offset) => this.added.withMetadata(offset)));
       progress.committed(offsets);
+      this.blocked?.committed(offsets);
     } catch (error) {
       if (error instanceof KafkaClientError && error.retriable) task.reportKafkaProblem(error);
       else if (!hasCode(error, ...REBALANCE_ERRORS)) throw error;
@@ -238,6 +255,7 @@ export class SinkLoop {
   private onAssigned(partitions: readonly TopicPartition[]): void {
     if (partitions.length === 0) return;
     this.progress.assign(partitions);
+    this.blocked?.assigned(partitions);
     this.unannounced = this.unannounced.concat(partitions);
     this.isFetching = false;
     this.consumer.pause();
@@ -249,6 +267,7 @@ export class SinkLoop {
       if (scope.isStopping || partitions.length === 0) return;
       if (!isLost) await this.finish(true);
       progress.revoke(partitions);
+      this.blocked?.revoked(partitions);
       writer.discard((record) => !progress.has(record));
       this.unannounced = this.unannounced.filter((each) => progress.has(each));
       await writer.call("revoked", () => writer.sink.revoked?.(partitions));

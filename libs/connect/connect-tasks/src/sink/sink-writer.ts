@@ -1,4 +1,5 @@
 // The path of a sink's records: converters, transforms, `put`. After an error the writer keeps what is left, so `drain` can be repeated.
+import { setImmediate } from "node:timers/promises";
 import type { IncomingRecord } from "@moldau/client";
 import {
   errorKindOf,
@@ -18,6 +19,7 @@ import type { Task } from "../connector/task";
 import { partitionName } from "../connector/topics";
 import { MovedKeyReader } from "./moved-keys";
 import { openReportTopic } from "./reports";
+import { writingClusterOf } from "./writing-cluster";
 
 interface Entry {
   readonly incoming: IncomingRecord;
@@ -102,6 +104,7 @@ export class SinkWriter {
       traceRequest,
       endOffsetOf,
       readAfterMove: (records: readonly SinkRecord[]) => this.readAfterMove(moved, records),
+      writingCluster: () => writingClusterOf(connector.scope.worker),
       isReplay,
     };
     this.sink = await this.call("start", () => connector.plugin.start(context));
@@ -137,6 +140,8 @@ export class SinkWriter {
     while (this.oldest !== undefined && !scope.isStopping && performance.now() < endMs) {
       if (this.batches.length > 0) await this.putFirst();
       else await this.convertBatch();
+      // Neither a sink that only computes nor a poll of fetched records waits for I/O, and the heartbeats need this thread.
+      await setImmediate();
     }
   }
 

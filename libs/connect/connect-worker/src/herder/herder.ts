@@ -14,6 +14,7 @@ import { ConnectorSupervisor } from "./connector-supervisor";
 import { Leadership } from "./leadership";
 import { LocalTasks } from "./local-tasks";
 import type { Services } from "./services";
+import { StandbyGate } from "./standby-gate";
 import { StatusWriter } from "./status-writer";
 
 const REFRESH_MS = 2_000;
@@ -27,6 +28,7 @@ export class Herder implements Services {
   readonly store: WorkerStore;
   readonly group: WorkerGroup;
   readonly statusWriter: StatusWriter;
+  readonly standbyGate: StandbyGate;
   readonly tasks = new LocalTasks(this);
   readonly leadership = new Leadership(this);
   /** Rejects when the worker cannot continue. */
@@ -42,9 +44,11 @@ export class Herder implements Services {
     this.failed.catch(() => undefined);
     this.loggers = new Loggers(settings.log, settings.logLevel);
     const log = (this.log = this.loggers.create("moldau.connect.worker"));
+    const configTopic = settings.topics.config.name;
     this.runtime = createTaskRuntime({
       client: settings.client,
       groupId: settings.groupId,
+      configTopic,
       offsetsTopic: settings.topics.offsets.name,
       properties: settings.runtimeProperties,
       tracing: settings.tracing,
@@ -64,6 +68,8 @@ export class Herder implements Services {
     this.store = new WorkerStore(settings, storeListener, log);
     this.group = new WorkerGroup(settings, this.store, groupListener, log);
     this.statusWriter = new StatusWriter(this.store, () => this.group.isStable, log);
+    const onChange = () => this.tasks.onConfigs();
+    this.standbyGate = new StandbyGate({ admin: this.store.admin, configTopic, log, onChange });
   }
 
   /** Whether the worker has neither created its topics nor joined the group, because it has had no connector yet. */
@@ -110,6 +116,7 @@ export class Herder implements Services {
   }
 
   private async shutDown(): Promise<void> {
+    this.standbyGate.stop();
     await this.group.leave(async () => {
       for (const supervisor of this.supervisors.values()) supervisor.close({ isFinal: true });
       this.supervisors.clear();
@@ -125,6 +132,7 @@ export class Herder implements Services {
 
   private onAssignment(assignment: Assignment | undefined): void {
     if (!this.group.isLeader) this.leadership.resign();
+    if (assignment === undefined) this.standbyGate.close();
     this.tasks.assign(assignment?.tasks ?? []);
     this.supervise();
   }

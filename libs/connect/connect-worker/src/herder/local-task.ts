@@ -88,7 +88,8 @@ export class LocalTask {
     this.version = plugin?.version;
     this.configOffset = generation;
     // The status names this worker as the holder, which keeps the task from others if this worker is cut off.
-    this.report("UNASSIGNED");
+    this.report("UNASSIGNED", services.standbyGate.obstacle);
+    if (!services.standbyGate.tryPass()) return;
     const keys = [StatusKey.task(this.id)];
     const [isAnnounced] = await Promise.all([statusWriter.whenWritten(ANNOUNCE_MS, keys), store.readConfigs()]);
     if (!isAnnounced) throw new Error("its status has not been stored yet");

@@ -5,6 +5,7 @@ import type { Logger } from "../loggers";
 import type { WorkerSettings } from "../settings/worker-settings";
 import type { State, Status } from "../state/status-state";
 import type { WorkerStore } from "../state/worker-store";
+import type { StandbyGate } from "./standby-gate";
 import type { StatusWriter } from "./status-writer";
 
 /** What the parts of a worker share. */
@@ -13,6 +14,7 @@ export interface Services {
   readonly store: WorkerStore;
   readonly group: WorkerGroup;
   readonly statusWriter: StatusWriter;
+  readonly standbyGate: StandbyGate;
   readonly runtime: TaskRuntime;
   readonly log: Logger;
   /** Replaces the references to config providers, and adds the release of a stored connector. @throws ConfigError */

@@ -29,6 +29,15 @@ export interface RequestTrace {
   end(status: number | undefined): void;
 }
 
+/** The cluster for which a task writes. After a failover, two clusters have the same connector. */
+export interface WritingCluster {
+  readonly clusterId: string;
+  /** When the connector moved to this cluster; 0 if it has always been here. */
+  readonly sinceMs: number;
+  /** The clusters that must no longer write, unless the connector has moved there again at a later time. */
+  readonly replaces: readonly string[];
+}
+
 export interface SinkContext<C> extends TaskContext<C> {
   /**
    * During `put`, sends one of its records to the dead-letter topic, for targets that report each record's result.
@@ -49,6 +58,8 @@ export interface SinkContext<C> extends TaskContext<C> {
    * their new partitions, whichever task has those. Each call continues where the last one ended. The worker provides it.
    */
   readAfterMove?(this: void, records: readonly SinkRecord[]): AsyncIterable<readonly SinkRecord[]>;
+  /** For a sink that fences its former writer in the target. The worker provides it. It is undefined for Apache Kafka. */
+  writingCluster?(this: void): Promise<WritingCluster | undefined>;
   /** The task receives dead letters at their original offsets, in any order, while the connector's other tasks run. */
   readonly isReplay?: boolean;
 }

@@ -27,6 +27,7 @@ import type { Cell, ColumnKind, ColumnType, Database } from "../database/databas
 import { formatDate, formatNanos, formatTimestamp } from "../database/times";
 import { Misfit, misfitOf } from "./column-fit";
 import { nativeFormats, quoteElement } from "./native-cells";
+import { isUnknownType } from "./source-types";
 
 export interface CellTarget {
   /** The type of the existing column. */
@@ -38,6 +39,8 @@ export interface CellTarget {
   readonly accepts: (misfit: Misfit) => boolean;
   /** As in release 0.4, dates and times inside JSON, and those of Avro's own logical types, stay numbers. */
   readonly keepsEncodings?: boolean | undefined;
+  /** The schemas name the types of a PostgreSQL source. */
+  readonly hasSourceTypes?: boolean | undefined;
 }
 
 interface FieldType extends ColumnType {
@@ -149,7 +152,8 @@ function plainCell(value: NonNullable<Value>, schema: Schema | undefined, target
     return value.replace(/Z$/, "");
   if (typeof value === "string") return kind === "decimal" ? (SPECIAL_NUMBERS.get(value) ?? value) : value;
   if (ArrayBuffer.isView(value)) {
-    if (isUnmapped(target)) return Buffer.from(value).toString();
+    if (isUnmapped(target) || (target.hasSourceTypes && kind !== "bytes" && isUnknownType(schema)))
+      return Buffer.from(value).toString();
     if (kind !== "bytes" && (target.dialect !== "mysql" || scale !== undefined))
       requireAccepted(new Misfit("The value is binary, and the column is not."), target);
     return value;

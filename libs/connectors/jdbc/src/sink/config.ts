@@ -52,6 +52,13 @@ export const sinkKeys = {
     importance: "high",
     documentation: "Adds missing columns, and widens those that cannot hold a value.",
   },
+  "source.types.enabled": {
+    type: "boolean",
+    default: false,
+    importance: "low",
+    documentation:
+      "From PostgreSQL to PostgreSQL, new columns get the source's types, which its `datatype.propagate.source.type` must name.",
+  },
   "rounding.enabled": {
     type: "boolean",
     default: false,
@@ -73,6 +80,12 @@ export const sinkKeys = {
     importance: "low",
     documentation:
       "Which database checks foreign keys and unique indexes. `auto` relies on the source for upserts of change events.",
+  },
+  "fencing.enabled": {
+    type: "boolean",
+    importance: "low",
+    documentation:
+      "After a failover, keeps the former cluster from writing to the database. The default is true with `constraint.handling.mode=source`.",
   },
   "fields.whitelist": {
     type: "list",

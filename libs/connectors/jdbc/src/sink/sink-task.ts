@@ -17,9 +17,10 @@ import { ForeignKeys } from "./constraints/foreign-keys";
 import { type NewChanges, ProgressTable } from "./constraints/progress-table";
 import { SourceOrder } from "./constraints/source-order";
 import { WaitingRows } from "./constraints/waiting-rows";
+import { Fence } from "./fence";
 import { Overlaps } from "./overlaps";
 import { MODE_REMEDY, PERMISSION_REMEDY, Reports } from "./reports";
-import { ColumnError, namingColumn } from "./statements";
+import { ColumnError, columnsAtFault, namingColumn } from "./statements";
 import { Target } from "./target";
 import { byTable, Transaction, type TransactionOptions } from "./transaction";
 
@@ -261,12 +262,26 @@ export class JdbcSinkTask implements SinkTask {
       for (const ofTable of byTable(changes))
         if (await target.table(ofTable[0]!.table).allowNull(error.column, ofTable)) return true;
     }
+    if (this.settings["source.types.enabled"] && (await this.followSourceTypes(target, error))) return true;
     if (!(error instanceof ColumnError)) return false;
     const { table, column, misfit } = error;
     if (await table.widen(column, misfit)) return true;
     if (misfit.effect !== "rounds" || !(await table.acceptRounding(column))) return false;
     this.reports.rounded(`${table.name.name}.${column.name}`, misfit);
     return true;
+  }
+
+  private async followSourceTypes(target: Target, error: unknown): Promise<boolean> {
+    const { failed } = this;
+    if (failed.length === 0) return false;
+    const table = target.table(failed[0]!.table);
+    const { keys, others } = failed.at(-1)!;
+    // PostgreSQL names neither the column nor the value if a bit string has another length.
+    const bits = [...keys, ...others].flatMap(({ name }) => (table.columnOf(name)?.kind === "bits" ? name : []));
+    const suspects =
+      error instanceof ColumnError ? [error.column.name] : (columnsAtFault(error, failed, () => table)?.names ?? bits);
+    for (const name of suspects) if (await table.followSourceType(name, failed)) return true;
+    return false;
   }
 
   private explain(target: Target, cause: Error, changes: readonly Change[]): Error {
@@ -280,12 +295,21 @@ export class JdbcSinkTask implements SinkTask {
     return new DataError(`${cause.message} ${isDenied ? PERMISSION_REMEDY : MODE_REMEDY}`, { cause });
   }
 
+  private async openTarget(): Promise<Target> {
+    const { context, settings } = this;
+    const target = new Target(await connect(context, { writes: true }), settings, this.reports.log);
+    try {
+      if (settings["fencing.enabled"] ?? settings["constraint.handling.mode"] === "source")
+        target.fence = await Fence.open(target.database, context);
+      return target;
+    } catch (error) {
+      target.database.close();
+      throw error;
+    }
+  }
+
   private async withTarget<T>(work: (target: Target) => Promise<T>): Promise<T> {
-    const target = (this.target ??= new Target(
-      await connect(this.context, { writes: true }),
-      this.settings,
-      this.reports.log,
-    ));
+    const target = (this.target ??= await this.openTarget());
     try {
       return await work(target);
     } catch (error) {

@@ -187,16 +187,26 @@ export function literalsOf(fields: readonly FieldValue[], table: TargetTable, ch
   return assignments;
 }
 
-/** PostgreSQL quotes a value that it cannot parse, but does not name its column. */
-export function namingColumn(cause: Error, changes: readonly Change[], tableOf: (name: string) => TargetTable): Error {
+/** PostgreSQL quotes a value that it cannot parse, but does not name its column. Several may have that value. */
+export function columnsAtFault(
+  cause: unknown,
+  changes: readonly Change[],
+  tableOf: (name: string) => TargetTable,
+): { table: string; names: string[] } | undefined {
   const rest = cause instanceof LiteralError ? cause.statementFromLiteral : undefined;
-  if (rest === undefined) return cause;
+  if (rest === undefined) return undefined;
   for (const { table, keys, others } of changes) {
     const names = literalsOf([...keys, ...others], tableOf(table)).flatMap(({ column, literal }) =>
       rest.startsWith(literal.trim()) ? column.name : [],
     );
-    if (names.length > 0)
-      return new DataError(`The field ${names.join(" or ")} cannot be written. ${cause.message}`, { cause });
+    if (names.length > 0) return { table, names };
   }
-  return cause;
+  return undefined;
+}
+
+export function namingColumn(cause: Error, changes: readonly Change[], tableOf: (name: string) => TargetTable): Error {
+  const names = columnsAtFault(cause, changes, tableOf)?.names;
+  return names
+    ? new DataError(`The field ${names.join(" or ")} cannot be written. ${cause.message}`, { cause })
+    : cause;
 }

@@ -18,6 +18,7 @@ import { cellOf, columnTypeOf, withoutAvroTypes } from "./cells";
 import type { Change, FieldValue } from "./changes";
 import { acceptanceOf, type Misfit } from "./column-fit";
 import type { SinkSettings } from "./config";
+import { isUnknownType, sourceTypeOf, SourceTypes } from "./source-types";
 import { checkUntyped } from "./untyped-events";
 
 /** A schema has such a default where the source computes one, as with `now()`. No row has that value. */
@@ -39,6 +40,9 @@ export class TargetTable {
   ties: Ties = NO_TIES;
   /** Its key and its NOT NULL constraints follow the source too. */
   private readonly followsSource: boolean;
+  private readonly sourceTypes: SourceTypes | undefined;
+  /** By field: SQL for the source's types of the columns that `adapt` is adding. */
+  private readonly newTypes = new Map<string, string | undefined>();
   private readonly rounding = new Set<string>();
   private columns: Column[] = [];
   private readonly columnsByField = new Map<string, TargetColumn>();
@@ -60,6 +64,8 @@ export class TargetTable {
     this.zone = zoneOf(settings["db.timezone"]);
     this.evolves = settings["auto.evolve"] || settings["schema.evolution"] !== "none";
     this.followsSource = this.evolves && settings["constraint.handling.mode"] === "source";
+    if (settings["source.types.enabled"] && database.dialect === "postgresql")
+      this.sourceTypes = new SourceTypes(database, this.name, log);
   }
 
   get exists(): boolean {
@@ -86,8 +92,12 @@ export class TargetTable {
     await this.describe();
     // A table that does not exist has no rows to delete.
     if (this.fits(change) || (!this.exists && change.kind !== "write")) return;
+    if (!this.exists) await this.prepareCreation();
+    if (this.evolves || !this.exists)
+      for (const field of [...change.keys, ...change.others].filter((each) => this.isMissing(each)))
+        this.newTypes.set(field.name, await this.sourceTypes?.resolve(field));
     const statement = !this.exists
-      ? await this.createStatement(change)
+      ? this.createStatement(change)
       : this.hasOtherKey(change.keys)
         ? this.keyStatement(change)
         : this.alterStatement(change);
@@ -134,6 +144,7 @@ export class TargetTable {
       scaleMax: database.scaleMax,
       zone,
       keepsEncodings: settings.keepsEncodings,
+      hasSourceTypes: this.sourceTypes !== undefined,
       accepts: (misfit) => this.accepts(column.name, misfit),
     });
   }
@@ -159,6 +170,30 @@ export class TargetTable {
       `The sink has widened the ${column.nativeName ?? column.kind} column ${column.name} of ${displayName(this.name)} to ${this.database.typeName(wider)}, which can change the results of queries. ${message}${acceptanceOf(misfit)}`,
     );
     return true;
+  }
+
+  /** For a column that rejects a value, after the source has changed its type. Returns whether anything has changed. */
+  async followSourceType(name: string, changes: readonly Change[]): Promise<boolean> {
+    const { sourceTypes, database } = this;
+    const fields = changes
+      .flatMap(({ keys, others }) => [...keys, ...others])
+      .filter((field) => this.columnOf(field.name)?.name === name);
+    const field = fields.at(-1);
+    if (!sourceTypes || !this.evolves || !field?.schema) return false;
+    try {
+      if (await sourceTypes.extendEnum(name, fields)) return true;
+      const wanted = (await sourceTypes.resolve(field)) ?? database.typeName(this.typeOf(field, false));
+      if (wanted === (await sourceTypes.ofColumn(name))) return false;
+      const column = database.quote(name);
+      await this.alter(`ALTER ${column} TYPE ${wanted} USING ${column}::text::${wanted}`);
+      return true;
+    } catch (error) {
+      if (errorKindOf(error) === "retriable") throw error;
+      this.log.warn(
+        `The column ${name} of ${displayName(this.name)} cannot follow the source's type. ${(error as Error).message}`,
+      );
+      return false;
+    }
   }
 
   /** A table that already has rows keeps its types, so that a running sink does not stop at digits that it has always lost. */
@@ -198,6 +233,7 @@ export class TargetTable {
 
   /** The type of a new column. */
   private typeOf({ value, schema }: FieldValue, isKey: boolean): ColumnType {
+    if (this.sourceTypes && isUnknownType(schema)) return { kind: "string" };
     return columnTypeOf(value, schema && this.settings.keepsEncodings ? withoutAvroTypes(schema) : schema, isKey);
   }
 
@@ -234,10 +270,7 @@ export class TargetTable {
     return !this.columnOf(name) && (schema !== undefined || value !== null);
   }
 
-  private async createStatement({ keys, others }: Change): Promise<string> {
-    if (!this.settings["auto.create"] && this.settings["schema.evolution"] === "none") {
-      throw new ConfigError(`The table ${displayName(this.name)} does not exist. Create it, or set auto.create.`);
-    }
+  private createStatement({ keys, others }: Change): string {
     const key = keys.map((field) => this.typeOf(field, true));
     const parts = [
       ...keys.map((field) => `${this.definitionOf(field, key)} NOT NULL`),
@@ -246,17 +279,24 @@ export class TargetTable {
     if (parts.length === 0) throw new DataError("The record has no field with a value, so it cannot define a table.");
     if (keys.length > 0)
       parts.push(`PRIMARY KEY (${keys.map(({ name }) => this.database.quote(this.fold(name))).join(", ")})`);
-    return `${await this.schemaStatement()}CREATE TABLE ${this.quoted} (${parts.join(", ")})`;
+    return `CREATE TABLE ${this.quoted} (${parts.join(", ")})`;
   }
 
   /** CREATE SCHEMA IF NOT EXISTS would need a permission even if the schema exists. */
-  private async schemaStatement(): Promise<string> {
-    const [{ database }, { namespace }] = [this, this.name];
-    if (!this.followsSource || database.dialect !== "postgresql" || namespace === undefined) return "";
-    const exists = await database.execute(
-      `SELECT FROM pg_namespace WHERE nspname = ${database.literal(namespace, { kind: "string" })}`,
-    );
-    return exists ? "" : `CREATE SCHEMA ${database.quote(namespace)}; `;
+  private async prepareCreation(): Promise<void> {
+    const [{ database, settings }, { namespace }] = [this, this.name];
+    if (!settings["auto.create"] && settings["schema.evolution"] === "none")
+      throw new ConfigError(`The table ${displayName(this.name)} does not exist. Create it, or set auto.create.`);
+    if (!this.followsSource || database.dialect !== "postgresql" || namespace === undefined) return;
+    const exists = async () =>
+      (await database.execute(
+        `SELECT FROM pg_namespace WHERE nspname = ${database.literal(namespace, { kind: "string" })}`,
+      )) > 0;
+    if (await exists()) return;
+    // Another task may create it first.
+    await database.execute(`CREATE SCHEMA ${database.quote(namespace)}`).catch(async (error: unknown) => {
+      if (!(await exists())) throw error;
+    });
   }
 
   private alterStatement({ keys, others }: Change): string {
@@ -273,7 +313,7 @@ export class TargetTable {
 
   private definitionOf(field: FieldValue, key?: readonly ColumnType[]): string {
     const type = this.typeOf(field, key !== undefined);
-    return `${this.database.quote(this.fold(field.name))} ${this.database.typeName(type, key)}`;
+    return `${this.database.quote(this.fold(field.name))} ${this.newTypes.get(field.name) ?? this.database.typeName(type, key)}`;
   }
 
   /** The source's existing rows have received the default without an event, so the table's rows need it too. */
@@ -281,7 +321,12 @@ export class TargetTable {
     const { name, schema } = field;
     if (schema?.defaultValue === undefined || schema.parameters?.masked) return "";
     const { database } = this;
-    const type = this.typeOf(field, false);
+    const nativeName = this.newTypes.get(name) && sourceTypeOf(schema);
+    const type: ColumnType = {
+      ...this.typeOf(field, false),
+      nativeName,
+      ...(nativeName === "bit" && { kind: "bits" }),
+    };
     const cell = this.cellOf(schema.defaultValue, schema, { ...type, name });
     if (type.kind !== "string" && typeof cell === "string" && COMPUTED_DEFAULT.test(cell)) return "";
     const literal = type.kind === "boolean" ? String(cell === "true") : database.literal(cell, type);

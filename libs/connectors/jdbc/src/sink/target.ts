@@ -3,6 +3,7 @@ import { errorKindOf, type Log } from "@moldau/connect";
 import type { ForeignKey } from "@moldau/connectors-kit";
 import { type Database, displayName } from "../database/database";
 import type { SinkSettings } from "./config";
+import type { Fence } from "./fence";
 import { TargetTable } from "./target-table";
 
 const CACHED_TABLES_MAX = 10_000;
@@ -10,6 +11,7 @@ const CACHED_TABLES_MAX = 10_000;
 const DEFINITIONS_MS = 30_000;
 
 export class Target {
+  fence: Fence | undefined;
   private readonly tables = new Map<string, TargetTable>();
   private readonly keys = new Map<string | undefined, readonly ForeignKey[]>();
   private readMs = performance.now();

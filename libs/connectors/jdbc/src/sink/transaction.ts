@@ -57,6 +57,7 @@ export class Transaction {
     // A successor must not take a waiting row for written.
     if (progressSql && waiting.size === 0) await target.database.execute(progressSql);
     if (!this.isChecking) await target.database.checkForeignKeys(true);
+    await target.fence?.check();
     await target.database.execute("COMMIT");
   }
 

@@ -7,6 +7,7 @@ import {
   mirrorsOf,
   mirrorSourceOf,
   record,
+  standbysOf,
   storedDocuments,
 } from "@moldau/metadata";
 import { World } from "../testing/world";
@@ -107,4 +108,52 @@ it("repeats a failover without a second seal, and leaves only the topic when it 
   change({ kind: "delete", deletesTopics: true });
   const stored = [...world.image.configuredResources()].filter(({ type }) => type === storedDocuments.mirrors.type);
   expect([local().name, stored.map(({ name }) => name)]).toEqual(["t", ["producer-ids"]]);
+});
+
+describe("the standbys of this cluster", () => {
+  const configs = () => world.image.topicsByName.get("_moldau-connect-configs")!.id;
+  const standbys = () => standbysOf(world.image, configs());
+  const term = () => storedDocuments.connectorWriters.term.read(world.image, configs());
+  const report = (state: "following" | "taken-over" | "deleted", { clusterId = "b", confirms = 0 } = {}) =>
+    change({
+      kind: "standby-report",
+      report: { clusterId, mirror: "site", topicId: configs(), state, primaryWaits: false, confirms },
+    });
+
+  beforeEach(() => {
+    change({ kind: "add-topic", topic: { ...topic, name: "_moldau-connect-configs" } });
+    report("following");
+  });
+
+  it("cannot confirm a question before it is asked", () => {
+    report("following", { confirms: 9 });
+    for (let i = 0; i < 2; i++) change({ kind: "ask-standbys", topicId: configs() });
+    expect(standbys()).toMatchObject([{ confirmed: 0 }]);
+    report("following", { confirms: 9 });
+    expect(standbys()).toMatchObject([{ confirmed: 1 }]);
+  });
+
+  it("are replaced by a new term at the end of a rehearsal", () => {
+    report("taken-over");
+    expect([standbys(), term()]).toMatchObject([[{ hasTakenOver: true }], undefined]);
+    report("following");
+    expect([standbys(), term()]).toMatchObject([[{ hasTakenOver: false }], { replaces: ["b"] }]);
+  });
+
+  it.each([
+    [{ kind: "forget-standbys" }, "b"],
+    [{ kind: "failover" }, "other"],
+  ] as const)("stay forgotten after %j, although their ended mirrors report", (what, replaced) => {
+    report("taken-over");
+    change(what);
+    report("taken-over");
+    expect([standbys(), term()]).toMatchObject([[], { replaces: [replaced] }]);
+  });
+
+  it("are limited, and leave with their mirrors", () => {
+    for (let i = 1; i < 16; i++) report("following", { clusterId: `c${i}` });
+    expect(report("following", { clusterId: "last" }).errorMessage).toContain("forget-standby");
+    report("deleted");
+    expect(report("following", { clusterId: "last" }).errorCode).toBe(KafkaError.NONE);
+  });
 });

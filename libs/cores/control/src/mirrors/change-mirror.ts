@@ -3,10 +3,21 @@ import { isFollowing, type Mirror, type MirrorChange, mirrorNotesRecords, mirror
 import { type ApiError, type Decision, noError } from "../decision";
 import { createMirror, deleteMirror, updateMirror } from "./mirror-definition";
 import { type MirrorContext, type MirrorOutcome, outdated, rejected } from "./mirror-decision";
-import { changePhase, decline, drain, endReview, failOver, promote, returnToStandby, takeOver } from "./mirror-phases";
+import {
+  changePhase,
+  decline,
+  drain,
+  endReview,
+  failOver,
+  handBack,
+  promote,
+  returnToStandby,
+  takeOver,
+} from "./mirror-phases";
 import { changeAcls, changeGroups, claimAcls } from "./mirrored-groups-and-acls";
 import { copyPolicy, copyTenant } from "./mirrored-tenants";
 import { changePartitions, changeTopic, ownTopic } from "./mirrored-topics";
+import { changeStandbys } from "./standbys";
 
 /** Decides about one change of a mirror. A repeated change succeeds without records, or is rejected as outdated. */
 export function changeMirror(context: MirrorContext, name: string, change: MirrorChange): Decision<ApiError> {
@@ -16,6 +27,8 @@ export function changeMirror(context: MirrorContext, name: string, change: Mirro
 
 function decide(context: MirrorContext, name: string, change: MirrorChange): MirrorOutcome {
   if (change.kind === "create") return createMirror(context, name, change);
+  if (change.kind === "ask-standbys" || change.kind === "standby-report" || change.kind === "forget-standbys")
+    return changeStandbys(context, change);
   const mirror = mirrorsOf(context.image).get(name);
   if (mirror === undefined) return rejected(`There is no mirror ${name}.`, KafkaError.RESOURCE_NOT_FOUND);
   switch (change.kind) {
@@ -40,6 +53,8 @@ function decide(context: MirrorContext, name: string, change: MirrorChange): Mir
       return failOver(context, mirror, change);
     case "reviewed":
       return endReview(context, mirror, change.review);
+    case "hand-back":
+      return handBack(mirror);
     case "standby":
       return returnToStandby(context, mirror, change.topics);
     case "claim-acls":

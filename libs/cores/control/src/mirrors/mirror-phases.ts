@@ -17,6 +17,7 @@ import {
   isFollowing,
   isPromoted,
   isReadOnly,
+  type MetadataRecord,
   type Mirror,
   mirroredGroupRecord,
   mirrorRecord,
@@ -30,6 +31,7 @@ import {
 import type { ApiError } from "../decision";
 import { type MirrorContext, type MirrorOutcome, outdated, rejected } from "./mirror-decision";
 import { returnRecords, sealRecords } from "./mirrored-topics";
+import { writerRecords } from "./standbys";
 
 const REASONS_MAX = 12;
 const REASON_LENGTH_MAX = 600;
@@ -63,6 +65,7 @@ export function changePhase(
   kind: "pause" | "resume" | "cutover" | "cancel-cutover",
 ): MirrorOutcome {
   const { name, phase } = mirror;
+  if (kind === "resume" && mirror.isHandingBack) return [mirrorRecord(name, { ...mirror, isHandingBack: undefined })];
   if (!isFollowing(mirror)) return hasEnded(mirror);
   switch (kind) {
     case "pause":
@@ -120,6 +123,10 @@ export function decline(mirror: Mirror, change: { promotionId: string; reasons: 
   return [mirrorRecord(mirror.name, declined(mirror, change.reasons))];
 }
 
+function takeoverRecords(context: MirrorContext, topics: readonly TopicOfMirror[]): MetadataRecord[] {
+  return [...topics.flatMap((each) => sealRecords(context, each)), ...writerRecords(context, topics)];
+}
+
 export function takeOver(
   context: MirrorContext,
   mirror: Mirror,
@@ -135,10 +142,7 @@ export function takeOver(
   }
   const done: Promotion = { ...promotion, state: "done", pauseMs };
   const next = promotion.topics ? { phase: promotion.from } : { phase: "promoted" as const, endedMs: context.nowMs };
-  return [
-    ...topics.flatMap((each) => sealRecords(context, each)),
-    mirrorRecord(name, { ...mirror, ...next, promotion: done }),
-  ];
+  return [...takeoverRecords(context, topics), mirrorRecord(name, { ...mirror, ...next, promotion: done })];
 }
 
 /** With `topics`, the mirror continues for its other topics. */
@@ -152,9 +156,10 @@ export function failOver(
   const all = topicsOfMirror(context.image, name);
   const unknown = names?.find((wanted) => !all.some(({ topic }) => topic.name === wanted));
   if (unknown !== undefined) return rejected(`Mirror ${name} has no topic ${unknown}.`, KafkaError.RESOURCE_NOT_FOUND);
-  const seals = all
-    .filter(({ topic, mirrored }) => isReadOnly(mirrored) && (names?.includes(topic.name) ?? true))
-    .flatMap((each) => sealRecords(context, each));
+  const seals = takeoverRecords(
+    context,
+    all.filter(({ topic, mirrored }) => isReadOnly(mirrored) && (names?.includes(topic.name) ?? true)),
+  );
   if (names !== undefined || !isFollowing(mirror)) return seals;
   const before = declined(mirror, ["A failover has ended the mirror."]);
   return [
@@ -168,6 +173,12 @@ export function endReview({ image }: MirrorContext, mirror: Mirror, review: Mirr
   return awaitsReview
     ? [...mirrorReviewRecords(image, mirror.name, review), mirrorRecord(mirror.name, reviewed)]
     : outdated;
+}
+
+/** The services whose state is in the mirror's topics stop, until `resume` or the return to standby. */
+export function handBack(mirror: Mirror): MirrorOutcome {
+  if (isFollowing(mirror)) return rejected(`Mirror ${mirror.name} has not taken its topics over.`);
+  return mirror.isHandingBack ? [] : [mirrorRecord(mirror.name, { ...mirror, isHandingBack: true })];
 }
 
 /** Freezes the topics and fences the groups in one entry, so that nothing runs on a part of them. */
@@ -195,6 +206,13 @@ export function returnToStandby(
     ),
     ...groups,
     ...mirrorReviewRecords(image, name, undefined),
-    mirrorRecord(name, { ...mirror, phase: "mirroring", endedMs: undefined, promotion: undefined, returnedMs: nowMs }),
+    mirrorRecord(name, {
+      ...mirror,
+      phase: "mirroring",
+      endedMs: undefined,
+      promotion: undefined,
+      isHandingBack: undefined,
+      returnedMs: nowMs,
+    }),
   ];
 }

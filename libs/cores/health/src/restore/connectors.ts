@@ -7,7 +7,7 @@ import {
   taskCommitRecord,
   type WorkloadRecord,
 } from "@moldau/extensions";
-import { type Findings, listed, type Workload } from "./findings";
+import { type Findings, listed, printable, type Workload } from "./findings";
 import { type Reading, scan } from "./reading";
 import { fieldsOf, type RestoredContents, type RestoredTopic, type TextRecord } from "./restored-cluster";
 import type { ServiceTopics } from "./service-topics";
@@ -47,7 +47,15 @@ export function* reviewConnectors(
     const stopped: string[] = [];
     for (const [name, config] of connectors) {
       const source = sources.get(name);
+      if (source && cluster.isTakeover && config.get("capture")?.trim().toLowerCase() === "true") {
+        findings.workloads.push({ kind: "connector", name, isStopped: false, isSelfRepairing: true });
+        continue;
+      }
       const damage = source ? damageOfSource(name, source) : damageOfSink(name, config, recordOf(name), dataTopics);
+      if (source && cluster.isTakeover && damage.problem === undefined && losesLog(config))
+        findings.notes.push(
+          `The connector ${printable(name)} fails if the lost cluster had advanced its replication slot beyond the copied offset. \`moldau capture adopt ${printable(shellWord(name))}\` repairs that.`,
+        );
       const resume = `moldau connect resume ${shellWord(name)}`;
       const isStopped = !cluster.isTakeover || damage.problem !== undefined;
       findings.workloads.push({ kind: "connector", name, isStopped, ...damage, ...(isStopped && { resume }) });
@@ -55,6 +63,11 @@ export function* reviewConnectors(
     }
     if (stopped.length > 0) findings.appends.set(topic, stopped.flatMap(stopRecords));
   }
+}
+
+/** PostgreSQL discards what a connector has confirmed, and the standby may have an earlier offset. */
+function losesLog(config: Config): boolean {
+  return /(^|\.)Postgres(Connector)?$/.test(config.get("connector.class")?.trim() ?? "");
 }
 
 function stopRecords(name: string): TextRecord[] {

@@ -9,6 +9,8 @@ export interface Workload {
   readonly problem?: string | undefined;
   /** How to make it agree. */
   readonly repair?: string | undefined;
+  /** After a takeover, it finds and repairs the differences by itself. */
+  readonly isSelfRepairing?: boolean | undefined;
   /** The command that lets it continue. */
   readonly resume?: string | undefined;
 }
@@ -29,9 +31,13 @@ export interface Findings {
   readonly markers: string[];
 }
 
-export function noteOf({ kind, name, isStopped, problem, repair, resume }: Workload): string {
+export function noteOf({ kind, name, isStopped, isSelfRepairing, problem, repair, resume }: Workload): string {
   const subject = `The ${kind} ${name}`;
   const state = kind === "query" ? "paused" : "stopped";
+  if (isSelfRepairing)
+    return printable(
+      `${subject} continues. As a capture, it compares its tables with their topics, and repairs the differences. If a sink writes them to a database, verify that copy afterwards.`,
+    );
   if (problem === undefined) {
     return printable(
       isStopped

@@ -66,6 +66,7 @@ export interface Mirror {
   readonly endedMs?: number;
   readonly promotion?: Promotion;
   readonly awaitsReview?: boolean;
+  readonly isHandingBack?: boolean;
   /** When it began to follow its source again, after a takeover. */
   readonly returnedMs?: number;
   /** Of a failback: the ACLs from before the takeover count as copies, so that their deletions follow. */

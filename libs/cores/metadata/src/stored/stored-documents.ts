@@ -11,9 +11,11 @@ import type {
   MirrorNote,
   MirrorReview,
   MirrorStop,
+  Standby,
   Tenant,
   TopicPolicy,
   WorkloadRecord,
+  WriterTerm,
 } from "@moldau/extensions";
 import type { ConfigResource } from "../image";
 import { decimal, json, long, present, resource, type ResourcePolicy, short, text } from "./document";
@@ -80,6 +82,12 @@ export const storedDocuments = {
   security: resource(CLUSTER, "security", { aclPolicy: short("acls", json<AclPolicy>()) }),
   /** By `poolMarker`. */
   gatewayPools: resource(CLUSTER, "gateway-pools", { plan: long("*", json<ClientPlan>(), ONE_ENTRY) }),
+  /** By the id of a topic with the configurations of connectors; standbys also by `standbyKeyOf`. */
+  connectorWriters: resource(CLUSTER, "writers:*", {
+    question: short("question", decimal),
+    standby: short("standby.*", json<Standby>()),
+    term: short("term", json<WriterTerm>()),
+  }),
 
   /** By name. */
   mirrors: resource(MIRROR, "mirrors", { mirror: short("*", json<Mirror>()) }),

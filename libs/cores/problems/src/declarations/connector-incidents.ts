@@ -179,6 +179,17 @@ export const CONNECTOR_INCIDENTS = {
       "Drop the unique index if the source does not have it, or else delete the copy's other row with that value.",
     ),
   },
+  "blocked-partition": {
+    workload: "Sink",
+    subject: "PARTITION",
+    text: ({ subject, error }: { subject: string; error: string }) =>
+      `The partition ${subject} waits at a bad record, and the others continue. ${error}`,
+    cause:
+      "With `errors.isolate.partitions`, the target or a converter rejects a record. The incident ends by itself when the record is written.",
+    ...repairedBy(
+      "Change the target so that it accepts the record, which is tried again every 10 seconds. To skip it, stop the connector, and set the partition's offset with `moldau connect offsets`.",
+    ),
+  },
   "missed-records": {
     workload: "Sink",
     subject: "TOPIC",

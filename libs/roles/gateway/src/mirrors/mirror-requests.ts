@@ -1,29 +1,21 @@
 import { KafkaError } from "@moldau/base";
 import type { MirrorRequest } from "@moldau/extensions";
-import { auditedNames } from "@moldau/host";
-import { isReadOnly, mirroredTopicOf, mirrorsOf } from "@moldau/metadata";
+import { auditedNames, type MirrorOutcome } from "@moldau/host";
+import { mirrorsOf } from "@moldau/metadata";
 import { responseTag } from "@moldau/protocol";
-import { AclOperation } from "@moldau/security";
 import type { Gateway } from "../gateway";
-import { TOPIC } from "../requests/authorization";
 import type { Call } from "../requests/call";
+import { acceptReport, checkService, forgetStandbys } from "./standby-requests";
+
+const UNAUDITED: ReadonlySet<MirrorRequest["action"]> = new Set(["describe", "preview", "check", "report"]);
 
 /** Returns the fields of the DescribeCluster response. */
 export async function handleMirrorRequest(call: Call, gateway: Gateway, request: MirrorRequest) {
-  const { action, name } = request;
-  if (action === "check") {
-    const heldBy = holderOf(call, gateway, request.topic);
-    return { unknownTags: [responseTag("mirror", heldBy === undefined ? { mirrors: [] } : { mirrors: [], heldBy })] };
-  }
-  if (action === "describe" && name === undefined && mirrorsOf(gateway.image).size === 0)
-    return { unknownTags: [responseTag("mirror", { mirrors: [] })] };
-  const agent = await gateway.mirrors.agent().catch((error: Error) => error);
-  if (agent instanceof Error) return { errorCode: KafkaError.BROKER_NOT_AVAILABLE, errorMessage: agent.message };
-  const outcome = await agent.handle(request);
+  const outcome = await outcomeOf(call, gateway, request);
   if (!("response" in outcome)) return outcome;
-  if (action !== "describe" && action !== "preview") {
+  if (!UNAUDITED.has(request.action)) {
     const { principal, host } = call.requester;
-    const names = auditedNames([`${action} ${request.name}`]);
+    const names = auditedNames([`${request.action} ${request.name ?? "*"}`]);
     gateway.context.audit?.write({
       event: "change",
       principal,
@@ -36,11 +28,15 @@ export async function handleMirrorRequest(call: Call, gateway: Gateway, request:
   return { unknownTags: [responseTag("mirror", outcome.response)] };
 }
 
-/** The mirror for whose takeover a service with its state in this topic has to wait. */
-function holderOf({ requester }: Call, { image, access }: Gateway, name: string): string | undefined {
-  const topic = image.topicsByName.get(name);
-  const mirrored = topic && mirroredTopicOf(image, topic.id);
-  if (!mirrored || !access.allows(requester, AclOperation.DESCRIBE, TOPIC, topic.name, { quiet: true }))
-    return undefined;
-  return isReadOnly(mirrored) || mirrorsOf(image).get(mirrored.mirror)?.awaitsReview ? mirrored.mirror : undefined;
+/** A cluster without mirrors of its own does not load the agent. */
+async function outcomeOf(call: Call, gateway: Gateway, request: MirrorRequest): Promise<MirrorOutcome> {
+  const { action, name } = request;
+  if (action === "check") return checkService(call, gateway, request);
+  if (action === "report") return acceptReport(call, gateway, request.report);
+  if (action === "forget-standby") return forgetStandbys(gateway, name);
+  if (action === "describe" && name === undefined && mirrorsOf(gateway.image).size === 0)
+    return { response: { mirrors: [] } };
+  const agent = await gateway.mirrors.agent().catch((error: Error) => error);
+  if (agent instanceof Error) return { errorCode: KafkaError.BROKER_NOT_AVAILABLE, errorMessage: agent.message };
+  return agent.handle(request);
 }

@@ -17,6 +17,7 @@ import type { LocalCluster } from "../local-cluster";
 import { messageOf, MirrorError } from "../mirror-error";
 import { followingTopics, nameOf, partitionsOf } from "../mirrored-partitions";
 import { keepSchemaTopic } from "../schemas/keep-schema-topic";
+import { standbyReports } from "../services/report-to-source";
 import { Source } from "../source/source";
 import { credentialNotes, readStoredSource, toStoredSource } from "../source/stored-source";
 import { stopReasons } from "../supervise/decline-reasons";
@@ -27,6 +28,7 @@ import { describeMirror } from "./status";
 
 const QUIET_MS = 10_000;
 const LAST_ACLS_MS = 1_000;
+const LAST_REPORT_MS = 5_000;
 /** A forwarded write waits for the mirror, so a larger lag would make it time out. */
 const CUTOVER_LAG_MS_MAX = 5_000;
 
@@ -46,7 +48,10 @@ export async function handleRequest(local: LocalCluster, request: MirrorRequest)
 }
 
 async function respond(local: LocalCluster, request: MirrorRequest): Promise<MirrorResponse> {
-  assert(request.action !== "check", "the gateway responds to checks");
+  assert(
+    request.action !== "check" && request.action !== "report" && request.action !== "forget-standby",
+    "the gateway responds to the requests about its own standbys",
+  );
   if (request.action === "describe") {
     const all = [...mirrorsOf(local.image).values()].sort((a, b) => (a.name < b.name ? -1 : 1));
     const mirrors = request.name === undefined ? all : [await mirrorNamed(local, request.name)];
@@ -69,7 +74,7 @@ async function mirrorNamed(local: LocalCluster, name: string): Promise<Mirror> {
 
 async function change(
   local: LocalCluster,
-  request: Exclude<MirrorRequest, { action: "describe" | "check" }>,
+  request: Exclude<MirrorRequest, { action: "describe" | "check" | "report" | "forget-standby" }>,
 ): Promise<MirrorPreview | void> {
   const { name } = request;
   switch (request.action) {
@@ -97,9 +102,7 @@ async function change(
     case "resync":
       return resync(local, await mirrorNamed(local, name), request.topic);
     case "delete":
-      return keepSchemaTopic(local, name, () =>
-        local.change(name, { kind: "delete", deletesTopics: !!request.deletesTopics }),
-      );
+      return remove(local, name, !!request.deletesTopics);
     default:
       return local.change(name, { kind: request.action });
   }
@@ -147,6 +150,24 @@ async function update(local: LocalCluster, { name, source, options }: Request<"u
     });
   }
   await local.change(name, { kind: "update", source: source && (await toStoredSource(local, source)), options });
+}
+
+/** The source's connectors would otherwise wait for this standby at their next start. */
+async function remove(local: LocalCluster, name: string, deletesTopics: boolean): Promise<void> {
+  const mirror = mirrorsOf(local.image).get(name);
+  const reports = mirror ? standbyReports(local.image, mirror).filter(({ state }) => state === "following") : [];
+  const settings = reports.length > 0 ? await readStoredSource(local, name).catch(() => undefined) : undefined;
+  await keepSchemaTopic(local, name, () => local.change(name, { kind: "delete", deletesTopics }));
+  if (settings === undefined) return;
+  const reporting = withSource(settings, mirror!.sourceClusterId, async ({ admin }) => {
+    for (const each of reports)
+      await admin.mirror({ action: "report", report: { ...each, state: "deleted", confirms: 0 } });
+  });
+  await within(
+    LAST_REPORT_MS,
+    reporting.catch(() => undefined),
+    undefined,
+  );
 }
 
 async function checkPatterns(local: LocalCluster, name: string, patterns: readonly string[]): Promise<void> {

@@ -27,6 +27,13 @@ import { followDeletions, followRecreated, reportEndsOfStopped } from "./stopped
 const CONFIG_ROUNDS = 5;
 const FAILURES_MAX = 20;
 const CHANGES_AT_ONCE = 16;
+const NO_TOPICS: MirrorNote = {
+  level: "info",
+  kind: "topic",
+  subject: "",
+  message: "The source has no topic that the mirror selects. New ones will be copied.",
+  isEmpty: true,
+};
 
 /** Gives a mirror the topics, partitions and settings of its source. A note of level `problem` names what it lacks. */
 export class TopicFollower {
@@ -65,6 +72,7 @@ export class TopicFollower {
       ...infoAbout(deselected, "topic", (list) => {
         return `These topics are no longer selected, but are still copied: ${list}. End that with moldau mirror failover ${name} --topic.`;
       }),
+      ...(names.length === 0 ? [NO_TOPICS] : []),
       ...localOnlyNotes(this.session, new Set(atSource)),
       ...overrideNotes(local.image, name),
       ...this.#configNotes,

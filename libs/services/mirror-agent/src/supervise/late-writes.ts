@@ -1,5 +1,5 @@
 // After a takeover: the records of the source that this cluster lacks.
-import { countText, KafkaError } from "@moldau/base";
+import { countText, isSetAsideTopic, KafkaError } from "@moldau/base";
 import type { MirrorNote } from "@moldau/extensions";
 import { handoverOf, isFollowing, isOwnProducerId, type TopicOfMirror, topicsOfMirror } from "@moldau/metadata";
 import { selectsTopic } from "@moldau/mirror";
@@ -55,7 +55,7 @@ async function notesOnNewPartitions(
     if (errorCode !== KafkaError.NONE || !selectsTopic(mirror.options, topic)) return [];
     const here = local.image.topicsByName.get(topic);
     // The source has saved these records in a failback, and reports them itself.
-    if (/\.unmirrored-\d+$/.test(topic)) return [];
+    if (isSetAsideTopic(topic)) return [];
     return [...partitions.keys()].slice(here?.partitions.length ?? 0).map((partition) => ({ topic, partition }));
   });
   const [starts, ends] = [await source.offsets(absent, "start"), await source.offsets(absent, "end")];

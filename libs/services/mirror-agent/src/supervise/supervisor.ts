@@ -10,6 +10,7 @@ import { OffsetHistory } from "../groups/offset-history";
 import { messageOf, MirrorError } from "../mirror-error";
 import { Periodic } from "../periodic";
 import { followSchemas } from "../schemas/follow-schemas";
+import { reportToSource } from "../services/report-to-source";
 import { reviewFailover } from "../services/review-failover";
 import type { Session, Task } from "../session";
 import { brokerSettingNotes } from "./broker-settings";
@@ -31,6 +32,7 @@ const SUBJECTS: Record<MirrorTask, { kind: MirrorNote["kind"]; what: string }> =
   settings: { kind: "config", what: "The settings of the brokers could not be compared" },
   schemas: { kind: "schema", what: "The schemas could not be checked" },
   handover: { kind: "write", what: "The source could not be checked for later writes" },
+  standby: { kind: "config", what: "The source could not be told which cluster runs the connectors" },
 };
 
 /** The work of a mirror that one gateway does for the cluster, until the signal of its session is aborted. */
@@ -80,6 +82,7 @@ export class Supervisor {
     this.#steps = [
       every(STEP_RETRY_MS, () => this.#promote()),
       handovers,
+      every(intervalMs, () => this.#note("standby", () => reportToSource(session)), intervalMs / 4),
       every(STEP_RETRY_MS, () => reviewFailover(session, history)),
     ];
   }

@@ -168,7 +168,7 @@ export const extensionCalls = {
     },
     // A preview needs Alter too, because it makes the gateway connect to an address.
     permission: ({ action }) =>
-      action === "check" ? "filtered" : action === "describe" ? DESCRIBE_CLUSTER : ALTER_CLUSTER,
+      action === "check" ? "filtered" : action === "describe" || action === "report" ? DESCRIBE_CLUSTER : ALTER_CLUSTER,
   }),
   /** Describes or changes tenants. The handler shows a tenant's user only its own tenant, and lets it change nothing. */
   tenants: call<TenantRequest, TenantResponse>({

@@ -77,10 +77,22 @@ const options = optional(
     deletedTopics: optional(
       is("stop, keep or delete", (value) => value === "stop" || value === "keep" || value === "delete"),
     ),
+    primaryWaits: flag,
     schemaTopic: optional(nullable(topic)),
     bytesPerSecondMax: optional(nullable(integer(1, Number.MAX_SAFE_INTEGER))),
   }),
 );
+const report = object({
+  clusterId: is("a cluster's id", (value) => isText(value) && /^[!-~]{1,100}$/.test(value)),
+  mirror: name,
+  topicId: is("a topic's id", isText),
+  state: is(
+    "following, taken-over or deleted",
+    (value) => value === "following" || value === "taken-over" || value === "deleted",
+  ),
+  primaryWaits: is("true or false", (value) => typeof value === "boolean"),
+  confirms: optional(integer(0, Number.MAX_SAFE_INTEGER)),
+});
 const newMirror = { name, source, options, isFailback: flag, isStandby: flag };
 
 const ACTIONS: Readonly<Record<MirrorRequest["action"], Fields>> = {
@@ -94,7 +106,10 @@ const ACTIONS: Readonly<Record<MirrorRequest["action"], Fields>> = {
   "cancel-cutover": { name },
   promote: { name, quietMs: optional(integer(0, QUIET_MS_MAX)), isForced: flag, topics: optional(patterns) },
   standby: { name },
+  "hand-back": { name },
   check: {},
+  report: { report },
+  "forget-standby": { name: optional(name) },
   failover: { name, topics: optional(texts) },
   resync: { name, topic },
   delete: { name, deletesTopics: flag },

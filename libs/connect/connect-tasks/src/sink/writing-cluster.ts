@@ -1,0 +1,24 @@
+import { hasCode, KafkaError } from "@moldau/base";
+import { createAdmin } from "@moldau/client";
+import type { WritingCluster } from "@moldau/connect";
+import { unlessForbidden } from "../connector/failures";
+import type { ThreadServices } from "../thread/scope";
+
+/** It asks as the worker, because a connector's own principal may not know the worker's topics. */
+export async function writingClusterOf({ client, configTopic }: ThreadServices): Promise<WritingCluster | undefined> {
+  if (configTopic === undefined) return undefined;
+  const admin = createAdmin(client);
+  const ask = async () => {
+    const { term } = await admin.mirror({ action: "check", topic: configTopic });
+    return { clusterId: (await admin.describeCluster()).clusterId, sinceMs: 0, replaces: [], ...term };
+  };
+  try {
+    return await unlessForbidden(ask());
+  } catch (error) {
+    const { UNSUPPORTED_VERSION, INVALID_REQUEST, CLUSTER_AUTHORIZATION_FAILED } = KafkaError;
+    if (hasCode(error, UNSUPPORTED_VERSION, INVALID_REQUEST, CLUSTER_AUTHORIZATION_FAILED)) return undefined;
+    throw error;
+  } finally {
+    await admin.close();
+  }
+}

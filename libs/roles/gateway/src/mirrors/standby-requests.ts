@@ -1,0 +1,110 @@
+// The requests that decide which cluster runs a service: a service's check, a standby's report, and an operator's decision.
+import { KafkaError, type KafkaErrorCode } from "@moldau/base";
+import type { StandbyReport } from "@moldau/extensions";
+import type { MirrorOutcome } from "@moldau/host";
+import {
+  isNews,
+  isReadOnly,
+  type MetadataImage,
+  mirroredTopicOf,
+  mirrorsOf,
+  needsQuestion,
+  questionOf,
+  type StandbyChange,
+  standbyKeyOf,
+  standbysOf,
+  storedDocuments,
+  type TopicImage,
+} from "@moldau/metadata";
+import { AclOperation } from "@moldau/security";
+import type { Gateway } from "../gateway";
+import { TOPIC } from "../requests/authorization";
+import type { Call } from "../requests/call";
+
+const { connectorWriters } = storedDocuments;
+const CALL_MS = 10_000;
+
+export async function checkService(
+  { requester }: Call,
+  gateway: Gateway,
+  request: { topic: string; asksStandbys?: boolean },
+): Promise<MirrorOutcome> {
+  const topic = gateway.image.topicsByName.get(request.topic);
+  if (!topic || !gateway.access.allows(requester, AclOperation.DESCRIBE, TOPIC, topic.name, { quiet: true }))
+    return { response: { mirrors: [] } };
+  if (request.asksStandbys === true && needsQuestion(gateway.image, topic.id)) {
+    const failure = await send(gateway, { kind: "ask-standbys", topicId: topic.id });
+    // Controllers that were rolled back keep the standbys, but no longer update them.
+    if (failure?.errorCode === KafkaError.UNSUPPORTED_VERSION) return { response: { mirrors: [] } };
+    if (failure) return failure;
+  }
+  const { image } = gateway.context.observer;
+  const standbys = standbysOf(image, topic.id);
+  return {
+    response: {
+      mirrors: [],
+      heldBy: holderOf(image, topic),
+      term: connectorWriters.term.read(image, topic.id),
+      ...(standbys.length > 0 && { standbys, question: questionOf(image, topic.id) }),
+    },
+  };
+}
+
+/** The mirror for whose takeover a service with its state in this topic has to wait. */
+function holderOf(image: MetadataImage, topic: TopicImage): string | undefined {
+  const mirrored = mirroredTopicOf(image, topic.id);
+  const mirror = mirrored && mirrorsOf(image).get(mirrored.mirror);
+  return isReadOnly(mirrored) || mirror?.awaitsReview || mirror?.isHandingBack ? mirrored!.mirror : undefined;
+}
+
+/** A principal that may read the topic has the connectors' passwords, so it gains no access to their targets here. */
+export async function acceptReport(
+  { requester }: Call,
+  gateway: Gateway,
+  report: StandbyReport,
+): Promise<MirrorOutcome> {
+  const { image, access } = gateway;
+  const topic = image.topicsById.get(report.topicId);
+  if (topic && !access.allows(requester, AclOperation.READ, TOPIC, topic.name))
+    return { errorCode: KafkaError.TOPIC_AUTHORIZATION_FAILED, errorMessage: "A standby needs Read on its topics." };
+  if (!topic || !isNews(image, report)) return { response: { mirrors: [] } };
+  if (report.confirms === undefined) return { response: { mirrors: [], question: questionOf(image, topic.id) } };
+  return (await send(gateway, { kind: "standby-report", report })) ?? { response: { mirrors: [] } };
+}
+
+export async function forgetStandbys(gateway: Gateway, mirror: string | undefined): Promise<MirrorOutcome> {
+  const { image } = gateway;
+  const known = connectorWriters
+    .ids(image)
+    .flatMap((topicId) => standbysOf(image, topicId))
+    .filter((each) => each.mirror === (mirror ?? each.mirror));
+  const standbys = [...new Map(known.map((each) => [standbyKeyOf(each), each])).values()];
+  return (await send(gateway, { kind: "forget-standbys", mirror })) ?? { response: { mirrors: [], standbys } };
+}
+
+/** Resolves with the error, or with undefined when the image shows the change. */
+async function send(
+  { context: { peers, observer, nodeId } }: Gateway,
+  change: StandbyChange,
+): Promise<{ errorCode: KafkaErrorCode; errorMessage: string } | undefined> {
+  const unknown = { errorCode: KafkaError.REQUEST_TIMED_OUT, errorMessage: "The controller did not respond." };
+  try {
+    const { errorCode, errorMessage, metadataOffset } = await peers
+      .controller()
+      .changeMirror(
+        { name: "", change: JSON.stringify(change) },
+        { traceparent: "", deadlineMs: CALL_MS, callerNodeId: nodeId },
+      );
+    if (errorCode === KafkaError.NOT_CONTROLLER) return unknown;
+    if (errorCode === KafkaError.RESOURCE_NOT_FOUND)
+      return {
+        errorCode: KafkaError.UNSUPPORTED_VERSION,
+        errorMessage: "This needs release 0.6 on the controllers. Upgrade them first.",
+      };
+    if (errorCode !== KafkaError.NONE) return { errorCode: errorCode as KafkaErrorCode, errorMessage };
+    await observer.waitFor(metadataOffset, CALL_MS);
+    return undefined;
+  } catch {
+    return unknown;
+  }
+}
