@@ -102,7 +102,10 @@ export function connectCommands(program: Command, session: Session): Command {
     .command("copy")
     .description("copy a database into another, verify it, and keep it up to date")
     .argument("<source-url>", SOURCE_HELP)
-    .argument("<target-url>", "the same for the copy; env MOLDAU_TARGET_PASSWORD")
+    .argument(
+      "<target-url>",
+      "the same for the copy; env MOLDAU_TARGET_PASSWORD. Or Parquet files: file:///DIRECTORY, s3://BUCKET/PREFIX",
+    )
     .option("--url <url>", URL_HELP)
     .option("--name <name>", "the prefix of the connectors and topics; the default is SOURCE-to-TARGET")
     .option("--table <name>", "copy only this table; repeat it", collect)
@@ -122,6 +125,7 @@ export function connectCommands(program: Command, session: Session): Command {
           "exit status 1 unless all tables are equal",
         ],
         ["moldau connect copy $SHOP $REPORTS --table orders --table items", "two tables"],
+        ["moldau connect copy $SHOP s3://lake/shop", "Parquet files, with a folder for each table"],
         ["moldau connect copy $SHOP $REPORTS --print resources", "files for moldau apply"],
       ]),
     )

@@ -1,13 +1,19 @@
 // `moldau connect copy` between real databases, the states of tables through migrations, and what capture must not do to its source.
 import assert from "node:assert/strict";
+import { existsSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
 import { isDeepStrictEqual } from "node:util";
+import { DuckDBInstance } from "@duckdb/node-api";
 import { createAdmin } from "@moldau/client";
-import { freePort, until } from "@moldau/e2e-support";
+import { testSink, type WritingCluster } from "@moldau/connect";
+import { jdbcSink } from "@moldau/connectors-jdbc";
+import { eventually, freePort, until } from "@moldau/e2e-support";
 import { launcher, type LocalCluster, Program, startLocalCluster } from "../../../support/cluster";
 import { ConnectApi } from "../../../support/connect/connect-api";
 import { findMysql, MysqlServer } from "../../../support/connect/mysql-server";
 import { findPostgres, PostgresServer } from "../../../support/connect/postgres-server";
-import { describeUnless } from "../../../support/suites";
+import { describeUnless, temporaryFolder } from "../../../support/suites";
 import { readTopic } from "../model/life/new-reader";
 
 const SCHEMA = `CREATE TABLE users (id int PRIMARY KEY, login varchar(9) UNIQUE, zip int, note varchar(9) NOT NULL);
@@ -23,11 +29,13 @@ describeUnless(!(findPostgres() && findMysql("mariadb")) && "PostgreSQL or Maria
   let mariadb: MysqlServer;
   let api: ConnectApi;
   let url: string;
+  let lake: string;
 
   beforeAll(async () => {
     const port = await freePort();
     api = new ConnectApi((url = `http://127.0.0.1:${port}`));
     const args = ["--connect-port", String(port), "--registry-port", String(await freePort()), "--sql-port", "0"];
+    args.push("--connect-allow", (lake = temporaryFolder("lake")));
     [cluster, postgres, mariadb] = await Promise.all([
       startLocalCluster({ args, config: { "group.initial.rebalance.delay.ms": 0, "log.cleaner.backoff.ms": 500 } }),
       PostgresServer.start(),
@@ -138,6 +146,94 @@ describeUnless(!(findPostgres() && findMysql("mariadb")) && "PostgreSQL or Maria
       { v: "0010 -30:00:01" },
     ]);
   });
+
+  test("columns keep their types through migrations, and a rejected row stops only its table", async () => {
+    const [from, to] = [await database(postgres, "typed"), await database(postgres, "same")];
+    await from.query(`CREATE TYPE mood AS ENUM ('sad', 'glad'); CREATE TYPE address AS (street text, zip int);
+      CREATE EXTENSION citext; CREATE EXTENSION hstore; CREATE TABLE others (id int PRIMARY KEY, home address);
+      CREATE TABLE things (code varchar(4) PRIMARY KEY, tags jsonb, items jsonb[], open int4multirange, place point, host inet,
+        price numeric(6, 2), pad char(3), at timestamptz(3), flags bit(3), feeling mood, moods mood[], mail citext, pairs hstore);
+      INSERT INTO things VALUES ('a', '{"vip": true}', ARRAY['{"sku": 7}'::jsonb], '{[9,12)}', '(1,2)', '::1',
+        1.5, 'x', now(), '010', 'sad', '{glad}', 'Ada@x', 'a=>b');
+      INSERT INTO others VALUES (1, ('Main', 5))`);
+    const types =
+      "SELECT attname, format_type(atttypid, atttypmod) FROM pg_attribute WHERE attrelid = 'things'::regclass ORDER BY attnum";
+    const expectSame = async (): Promise<void> => {
+      await copy(0, from.url, to.url);
+      for (const sql of [
+        types,
+        "SELECT t::text FROM things t ORDER BY feeling, code",
+        "SELECT home::text FROM others ORDER BY id",
+      ])
+        assert.deepEqual(await to.query(sql), await from.query(sql));
+    };
+    await expectSame();
+    await from.query("ALTER TYPE mood ADD VALUE 'calm' BEFORE 'glad'");
+    await from.query(`ALTER TABLE things ALTER code TYPE varchar(9), ALTER price TYPE numeric(9, 3), ALTER host TYPE text,
+        ALTER flags TYPE bit(5), ADD extra jsonb DEFAULT '{}';
+      INSERT INTO things (code, host, price, flags, feeling) VALUES ('longer', 'none', 123456.789, '10101', 'calm'), ('b', NULL, 1, NULL, 'glad')`);
+    await expectSame();
+
+    await to.query("ALTER TABLE others ADD CONSTRAINT small CHECK (id < 2)");
+    await from.query("INSERT INTO others VALUES (2); UPDATE things SET price = 7");
+    assert.match(await copy(1, from.url, to.url), /public\.others .*check constraint "small".*Equal: 1 of 2 tables/s);
+    await to.query("ALTER TABLE others DROP CONSTRAINT small");
+    await expectSame();
+    await until("the incident is resolved", async () => (await incidentsOf("typed")).length === 0, WAIT);
+  });
+
+  test.each(["postgresql", "mariadb"])("Parquet files give the tables of %s with the manual's query", async (kind) => {
+    const from = await database(kind === "mariadb" ? mariadb : postgres, `parquet_${kind}`);
+    const folder = join(lake, kind);
+    await from.query(`${SCHEMA}; ${ROWS}`);
+    await copy(0, from.url, pathToFileURL(folder).href, "--no-wait");
+    await until("the first file", () => existsSync(folder), WAIT);
+    await from.query(
+      "DELETE FROM users WHERE id = 2; UPDATE orders SET total = 3.25; ALTER TABLE orders ADD note int DEFAULT 7",
+    );
+    const manual = readFileSync(join(__dirname, "../../../../docs/connect/copies.md"), "utf8");
+    const query = /```sql\n(SELECT \* EXCLUDE[^`]+)/
+      .exec(manual)![1]!
+      .replace("/srv/lake/public", join(folder, kind === "mariadb" ? "parquet_mariadb" : "public"));
+    const duckdb = await (await DuckDBInstance.create()).connect();
+    await eventually(async () => {
+      const rows = await duckdb.runAndReadAll(`SELECT concat_ws(' ', id, total, due, note) FROM (${query})`);
+      assert.deepEqual(rows.getRows(), [["1 3.25 2026-03-04 7"]]);
+    }, WAIT).finally(() => duckdb.closeSync());
+    assert.match(await copy(0, from.url, pathToFileURL(folder).href), /Equal: 3 of 3 tables/);
+  });
+
+  test.each(["postgresql", "mariadb"])(
+    "a sink that has moved to another cluster fences the former one in %s",
+    async (kind) => {
+      const server = kind === "mariadb" ? mariadb : postgres;
+      const to = await database(server, `fenced_${kind}`);
+      const config = {
+        "connection.url": `jdbc:${kind}://${server.host}:${server.port}/fenced_${kind}`,
+        "connection.user": server.user,
+        "connection.password": server.password,
+        ...{ "insert.mode": "upsert", "pk.mode": "record_value", "pk.fields": "id", "table.name.format": "t" },
+        ...{ "auto.create": true, "constraint.handling.mode": "source" },
+      };
+      const sinkAt = (writer: WritingCluster) =>
+        testSink(
+          { ...jdbcSink, start: (context) => jdbcSink.start({ ...context, writingCluster: async () => writer }) },
+          { config },
+        );
+      const primary = { clusterId: "a", sinceMs: 0, replaces: [] as string[] };
+      const [a, b] = [await sinkAt(primary), await sinkAt({ clusterId: "b", sinceMs: 1, replaces: ["a"] })];
+      const write = (sink: typeof a, id: number) => sink.put([{ value: { id } }]);
+      await write(a, 1);
+      await write(b, 2);
+      // The second attempt has a new connection.
+      for (const id of [3, 4]) await assert.rejects(write(a, id), /The cluster b has taken this connector over/);
+      Object.assign(primary, { sinceMs: 2, replaces: ["b"] });
+      await write(a, 5);
+      await assert.rejects(write(b, 6), /The cluster a has taken/);
+      await Promise.all([a.close(), b.close()]);
+      assert.match(JSON.stringify(await to.query("SELECT sum(id) AS total FROM t")), /"total":"?8\b/);
+    },
+  );
 
   test("a time keeps its offset, and a table without events is not called equal", async () => {
     const [from, to] = [await database(postgres, "clocks"), await database(postgres, "zoneless")];

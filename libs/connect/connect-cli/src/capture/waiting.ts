@@ -21,6 +21,9 @@ export async function runningStatus(api: WorkerApi, name: string): Promise<Statu
   if (status === undefined) throw new CliError(`the connector ${name} was deleted`);
   if (/PAUSED|STOPPED/.test(status.connector.state))
     throw new CliError(`the connector ${name} is not running; run moldau connect resume ${name}`);
+  // The worker explains only a wait that needs an operator.
+  const held = status.tasks.find(({ state, trace }) => state === "UNASSIGNED" && trace);
+  if (held) throw new CliError(`the connector ${name} is not running: ${printable(held.trace!)}`);
   return status;
 }
 

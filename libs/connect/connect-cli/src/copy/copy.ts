@@ -10,6 +10,7 @@ import { type Overview, printable, type TableStatus, type Verification } from ".
 import { ResponseError, WorkerApi } from "../worker-api";
 import { ensureConnectors, printedConfigs } from "./connectors";
 import { type Config, planCopy, resourceOf } from "./plan";
+import { parseTarget } from "./target";
 
 export interface CopyOptions {
   readonly url?: string;
@@ -47,7 +48,7 @@ export async function copy(
   const wanted = options.table ?? [];
   const plan = planCopy({
     source: parseDatabaseUrl(urls.source, "source", env),
-    target: parseDatabaseUrl(urls.target, "target", env),
+    target: parseTarget(urls.target, env),
     name: options.name,
     tables: wanted,
   });

@@ -1,12 +1,13 @@
 import { parseDatabaseUrl } from "@moldau/admin-kit";
 import { parseConnectorFile } from "../connector-file";
 import { planCopy, resourceOf } from "./plan";
+import { parseTarget } from "./target";
 
 const env = { MOLDAU_TARGET_PASSWORD: "007" };
 const planOf = (source: string, target: string, ...tables: string[]) =>
   planCopy({
     source: parseDatabaseUrl(source, "source", env),
-    target: parseDatabaseUrl(target, "target", env),
+    target: parseTarget(target, env),
     tables,
   });
 
@@ -35,3 +36,18 @@ it.each([
 ])("rejects the source %s", (source, message) => {
   expect(() => planOf(source, "mysql://etl@localhost/reports")).toThrow(message);
 });
+
+it.each([
+  ["file:///srv/my%20lake/", { name: "shop-to-my_lake-sink", directory: "/srv/my lake/", "topics.dir": "" }],
+  ["file:///D:/lake", { directory: "D:/lake" }],
+  ["s3://data/a/b/?region=eu-west-1", { "s3.bucket.name": "data", "topics.dir": "a/b", "s3.region": "eu-west-1" }],
+])("writes Parquet files to %s", (target, keys) => {
+  expect(planOf("mysql://app@db/shop", target).sink).toMatchObject({ ...keys, "format.class": "ParquetFormat" });
+});
+
+it.each(["file://lake", "file:lake", "s3:///lake", "s3://key:secret@lake", "s3://lake?acl=x"])(
+  "rejects the target %s",
+  (target) => {
+    expect(() => planOf("mysql://app@db/shop", target)).toThrow(/^(?!.*secret).*must have the form file/);
+  },
+);

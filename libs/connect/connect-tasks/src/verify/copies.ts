@@ -120,8 +120,13 @@ export async function topicCopy(
   };
 }
 
-export function checkSink({ plugin, name, common }: Connector, topic: string): void {
-  if (plugin.kind !== "sink" || !plugin.openCopy) throw new ConfigError(`The connector ${name} is not a JDBC sink.`);
+export function canBeRead({ plugin }: Connector): boolean {
+  return plugin.kind === "sink" && plugin.openCopy !== undefined;
+}
+
+export function checkSink(sink: Connector, topic: string): void {
+  const { name, common } = sink;
+  if (!canBeRead(sink)) throw new ConfigError(`The connector ${name} is not a JDBC sink.`);
   if (!readsTopic(common, topic)) throw new ConfigError(`The connector ${name} does not read the topic ${topic}.`);
 }
 

@@ -5,13 +5,14 @@
 import { statfs } from "node:fs/promises";
 import { isDeepStrictEqual } from "node:util";
 import { ConfigError, formatJson, type Position, type TableReader } from "@moldau/connect";
+import { incidentKeyOf } from "@moldau/problems";
 import type { Verification } from "../api";
 import { type Connector, openConnector } from "../connector/connector";
 import { partitionName, partitionsOf, type Range, rangesOf, readRanges } from "../connector/topics";
 import { openTable } from "../jobs/snapshot";
 import type { InputOf } from "../messages";
 import { isState, OffsetStore } from "../source/offset-store";
-import { checkSink, type Copy, type Sample, TableChangedError, tableCopy, topicCopy } from "./copies";
+import { canBeRead, checkSink, type Copy, type Sample, TableChangedError, tableCopy, topicCopy } from "./copies";
 import { type Entry, RowFiles } from "./row-files";
 
 export interface CompareOptions {
@@ -35,6 +36,8 @@ export interface CompareOptions {
 
 const POLL_MS = 500;
 const STALL_MS = 60_000;
+/** By then, a sink has tried a bad record again, and has resolved its incident if the cause is gone. */
+const BLOCKED_MS = 20_000;
 
 export async function verify(
   source: Connector,
@@ -54,7 +57,9 @@ export async function verify(
 
 export async function compare(source: Connector, options: CompareOptions): Promise<Verification> {
   const { scope, admin, clients, transform } = source;
-  const { table, name, sink, untilStored, onProgress } = options;
+  const { table, name, untilStored, onProgress } = options;
+  // The files of a copy are not read back, so the topic from which they were written stands for them.
+  const sink = options.createsTable && options.sink && !canBeRead(options.sink) ? undefined : options.sink;
   const sample = await sampleOf(source, table);
   if (sample === undefined) throw new ConfigError(`${name} has no rows to compare.`);
   const { topic } = sample.transformed;
@@ -69,7 +74,7 @@ export async function compare(source: Connector, options: CompareOptions): Promi
   if (sink) checkSink(sink, topic);
   const before = await caughtUp();
   options.onRanges?.(before);
-  if (sink) await untilWritten(sink, before);
+  if (options.sink) await untilWritten(options.sink, before);
   const copy = await (sink
     ? tableCopy({ source, sink }, sample)
     : (options.copyOf?.(sample) ?? topicCopy(source, sample)));
@@ -140,6 +145,7 @@ function untilCaptured(source: Connector, isReached: (offset: Position) => boole
 
 function untilWritten(sink: Connector, ranges: readonly Range[]): Promise<void> {
   const { admin, clients, scope } = sink;
+  const beganMs = performance.now();
   return untilCaughtUp(sink, async () => {
     const committed = new Map(
       (await admin.committedOffsets(clients.consumer.groupId)).map((each) => [partitionName(each), each.offset]),
@@ -149,9 +155,22 @@ function untilWritten(sink: Connector, ranges: readonly Range[]): Promise<void> 
       start: Math.max(range.start, committed.get(partitionName(range)) ?? 0),
     }));
     // What is left may be only the markers of transactions.
-    for await (const _records of readRanges(clients.consumer, left, scope.signal)) return JSON.stringify(left);
+    for await (const _records of readRanges(clients.consumer, left, scope.signal)) {
+      if (performance.now() - beganMs > BLOCKED_MS) await throwIfBlocked(sink, left);
+      return JSON.stringify(left);
+    }
     return undefined;
   });
+}
+
+/** Such a sink keeps running, so its status does not show the cause. */
+async function throwIfBlocked({ name, admin, common }: Connector, partitions: readonly Range[]): Promise<void> {
+  if (!common["errors.isolate.partitions"]) return;
+  const keys = partitions.map((each) => incidentKeyOf("blocked-partition", { subject: partitionName(each) }));
+  const blocked = (await admin.describeWorkloads({ withIncidents: true }))?.workloads
+    .flatMap((each) => (each.kind === "connector" && each.name === name ? each.incidents : []))
+    .find(({ key }) => keys.includes(key));
+  if (blocked) throw new Error(`${blocked.message} ${blocked.repair}`);
 }
 
 /** `lagging` returns the connector's position for as long as that is behind. */

@@ -2,6 +2,7 @@
 import { shellWord } from "@moldau/base";
 import {
   ConnectConfigKey,
+  isCapture,
   isRunBy,
   targetStateRecord,
   taskCommitRecord,
@@ -47,7 +48,7 @@ export function* reviewConnectors(
     const stopped: string[] = [];
     for (const [name, config] of connectors) {
       const source = sources.get(name);
-      if (source && cluster.isTakeover && config.get("capture")?.trim().toLowerCase() === "true") {
+      if (source && cluster.isTakeover && isCapture(Object.fromEntries(config))) {
         findings.workloads.push({ kind: "connector", name, isStopped: false, isSelfRepairing: true });
         continue;
       }

@@ -17,6 +17,11 @@ export interface Stage extends Cluster {
   readonly subject: Subject;
   /** Kills the process of the cluster and its worker, and starts it again. */
   crash(): Promise<void>;
+  /**
+   * Gives the cluster a standby, which loses its link during `whileLinked`. After `whileCutOff`, the cluster is killed, and
+   * the standby takes its place on the stage. Resolves with the names of the workloads that the failover has stopped.
+   */
+  failOver(steps: Record<"whileLinked" | "whileCutOff", () => Promise<unknown>>): Promise<string[]>;
 }
 
 const EVENTS = 10;
@@ -82,6 +87,8 @@ export class Life {
         await this.execute(workload.transaction());
         await this.check();
       }
+      // A second cluster takes longer than all other events together.
+      if (this.seed % 3 === 2) await this.failOver();
       await this.remove({ keepsTopics: false });
     } finally {
       await stage.api.request("DELETE", `/captures/${this.name}?force=true`);
@@ -171,6 +178,27 @@ export class Life {
     await this.write();
     await work();
     await this.stage.api.call("PUT", `/connectors/${this.name}/resume`);
+  }
+
+  /** The standby lacks the last commits, whose log the database may have discarded. */
+  private async failOver(): Promise<void> {
+    const { stage } = this;
+    this.trace.push("-- failover to a standby with lag");
+    const stopped = await stage.failOver({
+      whileLinked: () => this.write(),
+      whileCutOff: async () => {
+        await this.write();
+        await this.check();
+        await this.checkMarks();
+      },
+    });
+    assert.deepEqual(stopped, []);
+    // The topics were cut off at different moments, so the copied marks need not fit them.
+    this.firstNewMark = (await readMarks(stage, this.name)).length;
+    for (let round = 0; round < 2; round++) {
+      await this.write();
+      await this.check();
+    }
   }
 
   private async loseLog(): Promise<void> {

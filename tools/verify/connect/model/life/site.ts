@@ -1,0 +1,46 @@
+// A cluster with its registry and its Connect worker, in one process.
+import assert from "node:assert/strict";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { createAdmin } from "@moldau/client";
+import { freePorts, launcher, Program, startLocalCluster, until } from "../../../../support/cluster";
+import { ConnectApi } from "../../../../support/connect/connect-api";
+
+const CONFIG = {
+  "group.initial.rebalance.delay.ms": 0,
+  "log.cleaner.backoff.ms": 300,
+};
+
+export type Site = Awaited<ReturnType<typeof startSite>>;
+
+export async function startSite({ isExactlyOnce }: { isExactlyOnce: boolean }) {
+  const [port, connectPort, registryPort] = (await freePorts(3)) as [number, number, number];
+  const data = mkdtempSync(join(tmpdir(), "moldau-life-"));
+  const args = ["--connect-port", `${connectPort}`, "--registry-port", `${registryPort}`, "--no-sql", "--no-rest"];
+  const workerKeys = join(data, "worker.properties");
+  writeFileSync(workerKeys, isExactlyOnce ? "exactly.once.source.support=enabled" : "");
+  args.push("--connect-config", workerKeys);
+  const start = () => startLocalCluster({ args, port, data: join(data, "cluster"), config: CONFIG });
+  let cluster = await start();
+  const { bootstrap } = cluster;
+  const [api, admin] = [new ConnectApi(`http://127.0.0.1:${connectPort}`), createAdmin({ bootstrap })];
+  return {
+    clients: { bootstrap, api, admin, registryUrl: `http://127.0.0.1:${registryPort}` },
+    output: () => cluster.program.output,
+    async moldau(...words: string[]): Promise<void> {
+      const program = Program.node([launcher, "--bootstrap", bootstrap.join(), ...words]);
+      assert.equal(await program.ended, 0, program.output);
+    },
+    async crash(): Promise<void> {
+      await cluster.stop("SIGKILL");
+      cluster = await start();
+      await until("the worker is back", () => api.isHealthy(), { intervalMs: 200 });
+    },
+    async kill(): Promise<void> {
+      await cluster.stop("SIGKILL");
+      await admin.close();
+      rmSync(data, { recursive: true, force: true });
+    },
+  };
+}
