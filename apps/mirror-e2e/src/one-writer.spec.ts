@@ -140,7 +140,7 @@ step("a takeover does not stop a running primary, but one that returns waits", a
 });
 
 step("a failback gives way to an application, and then ends with the standby following again", async () => {
-  await using application = createConsumer({ ...b.cluster.client, groupId: "application" });
+  await using application = createConsumer({ ...b.cluster.client, groupId: "application", offsetReset: "earliest" });
   await application.subscribe(["orders"]);
   await until(async () => (await application.poll(100)).length > 0);
   await application.commit();

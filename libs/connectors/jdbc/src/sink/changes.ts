@@ -76,6 +76,12 @@ export function rowBefore({ event, valueSchema, keys }: Change): readonly FieldV
   return fieldsOf(event?.before ?? null, fieldSchema(valueSchema, "before")) ?? keys;
 }
 
+/** All fields of the change. The schema of a key lacks the parameters that the same column has in the event's row. */
+export function fieldsWithParameters({ keys, others, valueSchema }: Change): FieldValue[] {
+  const row = fieldSchema(valueSchema, "after");
+  return [...keys.map((key) => ({ ...key, schema: fieldSchema(row, key.name) ?? key.schema })), ...others];
+}
+
 /** @throws DataError */
 export function changeOf(
   record: SinkRecord,

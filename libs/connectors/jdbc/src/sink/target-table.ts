@@ -15,7 +15,7 @@ import {
   type Ties,
 } from "../database/database";
 import { cellOf, columnTypeOf, withoutAvroTypes } from "./cells";
-import type { Change, FieldValue } from "./changes";
+import { type Change, fieldsWithParameters, type FieldValue } from "./changes";
 import { acceptanceOf, type Misfit } from "./column-fit";
 import type { SinkSettings } from "./config";
 import { isUnknownType, sourceTypeOf, SourceTypes } from "./source-types";
@@ -94,7 +94,7 @@ export class TargetTable {
     if (this.fits(change) || (!this.exists && change.kind !== "write")) return;
     if (!this.exists) await this.prepareCreation();
     if (this.evolves || !this.exists)
-      for (const field of [...change.keys, ...change.others].filter((each) => this.isMissing(each)))
+      for (const field of fieldsWithParameters(change).filter((each) => this.isMissing(each)))
         this.newTypes.set(field.name, await this.sourceTypes?.resolve(field));
     const statement = !this.exists
       ? this.createStatement(change)
@@ -175,9 +175,7 @@ export class TargetTable {
   /** For a column that rejects a value, after the source has changed its type. Returns whether anything has changed. */
   async followSourceType(name: string, changes: readonly Change[]): Promise<boolean> {
     const { sourceTypes, database } = this;
-    const fields = changes
-      .flatMap(({ keys, others }) => [...keys, ...others])
-      .filter((field) => this.columnOf(field.name)?.name === name);
+    const fields = changes.flatMap(fieldsWithParameters).filter((field) => this.columnOf(field.name)?.name === name);
     const field = fields.at(-1);
     if (!sourceTypes || !this.evolves || !field?.schema) return false;
     try {
