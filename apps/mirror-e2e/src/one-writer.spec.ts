@@ -8,7 +8,7 @@ import { createConsumer, createProducer } from "@moldau/client";
 import { callerOf, eventually, freePort, until } from "@moldau/e2e-support";
 import { type Site, startTwoClusters } from "./two-clusters";
 
-jest.setTimeout(240_000);
+jest.setTimeout(180_000);
 
 const launcher = join(__dirname, "../../cli/bin/moldau.cjs");
 const folder = mkdtempSync(join(tmpdir(), "moldau-one-writer-"));

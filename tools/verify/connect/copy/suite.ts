@@ -158,19 +158,20 @@ describeUnless(!(findPostgres() && findMysql("mariadb")) && "PostgreSQL or Maria
       INSERT INTO others VALUES (1, ('Main', 5))`);
     const types =
       "SELECT attname, format_type(atttypid, atttypmod) FROM pg_attribute WHERE attrelid = 'things'::regclass ORDER BY attnum";
-    const expectSame = async (): Promise<void> => {
-      await copy(0, from.url, to.url);
-      for (const sql of [
-        types,
-        "SELECT t::text FROM things t ORDER BY feeling, code",
-        "SELECT home::text FROM others ORDER BY id",
-      ])
-        assert.deepEqual(await to.query(sql), await from.query(sql));
-    };
+    const queries = [
+      types,
+      "SELECT t::text FROM things t ORDER BY feeling, code",
+      "SELECT home::text FROM others ORDER BY id",
+    ];
+    const expectSame = () =>
+      eventually(async () => {
+        for (const sql of queries) assert.deepEqual(await to.query(sql), await from.query(sql));
+      }, WAIT);
+    await copy(0, from.url, to.url);
     await expectSame();
     await from.query("ALTER TYPE mood ADD VALUE 'calm' BEFORE 'glad'");
     await from.query(`ALTER TABLE things ALTER code TYPE varchar(9), ALTER price TYPE numeric(9, 3), ALTER host TYPE text,
-        ALTER flags TYPE bit(5), ADD extra jsonb DEFAULT '{}';
+        ALTER flags TYPE bit(5) USING flags::bit(5), ADD extra jsonb DEFAULT '{}';
       INSERT INTO things (code, host, price, flags, feeling) VALUES ('longer', 'none', 123456.789, '10101', 'calm'), ('b', NULL, 1, NULL, 'glad')`);
     await expectSame();
 
