@@ -4,7 +4,7 @@ import { type DatabaseUrl, parseDatabaseUrl, usageError } from "@moldau/admin-ki
 
 type Keys = Record<string, string>;
 
-export interface FileTarget {
+interface FileTarget {
   readonly kind: "files";
   /** The last name in its path, for the default name of the copy. */
   readonly label: string;
