@@ -83,6 +83,15 @@ it("joins a view and a table, with parameters, and with PostgreSQL's names and t
   ]);
 });
 
+it("compares a date with a literal that has a time, and anything with NULL", async () => {
+  const text =
+    "SELECT placed::date BETWEEN '2024-03-02T23:00:00Z' AND '2024-03-03 +01', total = NULL FROM orders ORDER BY placed";
+  expect(await rows(text)).toEqual([
+    [false, null],
+    [true, null],
+  ]);
+});
+
 it("lists the relations and their columns", async () => {
   expect(await rows("SELECT table_catalog, table_name, table_type FROM information_schema.tables ORDER BY 2")).toEqual([
     ["shop", "customers", "BASE TABLE"],

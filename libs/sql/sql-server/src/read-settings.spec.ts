@@ -93,3 +93,9 @@ it("gives the registry the server's own credentials with SASL_INHERIT", async ()
     password: "tea",
   });
 });
+
+it("reads the listener for PostgreSQL's clients", async () => {
+  expect((await read("")).options.postgres).toBeUndefined();
+  expect((await read("moldau.postgres.listener=[::1]:5432")).options.postgres).toEqual({ host: "::1", port: 5432 });
+  await expect(read("moldau.postgres.listener=5432")).rejects.toThrow("expected host:port");
+});

@@ -9,7 +9,9 @@ public class JdbcClient {
       System.out.println("== " + options);
       try (Connection connection = connect(options)) {
         queries(connection);
-        if (options.isEmpty()) metadata(connection.getMetaData());
+        if (!options.isEmpty()) continue;
+        metadata(connection.getMetaData());
+        cancel(connection.createStatement());
       }
     }
   }
@@ -58,6 +60,17 @@ public class JdbcClient {
     }
     connection.rollback();
     connection.setAutoCommit(true);
+  }
+
+  static void cancel(Statement statement) throws SQLException {
+    StringJoiner tables = new StringJoiner(", ");
+    for (int index = 0; index < 24; index++) tables.add("customers c" + index);
+    statement.setQueryTimeout(1);
+    try {
+      statement.executeQuery("SELECT count(*) FROM " + tables);
+    } catch (SQLException error) {
+      System.out.println(error.getSQLState());
+    }
   }
 
   static void metadata(DatabaseMetaData data) throws SQLException {

@@ -36,5 +36,8 @@ export const GRAFANA_QUERIES = [
     FROM orders o JOIN customers c ON c.id = o.customer_id WHERE ${RANGE} GROUP BY 1, 2 ORDER BY "time"`,
   `SELECT floor(extract(epoch from local_time)/0.5)*0.5 AS "time", max(rough) FROM details GROUP BY "time" ORDER BY 1`,
   `SELECT floor((id)/60)*60 AS "time", min(total) FROM orders WHERE id >= 0 AND id <= 1709287200 GROUP BY 1 ORDER BY 1`,
+  `SELECT due AS time, sum(total) AS value FROM orders WHERE due BETWEEN '2024-02-29T09:00:00.123456789Z' AND '2024-03-09T00:00:00Z'
+    GROUP BY due ORDER BY time`,
+  `SELECT extract(epoch from due)::float8 as "time", floor(extract(epoch from due)/86400)*86400 FROM orders WHERE due >= '2024-01-01T10:00:00Z' ORDER BY 1`,
   "SELECT name AS __text, id AS __value FROM customers WHERE country IN ('UK','CZ') AND name LIKE '%' ORDER BY 2",
 ];

@@ -167,7 +167,7 @@ describeUnless(!findPostgres() && "PostgreSQL is not installed")("PostgreSQL's c
   });
 
   describeUnless(lacks("javac", "-version") ? "there is no JDK" : fetchJars(pom, jars))("the JDBC driver", () => {
-    test("both protocols, binary formats, paging and metadata", async () => {
+    test("both protocols, binary formats, paging, metadata and cancellation", async () => {
       const args = [
         "-XX:TieredStopAtLevel=1",
         "-XX:+UseSerialGC",

@@ -62,11 +62,6 @@ function definitionsOf(database: Database): Readonly<Record<string, Definition>>
       "INT",
       (items: Value[], dimension: number) => (dimension === 1 && items.length > 0 ? items.length : null),
     ],
-    array_to_string: [
-      "items ARRAY<STRING>, separator STRING",
-      "STRING",
-      (items: (string | null)[], separator: string) => items.filter((item) => item !== null).join(separator),
-    ],
   };
 }
 

@@ -48,8 +48,6 @@ interface Planned {
 
 type ParameterOf = (number: number, at: Span) => Expression;
 
-/** In the simple protocol, the JDBC driver writes a date with a zone, which PostgreSQL ignores. */
-const ZONED_DATE = /^('\d{4}-\d\d-\d\d) [+-][\d:]+'$/;
 /** The functions that look up relations. */
 const NEEDS_RELATIONS = /to_regclass|pg_get_viewdef/i;
 
@@ -133,11 +131,6 @@ export class Queries {
       );
       return { plan: new StandardQuery(query, inputs, pullContext(context)), session, sql };
     } catch (error) {
-      const isZoned = (part: string) => ZONED_DATE.test(part) && (error as SqlError).reason.includes(part.slice(1, -1));
-      if (error instanceof SqlError && statement.parts.some(isZoned)) {
-        const parts = statement.parts.map((part) => (isZoned(part) ? part.replace(ZONED_DATE, "$1'") : part));
-        return this.planWith({ ...statement, parts }, parameterOf);
-      }
       if (!(error instanceof SqlError) || !error.position || !keepsPositions) throw error;
       const { line, column } = error.position;
       const before = sql.split("\n", line - 1).reduce((sum, each) => sum + each.length + 1, statement.offset);

@@ -53,6 +53,19 @@ function compileBeside(node: Expression, other: Expression, context: Context): O
   return atCompileTime(node.at, () => constant(Types.BIGINT, parseTimestamp(text), node.at));
 }
 
+/** A date with a time, a zone or both. */
+const LONG_DATE = /^(\d{4}-\d\d-\d\d)(?:[T ]\d\d:[\d:.]+)?(?:Z| ?[+-][\d:]+)?$/;
+
+/** As in PostgreSQL, a literal beside a date is a date, whatever follows it. Grafana and the JDBC driver write such literals. */
+function comparable(operands: readonly Operand[], { scope }: Context): readonly Operand[] {
+  const areDates = operands.every(({ type, constant: known }) => type?.kind === "DATE" || typeof known === "string");
+  if (!scope.environment.isStrict || !areDates || !operands.some(({ type }) => type?.kind === "DATE"))
+    return unpadded(operands);
+  return operands.map((each) =>
+    typeof each.constant === "string" ? constant(Types.STRING, each.constant.replace(LONG_DATE, "$1"), each.at) : each,
+  );
+}
+
 function comparisonType(
   operator: ComparisonOperator,
   operands: readonly Operand[],
@@ -85,10 +98,10 @@ function comparisonType(
 
 export function compileComparison(node: ExpressionOf<"comparison">, context: Context): Evaluate {
   const { operator } = node;
-  const operands = unpadded([
-    compileBeside(node.left, node.right, context),
-    compileBeside(node.right, node.left, context),
-  ]);
+  const operands = comparable(
+    [compileBeside(node.left, node.right, context), compileBeside(node.right, node.left, context)],
+    context,
+  );
   const type = comparisonType(operator, operands, node.at, context);
   const { evaluate: left } = coerce(operands[0]!, type);
   const { evaluate: right, constant: known } = coerce(operands[1]!, type);
@@ -114,7 +127,7 @@ export function compileComparison(node: ExpressionOf<"comparison">, context: Con
 
 export function compileBetween(node: ExpressionOf<"between">, context: Context): Evaluate {
   const bounds = [node.low, node.high].map((bound) => compileBeside(bound, node.operand, context));
-  const operands = unpadded([metered(context.compile(node.operand, context), context), ...bounds]);
+  const operands = comparable([metered(context.compile(node.operand, context), context), ...bounds], context);
   const type = comparisonType("<=", operands, node.at, context);
   const [operand, low, high] = operands.map((each) => coerce(each, type).evaluate) as [Evaluate, Evaluate, Evaluate];
   const test = testOf("<=", type, context);
@@ -131,7 +144,7 @@ export function compileBetween(node: ExpressionOf<"between">, context: Context):
 
 export function compileIn(node: ExpressionOf<"in">, context: Context): Evaluate {
   const items = node.list.map((item) => compileBeside(item, node.operand, context));
-  const operands = unpadded([metered(context.compile(node.operand, context), context), ...items]);
+  const operands = comparable([metered(context.compile(node.operand, context), context), ...items], context);
   const [subject, list] = [operands[0]!, operands.slice(1)];
   // PostgreSQL makes an array of several constants, which gives them the type of a `real` operand.
   const isArray = isReal(subject.type) && list.length > 1 && list.every((each) => each.constant !== undefined);
