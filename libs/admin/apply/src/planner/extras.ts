@@ -1,4 +1,5 @@
 // What a declared resource has although no file declares it, and would not have in a new cluster.
+import { convertersOf, isCapture } from "@moldau/extensions";
 import { aclOf, credentialOf, entityOf } from "./names";
 import { type Difference, type Observed, type Resource, type ResourceName, STATE } from "./resource";
 import { isKept, isSame, wantedValue } from "./values";
@@ -15,7 +16,10 @@ export const ACCESS_TYPES = ["user", "quota", "acl"] as const;
 /** `ownedKeys` are compared anyway. The pause of a connector is an operation, and not a setting. */
 export function extraSettings(declared: Resource, observed: Observed, ownedKeys: readonly string[]): Difference[] {
   const { type, implied, sharedKeys = [] } = declared;
+  // The worker chooses and stores the format of a capture.
+  const chosen = type === "connector" && isCapture(declared.fields) ? convertersOf("avro") : {};
   return Object.keys({ ...observed.fields, ...implied })
+    .filter((key) => !Object.hasOwn(chosen, key))
     .filter((key) => !ownedKeys.includes(key) && !sharedKeys.includes(key) && !isKept(type, key) && key !== STATE)
     .map((key) => ({ key, from: observed.fields[key], to: wantedValue(declared, key) }))
     .filter(({ key, from = observed.inherited?.[key], to }) => !isSame(type, { from, to }));

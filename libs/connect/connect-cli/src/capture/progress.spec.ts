@@ -13,7 +13,7 @@ async function outputOf({ isTerminal }: { isTerminal: boolean }): Promise<string
   const written: string[] = [];
   const write = (text: string) => void written.push(text);
   let nowMs = 0;
-  const notes = { write, stream: isTerminal ? { write, columns: 60, rows: 10 } : undefined };
+  const notes = { write, isTerminal, stream: { write, columns: 60, rows: 10 } };
   const progress = new Progress({ terminal: { notes, nowMs: () => (nowMs += 50) } } as unknown as Session);
   for (let done = 0; done < 300; done += isTerminal ? 100 : 1) await progress.show(tablesWith(done));
   return written;

@@ -24,7 +24,7 @@ export class Progress {
     const counts = new Map<string, number>();
     for (const { state } of tables) counts.set(state, (counts.get(state) ?? 0) + 1);
     const summary = `${plural(tables.length, "table")}: ${[...counts].map(([state, count]) => `${count} ${state}`).join(", ")}`;
-    if (terminal.notes.stream) return this.draw(tables, summary);
+    if (terminal.notes.isTerminal && terminal.notes.stream) return this.draw(tables, summary);
     const busy = tables.find(({ isDone, rows, detail }) => !isDone && (rows || detail));
     const text = busy ? `${summary}; ${busy.name}: ${busy.detail ?? plural(busy.rows!, "row")}` : summary;
     if (text === this.summary.text || terminal.nowMs() - this.summary.atMs < SUMMARY_MS) return;
