@@ -46,7 +46,6 @@ const viewFaults: readonly Row[] = [
   ["view-numbers-one-copy", step("top"), "copy < count", "copy < 1"],
   ["view-needs-removal-first", step("result"), "? [after] :", "? [after.slice(-1)] :"],
   ["view-keeps-old-window-values", step("window"), "print(old[i]!) === print(current[j]!)", "true"],
-  ["view-trusts-place-of-full-join", step("join"), "isFull ? undefined", "false ? undefined"],
   [
     "view-ignores-null-in-subquery",
     "sql/src/views/logical/subqueries.ts",

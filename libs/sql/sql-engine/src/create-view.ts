@@ -11,6 +11,7 @@ import {
   formatOf,
   formatStatement,
   materializerOf,
+  parseStatement,
   planView,
   quoteName,
   type Source,
@@ -85,6 +86,8 @@ export async function draftView(statement: StatementOf<"createView">, text: stri
   if (readsCapture(sources) && obstacle !== undefined && !(requested.partitions! > 1))
     session.warn?.(`${quoteName(name.text)} can show a part of a database transaction, because ${obstacle}.`);
   plan.into(sink);
+  // Operators are stored as calls, which nest deeper. A text that servers could not parse must not be stored.
+  parseStatement(select);
   const create = await planStorage(sink, session, { clause, newTopic: found ? undefined : shape, inputs: sources, at });
   const changeOf = (created: Source): CatalogChange => ({
     kind: "createQuery",

@@ -129,6 +129,16 @@ it("does not report several rows that no outer row meets", async () => {
   expect([await contentOf(bench), bench.log]).toEqual(["1,tea | 2,", []]);
 });
 
+it("repartitions after a FULL JOIN, whose right rows without a partner have no left key", async () => {
+  const topicsOf = async (kind: string) => {
+    const bench = await shop(
+      `CREATE VIEW v AS SELECT maker, COUNT(*) FROM items ${kind} JOIN makers ON maker = id GROUP BY 1;`,
+    );
+    return topologyOf(materializerOf(bench.catalog, "V")!, bench.session).topology.plan("v").repartitionTopics.length;
+  };
+  expect(await topicsOf("FULL")).toBe((await topicsOf("LEFT")) + 1);
+});
+
 const BY_CITY = "VIEW v AS SELECT city, SUM(10 / price) FROM items JOIN makers ON maker = id GROUP BY city;";
 
 it("keeps the names of its stores, on which stored views depend", async () => {
