@@ -166,6 +166,19 @@ describe("with a capture", () => {
   });
 });
 
+it("removes a row whose time has passed, although the database commits nothing", async () => {
+  const database = await new Database("timed").create(["offers"]);
+  await sql.run(`
+    CREATE VIEW offered AS
+      SELECT COUNT(*) AS total, COUNT(*) FILTER (WHERE TO_TIMESTAMP(n) > NOW()) AS valid FROM offers;`);
+  await returns("SELECT * FROM offered;", [[0, 0]]);
+  const seconds = Math.floor(Date.now() / 1000);
+  await database.write("offers", [1, seconds + 3], [2, seconds + 3600]);
+  await database.commit();
+  await returns("SELECT * FROM offered;", [[2, 1]]);
+  await warns("offered", undefined);
+});
+
 it("warns while a capture writes no marks", async () => {
   await fixture.admin.createTopic({ name: "old-commits", partitions: 1 });
   const mark = { topic: "old-commits", key: "mark", value: '{"capture":"old","offsets":{"old.t":[0]},"stale":{}}' };
