@@ -32,7 +32,7 @@ const command = new Command("npm run verify -- deploy")
   )
   .addArgument(new Argument("[parts...]", "default: all").choices(["chart", ...Object.keys(running)]))
   .option("--brief", "in Kubernetes, only the installation and one rolling upgrade", false)
-  .option("--only <text>", "in the part kubernetes, only the installation and the steps with this text", "")
+  .option("--step <text>", "in the part kubernetes, only the installation and the steps with this text", "")
   .option("--update", "write the golden renders again", false)
   .option("--keep <dir>", "work there and keep the logs; an image in it is used again")
   .addHelpText(
@@ -43,7 +43,7 @@ Examples:
   npm run verify -- deploy kubernetes --keep /tmp/k  with the logs of all pods`,
   )
   .parse();
-const { brief, only, update, keep } = command.opts<{ brief: boolean; only: string; update: boolean; keep?: string }>();
+const { brief, step, update, keep } = command.opts<{ brief: boolean; step: string; update: boolean; keep?: string }>();
 const isWanted = (part: string) => command.args.length === 0 || command.args.includes(part);
 
 const work = keep === undefined ? temporaryFolder("deploy") : resolve(keep);
@@ -52,9 +52,11 @@ mkdirSync(work, { recursive: true });
 if (isWanted("chart")) describeUnless(missing("helm"))("chart", () => checkChart(work, { update }));
 
 let image: Promise<Image> | undefined;
+/** Two probes at once would use the same namespace. */
+let probe: Promise<string | undefined> | undefined;
 
 async function run(part: Task["part"]): Promise<void> {
-  const refusal = await namespacesRefused();
+  const refusal = await (probe ??= namespacesRefused());
   if (refusal !== undefined) return console.log(`SKIPPED ${part}: ${refusal}`);
   if (part === "kubelets" && !hasCommit(PREVIOUS))
     return console.log(`SKIPPED ${part}: this clone lacks commit ${PREVIOUS}`);
@@ -63,7 +65,7 @@ async function run(part: Task["part"]): Promise<void> {
   const task = {
     part,
     brief,
-    only,
+    step,
     directory: join(work, part),
     image: await (image ??= buildImage(join(work, "build"))),
   };

@@ -26,7 +26,7 @@ export async function checkKubernetes(task: Task, network: Network): Promise<voi
   for (const name of ["", ...[1, 2, 3, 4, 401, 402].map((id) => `node-${id}.`)]) network.name(name + OUTSIDE, ROUTER);
   const release = new Release(task, network, await ControlPlane.start(task.directory));
   const step = (name: string, run: (release: Release) => Promise<string | void>) =>
-    name.includes(task.only) ? check(`kubernetes: ${name}`, () => run(release)) : undefined;
+    name.includes(task.step) ? check(`kubernetes: ${name}`, () => run(release)) : undefined;
   await check("kubernetes: helm install of a secured cluster", () => install(release));
   await step("each broker has a port at the load balancer, and its zone as rack", eachBrokerAnswers);
   await step("other pods reach the clients' port only", policiesHold);

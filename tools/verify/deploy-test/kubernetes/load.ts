@@ -80,7 +80,7 @@ async function startStream(
     while (!isOver) await Promise.all([send(nextKeys()), delay(PAUSE_MS)]);
   })().catch(onError);
   await eventually(() => assert(delaysMs.size > 0, `${name} reads nothing`));
-  const first = sentMs.length;
+  const startMs = monotonicMs();
 
   return async (): Promise<string> => {
     isOver = true;
@@ -92,7 +92,11 @@ async function startStream(
     const stored = await bounded("reads its topic again", countStored(access, topic, sentMs.length));
     // kafkajs's producer is not idempotent: it may write a record again after a lost answer.
     if (open !== kafkajs && timeouts === 0) assert.equal(stored, sentMs.length, `${name} has duplicates`);
-    const slowestMs = [...delaysMs].reduce((most, [key, ms]) => (key < first ? most : Math.max(most, ms)), 0);
+    // The time in which the group formed does not count, but a record that was under way at the start does.
+    const slowestMs = [...delaysMs].reduce(
+      (most, [key, ms]) => Math.max(most, ms - Math.max(0, startMs - sentMs[key]!)),
+      0,
+    );
     return `${name} ${sentMs.length} records (slowest ${(slowestMs / 1000).toFixed(1)} s${timeouts > 0 ? `, repeated sends: ${timeouts}` : ""})`;
   };
 }

@@ -18,7 +18,7 @@ export interface Task {
   readonly image: Image;
   readonly brief: boolean;
   /** The part `kubernetes` runs only the steps with this text in their names. */
-  readonly only: string;
+  readonly step: string;
   /** For the part `kubelets`: the archives of its images, and the cgroups below which its machines run. */
   readonly machines?: { readonly archives: readonly string[]; readonly cgroups: readonly string[] };
   /** For its files and logs. */
