@@ -81,6 +81,7 @@ it("joins a view and a table, with parameters, and with PostgreSQL's names and t
   expect(await rows("SELECT placed FROM orders WHERE placed > $1", new Date("2024-03-02"))).toEqual([
     [new Date("2024-03-02T10:00Z")],
   ]);
+  expect(await rows("SELECT name FROM customers WHERE id IN (2, NULL)")).toEqual([["Bob"]]);
 });
 
 it("compares a date with a literal that has a time, and anything with NULL", async () => {

@@ -17,6 +17,9 @@ import { type RowScan, scanOf } from "../pull/row-scan";
 /** Another server parses the condition in ksqlDB's grammar, in which these have the same meaning. */
 const PORTABLE = /^(?:column|literal|cast|comparison|in|between)$/;
 
+/** ksqlDB rejects the comparison of a key with NULL. */
+const isPortable = (node: Expression) => PORTABLE.test(node.kind) && !(node.kind === "literal" && node.value === null);
+
 /** The position of each column of the node in a row of its source. */
 export function positionsOf({ source, columns }: ViewNodeOf<"read">): number[] {
   const names = rowFieldsOf(source).map(({ name }) => name);
@@ -35,12 +38,9 @@ export function storedScanOf(
   const columnAt = (position: number): Expression => ({ kind: "column", name: fields[position]!.name, at });
   const keyPosition = (name: string) =>
     node.source.columns.findIndex((each) => each.name === name && each.role === "key");
+  const isOfKey = (each: Expression) => each.kind !== "column" || keyPosition(each.name) >= 0;
   const operands = conjunctsOf(condition)
-    .filter((part) =>
-      descendantsOf(part).every(
-        (each) => PORTABLE.test(each.kind) && (each.kind !== "column" || keyPosition(each.name) >= 0),
-      ),
-    )
+    .filter((part) => descendantsOf(part).every((each) => isPortable(each) && isOfKey(each)))
     .map((part) => rewrite(part, (each) => (each.kind === "column" ? columnAt(keyPosition(each.name)) : undefined)));
   const positions = positionsOf(node);
   const selected = positions.length > 0 ? positions : [stored.columns.length];

@@ -11,6 +11,7 @@ import { isNumeric } from "../values/common-type";
 import { compareValues, distinct } from "../values/compare";
 import { converterOf } from "../values/convert";
 import { paddingOf } from "../values/database-types";
+import { hasLooseEquality, meaningOf, uuidText } from "../values/meanings";
 import { budgetOf } from "../values/row-budget";
 
 /** Both ends are included, and an absent end is open. */
@@ -141,6 +142,10 @@ function constantOf(node: Expression, column: Field, context: QueryContext): Val
   try {
     const { type, evaluate } = compileExpression(node, { functions, environment, customTypes, column: resolverOf([]) });
     const value = evaluate([]);
+    // Keys are stored in one spelling, and an equal value can have another.
+    if (hasLooseEquality(column.type)) return undefined;
+    if (typeof value === "string" && meaningOf(column.type))
+      return meaningOf(column.type) === "uuid" && uuidText(value) === value ? value : undefined;
     if (TIME_COLUMNS.has(column.name) && !isNumeric(type))
       return converterOf(type, Types.TIMESTAMP)?.(value) ?? undefined;
     const converted = converterOf(type, column.type, true)?.(value) ?? undefined;

@@ -44,6 +44,18 @@ function meter() {
 }
 
 describe("planAccess", () => {
+  const UUID = "a0eebc99-9c0b-4ef8-bb6d-6bb9bd380a11";
+  it.each([
+    ["uuid", UUID, [[UUID]]],
+    ["uuid", UUID.toUpperCase(), undefined],
+    ["citext", "ada", undefined],
+    ["json", "1.0", undefined],
+  ] as const)("looks up a key of the type %s by %s only if no other spelling can be stored", (meaning, text, keys) => {
+    const keyed: Source = { ...source, columns: [{ name: "K", type: { kind: "STRING", meaning }, role: "key" }] };
+    const access = planAccess(queryOf(`SELECT * FROM s WHERE k = '${text}'`), keyed, context);
+    expect([access.keys, access.keyRange?.from]).toEqual([keys, keys?.[0][0]]);
+  });
+
   it.each([
     ["k = 1 AND v = 'a'", [[1]]],
     ["2 = k OR k IN (2, 1 + 2)", [[2], [3]]],
