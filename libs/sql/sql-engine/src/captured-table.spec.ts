@@ -91,6 +91,18 @@ it("orders an enum as the database does", async () => {
   expect((await bench.texts("V")).at(-1)).toContain("high,medium,2");
 });
 
+it.each([
+  ["a capture as microseconds", "shop-commits", "1,2626198500000"],
+  ["another connector as text", "other", "1,P0Y1M0DT-1H0M-1.5S"],
+])("reads the intervals of %s", async (_, otherTopic, expected) => {
+  const fields = [ID, { field: "term", type: "string", name: "io.debezium.time.Interval" }];
+  const bench = new Bench();
+  await bench.ports.topics.create(otherTopic, {});
+  await bench.send(event("r", { id: 1, term: "P0Y1M0DT-1H0M-1.5S" }, fields), { topic: "shop.public.t" });
+  await bench.run(`CREATE ${TABLE.replace("'t'", "'shop.public.t'")}`);
+  expect(await bench.texts("T")).toEqual([expected]);
+});
+
 it("follows a new column, wherever the database has put it", async () => {
   const bench = await new Bench().send(event("r", ROW));
   await bench.run(`CREATE ${TABLE} CREATE TABLE copy AS SELECT * FROM t;`);

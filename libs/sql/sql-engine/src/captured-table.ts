@@ -29,6 +29,7 @@ import { inUpperCase } from "./schemas";
 import type { Session } from "./session";
 
 const TIME_DIGITS = { MILLISECONDS: 3, MICROSECONDS: 6, NANOSECONDS: 9 } as const;
+const STORED_INTERVAL: DataType = { kind: "BIGINT", meaning: "storedInterval" };
 const UNUSED_PROPERTIES = /^(?:WINDOW_|WRAP_)|_(?:DELIMITER|SCHEMA_ID|FULL_NAME|REPRESENTATION)$/;
 
 export function changeFormatOf({ sourceKind, properties }: CreateSource, clause: WithClause): Source["changeFormat"] {
@@ -88,16 +89,24 @@ export async function capturedColumns(
     throw new SqlError(
       `The key of topic ${topic} is (${namesOf(keys)}). Declare those columns as PRIMARY KEY, or none.`,
     );
+  const isOfCapture = await hasCommitsTopic(topic, session);
+  const typeOf = (field: Field): DataType => {
+    // Dropped digits could give two rows one key, and so could the lengths of intervals.
+    if (has(keys, field)) return cutsTimes(field.type, sqlTypeOf(field.type)) ? Types.STRING : sqlTypeOf(field.type);
+    // A capture writes intervals as text, which has another order. Other connectors do so only on request.
+    return isOfCapture && logicalTypeIn(field.type)?.kind === "interval" ? STORED_INTERVAL : sqlTypeOf(field.type);
+  };
   const inferred = (fields: readonly Field[]) =>
     inUpperCase(
       fields.map((field): Column => {
         const own = declared[indexOfField(declared, field.name)];
         if (own) return own;
-        // Dropped digits could give two rows one key.
-        const type =
-          has(keys, field) && cutsTimes(field.type, sqlTypeOf(field.type)) ? Types.STRING : sqlTypeOf(field.type);
         if (capture.changeFormat?.name === "DEBEZIUM") warnOfCase(field, value?.rows ?? [], session);
-        return { name: field.name, type: sampledChar(field, value?.rows ?? [], session) ?? type, role: "value" };
+        return {
+          name: field.name,
+          type: sampledChar(field, value?.rows ?? [], session) ?? typeOf(field),
+          role: "value",
+        };
       }),
     );
   const listed = declaredValues.length > 0 ? declared : inferred(value?.fields ?? []);
@@ -106,17 +115,21 @@ export async function capturedColumns(
     has(keys, column) ? { ...column, role: "key" } : column,
   );
   if (value) warnOfTypes(columns, { ...value, isTyped: value.isTyped || declaredValues.length > 0 }, session);
-  if (value && kind === "TABLE") await warnOfLateColumns(topic, value, session);
+  if (value && kind === "TABLE" && !isOfCapture) warnOfLateColumns(topic, value, session);
   return columns;
 }
 
-/** A database logs no rows when it gives them the default of a new column. A capture, which has a topic of commits, writes them itself. */
-async function warnOfLateColumns(topic: string, { fields, rows }: Fields, { ports, warn }: Session): Promise<void> {
+async function hasCommitsTopic(topic: string, { ports }: Session): Promise<boolean> {
+  for (const each of commitsTopicsFor(topic)) if (await ports.topics.describe(each).catch(() => undefined)) return true;
+  return false;
+}
+
+/** A database logs no rows when it gives them the default of a new column. A capture writes them itself. */
+function warnOfLateColumns(topic: string, { fields, rows }: Fields, { warn }: Session): void {
   const late = fields.filter(({ name }) =>
     rows.some(({ type, row }) => row && type && indexOfField(type.fields, name) < 0),
   );
   if (late.length === 0) return;
-  for (const each of commitsTopicsFor(topic)) if (await ports.topics.describe(each).catch(() => undefined)) return;
   warn?.(
     `Older records of topic ${topic} lack ${namesOf(late)}, so their rows have NULL there, even if the database has given them a default. ` +
       "To keep the topic equal to its table, run: moldau capture adopt CONNECTOR",

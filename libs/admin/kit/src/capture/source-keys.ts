@@ -67,6 +67,8 @@ function postgresKeys({ database }: DatabaseUrl, name: string): Keys {
     "varbit.handling.mode": "string",
     "timetz.handling.mode": "offset",
     "include.unknown.datatypes": "true",
+    // Events would not tell these from text, which compares in another way.
+    "datatype.propagate.source.type": ".*\\.(citext|bpchar)",
     "status.update.interval.ms": "2000",
   };
 }

@@ -35,6 +35,8 @@ import { connectJsonReader, elementsOf, membersOf } from "./connect-json";
 const VARIABLE_DECIMAL = { ...Types.decimal(60, 20), hasVariableScale: true };
 /** The ends of JavaScript's range of times stand for PostgreSQL's infinities. */
 const TIME_MS_MAX = 8.64e15;
+/** From years to minutes. */
+const INTERVAL_PART_SECONDS = [31_557_600n, 2_629_800n, 86_400n, 3600n, 60n];
 
 /** What `LogicalType.read` takes for a value of a `ConnectRow`. Only a decimal of variable scale is a struct. */
 export function logicalInput(value: Value): unknown {
@@ -124,6 +126,7 @@ function specialConversion(from: DataType, to: DataType, timeDigits: TimeDigits 
 /** Undefined if the value keeps its plain meaning, as microseconds do in a BIGINT. */
 function logicalConversion(logical: LogicalType, to: DataType): Conversion | undefined {
   if (to.kind === "STRING") return (value) => logicalText(logical, logicalInput(value));
+  if (logical.kind === "interval" && to.kind === "BIGINT") return (value) => intervalMicros(logical.read(value));
   if (logical.kind === "decimal" && (to.kind === "DECIMAL" || to.kind === "DOUBLE")) {
     const read = (value: Value) => logical.read(logicalInput(value));
     return to.kind === "DECIMAL" ? (value) => read(value).fit(to) : (value) => read(value).toNumber();
@@ -138,6 +141,14 @@ function logicalConversion(logical: LogicalType, to: DataType): Conversion | und
     if (!fits) throw new ValueError(`a ${logical.kind} cannot be read as ${to.kind}`);
     return timeOf(logical.read(value) as bigint | number, to);
   };
+}
+
+/** As in Debezium's numeric mode, a month has 365.25 / 12 days. */
+function intervalMicros(text: string): Value {
+  const parts = /^P(-?\d+)Y(-?\d+)M(-?\d+)DT(-?\d+)H(-?\d+)M(-?\d+(?:\.\d+)?)S$/.exec(text)?.slice(1);
+  if (!parts) throw new ValueError(`${excerpt(text)} is not a finite interval`);
+  const seconds = INTERVAL_PART_SECONDS.reduce((sum, length, index) => sum + length * BigInt(parts[index]!), 0n);
+  return checkedInt64(seconds * 1_000_000n + Decimal.of(Number(parts[5])).withScale(6, "half-up").unscaled);
 }
 
 function finite(value: number, max: number): number {
