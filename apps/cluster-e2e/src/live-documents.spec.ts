@@ -110,10 +110,42 @@ test("a field for a user's Secret that cannot take effect fails its document", a
   const { results } = await apply(
     "h",
     document("KafkaUser h1", { authentication, template: { secret: { labels: {} } } }),
-    document("KafkaUser h2", { template: { secret: {} } }),
     document("KafkaUser h3", { authentication: { ...authentication, validityDays: 5, renewalDays: 5 } }),
   );
-  expect(results).toEqual(
-    [/unknown field labels/, /has no Secret/, /less than/].map((each) => expect.stringMatching(each)),
+  expect(results).toEqual([/unknown field labels/, /less than/].map((each) => expect.stringMatching(each)));
+});
+
+test("a template for a user without a Secret is a warning, because release 0.5 accepts it", async () => {
+  const { outcomes } = await applyDocuments(
+    [document("KafkaUser i", { template: { secret: {} } })],
+    { client: { bootstrap: cluster.bootstrap }, urls: {}, remedy: () => "" },
+    { owner: "i", objectionTo: () => undefined, consentRemedy: String, onChange: () => undefined },
   );
+  expect(outcomes).toMatchObject([{ problems: [], warnings: [expect.stringContaining("has no Secret")] }]);
+});
+
+test("an exclusive prefix admits nothing while it overlaps a tenant's", async () => {
+  const secured = await startCluster({
+    sasl: { users: {} },
+    config: { "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer" },
+  });
+  const root = createAdmin(secured.client);
+  async function problemsOf(prefix: string): Promise<string> {
+    const { outcomes } = await applyDocuments(
+      [document(`KafkaTopic ${prefix}orders`)],
+      { client: secured.client, urls: {}, remedy: () => "" },
+      { owner: "j", exclusivePrefix: prefix, objectionTo: () => undefined, consentRemedy: String, onChange: String },
+    );
+    return outcomes[0]!.problems.join();
+  }
+  try {
+    await root.createTenant("billing", { prefix: "fin-" });
+    await root.createTenant("europe", { prefix: "shop_eu_" });
+    expect(await problemsOf("fin-ops.")).toContain("the tenant billing");
+    expect(await problemsOf("shop.")).toContain("the tenant europe");
+    expect(await problemsOf("fin.")).toBe("");
+  } finally {
+    await root.close();
+    await secured.stop();
+  }
 });

@@ -3,14 +3,22 @@ import { CLUSTER_LABEL, type Condition, conditionOf, type CustomResource } from 
 
 const MESSAGE_LENGTH_MAX = 2_000;
 
-export const failure = (...problems: string[]): DocumentOutcome => ({
+export interface Outcome extends DocumentOutcome {
+  /** The cluster has not learned of the resource's state, so a consent that it has recorded still counts. */
+  readonly isUnapplied?: boolean;
+}
+
+export const unapplied = (problem: string): Outcome => ({
+  isUnapplied: true,
   isPaused: false,
   allowsDeletion: false,
-  problems,
+  problems: [problem],
   warnings: [],
 });
 
-const UNLABELLED = failure(`no cluster is selected; add the label ${CLUSTER_LABEL} with the name of the Helm release`);
+const UNLABELLED = unapplied(
+  `no cluster is selected; add the label ${CLUSTER_LABEL} with the name of the Helm release`,
+);
 
 /** The status of a resource that does not name this release. Another operator may manage it, so an existing status stays. */
 export function foreignStatus(resource: CustomResource, now: string): CustomResource["status"] {
@@ -19,12 +27,9 @@ export function foreignStatus(resource: CustomResource, now: string): CustomReso
 }
 
 /** The status to write, or undefined if the resource has it. Argo CD's health checks for Strimzi read these conditions. */
-export function changedStatus(
-  resource: CustomResource,
-  outcome: DocumentOutcome,
-  now: string,
-): CustomResource["status"] {
-  const conditions = conditionsOf(outcome).map((condition) => {
+export function changedStatus(resource: CustomResource, outcome: Outcome, now: string): CustomResource["status"] {
+  const consent = outcome.isUnapplied && conditionOf(resource, "DeletionAllowed");
+  const conditions = [...conditionsOf(outcome), ...(consent ? [consent] : [])].map((condition) => {
     const former = conditionOf(resource, condition.type);
     const since = former?.status === condition.status ? former.lastTransitionTime : undefined;
     return { ...condition, lastTransitionTime: since ?? now };

@@ -67,7 +67,8 @@ export function namespaceLoops(context: Context): Loop[] {
         const object = (after ?? before)!;
         const isConcerned = (each?: KubeObject) =>
           each && standingOf(each.metadata.name, each, settings).state !== "ignored";
-        if (name !== undefined || isConcerned(before) || isConcerned(after)) wake(object.metadata.name);
+        // A namespace may have lost its labels before its deletion.
+        if (name !== undefined || !after || isConcerned(before) || isConcerned(after)) wake(object.metadata.name);
       },
     });
   }

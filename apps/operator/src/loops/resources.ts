@@ -1,14 +1,14 @@
 // Applies the custom resources of one namespace, and writes their status.
-import { applyDocuments, type DocumentOutcome, type LiveDocument, type LocalCluster } from "@moldau/apply";
+import { applyDocuments, type LiveDocument, type LocalCluster } from "@moldau/apply";
 import { clientOptionsOf } from "../cluster-access";
 import { objectionTo, prefixOf, type Standing } from "../core/grants";
 import { ALLOW, CLUSTER_LABEL, type CustomResource } from "../core/objects";
 import type { Grant } from "../core/release";
-import { changedStatus, failure, foreignStatus } from "../core/status";
+import { changedStatus, foreignStatus, type Outcome, unapplied } from "../core/status";
 import { unlessStatus } from "../kubernetes/api";
 import type { NamespaceWatch } from "../kubernetes/namespace-watch";
 import type { Context } from "./loop";
-import { type Apply, applyAsTenant, type Result, type TenantMemory } from "./tenants";
+import { type Apply, applyAsTenant, type Result, TenantError, type TenantMemory } from "./tenants";
 import { userSecrets } from "./user-secrets";
 
 /** What spares the next pass work. It is never needed for a correct result. */
@@ -40,7 +40,7 @@ export async function resourcePass(context: Context, pass: Pass): Promise<string
     watch && standing.state !== "deleted" ? await watch.resourcesIn(namespace) : { resources: [], unlistedKinds: [] };
   const isOwn = (resource: CustomResource) => isOfRelease(context, resource);
   if (standing.state === "ignored") {
-    await writeStatuses(context, namespace, resources.filter(isOwn), () => failure(standing.reason));
+    await writeStatuses(context, namespace, resources.filter(isOwn), () => unapplied(standing.reason));
     return [];
   }
   const { outcomes, problems } = await applyResources(context, {
@@ -50,8 +50,11 @@ export async function resourcePass(context: Context, pass: Pass): Promise<string
     grant: standing.grant,
   }).catch(async (error: Error) => {
     // What was in effect still is, but a resource that has changed since must show why it is not.
-    const isNew = ({ status, metadata }: CustomResource) => status?.observedGeneration !== metadata.generation;
-    await writeStatuses(context, namespace, resources, (each) => (isNew(each) ? failure(error.message) : undefined));
+    const isAffected = ({ status, metadata }: CustomResource) =>
+      error instanceof TenantError || status?.observedGeneration !== metadata.generation;
+    await writeStatuses(context, namespace, resources, (each) =>
+      isAffected(each) ? unapplied(error.message) : undefined,
+    );
     throw error;
   });
   await writeStatuses(context, namespace, resources, (_, index) => outcomes[index]);
@@ -85,6 +88,8 @@ async function applyResources(
       ...credentialsOf(resource, name),
     };
   });
+  // Nobody has chosen the prefix of a selected namespace, so it may be a tenant's by accident.
+  const isDerived = settings.isSecured && !grant.tenant && !Object.hasOwn(settings.namespaces, namespace);
   const apply: Apply = (some, cluster, { ownerSuffix = "", ...options } = {}) => {
     const owner = `kubernetes-${namespace}${ownerSuffix}`;
     if (!memory.fingerprints.has(owner)) memory.fingerprints.set(owner, new Map());
@@ -95,6 +100,7 @@ async function applyResources(
       onChange: (text) => log.info(text),
       fingerprints: memory.fingerprints.get(owner),
       unlistedKinds,
+      exclusivePrefix: isDerived ? prefixOf(namespace) : undefined,
       ...options,
     });
   };
@@ -109,7 +115,7 @@ async function writeStatuses(
   context: Context,
   namespace: string,
   resources: readonly CustomResource[],
-  outcomeOf: (resource: CustomResource, index: number) => DocumentOutcome | undefined,
+  outcomeOf: (resource: CustomResource, index: number) => Outcome | undefined,
 ): Promise<void> {
   const written: CustomResource[] = [];
   for (const [index, resource] of resources.entries()) {

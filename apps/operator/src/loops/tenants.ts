@@ -16,6 +16,9 @@ export interface TenantMemory {
   tenantPassword?: string;
 }
 
+/** None of the namespace's resources is in effect in its tenant. */
+export class TenantError extends Error {}
+
 interface TenantPass {
   readonly name: string;
   readonly spec: object;
@@ -45,7 +48,7 @@ export async function applyAsTenant(pass: TenantPass): Promise<Result> {
   async function applyFrame(some: readonly LiveDocument[], retains: boolean): Promise<Result> {
     const result = await apply(some, cluster, { ownerSuffix: ".tenant", retains });
     const problems = result.outcomes.flatMap((outcome) => outcome.problems);
-    if (problems.length > 0) throw new Error(`the tenant ${name} cannot be set up: ${problems.join("; ")}`);
+    if (problems.length > 0) throw new TenantError(`the tenant ${name} cannot be set up: ${problems.join("; ")}`);
     return result;
   }
 

@@ -54,6 +54,24 @@ moldau-operator.{{ .Release.Namespace }}.{{ .Release.Name }}
 {{- end }}
 
 {{/*
+The definitions that the chart of release 0.5 has installed and Strimzi has replaced, as a JSON list. That chart stored no
+list of its definitions, but the field manager that has created such a definition no longer owns its categories.
+*/}}
+{{- define "moldau.replacedDefinitions" -}}
+{{- $names := list }}
+{{- $installer := lookup "apiextensions.k8s.io/v1" "CustomResourceDefinition" "" "kafkaacls.moldau.dev" | dig "metadata" "annotations" "moldau.dev/installed-by" "" }}
+{{- if eq $installer (include "moldau.globalName" .) }}
+{{- range $definition := (.Files.Get "definitions/kafka.strimzi.io.json" | fromJson).items }}
+{{- range lookup .apiVersion .kind "" .metadata.name | dig "metadata" "managedFields" list }}
+{{- $fields := dig "fieldsV1" "f:spec" dict . }}
+{{- if and (hasKey $fields "f:group") (not (hasKey (dig "f:names" dict $fields) "f:categories")) }}{{ $names = append $names $definition.metadata.name }}{{ end }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- toJson $names }}
+{{- end }}
+
+{{/*
 The definitions that belong to this revision, as a JSON list. One that Strimzi or another release has installed is left
 alone, and so is one that Strimzi has replaced, which then lacks the category.
 */}}
@@ -61,6 +79,7 @@ alone, and so is one that Strimzi has replaced, which then lacks the category.
 {{- $operator := include "moldau.operatorValues" . | fromYaml }}
 {{- $isWanted := and $operator.enabled $operator.installCrds (or $operator.namespaces $operator.namespaceSelector) }}
 {{- $earlier := include "moldau.installedWords" (list . "definitions") | fromJsonArray }}
+{{- if and $isWanted .Release.IsUpgrade (not $earlier) }}{{ $earlier = include "moldau.replacedDefinitions" . | fromJsonArray }}{{ end }}
 {{- $keep := include "moldau.keep" . | fromYaml }}
 {{- $marks := merge (dict "argocd.argoproj.io/compare-options" "IgnoreExtraneous" "moldau.dev/installed-by" (include "moldau.globalName" .)) $keep }}
 {{- $rendered := list }}

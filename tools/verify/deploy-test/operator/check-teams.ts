@@ -16,7 +16,7 @@ import { clientOf, expectStatus, namespaceOf, resource, secretPath, user } from 
 import { abandonedUpgrade, volumeThatCannotGrow } from "./failed-upgrades";
 import { operatorMetrics } from "./observe";
 import { idle, listedPermissions } from "./resources";
-import { replaceDefinitions, strimziKeepsItsDefinitions } from "./strimzi";
+import { replaceDefinitions, replaceEarlierDefinition, strimziKeepsItsDefinitions } from "./strimzi";
 
 const orders = (spec: object) => resource("KafkaTopic", "shop/shop-orders", spec);
 const leftBehind = resource("KafkaTopic", "old/old-orders");
@@ -36,6 +36,8 @@ export async function checkTeams(task: Task, network: Network): Promise<void> {
     await strimziKeepsItsDefinitions(release);
   });
   await step("a labelled namespace is a tenant until it is deleted", tenant);
+  await step("a namespace loses its label, and its users end with it", unlabelled);
+  await step("a namespace whose tenant cannot be set up reports that", conflictingTenant);
   const count = task.brief ? 20 : 1_000;
   await step(`an idle operator makes almost no requests for ${count} resources`, () =>
     idle(release, { namespace: "shop", count }),
@@ -61,6 +63,7 @@ async function install(release: Release): Promise<void> {
 async function upgrade(release: Release): Promise<void> {
   const send = await clientOf(release, "shop/shop-app");
   const start = release.kubelet.events.length;
+  await replaceEarlierDefinition(release);
   await release.upgrade();
   await release.upgrade("--reset-values", "--values", join(__dirname, "teams-values.yaml"));
   assert.deepEqual(release.kubelet.events.slice(start), []);
@@ -175,4 +178,30 @@ async function tenant(release: Release): Promise<void> {
     }),
   );
   assert.deepEqual(await topics(), expected);
+}
+
+async function unlabelled(release: Release): Promise<void> {
+  const app = user("gone/app", "orders");
+  await release.plane.apply(namespaceOf("gone", { kafka: "yes" }));
+  await expectStatus(release, app);
+  await release.plane.apply(namespaceOf("gone", { kafka: "no" }));
+  await expectStatus(release, [app, /give it the labels/]);
+  await release.plane.delete(namespaceOf("gone"));
+  await release.withAdmin((admin) =>
+    eventually(async () =>
+      assert(!(await admin.describeUserScramCredentials()).some((each) => each.user === "gone.app")),
+    ),
+  );
+}
+
+async function conflictingTenant(release: Release): Promise<void> {
+  const topic = resource("KafkaTopic", "billing/invoices");
+  await release.withAdmin((admin) => admin.createTenant("billing", { prefix: "fin-" }));
+  await release.plane.apply(namespaceOf("billing"));
+  await expectStatus(release, [topic, /give it the labels/]);
+  await release.plane.apply(namespaceOf("billing", { kafka: "yes" }));
+  await expectStatus(release, [topic, /prefix cannot change/]);
+  // The operator would repeat the attempt, and report each one.
+  await release.plane.apply(namespaceOf("billing", { kafka: "no" }));
+  await expectStatus(release, [topic, /give it the labels/]);
 }

@@ -1,12 +1,12 @@
 // What installing Strimzi after Moldau does to the definitions that both have.
 import assert from "node:assert/strict";
-import { pathOf } from "../kubernetes/control-plane";
+import { type Addressable, pathOf } from "../kubernetes/control-plane";
 import type { Release } from "../kubernetes/release";
 
 const DESCRIPTION = "Strimzi's definition";
 const OPEN = { type: "object", "x-kubernetes-preserve-unknown-fields": true };
 
-const [applied, replaced] = ["KafkaTopic", "KafkaUser"].map((kind) => {
+const [applied, replaced, replacedEarlier] = ["KafkaTopic", "KafkaUser", "KafkaConnector"].map((kind) => {
   const plural = `${kind.toLowerCase()}s`;
   const schema = {
     openAPIV3Schema: { type: "object", description: DESCRIPTION, properties: { spec: OPEN, status: OPEN } },
@@ -32,17 +32,26 @@ const [applied, replaced] = ["KafkaTopic", "KafkaUser"].map((kind) => {
 });
 
 /** `kubectl apply` keeps the chart's annotations, and `kubectl replace` removes them. */
-export async function replaceDefinitions({ plane }: Release): Promise<void> {
-  await plane.apply(applied!, "strimzi");
-  const { resourceVersion } = (await plane.read(pathOf(replaced!))).metadata;
-  await plane.call(pathOf(replaced!), {
+export async function replaceDefinitions(release: Release): Promise<void> {
+  await release.plane.apply(applied!, "strimzi");
+  await replace(release, replaced!);
+}
+
+/** The chart of release 0.5 has stored no list of its definitions. */
+export function replaceEarlierDefinition(release: Release): Promise<void> {
+  return replace(release, replacedEarlier!);
+}
+
+async function replace({ plane }: Release, definition: Addressable): Promise<void> {
+  const { resourceVersion } = (await plane.read(pathOf(definition))).metadata;
+  await plane.call(pathOf(definition), {
     method: "PUT",
-    body: { ...replaced, metadata: { ...replaced!.metadata, resourceVersion } },
+    body: { ...definition, metadata: { ...definition.metadata, resourceVersion } },
   });
 }
 
 export async function strimziKeepsItsDefinitions({ plane }: Release): Promise<void> {
-  for (const definition of [applied!, replaced!]) {
+  for (const definition of [applied!, replaced!, replacedEarlier!]) {
     const text = await plane.call(pathOf(definition));
     assert(text.includes(DESCRIPTION) && !text.includes("deletionTimestamp"), text);
   }

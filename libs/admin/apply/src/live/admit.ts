@@ -63,18 +63,18 @@ export async function admit(
     throw new Error("the topic is internal, and the cluster manages it");
 
   const fields = kind === "KafkaUser" ? secretFieldsOf({ ...authentication, template }) : {};
+  if (fields.template?.secret && (authentication?.type ?? "tls-external") === "tls-external")
+    warn(`${title}:1: template.secret has no effect, because this user has no Secret`);
   const secret =
     authentication &&
     (await live.provideCredentials({ ...fields, type: authentication.type, secretKeyRef: reference?.secretKeyRef }));
   return { resources: resources.map((each) => (each.type === "user" ? { ...each, secret } : each)), scripts };
 }
 
-function secretFieldsOf(given: { type?: string } & Partial<Record<keyof UserFields, unknown>>): UserFields {
+function secretFieldsOf(given: Partial<Record<keyof UserFields, unknown>>): UserFields {
   const { violation } = decode(userFields, given);
   if (violation) throw new Error(`${violation.path.join(".")} ${violation.message}`);
   const { template, validityDays, renewalDays } = given as UserFields;
-  if (template?.secret && (given.type ?? "tls-external") === "tls-external")
-    throw new Error("template.secret cannot take effect, because this user has no Secret; remove it");
   if ((renewalDays ?? 0) >= (validityDays ?? 365)) throw new Error("renewalDays must be less than validityDays");
   return { template, validityDays, renewalDays };
 }

@@ -4,6 +4,7 @@ import { forEachLimited } from "@moldau/timers";
 import { connectTo, type LocalCluster } from "../apply-files";
 import type { Connection } from "../cluster/connection";
 import { REQUESTS_AT_ONCE } from "../cluster/driver";
+import { clusterTenants } from "../cluster/tenants";
 import { isPaused, withoutDuplicates } from "../files/declarations";
 import type { Script } from "../files/expand";
 import type { Plan } from "../planner/plan";
@@ -31,6 +32,8 @@ export interface LiveOptions extends Pick<ResolveOptions, "fingerprints"> {
   readonly unlistedKinds?: readonly string[];
   /** Removes nothing. The result names what is no longer declared. */
   readonly retains?: boolean;
+  /** No name is admitted while this prefix overlaps that of a tenant. */
+  readonly exclusivePrefix?: string | undefined;
 }
 
 export interface DocumentOutcome {
@@ -82,8 +85,10 @@ export async function applyDocuments(
     if (!lines.includes(text.replace(PLACE, ""))) lines.push(text.replace(PLACE, ""));
   };
   const connection = connectTo(cluster, warn);
-  const run: Run = { ...options, entries, connection, warn };
   try {
+    const overlap = await overlapOf(connection, options.exclusivePrefix);
+    const objectionTo = overlap ? () => overlap : options.objectionTo;
+    const run: Run = { ...options, objectionTo, entries, connection, warn };
     const ownerships = await connection.ownerships.read();
     const declared = await declare(run);
     const paused = [...entries].flatMap(([title, entry]) => (isActive(entry) ? [] : title));
@@ -131,6 +136,15 @@ export async function ownersWithRemovals(cluster: LocalCluster): Promise<Set<str
   const records = await connection.ownerships.read().finally(() => connection.close());
   const removable = [...records.values()].filter((each) => REVOKED_TYPES.includes(each.type) || each.allowsDeletion);
   return new Set(removable.map(({ owner }) => owner));
+}
+
+async function overlapOf({ admin }: Connection, prefix: string | undefined): Promise<string | undefined> {
+  if (prefix === undefined) return undefined;
+  // In the names of topics, dots and underscores collide.
+  const begins = (text: string, start: string) => text.replaceAll("_", ".").startsWith(start.replaceAll("_", "."));
+  const tenants = await clusterTenants(admin);
+  const tenant = tenants.find((each) => begins(each.prefix, prefix) || begins(prefix, each.prefix));
+  return tenant && `the prefix ${prefix} overlaps the prefix ${tenant.prefix} of the tenant ${tenant.name}`;
 }
 
 const isActive = ({ isPaused, problems }: Entry) => !isPaused && problems.length === 0;
