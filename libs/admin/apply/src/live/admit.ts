@@ -62,7 +62,7 @@ export async function admit(
   if (resources.some((each) => each.type === "topic" && isInternalTopic(each.name)))
     throw new Error("the topic is internal, and the cluster manages it");
 
-  const fields = kind === "KafkaUser" ? secretFieldsOf({ ...authentication, template }) : {};
+  const fields: UserFields = kind === "KafkaUser" ? secretFieldsOf({ ...authentication, template }) : {};
   if (fields.template?.secret && (authentication?.type ?? "tls-external") === "tls-external")
     warn(`${title}:1: template.secret has no effect, because this user has no Secret`);
   const secret =
