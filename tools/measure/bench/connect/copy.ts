@@ -94,7 +94,7 @@ async function main(): Promise<void> {
     const table = [["Phase", "CPU time, s", "Duration, s", "Peak RSS, MB"]];
     for (const [name, work] of Object.entries(phases)) {
       table.push([name, ...(await measure(cluster.program.child.pid!, work))]);
-      console.log(`${name} took ${table.at(-1)![2]} s.`);
+      console.log(`${name} took ${table.at(-1)![1]} s of CPU time, with up to ${table.at(-1)![3]} MB.`);
     }
     console.log(markdown(table, 1).join("\n"));
   } finally {

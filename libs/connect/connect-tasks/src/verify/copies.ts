@@ -137,9 +137,8 @@ export async function tableCopy({ source, sink }: Record<"source" | "sink", Conn
   const keepsNames = namesIn((await convert([sample.transformed]))[0]!) === namesIn(sample.transformed);
   const transform = (records: readonly ConnectRecord[]): SinkRecord[] =>
     records.flatMap((record) => {
-      const place = { key: null, originalTopic: record.topic, partition: 0, offset: 0, timestampMs: Date.now() };
-      const result = sink.transform({ ...place, ...record });
-      return result ? ({ ...place, ...result } as SinkRecord) : [];
+      const result = sink.transform(placed(record, record.topic));
+      return result ? placed(result, record.topic) : [];
     });
   const receive = async (records: readonly ConnectRecord[]) => transform(keepsNames ? records : await convert(records));
   const [first] = await receive([sample.transformed]);
@@ -162,6 +161,16 @@ export async function tableCopy({ source, sink }: Record<"source" | "sink", Conn
       for await (const rows of reader.rows()) yield rows.map((row) => ({ side: "copy", ...row }));
     },
   };
+}
+
+/** A record of the topic keeps its place. Spreading the fields instead would be the slowest step of a comparison. */
+function placed(
+  record: ConnectRecord & Partial<Pick<SinkRecord, "originalTopic" | "offset">>,
+  readFrom: string,
+): SinkRecord {
+  const { topic, key = null, keySchema, value, valueSchema, headers } = record;
+  const { originalTopic = readFrom, partition = 0, offset = 0, timestampMs = Date.now() } = record;
+  return { topic, originalTopic, partition, offset, timestampMs, key, keySchema, value, valueSchema, headers };
 }
 
 function namesIn(record: ConnectRecord): string {

@@ -28,6 +28,8 @@ export interface Comparer {
 
 const textOf = (cell: Stored): string => (typeof cell === "string" ? cell : Buffer.from(cell).toString());
 const hexOf = (cell: Stored): string => Buffer.from(cell).toString("hex");
+/** Reading and formatting such a text first would not change its meaning. */
+const PLAIN_INSTANT = /^[1-9]\d{3}-[\d-]+T[\d:.]+Z$/;
 const BOOLEANS: Readonly<Record<string, string>> = { t: "1", true: "1", f: "0", false: "0" };
 
 /** For a form into which the texts of both sides can be brought. */
@@ -107,6 +109,8 @@ function logicalComparer(
       return by(timestampOf, schema);
     case "instant": {
       const ofValue = (value: Value): string => {
+        if (column.kind === "instant" && typeof value === "string" && PLAIN_INSTANT.test(value))
+          return timestampOf(value);
         const nanos = type.read(value);
         if (typeof nanos === "number" || column.kind === "instant") return timestampOf(logicalText(type, value));
         return timestampOf(

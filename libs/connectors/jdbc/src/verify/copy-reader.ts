@@ -1,5 +1,5 @@
 // Reads the sink's table for `moldau connect verify`. It takes only the names of tables and columns from the sink.
-import { type ComparableRow, ConfigError, type CopyReader, formatJson, type SinkRecord } from "@moldau/connect";
+import { type ComparableRow, ConfigError, type CopyReader, type SinkRecord } from "@moldau/connect";
 import { connect, type ConnectionContext } from "../database/connect";
 import { type Change, changeOf } from "../sink/changes";
 import type { SinkSettings } from "../sink/config";
@@ -36,8 +36,9 @@ export async function openCopy(
     };
   });
 
+  const keyNames = first.keys.map(({ name }) => `${JSON.stringify(name)}:`);
   const rowOf = (texts: readonly (string | null)[]): ComparableRow => ({
-    key: formatJson(new Map(first.keys.map(({ name }, index) => [name, texts[index]!]))),
+    key: `{${keyNames.map((name, index) => name + JSON.stringify(texts[index])).join()}}`,
     cells: texts.slice(first.keys.length),
   });
   const rowsOf = (records: readonly SinkRecord[], count: number): ComparableRow[] =>
