@@ -60,8 +60,9 @@ operator:
   selected: {}
   # Lets the operator list and watch the Secrets of `namespaces`, so that it need not read each user's Secret every resyncSeconds.
   watchSecrets: false
-  # Whether Kubernetes' roles admin, edit and view cover the resources.
-  aggregateRoles: true
+  # Whether Kubernetes' roles admin, edit and view cover the resources. Without a value, they do after an installation, and an
+  # upgrade changes nothing.
+  # aggregateRoles: true
   # Whether the chart installs the CustomResourceDefinitions that are missing.
   installCrds: true
   # How long an outdated pod that runs, but is not ready, gets to recover before it is restarted.

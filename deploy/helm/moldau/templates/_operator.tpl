@@ -1,7 +1,7 @@
 {{/* With --reuse-values, an upgrade from an earlier chart lacks the defaults in values.yaml. */}}
 {{- define "moldau.operatorValues" -}}
 {{- $ports := list (dict "port" 443) (dict "port" 6443) (dict "port" 8443) }}
-{{- $own := dict "cpu" "100m" "memory" "512Mi" "namespaces" dict "installCrds" true "aggregateRoles" true "patienceSeconds" 300 "resyncSeconds" 60 "egress" (list (dict "ports" $ports)) }}
+{{- $own := dict "cpu" "100m" "memory" "512Mi" "namespaces" dict "installCrds" true "patienceSeconds" 300 "resyncSeconds" 60 "egress" (list (dict "ports" $ports)) }}
 {{- range $key, $value := .Values.operator }}{{ $_ := set $own $key $value }}{{ end }}
 {{- $_ := set $own "cpuLimit" ($own.cpuLimit | default .Values.pods.cpuLimit) }}
 {{- $_ := set $own "watchSecrets" (not (empty (or $own.watchSecrets $own.namespaceSelector))) }}

@@ -43,7 +43,12 @@ subjects: {{ toJson $subjects }}
 {{- end }}
 
 {{- /* Kubernetes' role admin includes edit, and edit includes view. No team may write a status. */}}
-{{- range $role, $verbs := $operator.aggregateRoles | ternary (dict "view" "get, list, watch" "edit" "create, update, patch, delete, deletecollection") dict }}
+{{- /* An upgrade gives nobody new permissions unless the values ask for it. */}}
+{{- $aggregates := $operator.aggregateRoles }}
+{{- if not (kindIs "bool" $aggregates) }}
+{{- $aggregates = not (empty (or .Release.IsInstall (lookup "rbac.authorization.k8s.io/v1" "ClusterRole" "" (print $name ".view")))) }}
+{{- end }}
+{{- range $role, $verbs := $aggregates | ternary (dict "view" "get, list, watch" "edit" "create, update, patch, delete, deletecollection") dict }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole

@@ -65,7 +65,13 @@ async function upgrade(release: Release): Promise<void> {
   const start = release.kubelet.events.length;
   await replaceEarlierDefinition(release);
   await release.upgrade();
-  await release.upgrade("--reset-values", "--values", join(__dirname, "teams-values.yaml"));
+  if (hasCommit(PREVIOUS))
+    assert.doesNotMatch(
+      await release.plane.call("/apis/rbac.authorization.k8s.io/v1/clusterroles"),
+      new RegExp(`${RELEASE}[\\w.-]*\\.edit"`),
+    );
+  const values = ["--reset-values", "--values", join(__dirname, "teams-values.yaml")];
+  await release.upgrade(...values, "--set", "operator.aggregateRoles=true");
   assert.deepEqual(release.kubelet.events.slice(start), []);
   await send("shop-orders");
   await listedPermissions(release);
@@ -79,6 +85,9 @@ async function definitions({ plane }: Release): Promise<void> {
   await assert.rejects(plane.apply(orders({ partitons: 1 })), /partitons/);
   await assert.rejects(plane.apply(orders({ partitions: 0 })), /greater than or equal to 1/);
   await assert.rejects(plane.apply(resource("KafkaAcl", "shop/shop-acl", { acls: [] })), /principal: Required/);
+  const misspelled = { typ: "deny", resource: { type: "topic", name: "shop-orders" }, operations: ["Read"] };
+  const acl = await plane.apply(resource("KafkaAcl", "other/acl", { principal: "User:app", acls: [misspelled] }));
+  assert.match(await plane.call(pathOf(acl)), /"typ":\s*"deny"/);
   await eventually(async () => assert.match(await plane.call("/openapi/v3/apis/moldau.dev/v1"), /Attempts of a job/));
   const allowed = async (role: string, resourceAttributes: object) => {
     const body = {

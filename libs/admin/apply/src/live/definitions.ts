@@ -103,8 +103,11 @@ function withUserFields(spec: Schema): Schema {
   return including(spec, { template, authentication: including(spec.properties!.authentication!, lifetime) });
 }
 
-/** Kubernetes accepts one type for each field. A value with several is kept as it is, and the operator validates it. */
-function structural(schema: Schema): object {
+/**
+ * Kubernetes accepts one type for each field. A value with several is kept as it is, and the operator validates it.
+ * The same holds for unknown fields in ACLs: Kubernetes would drop them, which turns a misspelled `type: deny` into a permission.
+ */
+function structural(schema: Schema, isInAcls = false): object {
   const { type, description, properties, patternProperties, items } = schema;
   if (typeof type !== "string") return { description, ...OPEN };
   const own = {
@@ -114,10 +117,12 @@ function structural(schema: Schema): object {
     description,
     ...Object.fromEntries(Object.entries(schema).filter(([key]) => CONSTRAINTS.test(key))),
   };
-  if (items) return { ...own, items: structural(items) };
+  if (items) return { ...own, items: structural(items, isInAcls) };
   if (properties) {
-    const fields = Object.entries(properties).map(([name, field]) => [name, structural(field)] as const);
-    return { ...own, properties: Object.fromEntries(fields) };
+    const fields = Object.entries(properties).map(
+      ([name, field]) => [name, structural(field, isInAcls || name === "acls")] as const,
+    );
+    return { ...own, ...(isInAcls && OPEN), properties: Object.fromEntries(fields) };
   }
   if (type !== "object") return own;
   const [value] = Object.values(patternProperties ?? {});
