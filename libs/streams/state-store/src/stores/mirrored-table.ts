@@ -1,6 +1,10 @@
 import type { KeyRange, StoreKey } from "@moldau/topology";
+import { KeyFilter } from "./key-filter";
 import { MemoryStore } from "./memory-store";
 import { type Change, type Entry, type ReadableStore, sizeOf } from "./overlay-store";
+
+/** A first write of this size begins a bulk load, in which most lookups are for absent keys. */
+const BULK_KEYS_MIN = 1000;
 
 /**
  * A table of a file, which is read from a complete copy on the heap while it is small. A process with hundreds of tasks
@@ -12,6 +16,8 @@ export class MirroredTable implements ReadableStore {
   /** Undefined until a copy is first allowed; null once the table has outgrown it. */
   #copy: MemoryStore | null | undefined;
   #bytes = 0;
+  /** It has all keys of the table. Undefined before the first write; null unless that has begun a bulk load. */
+  #filter: KeyFilter | null | undefined;
 
   /** `bytesMax` returns 0 while no copy is needed. */
   constructor(table: ReadableStore, bytesMax: () => number) {
@@ -20,7 +26,7 @@ export class MirroredTable implements ReadableStore {
   }
 
   get(key: StoreKey): Uint8Array | undefined {
-    return this.#source().get(key);
+    return this.#filter?.mayHave(key) === false ? undefined : this.#source().get(key);
   }
 
   range(range: KeyRange): Iterable<Entry> {
@@ -32,7 +38,22 @@ export class MirroredTable implements ReadableStore {
   }
 
   /** The changes have been written to the table. */
-  onWritten(changes: Iterable<Change>): void {
+  onWritten(changes: readonly Change[]): void {
+    if (this.#filter === undefined) {
+      const count = changes.filter(([, value]) => value).length;
+      this.#filter = count >= BULK_KEYS_MIN && this.#table.approximateCount() === count ? new KeyFilter() : null;
+    }
+    if (this.#filter) for (const { 0: key, 1: value } of changes) if (value) this.#filter.add(key);
+    if (this.#filter?.isFull) this.#filter = null;
+    this.#mirror(changes);
+  }
+
+  /** The table has been emptied. */
+  onCleared(): void {
+    this.#copy = this.#filter = undefined;
+  }
+
+  #mirror(changes: Iterable<Change>): void {
     const copy = this.#copy;
     if (!copy) return;
     const bytesMax = this.#bytesMax();
@@ -44,11 +65,6 @@ export class MirroredTable implements ReadableStore {
     }
   }
 
-  /** The table has been emptied. */
-  onCleared(): void {
-    this.#copy = undefined;
-  }
-
   #source(): ReadableStore {
     if (this.#copy === undefined && this.#bytesMax() > 0) this.#load();
     return this.#copy ?? this.#table;
@@ -58,7 +74,7 @@ export class MirroredTable implements ReadableStore {
     this.#copy = new MemoryStore();
     this.#bytes = 0;
     try {
-      this.onWritten(this.#table.range({}));
+      this.#mirror(this.#table.range({}));
     } catch (error) {
       this.#copy = null;
       throw error;
