@@ -124,6 +124,11 @@ describe("with a capture", () => {
     isWriting = false;
     await Promise.all(reading);
     expect([...seen]).toEqual(["0"]);
+    expect(await sql.rows(`${text};`)).toEqual([[0]]);
+    expect(await sql.rows("SELECT SUM(size) OVER (ORDER BY id) AS s FROM filled ORDER BY s LIMIT 2;")).toEqual([
+      [1],
+      [2],
+    ]);
   });
 
   it("warns exactly the readers that depend on a stale table, and keeps its views at the last commit", async () => {

@@ -7,11 +7,14 @@ import {
   abbreviate,
   parseStatement,
   pullContext,
+  type Query,
   rowFieldsOf,
+  type Source,
   sourceNamesOf,
   sourceOf,
   SqlError,
   type StatementOf,
+  type ViewQuery,
 } from "@moldau/sql";
 import { contextOf, recordOfValues, resolveSources, type Session } from "@moldau/sql-engine";
 import type { CatalogNeeds, QueryHost } from "./host";
@@ -51,6 +54,7 @@ import { RecordErrors } from "./running/record-errors";
 import { QueryClosed, type QueryInfo, RunningQueries } from "./running/running-queries";
 import { TimeSlices } from "./running/time-slices";
 import { limitsOf, querySettingsOf } from "./settings";
+import { asStandardQuery, needsStandardDialect, prepareOverViews } from "./standard/over-views";
 import type { ResultSink, StandardQuery } from "./standard/standard-query";
 
 /** An estimate of the syntax tree and the plan that a running query keeps. */
@@ -61,6 +65,12 @@ interface Execution extends Omit<QueryInfo, "id" | "kind"> {
   readonly limit?: number | undefined;
   readonly errors?: RecordErrors;
   formatOf(id: string): ResultFormat;
+}
+
+interface Select extends Pick<Exchange, "request" | "response">, Pick<QueryRequest, "caller" | "session" | "sources"> {
+  readonly path: QueryPath;
+  readonly sql: string;
+  readonly isPull: boolean;
 }
 
 interface StandardRequest extends Pick<QueryRequest, "caller" | "authorization" | "session"> {
@@ -199,8 +209,23 @@ export class TransientQueries {
     } = await this.bodies.withBody(request, parseQueryRequest);
     const { accepted: properties, warnings } = host.acceptProperties(given);
     if (warnings.length > 0) addWarningHeader(response, warnings.join(" "));
-    const names = statement.kind === "query" ? sourceNamesOf(statement).map(({ text }) => text) : [];
-    const session = await this.session(caller, properties, { names, commandSequenceNumber });
+    const sessionFor = (query: Query | ViewQuery | undefined) => {
+      const names = query ? sourceNamesOf(query).map(({ text }) => text) : [];
+      return this.session(caller, properties, { names, commandSequenceNumber });
+    };
+    const select = { path, request, response, sql, caller };
+    const overViews = async (error: unknown): Promise<void> => {
+      const query = needsStandardDialect(error) && !response.headersSent ? asStandardQuery(sql) : undefined;
+      if (query === undefined) throw error;
+      const session = await sessionFor(query);
+      const sources = sourceNamesOf(query).map(({ text }) => session.catalog.sources.get(text));
+      if (!sources.every((source): source is Source => source?.view !== undefined)) throw error;
+      await this.select({ ...select, session, sources: [...new Set(sources)], isPull: true }, (given) =>
+        prepareOverViews(query, given, services),
+      );
+    };
+    if (statement instanceof SqlError) return overViews(statement);
+    const session = await sessionFor(statement.kind === "query" ? statement : undefined);
     if (statement.kind === "print") {
       const topics = [await printedTopic(statement, session)];
       await host.authorize(caller, "READ", topics);
@@ -211,32 +236,40 @@ export class TransientQueries {
     if (statement.kind !== "query") {
       throw new SqlError(`${path} runs only SELECT and PRINT. Send other statements to /ksql.`, statement.at);
     }
+    const prepare = statement.emit ? preparePush : preparePull;
+    const sources = await resolveSources(statement, session);
+    await this.select({ ...select, session, sources, isPull: !statement.emit }, (given) => ({
+      ...prepare(statement, given, services),
+      limit: statement.limit,
+    })).catch(overViews);
+  }
+
+  private async select(
+    { path, request, response, sql, caller, session, sources, isPull }: Select,
+    prepare: (request: QueryRequest) => PreparedQuery & Pick<Execution, "limit">,
+  ): Promise<void> {
+    const { host } = this;
     const contentType = negotiate(path, request.headers.accept);
     const settings = querySettingsOf(session.properties);
-    const sources = await resolveSources(statement, session);
     const topics = sources.map(({ topic }) => topic);
     await host.authorize(caller, "READ", topics);
-    const stale = sources.flatMap((source) => host.checkFreshness(source, !statement.emit));
-    if (stale.length > 0) addWarningHeader(response, stale.join(" "));
+    const stale = sources.flatMap((source) => host.checkFreshness(source, isPull));
     const { authorization } = request.headers;
-    const prepare = statement.emit ? preparePush : preparePull;
     const errors = new RecordErrors((entry) => host.onRecordError(entry, topics));
-    const query = prepare(
-      statement,
-      {
-        caller,
-        authorization,
-        session: { ...session, log: errors.log, warn: (message) => errors.note(message) },
-        settings,
-        sources,
-      },
-      services,
-    );
+    const query = prepare({
+      caller,
+      authorization,
+      session: { ...session, log: errors.log, warn: (message) => errors.note(message) },
+      settings,
+      sources,
+    });
+    if (stale.length > 0) addWarningHeader(response, stale.join(" "));
     const formatOf = (id: string) => {
       const format = resultFormat(path, contentType, id, query);
       return request.headers["moldau-inline-warnings"] === "true" ? withWarnings(format) : format;
     };
-    await this.run(response, { query, limit: statement.limit, sql, caller, topics, sources: names, errors, formatOf });
+    const names = sources.map(({ name }) => name);
+    await this.run(response, { query, limit: query.limit, sql, caller, topics, sources: names, errors, formatOf });
   }
 
   /** Any caller may use this route, because it returns no more than a pull query would. */

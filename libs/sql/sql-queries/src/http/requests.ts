@@ -1,7 +1,15 @@
 // The bodies of requests. /query and /query-stream have different names for the same fields, and each accepts both.
 import { HttpError, parseJson, validateInput } from "@moldau/services-kit";
-import { parseStatement, splitScript, STATEMENT_LENGTH_MAX, type Statement, substituteVariables } from "@moldau/sql";
+import {
+  parseStatement,
+  splitScript,
+  type SqlError,
+  STATEMENT_LENGTH_MAX,
+  type Statement,
+  substituteVariables,
+} from "@moldau/sql";
 import { nullish, type Static, stringMap, Type } from "@moldau/validation";
+import { needsStandardDialect } from "../standard/over-views";
 
 /** JSON can take six bytes for one character of a statement. */
 export const BODY_LIMITS = { bodyBytesMax: 6 * STATEMENT_LENGTH_MAX, heldBytesMax: 32 * 1024 * 1024 };
@@ -26,7 +34,8 @@ const PinnedViewsBody = Type.Object({ views: Type.Array(Type.String(), { minItem
 
 export interface StatementRequest {
   readonly sql: string;
-  readonly statement: Statement;
+  /** The error, if only the standard dialect may have such a query. */
+  readonly statement: Statement | SqlError;
   readonly properties: Readonly<Record<string, string>>;
   readonly commandSequenceNumber: number | undefined;
 }
@@ -39,10 +48,19 @@ export function parseQueryRequest(bytes: Buffer): StatementRequest {
   const sql = substituteVariables(first.text, variables, first.firstLine);
   return {
     sql,
-    statement: parseStatement(sql, first.firstLine),
+    statement: statementOf(sql, first.firstLine),
     properties: textsOf({ ...body.streamsProperties, ...body.properties }),
     commandSequenceNumber: body.commandSequenceNumber ?? undefined,
   };
+}
+
+function statementOf(sql: string, firstLine: number): Statement | SqlError {
+  try {
+    return parseStatement(sql, firstLine);
+  } catch (error) {
+    if (needsStandardDialect(error)) return error;
+    throw error;
+  }
 }
 
 export function parseCloseRequest(bytes: Buffer): string {
