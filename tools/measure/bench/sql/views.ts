@@ -145,12 +145,12 @@ async function create(
     await postgres.query(`CREATE VIEW ${name} AS ${select}`);
     const expected = Object.values((await postgres.query(summary))[0]!).map(Number);
     const isEqual = async () => {
-      const response = await fetch(`${server.url}/query-stream`, {
-        method: "POST",
-        body: JSON.stringify({ sql: `${summary};` }),
-      });
-      const row = (await response.text()).split("\n")[1];
-      return response.ok && !response.headers.has("moldau-warning") && String(JSON.parse(row!)) === String(expected);
+      const body = JSON.stringify({ sql: `${summary};`, properties: { "moldau.sql.dialect": "standard" } });
+      const response = await fetch(`${server.url}/query-stream`, { method: "POST", body });
+      const [text, warning] = [await response.text(), response.headers.get("moldau-warning")];
+      if (/being computed|behind|not started|up to date\./.test(warning ?? "")) return false;
+      if (response.ok && !warning && String(JSON.parse(text.split("\n")[1]!)) === String(expected)) return true;
+      throw new Error(`${name} should have ${String(expected)}: ${warning ?? ""} ${text}`);
     };
     await until(`${name} equals PostgreSQL's`, isEqual, PATIENCE);
   }
