@@ -74,3 +74,12 @@ test("nothing is read from a topic without a consistent end", async () => {
   await settle();
   expect(targets.a).toEqual({ t: 5 });
 });
+
+test("a follower gives up a cut whose end a topic has lost", async () => {
+  const { table, targets, settle } = await atFirstCut();
+  table.end = 9;
+  await settle();
+  table.end = 5;
+  await settle(Infinity);
+  expect(targets).toMatchObject({ a: { t: 5 }, b: { t: 5 } });
+});

@@ -49,6 +49,8 @@ interface LockstepServices {
 const PATIENCE_MS = 500;
 /** For records that precede the end of their cut. */
 const BACKOFF = { firstMs: 2, maxMs: 50 };
+/** While a follower has not reached its cut, the ends are requested at least this often. */
+const RECHECK_MS = 5000;
 const RETRY_MS = 1000;
 
 export class Lockstep {
@@ -56,6 +58,7 @@ export class Lockstep {
   private readonly listeners = new Set<() => void>();
   private current: Cut = { number: 0, takenMs: -Infinity, ends: new Map() };
   private isTaking = false;
+  private requestedMs = -Infinity;
   private fruitless = 0;
 
   constructor(private readonly services: LockstepServices) {}
@@ -87,12 +90,16 @@ export class Lockstep {
     if (nowMs < current.takenMs + PATIENCE_MS && running.some(([, progress]) => isAwaited(progress))) return;
     const changed = new Set<string>();
     let isDue = false;
-    for (const [follower, { joinedAfter, published, outputEnd }] of running) {
+    for (const [follower, { joinedAfter, target, published, outputEnd }] of running) {
       const isNew = joinedAfter >= current.number;
+      const isOverdue = target !== published && nowMs > this.requestedMs + RECHECK_MS;
       // A step that follows the clock has results without new input.
       isDue ||= isNew || (published === current && outputEnd > current.ends.get(follower.output)!);
       for (const topic of follower.inputs)
-        if ((isNew || !current.ends.has(topic) || follower.hasMore(topic)) && !this.services.source.isDerived(topic))
+        if (
+          (isNew || isOverdue || !current.ends.has(topic) || follower.hasMore(topic)) &&
+          !this.services.source.isDerived(topic)
+        )
           changed.add(topic);
     }
     if (isDue || changed.size > 0) void this.takeCut([...changed], isDue);
@@ -127,16 +134,21 @@ export class Lockstep {
   private assignCuts(): boolean {
     let hasPublished = false;
     for (const [follower, progress] of this.followers) {
-      if (progress.target !== progress.published || progress.published === this.current || follower.isPaused())
-        continue;
+      const isFree = progress.target === progress.published || this.isUnreachable(progress.target!, follower);
+      if (!isFree || progress.published === this.current || follower.isPaused()) continue;
       const cut = this.newestCutFor(follower, progress.published?.number ?? progress.joinedAfter);
-      if (cut === undefined) continue;
+      if (cut === undefined || cut === progress.target) continue;
       progress.target = cut;
       if (follower.readUpTo(cut.ends)) continue;
       this.publish(follower, progress);
       hasPublished = true;
     }
     return hasPublished;
+  }
+
+  /** The end of a topic moves back if a failover has lost its last records. */
+  private isUnreachable(target: Cut, { inputs }: Follower): boolean {
+    return inputs.some((topic) => this.current.ends.get(topic)! < target.ends.get(topic)!);
   }
 
   /** The writer of an input may have been left behind at an earlier cut. */
@@ -160,6 +172,7 @@ export class Lockstep {
     const sleep = (ms: number) => (ms > 0 ? delay(timerMs(ms), undefined, { signal }).catch(() => {}) : undefined);
     const before = this.current;
     this.isTaking = true;
+    this.requestedMs = performance.now();
     try {
       await sleep(before.takenMs + gapMs - performance.now());
       const topics = [...new Set([...this.followers.keys()].flatMap(({ inputs }) => inputs))].filter(
