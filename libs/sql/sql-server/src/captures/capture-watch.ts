@@ -91,8 +91,12 @@ export class CaptureWatch {
     const sources = [...this.store.state.catalog.sources.values()];
     await this.findShortened(sources);
     if (capturedTopicsOf(sources).every((topic) => this.marks.markOf(topic))) return;
-    const { stages = [] } = (await this.store.admin.describePipeline({ stages: true })) ?? {};
-    const failed = stages.filter(({ kind, state }) => kind === "connector" && state === "failed");
+    const { stages = [], findings = [] } = (await this.store.admin.describePipeline({ stages: true })) ?? {};
+    // A stage is also in the state "failed" for an incident, which concerns only the tables that it names.
+    const names = findings.flatMap(({ id, check, subject }) =>
+      id === "workload-failed" && check === "connectors" ? subject : [],
+    );
+    const failed = stages.filter(({ kind, name }) => kind === "connector" && names.includes(name));
     this.failed = new Map(failed.flatMap(({ name, writes }) => writes.map((topic) => [topic, name] as const)));
   }
 }
