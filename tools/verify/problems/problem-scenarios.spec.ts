@@ -209,6 +209,7 @@ const INCIDENTS: Record<IncidentId, object> = {
   misplaced_key: query,
   invalid_row: query,
   inexact_value: query,
+  missing_column: query,
   "lost-input": application,
   "lost-state": application,
   "misplaced-keys": application,

@@ -249,3 +249,22 @@ it("warns of a column that older records lack, unless a capture writes its defau
   await bench.ports.topics.create("shop-commits", {});
   expect(await warningsOf("b")).toEqual([]);
 });
+
+it.each([
+  ["with", (row: object, fields: object[]) => event("u", row, fields)],
+  ["without", (row: object) => ({ op: "u", after: row })],
+])("tells a column that a view uses and a record %s a schema lacks from NULL", async (_, eventOf) => {
+  const [cat, other] = ["cat", "other"].map((field) => ({ field, type: "string" })) as [object, object];
+  const bench = await new Bench().send(event("r", { id: 1, other: "x", cat: "a" }, [ID, other, cat]));
+  await bench.run(`CREATE ${TABLE} CREATE VIEW v AS SELECT cat, COUNT(*) FROM t GROUP BY cat;
+    CREATE VIEW w AS SELECT COUNT(*) FROM t;`);
+  const statesAfter = async (row: object, fields: object[]) => {
+    await bench.send(eventOf({ id: 1, ...row }, [ID, ...fields]));
+    return bench.columnStates.splice(0).map(({ table, column, state }) => `${table}.${column} ${state}`);
+  };
+  expect(await statesAfter({}, [])).toEqual(["T.CAT unseen"]);
+  expect(await statesAfter({ cat: null }, [cat])).toEqual(["T.CAT present"]);
+  expect(await statesAfter({ other: "a" }, [other])).toEqual(["T.CAT removed"]);
+  expect(await statesAfter({ cat: "a" }, [cat])).toEqual(["T.CAT present"]);
+  expect([await statesAfter({ cat: "b" }, [cat]), bench.log]).toEqual([[], []]);
+});

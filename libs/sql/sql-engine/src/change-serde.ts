@@ -1,7 +1,7 @@
 // The keys or values of a source with a CHANGE_FORMAT.
-import { columnReader, ConnectDecoder, type ConnectRow } from "@moldau/row-formats";
+import { columnReader, ConnectDecoder, type ConnectRow, indexOfField } from "@moldau/row-formats";
 import { type Field, type Row, ValueError } from "@moldau/rows";
-import { type Source, SqlError } from "@moldau/sql";
+import { absentColumns, type Source, SqlError } from "@moldau/sql";
 import { isPromise, type Serde } from "@moldau/topology";
 import { type RegistryPort, subjectOf } from "./ports";
 
@@ -26,6 +26,21 @@ export function decoderOf(
   });
 }
 
+/** The result returns the names of the columns for which a record has no field. */
+function absenceFinder(columns: readonly Field[]): (decoded: ConnectRow, values: Row) => readonly string[] {
+  const names = columns.map(({ name }) => name);
+  const byType = new WeakMap<object, readonly string[]>();
+  return ({ type, row }, values) => {
+    if (!type) {
+      const members = Object.keys(row!).map((name) => name.toUpperCase());
+      return names.filter((name, index) => values[index] === null && !members.includes(name.toUpperCase()));
+    }
+    const absent = byType.get(type) ?? names.filter((name) => indexOfField(type.fields, name) < 0);
+    byType.set(type, absent);
+    return absent;
+  };
+}
+
 export function changeSerde(
   source: Source,
   role: "key" | "value",
@@ -36,12 +51,15 @@ export function changeSerde(
   const decoder = decoderOf(source, role, registry);
   const slot = source.changeFormat!.name === "DEBEZIUM" ? AS_EVENT : AS_ROW;
   const read = columnReader(columns, source.changeFormat!.timeDigits);
+  const absentIn = absenceFinder(columns);
   const rowOf = (decoded: ConnectRow): Row | null => {
     const row = read(decoded);
     if (role === "key" && row?.every((value) => value === null))
       throw new ValueError(
         "the key has none of the key columns; the primary key of the database's table may have changed",
       );
+    const absent = role === "value" && row?.includes(null) ? absentIn(decoded, row) : [];
+    if (absent.length > 0) absentColumns.set(row!, absent);
     const unavailable = columns[row?.indexOf(UNAVAILABLE) ?? -1];
     if (unavailable)
       warn?.(

@@ -23,7 +23,7 @@ import { FIRST_PLAN } from "./plan-choices";
 import type { RegistryPort } from "./ports";
 import { contextOf, planContext, type Session } from "./session";
 
-export interface TopologyOptions extends Pick<Session, "functions" | "log"> {
+export interface TopologyOptions extends Pick<Session, "functions" | "log">, Pick<PlanContext, "onColumn"> {
   readonly registry?: RegistryPort | undefined;
 }
 
@@ -52,9 +52,8 @@ export function planOf(query: QueryDefinition, options: TopologyOptions): Persis
 export function topologyOf(query: QueryDefinition, options: TopologyOptions): QueryTopology {
   const { select, sources, sink } = query;
   if (!sink.view) return planOf(query, options).into(sink);
-  return planView(parseStatement(select) as StatementOf<"createView">, sources, contextOfQuery(query, options)).into(
-    sink,
-  );
+  const context = { ...contextOfQuery(query, options), onColumn: options.onColumn };
+  return planView(parseStatement(select) as StatementOf<"createView">, sources, context).into(sink);
 }
 
 /** A SELECT whose results go to a callback. `sources` come from `resolveSources`. @throws SqlError */

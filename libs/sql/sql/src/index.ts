@@ -14,3 +14,4 @@ export { textOf } from "./values/text";
 export { budgetOf } from "./values/row-budget";
 export { planView } from "./views/view-plan";
 export * from "./views/once";
+export { absentColumns } from "./views/steps/absent-columns";

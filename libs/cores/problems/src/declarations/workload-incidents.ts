@@ -51,6 +51,14 @@ export const WORKLOAD_INCIDENTS = {
     cause: "A value has overflowed, was cut or could not be computed. The processing log names it.",
     remedy: "Create the result again with a larger type or, when all values fit, run `RESUME` for the query.",
   },
+  missing_column: {
+    ...QUERY,
+    text: verbatim,
+    repair: ({ sink }: Query) =>
+      `Declare the table again with CREATE OR REPLACE, and run CREATE OR REPLACE VIEW ${sink} without that column.`,
+    cause: "A captured table no longer has a column that a view uses, so the view reads it as NULL.",
+    remedy: "Declare the table again with `CREATE OR REPLACE`, and run `CREATE OR REPLACE VIEW` without that column.",
+  },
   "lost-input": {
     ...APPLICATION,
     cause: "The warning `OFFSET_RESET` has occurred, and records may have been skipped or an input was truncated.",

@@ -3,6 +3,7 @@ import { partitionOfKey } from "@moldau/base";
 import type { Row } from "@moldau/rows";
 import {
   applyCommand,
+  type ColumnState,
   type Command,
   EMPTY_CATALOG,
   FunctionRegistry,
@@ -37,6 +38,7 @@ export class Workbench {
   properties: Session["properties"];
   readonly ports = memoryPorts();
   readonly log: LogEntry[] = [];
+  readonly columnStates: ColumnState[] = [];
   readonly warnings: string[] = [];
   readonly records: OutputRecord[] = [];
   private readonly stores = new Map<string, MemoryStore>();
@@ -138,7 +140,13 @@ export class Workbench {
     for (const { id } of stopped) this.running.delete(id);
     if (!started) return;
     const log = (entry: LogEntry) => void this.log.push(entry);
-    const { topology, materialization } = topologyOf(started, { functions, registry: this.ports.registry, log });
+    const onColumn = (state: ColumnState) => void this.columnStates.push(state);
+    const { topology, materialization } = topologyOf(started, {
+      functions,
+      registry: this.ports.registry,
+      log,
+      onColumn,
+    });
     const plan = topology.plan(started.id, { singleTask: true });
     await Promise.all(plan.prepareSerdes());
     const subtopology = plan.subtopologies[0]!;

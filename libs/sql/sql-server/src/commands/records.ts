@@ -50,6 +50,7 @@ export const INCIDENT_KINDS = [
   "misplaced_key",
   "invalid_row",
   "inexact_value",
+  "missing_column",
 ] as const satisfies IncidentId[];
 
 export type IncidentKind = (typeof INCIDENT_KINDS)[number];

@@ -59,6 +59,9 @@ export class Freshness {
     if (hosted === undefined) return "has not started yet.";
     // The error itself can quote records that the caller may not read.
     if (hosted.hasError) return `has failed. Run EXPLAIN ${quoteName(id)}; to see its error.`;
+    const missing = hosted.missingColumn();
+    if (missing !== undefined)
+      return `lacks a column. ${missing} Declare the table again with CREATE OR REPLACE, and run CREATE OR REPLACE VIEW without that column.`;
     if (hosted.hasIncident("lost_input") || hosted.hasIncident("misplaced_key"))
       return `may disagree with its topics. Run EXPLAIN ${quoteName(id)}; to see why.`;
     if (hosted.hasIncident("invalid_row"))

@@ -20,6 +20,7 @@ import {
 } from "../statements/query-properties";
 import { type DropCounts, type DropReason, reasonOf } from "./drop-counts";
 import type { Cause, Incidents } from "./incidents";
+import { MissingColumns } from "./missing-columns";
 import { checkView, OutdatedView } from "./outdated-views";
 import type { ProcessingLog } from "./processing-log";
 import { QueryTracer } from "./query-tracer";
@@ -155,13 +156,18 @@ export class HostedQuery {
     return this.services.incidents.find(this.query, kind) !== undefined;
   }
 
+  /** A sentence, if a captured table lacks a column that the view uses. */
+  missingColumn(): string | undefined {
+    return this.services.incidents.find(this.query, "missing_column")?.message;
+  }
+
   status(): QueryStatus {
     const { rate = 0, lag = 0, processed = 0 } = this.running?.topology.status() ?? {};
     const { restarts, failedRecords } = this;
     const { isPaused, pauseReason } = this.query;
     const state = this.hasError ? "ERROR" : isPaused ? "PAUSED" : "RUNNING";
     const errors = [...this.errors];
-    for (const kind of ["lost_input", "misplaced_key"] as const) {
+    for (const kind of ["lost_input", "misplaced_key", "missing_column"] as const) {
       const incident = this.services.incidents.find(this.query, kind);
       if (incident && !errors.some(({ errorMessage }) => errorMessage === incident.message))
         errors.unshift({ timestamp: incident.timestampMs, errorMessage: incident.message, type: "UNKNOWN" });
@@ -294,7 +300,8 @@ export class HostedQuery {
     const numberOf = (name: string) => (name in query.properties ? Number(query.properties[name]) : undefined);
     const isView = query.sink.view !== undefined;
     if (isView) requireExactlyOnce(settings);
-    const plan = topologyOf(query, { functions, registry, log });
+    const { onColumn } = new MissingColumns(query, this.services.incidents);
+    const plan = topologyOf(query, { functions, registry, log, onColumn });
     this.plan = plan.topology.plan(query.applicationId);
     const topology: RunningTopology = runtime.add(query.applicationId, plan.topology, {
       replicationFactor: settings.queryReplicationFactor,

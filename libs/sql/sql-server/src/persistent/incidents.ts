@@ -20,6 +20,8 @@ export interface Cause {
 export class Incidents {
   /** Those of this server that it has not read back yet, by key. */
   private readonly unconfirmed = new Map<string, IncidentRecord>();
+  /** The times of those that this server has ended, until it has read that back. */
+  private readonly ended = new Map<string, number>();
   private readonly writing = new Set<IncidentRecord>();
   private readonly written = new Condition();
 
@@ -34,7 +36,8 @@ export class Incidents {
     if (incidents.size + this.unconfirmed.size === 0) return undefined;
     const key = incidentKey(applicationId, kind);
     const dismissedAt = state.dismissals.get(id) ?? -1;
-    return [incidents.get(key), this.unconfirmed.get(key)].find((each) => each && each.sequence >= dismissedAt);
+    const stored = this.hasEnded(key) ? undefined : incidents.get(key);
+    return [stored, this.unconfirmed.get(key)].find((each) => each && each.sequence >= dismissedAt);
   }
 
   /** Only the first incident of each kind is kept. */
@@ -42,6 +45,16 @@ export class Incidents {
     if (this.find(query, kind)) return;
     const { applicationId } = query;
     this.put(incidentKey(applicationId, kind), { applicationId, kind, message });
+  }
+
+  /** For an incident whose cause has gone. */
+  end(query: StoredQuery, kind: IncidentKind): void {
+    const key = incidentKey(query.applicationId, kind);
+    const incident = this.find(query, kind);
+    if (!incident) return;
+    this.ended.set(key, Math.max(incident.timestampMs, this.unconfirmed.get(key)?.timestampMs ?? 0));
+    this.unconfirmed.delete(key);
+    this.erase(key);
   }
 
   /** Whether a server has already reported it, even if the incident has been dismissed since. */
@@ -58,9 +71,13 @@ export class Incidents {
   retry(): void {
     const { incidents, state } = this.store;
     for (const [key, incident] of this.unconfirmed) {
-      const isStored = (incidents.get(key)?.sequence ?? -1) >= incident.sequence;
+      const isStored = !this.hasEnded(key) && (incidents.get(key)?.sequence ?? -1) >= incident.sequence;
       if (isStored || state.terminated.has(incident.applicationId)) this.unconfirmed.delete(key);
       else if (!this.writing.has(incident)) this.write(key, incident);
+    }
+    for (const key of this.ended.keys()) {
+      if (!this.hasEnded(key)) this.ended.delete(key);
+      else if (!this.unconfirmed.has(key)) this.erase(key);
     }
   }
 
@@ -69,8 +86,19 @@ export class Incidents {
     if (this.writing.size > 0) await this.written.until(() => this.writing.size === 0, COMMIT_DELAY_MS_MAX);
   }
 
+  private hasEnded(key: string): boolean {
+    return (this.store.incidents.get(key)?.timestampMs ?? Infinity) <= (this.ended.get(key) ?? -1);
+  }
+
+  private erase(key: string): void {
+    this.store
+      .writeIncident(key, null)
+      .catch(({ message }: Error) => this.log("warn", `cannot end the warning ${key}, and will retry: ${message}`));
+  }
+
   private put(key: string, facts: Omit<IncidentRecord, "timestampMs" | "sequence">): void {
-    const incident = { timestampMs: Date.now(), sequence: this.store.state.sequence, ...facts };
+    const timestampMs = Math.max(Date.now(), (this.ended.get(key) ?? 0) + 1);
+    const incident = { timestampMs, sequence: this.store.state.sequence, ...facts };
     this.unconfirmed.set(key, incident);
     this.write(key, incident);
   }

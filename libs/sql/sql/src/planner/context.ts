@@ -26,11 +26,20 @@ export interface LogEntry {
   readonly recordValue?: Uint8Array | null | undefined;
 }
 
+/** What a row of a captured table shows about a column that a view uses. */
+export interface ColumnState {
+  readonly table: string;
+  readonly column: string;
+  /** `unseen`: an old record lacks it, and so have all before. The database may have added it later. */
+  readonly state: "present" | "removed" | "unseen";
+}
+
 export interface QueryContext {
   readonly functions: FunctionRegistry;
   readonly environment: Environment;
   readonly types?: ReadonlyMap<string, DataType> | undefined;
   readonly log?: ((entry: LogEntry) => void) | undefined;
+  readonly onColumn?: ((state: ColumnState) => void) | undefined;
 }
 
 export interface PlanContext extends QueryContext {

@@ -1,4 +1,4 @@
-export type { LogEntry, PlanContext, QueryContext } from "./context";
+export type { ColumnState, LogEntry, PlanContext, QueryContext } from "./context";
 export { withWindow } from "./flow";
 export { formatPlan } from "./logical/format";
 export { type Materialization, type PersistentPlan, planPersistent, type QueryTopology } from "./persistent-plan";

@@ -17,6 +17,7 @@ import { internalSerde } from "../../planner/internal-serde";
 import { atLeastOne, isReadByName } from "../../planner/read-source";
 import { fieldReader, type Key, recordReader, timestampReader } from "../../planner/record-rows";
 import { olderRowEntry } from "../../planner/row-order";
+import { watchColumns } from "./absent-columns";
 import { type Branch, type Change, type ChangeStream, textStore, type ViewSteps } from "./changes";
 
 /** The value of a truncate event. */
@@ -53,12 +54,17 @@ function rowsOf({ context, builder }: ViewSteps, source: Source, fields: readonl
       ((record) => (record.value === TRUNCATED ? record.timestampMs : timestampOf(record.key, record.value, record))),
   });
   const rowOf = recordReader(fields.map((field) => fieldReader(source, decoded, field.name)));
+  const watched = values.filter(isUsed).map((column) => column.name);
   const nulls = keys.map(() => null);
-  return customStep(records, { name: `${name}-rows` }, ({ task, forward }) => (key, value, timestampMs, headers) => {
-    if (value === TRUNCATED) return forward(nulls, null, timestampMs, headers);
-    const { partition, offset } = task.record!;
-    const row = value && rowOf(key as Key, value as Row, { timestampMs, partition, offset, headers });
-    forward(key, row, timestampMs, headers);
+  return customStep(records, { name: `${name}-rows` }, ({ task, forward }) => {
+    const watch = watchColumns(context, source, watched);
+    return (key, value, timestampMs, headers) => {
+      if (value === TRUNCATED) return forward(nulls, null, timestampMs, headers);
+      if (value) watch?.(value as Row, timestampMs);
+      const { partition, offset } = task.record!;
+      const row = value && rowOf(key as Key, value as Row, { timestampMs, partition, offset, headers });
+      forward(key, row, timestampMs, headers);
+    };
   });
 }
 

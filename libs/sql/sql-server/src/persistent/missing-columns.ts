@@ -1,0 +1,39 @@
+// The incident of a view that uses a column which its captured table no longer has. It ends by itself when the column returns.
+import { timerMs } from "@moldau/base";
+import { type ColumnState, quoteName } from "@moldau/sql";
+import type { StoredQuery } from "../commands/service-state";
+import type { Incidents } from "./incidents";
+
+/** If no further record arrives for this long, the view has read the newest one. */
+const QUIET_MS = 5000;
+
+export class MissingColumns {
+  /** By their messages. The timer runs while a later record may still have the column. */
+  private readonly missing = new Map<string, NodeJS.Timeout | undefined>();
+
+  constructor(
+    private readonly query: StoredQuery,
+    private readonly incidents: Pick<Incidents, "add" | "end" | "find">,
+  ) {}
+
+  readonly onColumn = ({ table, column, state }: ColumnState): void => {
+    const message = `The rows of ${quoteName(table)} no longer have the column ${quoteName(column)}, so the view reads it as NULL.`;
+    const timer = this.missing.get(message);
+    if (state === "unseen") {
+      if (timer) timer.refresh();
+      else this.missing.set(message, setTimeout(() => this.open(message), timerMs(QUIET_MS)).unref());
+      return;
+    }
+    clearTimeout(timer);
+    if (state === "removed") return this.open(message);
+    this.missing.delete(message);
+    if (this.incidents.find(this.query, "missing_column")?.message !== message) return;
+    this.incidents.end(this.query, "missing_column");
+    for (const [other, waiting] of this.missing) if (!waiting) this.open(other);
+  };
+
+  private open(message: string): void {
+    this.missing.set(message, undefined);
+    this.incidents.add(this.query, "missing_column", message);
+  }
+}

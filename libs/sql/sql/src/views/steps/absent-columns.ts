@@ -1,0 +1,34 @@
+// A column that a captured row lacks is read as NULL. If the database has dropped or renamed it, the view is wrong. If the database has
+// added it later, only older records lack it.
+import type { Row } from "@moldau/rows";
+import type { Source } from "../../catalog";
+import type { QueryContext } from "../../planner/context";
+
+/** The names of the columns for which the record of a decoded row has no field. */
+export const absentColumns = new WeakMap<Row, readonly string[]>();
+
+/** Receives the decoded rows of one partition in their order. Undefined if there is nothing to report. */
+export function watchColumns(
+  { onColumn, environment }: QueryContext,
+  source: Source,
+  columns: readonly string[],
+): ((row: Row, timestampMs: number) => void) | undefined {
+  if (!onColumn || source.changeFormat?.name !== "DEBEZIUM") return undefined;
+  const startMs = environment.now();
+  const seen = new Set<string>();
+  let wasComplete = false;
+  return (row, timestampMs) => {
+    const absent = absentColumns.get(row);
+    if (wasComplete && !absent) return;
+    wasComplete = !absent;
+    for (const column of columns) {
+      const subject = { table: source.name, column };
+      if (!absent?.includes(column)) {
+        seen.add(column);
+        onColumn({ ...subject, state: "present" });
+      } else if (seen.has(column) || timestampMs >= startMs) onColumn({ ...subject, state: "removed" });
+      // The last record of one among several partitions can be older than the column.
+      else if (source.partitions === 1) onColumn({ ...subject, state: "unseen" });
+    }
+  };
+}
