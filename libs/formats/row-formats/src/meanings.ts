@@ -50,18 +50,19 @@ export function charLengthOf(type: DataType): number | undefined {
   return charLengths.get(type);
 }
 
-const citexts = new WeakSet<DataType>();
+const textMeanings = new WeakMap<DataType, "citext" | "unordered">();
 
 /** For a connector with `column.propagate.source.type`. */
-export function isCitext(type: DataType): boolean {
-  return citexts.has(type);
+export function textMeaningOf(type: DataType): "citext" | "unordered" | undefined {
+  return textMeanings.get(type);
 }
 
 function withSourceType(type: DataType, parameters: Readonly<Record<string, unknown>>): DataType {
   const [name, length] = ["type", "length"].map((part) => parameters[`__debezium.source.column.${part}`]);
   if (type.kind !== "STRING" || name === undefined) return type;
   const copy = withMeaning({ ...type }, meaningOf(type));
-  if (name === "CITEXT") citexts.add(copy);
+  if (name === "CITEXT") textMeanings.set(copy, "citext");
+  if (name === "INET" || name === "CIDR") textMeanings.set(copy, "unordered");
   charLengths.set(copy, name === "BPCHAR" && Number(length) <= CHAR_LENGTH_MAX ? Number(length) : 0);
   return copy;
 }

@@ -20,10 +20,11 @@ export type PrimitiveKind =
   | "TIMESTAMP(6)";
 
 /**
+ * `unordered` is a type such as `inet`, whose text has another order than its values.
  * The last three are intervals, in microseconds. A difference of two times has less than 24 hours besides its days. A stored interval
  * comes from a table, and its months have been converted to days.
  */
-export type DatabaseMeaning = "citext" | "json" | "uuid" | "interval" | "difference" | "storedInterval";
+export type DatabaseMeaning = "citext" | "json" | "uuid" | "unordered" | "interval" | "difference" | "storedInterval";
 
 export type DataType =
   | {
@@ -32,7 +33,7 @@ export type DataType =
       readonly holdsTimes?: boolean;
       /** Of a STRING that is an enum, in its order. */
       readonly labels?: readonly string[];
-      /** A timestamp without a time zone. */
+      /** A timestamp without a time zone. False if it is known to be a `timestamptz`. */
       readonly isLocal?: boolean;
       /** A DOUBLE whose values have 32 bits, as PostgreSQL's `real`. */
       readonly isReal?: boolean;

@@ -268,3 +268,41 @@ it.each([
   expect(await statesAfter({ cat: "a" }, [cat])).toEqual(["T.CAT present"]);
   expect([await statesAfter({ cat: "b" }, [cat]), bench.log]).toEqual([[], []]);
 });
+
+describe("a view of columns whose values differ from PostgreSQL's", () => {
+  const fields = [
+    ID,
+    { field: "term", type: "int64", name: "io.debezium.time.MicroDuration" },
+    { field: "ip", type: "string", parameters: { "__debezium.source.column.type": "INET" } },
+    { field: "opens", type: "string", name: "io.debezium.time.ZonedTime" },
+    { field: "placed", type: "string", name: "io.debezium.time.ZonedTimestamp" },
+  ];
+  const row = { id: 1, term: 3_600_000_000, ip: "10.0.0.1", opens: "10:00:00Z", placed: "2025-03-01T10:00:00Z" };
+  async function resultOf(select: string): Promise<string | undefined> {
+    const bench = await new Bench().send(event("r", row, fields));
+    await bench.run(`CREATE ${TABLE} CREATE VIEW v AS ${select};`);
+    await bench.send(event("u", row, fields));
+    return (await bench.texts("V")).at(-1);
+  }
+
+  it.each([
+    ["SELECT SUM(term) FROM t", "::INTERVAL"],
+    ["SELECT term * 2 FROM t", "::INTERVAL"],
+    ["SELECT placed + term FROM t", "::INTERVAL"],
+    ["SELECT term::TEXT FROM t", "::INTERVAL"],
+    ["SELECT id FROM t WHERE term > INTERVAL '3 days'", "::INTERVAL"],
+    ["SELECT id FROM t WHERE term > '3 days'", "::INTERVAL"],
+    ["SELECT id FROM t WHERE ip > '9.0.0.1'", "no order"],
+    ["SELECT MAX(opens) FROM t", "no order"],
+    ["SELECT id FROM t ORDER BY ip LIMIT 1", "no order"],
+  ])("rejects %s", (select, remedy) => expect(resultOf(select)).rejects.toThrow(remedy));
+
+  it.each([
+    ["SELECT EXTRACT(EPOCH FROM SUM(term::INTERVAL)) FROM t WHERE term::INTERVAL < INTERVAL '3 days'", "3600.000000"],
+    ["SELECT MAX(term)::BIGINT / 1000 FROM t WHERE term > 5", "3600000"],
+    ["SELECT ip, COUNT(*) FROM t WHERE ip = '10.0.0.1' AND '10.0.0.1' IN (SELECT ip FROM t) GROUP BY ip", "10.0.0.1,1"],
+    ["SELECT ip, term FROM t ORDER BY ip::TEXT LIMIT 1", "10.0.0.1,3600000000"],
+    ["SELECT MAX(placed)::TEXT FROM t", "2025-03-01 10:00:00+00"],
+    ["SELECT (placed + INTERVAL '1 day')::TEXT FROM t", "2025-03-02 10:00:00+00"],
+  ])("computes %s", async (select, expected) => expect(await resultOf(select)).toContain(expected));
+});

@@ -70,6 +70,7 @@ it.each([
   ["SELECT name, NOW() FROM items", "NOW"],
   ["SELECT name, RANDOM() FROM items", "RANDOM"],
   ["SELECT COLLECT_SET(name) FROM items", "the aggregate function COLLECT_SET"],
+  ["SELECT maker, JSON_AGG(name) FROM items GROUP BY maker", "the aggregate function JSON_AGG"],
   ["SELECT * FROM items WHERE price > ALL (SELECT id FROM makers)", "> ALL"],
   [
     "SELECT * FROM items WHERE EXISTS (SELECT * FROM (SELECT * FROM makers WHERE id = maker) m)",

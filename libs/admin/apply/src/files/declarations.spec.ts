@@ -93,7 +93,7 @@ test("a capture is a connector with the keys of moldau capture create, and an er
       fields: {
         capture: "true",
         "slot.name": "moldau_shop",
-        "datatype.propagate.source.type": ".*\\.(citext|bpchar)",
+        "datatype.propagate.source.type": ".*\\.(citext|bpchar|inet|cidr)",
         "database.password": "${env:P}",
         "table.include.list": "public\\.orders",
       },

@@ -68,7 +68,7 @@ function postgresKeys({ database }: DatabaseUrl, name: string): Keys {
     "timetz.handling.mode": "offset",
     "include.unknown.datatypes": "true",
     // Events would not tell these from text, which compares in another way.
-    "datatype.propagate.source.type": ".*\\.(citext|bpchar)",
+    "datatype.propagate.source.type": ".*\\.(citext|bpchar|inet|cidr)",
     "status.update.interval.ms": "2000",
   };
 }

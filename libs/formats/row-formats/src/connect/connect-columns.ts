@@ -26,7 +26,7 @@ import {
 import { DEFAULT_PRECISION, mapFields } from "../binding";
 import { fromBase64 } from "../bytes";
 import { type Conversion, conversion } from "../conversion";
-import { charLengthOf, isCitext, labelsOf, logicalTypeIn, meaningOf } from "../meanings";
+import { charLengthOf, labelsOf, logicalTypeIn, meaningOf, textMeaningOf } from "../meanings";
 import { checkedInteger } from "../scalars";
 import type { ConnectRow } from "./connect-decoder";
 import { connectJsonReader, elementsOf, membersOf } from "./connect-json";
@@ -62,7 +62,7 @@ export function sqlTypeOf(type: DataType): DataType {
     case undefined:
       if (labelsOf(type)) return { kind: "STRING", labels: labelsOf(type)! };
       if (meaningOf(type) === "float") return Types.REAL;
-      if (isCitext(type)) return { kind: "STRING", meaning: "citext" };
+      if (textMeaningOf(type)) return { kind: "STRING", meaning: textMeaningOf(type)! };
       if (charLengthOf(type)) return { kind: "STRING", paddedTo: charLengthOf(type)! };
       if (type.kind === "ARRAY") return Types.array(sqlTypeOf(type.element));
       if (type.kind === "MAP") return Types.map(Types.STRING, sqlTypeOf(type.value));
@@ -84,6 +84,8 @@ export function sqlTypeOf(type: DataType): DataType {
       return { kind: logical.digits > 3 ? "TIMESTAMP(6)" : "TIMESTAMP", isLocal: logical.kind === "timestamp" };
     case "duration":
       return logical.digits === 6 ? { kind: "BIGINT", meaning: "storedInterval" } : Types.BIGINT;
+    case "zonedTime":
+      return { kind: "STRING", meaning: "unordered" };
     case "json":
     case "uuid":
       return { kind: "STRING", meaning: logical.kind };

@@ -11,7 +11,7 @@ import {
   Types,
   type Value,
 } from "@moldau/rows";
-import { standardConverterOf } from "@moldau/sql";
+import { asArrayElement, standardConverterOf } from "@moldau/sql";
 import { scalarNameOf } from "./postgres-types";
 
 type Print = (value: never) => string;
@@ -94,10 +94,8 @@ function intervalText({ days, micros }: ReturnType<typeof intervalPartsOf>): str
 
 function arrayPrinterOf(element: DataType): Print {
   const print = printerOf(element);
-  const quoted = (text: string) =>
-    /^(?:null)?$|[\s{},"\\]/i.test(text) ? `"${text.replace(/["\\]/g, "\\$&")}"` : text;
   return (values: readonly Value[]) =>
-    `{${values.map((value) => (value === null ? "NULL" : quoted(print(value)))).join()}}`;
+    `{${values.map((value) => (value === null ? "NULL" : asArrayElement(print(value)))).join()}}`;
 }
 
 function jsonText(value: Value, type: DataType): string {

@@ -8,7 +8,7 @@ import {
   SqlError,
   type TypeNode,
 } from "../syntax";
-import { asDecimal, isNumeric, isTemporal, numericRank, typeName } from "../values/common-type";
+import { asDecimal, isNumeric, isTemporal, numericRank, typeName, withZoneOf } from "../values/common-type";
 import { type Converter, converterOf, unchanged } from "../values/convert";
 import { nearestInteger, standardConverterOf } from "../values/standard-casts";
 import { atCompileTime, constant, type Context, metered, type Operand } from "./operand";
@@ -46,7 +46,7 @@ function targetOf(written: TypeNode, { type: from, constant: known }: Operand, {
   if (written.kind === "CUSTOM" && written.name === "NUMERIC" && !scope.customTypes?.has(written.name))
     return isNumeric(from) && from.kind !== "DOUBLE" ? asDecimal(from) : type;
   const isFine = typeof known === "string" ? isFineText : from.kind === "STRING" || hasMicros(from);
-  const target = isFine ? withMicros(type) : type;
+  const target = isFine ? withZoneOf(type, withMicros(type)) : type;
   return written.kind.startsWith("TIMESTAMP") ? ({ ...target, isLocal: true } as DataType) : target;
 }
 
@@ -61,7 +61,7 @@ function castOf(
   hasFraction: boolean,
   { scope: { environment } }: Context,
 ): Converter | undefined {
-  const convert = (environment.isStrict ? standardConverterOf : converterOf)(from, to);
+  const convert = environment.isStrict ? standardConverterOf(from, to, environment) : converterOf(from, to);
   if (from.kind === "STRING" && to.kind === "BOOLEAN" && !environment.isStrict)
     environment.warn?.(DEPARTURES.textToBoolean);
   const isInteger = to.kind === "INTEGER" || to.kind === "BIGINT";

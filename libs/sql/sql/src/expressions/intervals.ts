@@ -14,9 +14,9 @@ import {
 import { unitName } from "../functions/postgresql/dates";
 import { type Call, type Expression, type ExpressionOf, intervalOf, NO_SPAN, type Span, SqlError } from "../syntax";
 import { addInterval } from "../values/calendar";
-import { isLocalTime, isNumeric, typeName } from "../values/common-type";
+import { isNumeric, LOCAL_TIMESTAMP, typeName, withZoneOf } from "../values/common-type";
 import { roundToEven } from "../values/convert";
-import { isInterval, meaningOf, withMeaning } from "../values/meanings";
+import { isInterval, meaningOf, rejectStoredInterval, withMeaning } from "../values/meanings";
 import { coerce, constant, mismatch, type Operand } from "./operand";
 
 export const INTERVAL: DataType = withMeaning(Types.BIGINT, "interval");
@@ -53,7 +53,7 @@ const isPointInTime = ({ type }: Operand) =>
   type !== null && (type.kind === "DATE" || withMicros(type).kind === "TIMESTAMP(6)");
 
 function asMicros(time: Operand): Operand {
-  return coerce(time, { kind: "TIMESTAMP(6)", isLocal: time.type!.kind === "DATE" || isLocalTime(time.type) });
+  return coerce(time, withZoneOf(time.type!.kind === "DATE" ? LOCAL_TIMESTAMP : time.type, Types.MICRO_TIMESTAMP));
 }
 
 /** `INTERVAL '1 month' * n` and `(n || ' months')::INTERVAL`, as the operand that varies and the length for its value. */
@@ -99,6 +99,8 @@ export function compileIntervalValues(node: ExpressionOf<"arithmetic">, operandO
     };
     return derived(time.type!, [time, calendar[0]], shift, at);
   }
+  for (const side of [node.left, node.right])
+    if (side.kind !== "interval") rejectStoredInterval(operandOf(side).type, side.at);
   const others = [node.left, node.right].filter(({ kind }) => kind !== "interval");
   if (sign !== 0 && others.length === 1 && !isInterval(operandOf(others[0]!).type)) return undefined;
 
@@ -147,11 +149,7 @@ const PARTS: Readonly<Record<string, readonly [(micros: bigint) => bigint, numbe
 /** PostgreSQL keeps the days and the hours of an interval apart, and only in a difference of times do they follow from its length. */
 export function compileIntervalPart({ name, at }: Call, unit: Operand, length: Operand): Operand {
   const [part, meaning] = [unitName(unit.constant), meaningOf(length.type)];
-  if (meaning === "storedInterval")
-    throw new SqlError(
-      "An interval of a table is a number of microseconds, without its months and days. Divide it by 1000000.",
-      at,
-    );
+  rejectStoredInterval(length.type, at);
   if (!Object.hasOwn(PARTS, part) || (part !== "epoch" && meaning !== "difference"))
     throw new SqlError(
       "An interval has only the part EPOCH. A difference of two times also has DAY, HOUR, MINUTE and SECOND.",

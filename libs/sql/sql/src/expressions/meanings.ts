@@ -10,6 +10,8 @@ import {
   resolveDatabaseType,
   SqlError,
 } from "../syntax";
+import { isNumeric } from "../values/common-type";
+import { hasVariableScale } from "../values/database-types";
 import { checkedJson, jsonbText } from "../values/json-text";
 import {
   commonMeaning,
@@ -18,6 +20,8 @@ import {
   isInterval,
   meaningOf,
   parseArrayText,
+  rejectStoredInterval,
+  rejectUnordered,
   uuidText,
   withMeaning,
 } from "../values/meanings";
@@ -44,6 +48,7 @@ interface Site {
 
 /** PostgreSQL's `citext` has variants of these that ignore case. */
 const HAS_CITEXT_VARIANT = /^(?:REGEXP_\w+|REPLACE|SPLIT_PART|STRPOS|TRANSLATE)$/;
+const GIVES_INSTANT = /^(?:NOW|TO_TIMESTAMP)$/;
 const COMPARES = /^(?:EQUALS_ANY|GREATEST|LEAST)$/;
 
 const withoutMeaning = (operand: Operand): Operand =>
@@ -60,6 +65,7 @@ export function compileWithMeanings(node: Expression, context: Context, compile:
       const operand = replaced?.get(child) ?? operandOf(child);
       if (!replaced?.has(child) && isInterval(operand.type))
         throw new SqlError("An interval cannot be used here. Use EXTRACT(EPOCH FROM …) for its seconds.", operand.at);
+      if (!replaced?.has(child)) rejectStoredInterval(operand.type, operand.at);
       return withoutMeaning(operand);
     };
     return compile(other, { ...context, compile: compileChild });
@@ -128,7 +134,8 @@ function unified(nodes: readonly Expression[], { operandOf }: Site) {
   );
   let hasLiteral = false;
   const read = (node: Expression): Operand => {
-    if (!isText(node) || !meaning || meaning === "citext" || meaning === "storedInterval") return operandOf(node);
+    if (!isText(node) || !meaning || meaning === "citext" || meaning === "unordered") return operandOf(node);
+    if (meaning === "storedInterval") rejectStoredInterval(withMeaning(Types.BIGINT, meaning), node.at);
     hasLiteral = true;
     if (meaning === "uuid") return mapped(operandOf(node), Types.STRING, uuidText);
     if (meaning === "json")
@@ -148,6 +155,7 @@ function comparable(operand: Operand, meaning: DatabaseMeaning | undefined, { co
 
 function compared(nodes: readonly Expression[], site: Site, isOrdered: boolean): Map<Expression, Operand> {
   const { meaning, operands } = unified(nodes, site);
+  if (isOrdered) for (const { type, at } of operands.values()) rejectUnordered(type, at);
   if (isOrdered && meaning === "json") throw new SqlError("JSON has no order here. Use ->> and CAST.", nodes[0]!.at);
   return new Map([...operands].map(([node, operand]) => [node, comparable(operand, meaning, site)]));
 }
@@ -156,6 +164,12 @@ function compileCall(node: Call, site: Site): Operand | undefined {
   const { context, operandOf, plain } = site;
   const { name, args, at } = node;
   const [first, second] = args;
+  if (GIVES_INSTANT.test(name.text)) {
+    const time = plain(node);
+    return time.type?.kind.startsWith("TIMESTAMP")
+      ? { ...time, type: { ...time.type, isLocal: false } as DataType }
+      : time;
+  }
   if (!first || args.some(({ kind }) => kind === "lambda" || kind === "timeUnit")) return undefined;
   const definition = context.scope.functions.find(name.text);
   if (definition && definition.kind !== "SCALAR") return undefined;
@@ -176,6 +190,7 @@ function compileCall(node: Call, site: Site): Operand | undefined {
       : HAS_CITEXT_VARIANT.test(name.text) && args.some(has("citext"))
   )
     throw new SqlError(`${name.text} does not accept CITEXT or JSON. Cast the value to TEXT.`, at);
+  if (/^(?:GREATEST|LEAST)$/.test(name.text)) for (const arg of args) rejectUnordered(operandOf(arg).type, arg.at);
   if (name.text === "TEXTCAT" && args.some(has("json")) && args.every((arg) => isText(arg) || has("json")(arg)))
     throw new SqlError("The operator || does not accept JSON. Use ->>, or cast the value to TEXT.", at);
   if (name.text === "TEXTREGEXEQ" && meaningOf(operandOf(first).type) === "citext")
@@ -200,7 +215,9 @@ function compileCast(node: ExpressionOf<"cast">, { context, operandOf, plain }: 
   const { customTypes } = context.scope;
   const operand = operandOf(node.operand);
   const name = written.kind === "CUSTOM" && !customTypes?.has(written.name) ? written.name : undefined;
+  const isStored = meaningOf(operand.type) === "storedInterval";
   if (name === "INTERVAL") {
+    if (isStored) return { ...operand, type: INTERVAL };
     if (operand.type === null || isInterval(operand.type)) return { ...operand, type: operand.type ?? INTERVAL };
     if (typeof operand.constant === "string") return intervalConstant(intervalOf(operand.constant, at));
     throw new SqlError("Such an interval can only be added to or subtracted from a date or a timestamp.", at);
@@ -219,6 +236,11 @@ function compileCast(node: ExpressionOf<"cast">, { context, operandOf, plain }: 
   }
   const type = resolveDatabaseType(written, customTypes);
   const meaning = meaningOf(type);
+  if (isStored && isNumeric(type)) return plain(node, new Map([[node.operand, operand]]));
+  if (type.kind === "STRING" && hasVariableScale(operand.type) && !context.scope.substitute?.(node.operand)) {
+    const choice = withCastResults(node, operandOf);
+    if (choice) return context.compile(choice, context);
+  }
   if (type.kind === "ARRAY" && operand.type?.kind === "STRING") {
     const convert = standardConverterOf(Types.STRING, type.element);
     return convert && mapped(metered(operand, context), type, (text: string) => parseArrayText(text).map(convert));
@@ -233,4 +255,21 @@ function compileCast(node: ExpressionOf<"cast">, { context, operandOf, plain }: 
         ? (text: string) => jsonbText(checkedJson(text))
         : (text: string) => checkedJson(text) && text;
   return mapped(metered(operand, context), type, read);
+}
+
+/** In PostgreSQL, the result of COALESCE or CASE keeps the places of the chosen number, so each alternative is cast by itself. */
+function withCastResults(cast: ExpressionOf<"cast">, operandOf: Site["operandOf"]): Expression | undefined {
+  const { operand: choice } = cast;
+  const castOf = (operand: Expression): Expression => ({ ...cast, operand });
+  const areNumbers = (nodes: readonly Expression[]) => nodes.every((node) => operandOf(node).type?.kind !== "STRING");
+  if (choice.kind === "call" && choice.name.text === "COALESCE" && areNumbers(choice.args))
+    return { ...choice, args: choice.args.map(castOf) };
+  if (choice.kind !== "case") return undefined;
+  const { branches, otherwise } = choice;
+  if (!areNumbers([...branches.map(({ result }) => result), ...(otherwise ? [otherwise] : [])])) return undefined;
+  return {
+    ...choice,
+    branches: branches.map((branch) => ({ ...branch, result: castOf(branch.result) })),
+    otherwise: otherwise && castOf(otherwise),
+  };
 }

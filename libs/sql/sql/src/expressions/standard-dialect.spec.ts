@@ -26,7 +26,7 @@ it.each(
     t = TIMESTAMP '2024-01-31 23:59:59.999137' ==> true
     t::TIMESTAMP ==> 2024-01-31 23:59:59.999137
     TIMESTAMP '2024-01-31 10:00' ==> 2024-01-31 10:00:00
-    DATE_TRUNC('day', t::TIMESTAMP) AT TIME ZONE 'Europe/Berlin' ==> 2024-01-30 23:00:00
+    DATE_TRUNC('day', t::TIMESTAMP) AT TIME ZONE 'Europe/Berlin' ==> 2024-01-30 23:00:00+00
     t::TIMESTAMP AT TIME ZONE 'UTC' AT TIME ZONE 'Europe/Berlin' ==> 2024-02-01 00:59:59.999137
     EXTRACT(EPOCH FROM t) ==> 1706745599.999137
     ROUND(EXTRACT(DAY FROM t) / 2, 1) ==> 15.5
@@ -55,6 +55,13 @@ it.each(
     TO_CHAR(t, 'FMDay, DD Mon YYYY HH12:MI pm') ==> Wednesday, 31 Jan 2024 11:59 pm
     '{"bb": 1e1, "c": [1.0]}'::JSONB ==> {"c": [1.0], "bb": 10}
     'Ada'::CITEXT = 'ada' AND 'Ada'::CITEXT <> 'ada'::TEXT ==> true
+    t::TIMESTAMPTZ + (t - t) ==> 2024-01-31 23:59:59.999137+00
+    CONCAT(DATE_TRUNC('day', t::TIMESTAMPTZ), ' ', TO_TIMESTAMP(0)) ==> 2024-01-31 00:00:00+00 1970-01-01 00:00:00+00
+    t::TIMESTAMPTZ::TIMESTAMP ==> 2024-01-31 23:59:59.999137
+    ARRAY['a', 'b c', '', NULL, 'null', 'x"y'] ==> {a,"b c","",NULL,"null","x\"y"}
+    CONCAT(ARRAY[TRUE], ARRAY[1.5e0, 2e0]) ==> {t}{1.5,2}
+    COALESCE(NULLIF(z, 0) * 1.50, 0)::TEXT || COALESCE(z + 1.50, 0)::TEXT ==> 01.50
+    CASE WHEN z = 0 THEN 1 ELSE 2.50 END ==> 1
     (ARRAY[1])[-1] ==> null`),
 )("gives %s the result of PostgreSQL in the standard dialect", (text, expected) => {
   expect(evaluate(`(${text})::TEXT`, standard, ROW)).toBe(`${expected}: STRING`);
@@ -78,4 +85,13 @@ it("reads an abbreviation as a fixed offset, except in the stored queries of rel
     "2026-07-01: DATE",
     "2026-07-02: DATE",
   ]);
+});
+
+it("keeps the text of zoned times and arrays in the stored queries of release 0.5", () => {
+  const former = { ...standard, environment: { ...standard.environment, hasFormerMeanings: true } };
+  expect(evaluate("CONCAT(t::TIMESTAMPTZ, ARRAY[1, 2]::TEXT)", former, ROW)).toBe(
+    "2024-01-31 23:59:59.999137[1, 2]: STRING",
+  );
+  const pull = { ...former, environment: { ...former.environment, startMs: 0 } };
+  expect(evaluate("ARRAY[1, 2]::TEXT", pull, ROW)).toBe("{1,2}: STRING");
 });

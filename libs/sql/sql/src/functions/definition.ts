@@ -24,7 +24,7 @@ export interface Environment {
   readonly isStrict?: boolean;
   /** With `isStandard`, comparisons, `||` and aggregates of too few values still never return NULL, as in release 0.3. */
   readonly keepsKsqlNulls?: boolean;
-  /** With `isStrict`, time zones and quoted aliases are still read as in release 0.5, because stored rows depend on them. */
+  /** With `isStrict`, time zones, quoted aliases and some texts are as in release 0.5, because stored rows depend on them. */
   readonly hasFormerMeanings?: boolean;
   /** The result of NOW() in a query that ends. In other queries, it is the time at which a record is processed. */
   readonly startMs?: number;

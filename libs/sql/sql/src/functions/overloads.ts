@@ -1,7 +1,7 @@
 // Chooses the variant of a function that needs the fewest implicit casts.
 import { type DataType, hasMicros, Types, typesEqual, withoutMicros } from "@moldau/rows";
 import { abbreviate, type Name, SqlError } from "../syntax";
-import { asDecimal, commonType, isLocalTime, isTemporal, numericRank, typeName } from "../values/common-type";
+import { asDecimal, commonType, isTemporal, numericRank, typeName, withZoneOf } from "../values/common-type";
 import { isContainer } from "../values/compare";
 import type { Variant } from "./definition";
 import { type Parameter, parametersFor, parseParameters, type TypePattern } from "./signature";
@@ -108,7 +108,7 @@ function widening(from: DataType, to: DataType["kind"]): number {
 export function instantiate(pattern: TypePattern, bindings: Bindings, given?: DataType | null): DataType {
   switch (pattern.kind) {
     case "exact":
-      return given && isLocalTime(given) ? ({ ...pattern.type, isLocal: true } as DataType) : pattern.type;
+      return withZoneOf(given, pattern.type);
     case "variable":
       return bindings.get(pattern.name) ?? Types.STRING;
     case "decimal":

@@ -138,7 +138,9 @@ export function resolveType(node: TypeNode, customTypes?: ReadonlyMap<string, Da
 
 /** For the columns of a captured table and the casts of the standard dialect, where these names mean what they do in PostgreSQL. */
 export function resolveDatabaseType(node: TypeNode, customTypes?: ReadonlyMap<string, DataType>): DataType {
+  if ("hasZone" in node) return { kind: node.kind, isLocal: false };
   if (node.kind !== "CUSTOM" || customTypes?.has(node.name)) return resolveType(node, customTypes);
+  if (node.name === "TIMESTAMPTZ") return { kind: "TIMESTAMP", isLocal: false };
   if (node.name === "REAL" || node.name === "FLOAT4") return Types.REAL;
   if (node.name === "NUMERIC") return { ...Types.decimal(60, 20), hasVariableScale: true };
   const meaning = TEXT_MEANINGS.get(node.name);

@@ -144,7 +144,7 @@ function constantOf(node: Expression, column: Field, context: QueryContext): Val
     const value = evaluate([]);
     // Keys are stored in one spelling, and an equal value can have another.
     if (hasLooseEquality(column.type)) return undefined;
-    if (typeof value === "string" && meaningOf(column.type))
+    if (typeof value === "string" && meaningOf(column.type) && meaningOf(column.type) !== "unordered")
       return meaningOf(column.type) === "uuid" && uuidText(value) === value ? value : undefined;
     if (TIME_COLUMNS.has(column.name) && !isNumeric(type))
       return converterOf(type, Types.TIMESTAMP)?.(value) ?? undefined;

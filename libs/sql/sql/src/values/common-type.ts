@@ -69,7 +69,9 @@ export function commonType(a: DataType, b: DataType): DataType | undefined {
   if (b.kind === "STRING" && paddingOf(a) && paddingOf(a) !== paddingOf(b))
     return { kind: "STRING", paddedTo: "mixed" };
   if (a.kind === b.kind) return a;
-  return withMicros(a).kind === withMicros(b).kind ? withMicros(a) : undefined;
+  if (withMicros(a).kind !== withMicros(b).kind) return undefined;
+  const zoned = [a, b].find(isZonedTime);
+  return zoned ? withZoneOf(zoned, withMicros(a)) : withMicros(a);
 }
 
 /** The type in which two values are compared. Text counts as a time beside a time, and a date as a timestamp beside a timestamp. */
@@ -108,4 +110,15 @@ export function extendsType(next: DataType, old: DataType): boolean {
 /** Whether a timestamp is one without a time zone, which only AT TIME ZONE tells from an instant. */
 export function isLocalTime(type: DataType | null): boolean {
   return type !== null && "isLocal" in type && type.isLocal === true;
+}
+
+/** Whether a timestamp is known to be PostgreSQL's `timestamptz`. One that is declared as TIMESTAMP is neither this nor local. */
+export function isZonedTime(type: DataType | null): boolean {
+  return type !== null && "isLocal" in type && type.isLocal === false;
+}
+
+/** Marks a type as local or zoned if the original is. */
+export function withZoneOf(original: DataType | null | undefined, type: DataType): DataType {
+  const isLocal = original && "isLocal" in original ? original.isLocal : undefined;
+  return isLocal === undefined ? type : ({ ...type, isLocal } as DataType);
 }

@@ -13,9 +13,24 @@ export function withMeaning(type: DataType, meaning: DatabaseMeaning | undefined
   return meaning ? { kind: type.kind, meaning } : { kind: type.kind };
 }
 
-/** A stored interval is not one, because it is also used as a number. */
+/** A stored interval is not one, because its months have become days. */
 export function isInterval(type: DataType | null): boolean {
   return meaningOf(type) === "interval" || meaningOf(type) === "difference";
+}
+
+/** For an operation whose result would differ from PostgreSQL's for an interval with months. @throws SqlError */
+export function rejectStoredInterval(type: DataType | null, at: Span): void {
+  if (meaningOf(type) !== "storedInterval") return;
+  throw new SqlError(
+    "An interval of a table has lost its months. To compute with 30.4375 days for each, write column::INTERVAL, or column::BIGINT for microseconds.",
+    at,
+  );
+}
+
+/** For an operation that needs the order of the values. @throws SqlError */
+export function rejectUnordered(type: DataType | null, at: Span): void {
+  if (meaningOf(type) !== "unordered") return;
+  throw new SqlError("An inet, cidr or timetz has no order here. To order it as text, cast it to TEXT.", at);
 }
 
 /** Whether equal values can have different texts. */
@@ -33,9 +48,9 @@ export function commonMeaning(types: readonly DataType[], at: Span): DatabaseMea
   const meanings = new Set(types.map(meaningOf));
   if (meanings.size <= 1) return [...meanings][0];
   if (types.every(isInterval)) return "interval";
-  if (types.some(isInterval))
-    throw new SqlError("An interval cannot be mixed with another type. Use EXTRACT(EPOCH FROM …) for its seconds.", at);
-  return undefined;
+  if (!types.some(isInterval)) return undefined;
+  for (const type of types) rejectStoredInterval(type, at);
+  throw new SqlError("An interval cannot be mixed with another type. Use EXTRACT(EPOCH FROM …) for its seconds.", at);
 }
 
 /** @throws ValueError */

@@ -12,21 +12,32 @@ import {
   ValueError,
   withMicros,
 } from "@moldau/rows";
+import { isZonedTime } from "./common-type";
+import { isContainer, type List } from "./compare";
 import { type Converter, converterOf, parseBoolean, roundToEven } from "./convert";
 import { hasVariableScale, paddingOf } from "./database-types";
+import { joinBounded } from "./limits";
 
 /** The digits that a double always holds, DBL_DIG. */
 const DOUBLE_DIGITS = 15;
 /** FLT_DIG. */
 const REAL_DIGITS = 6;
 
+interface Meanings {
+  readonly hasFormerMeanings?: boolean | undefined;
+  readonly startMs?: number | undefined;
+}
+
+/** A query that ends has no stored rows that depend on the text of release 0.5. */
+const keepsFormerText = ({ hasFormerMeanings, startMs }: Meanings) => hasFormerMeanings && startMs === undefined;
+
 /** Undefined if there is no such CAST. @throws ValueError if its result would differ from PostgreSQL's */
-export function standardConverterOf(from: DataType, to: DataType): Converter | undefined {
-  const convert = conversion(from, to) as Converter | undefined;
+export function standardConverterOf(from: DataType, to: DataType, meanings: Meanings = {}): Converter | undefined {
+  const convert = conversion(from, to, meanings) as Converter | undefined;
   return convert ? (value) => (value === null ? null : convert(value)) : converterOf(from, to);
 }
 
-function conversion(from: DataType, to: DataType): ((value: never) => Value) | undefined {
+function conversion(from: DataType, to: DataType, meanings: Meanings): ((value: never) => Value) | undefined {
   if (to.kind === "BOOLEAN")
     return from.kind === "STRING" ? standardBoolean : from.kind === "INTEGER" ? Boolean : undefined;
   if (from.kind === "BOOLEAN" && to.kind === "INTEGER") return Number;
@@ -39,18 +50,37 @@ function conversion(from: DataType, to: DataType): ((value: never) => Value) | u
       "this decimal has no fixed number of places, so its text would have other trailing zeros than in PostgreSQL; use ROUND(value, places) first",
     );
   if (paddingOf(to) && from.kind !== "STRING") {
-    const [print, pad] = [standardConverterOf(from, Types.STRING), converterOf(Types.STRING, to)!];
+    const [print, pad] = [standardConverterOf(from, Types.STRING, meanings), converterOf(Types.STRING, to)!];
     return print && ((value: Value) => pad(print(value)));
   }
+  if (from.kind === "ARRAY" && !keepsFormerText(meanings)) return arrayConversion(from.element);
   if (isReal(from)) return (value: number) => floatText(shortestFloat(value), REAL_DIGITS);
   if (from.kind === "DOUBLE") return (value: number) => floatText(value, DOUBLE_DIGITS);
   const time = withMicros(from);
   if (!hasMicros(time)) return undefined;
   const microsOf = converterOf(from, time)!;
+  const zone = isZonedTime(from) && time.kind === "TIMESTAMP(6)" && !keepsFormerText(meanings) ? "+00" : "";
   return (value: Value) =>
     formatMicroTime(time, microsOf(value) as number)
       .replace("T", " ")
-      .replace(/\.?0{1,6}$/, "");
+      .replace(/\.?0{1,6}$/, "") + zone;
+}
+
+function arrayConversion(element: DataType): (values: List) => string {
+  const isPlain = !isContainer(element) && !(element.kind === "BIGINT" && element.meaning);
+  const print = isPlain && standardConverterOf(element.kind === "STRING" ? Types.STRING : element, Types.STRING);
+  if (!print) throw new ValueError("such an array has no text here; convert its elements to text first");
+  const textOf = (value: Value) => (typeof value === "boolean" ? (value ? "t" : "f") : (print(value) as string));
+  return (values) =>
+    `{${joinBounded(
+      values.map((value) => (value === null ? "NULL" : asArrayElement(textOf(value)))),
+      ",",
+    )}}`;
+}
+
+/** Quotes a text as PostgreSQL does within the text of an array. */
+export function asArrayElement(text: string): string {
+  return /^(?:null)?$|[ \t-\r{},"\\]/i.test(text) ? `"${text.replace(/["\\]/g, "\\$&")}"` : text;
 }
 
 function floatText(value: number, digits: number): string {

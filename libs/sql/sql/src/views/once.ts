@@ -3,7 +3,7 @@ export { Compiler } from "../planner/layout";
 export { pullAggregate } from "../transient/accumulators";
 export { parseArrayText } from "../values/meanings";
 export { orderOf } from "../values/order";
-export { standardConverterOf } from "../values/standard-casts";
+export { asArrayElement, standardConverterOf } from "../values/standard-casts";
 export { compileOverRows, needsAllRows } from "./functions/over-rows";
 export { compileWindow } from "./functions/window";
 export { conjunctsOf } from "./logical/joins";

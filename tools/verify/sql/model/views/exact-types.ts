@@ -20,7 +20,8 @@ const EQUAL = [
     CASE c WHEN 'ab' THEN 1 END; RIGHT(c, 1);
     r::TEXT; CONCAT(r * r, ' ', r + r, ' ', r * 2, ' ', r / 1.5, ' ', -r, ' ', ABS(r), ' ', r::FLOAT8, ' ', r::NUMERIC(12, 4), ' ', ROUND(r));
     CONCAT(r = 0.1, r = 0.1::REAL, r = '0.1', r IN (0.1), r IN (0.1, 3.3), r > 0.1); COALESCE(r, 0.7)::TEXT; NULLIF(r, 0)::TEXT;
-    (m / 7)::REAL::TEXT; m::TEXT; (m * m + 1)::TEXT; ROUND(n, 2)::TEXT; ROUND(m / 3, 3)::TEXT; COALESCE(m, 0.00)::TEXT`),
+    (m / 7)::REAL::TEXT; m::TEXT; (m * m + 1)::TEXT; ROUND(n, 2)::TEXT; ROUND(m / 3, 3)::TEXT; COALESCE(m, 0.00)::TEXT;
+    COALESCE(m, 0)::TEXT`),
   "SELECT a.id, b.id AS other FROM t a JOIN t b ON a.c = b.d",
   "SELECT a.id, b.id AS other FROM t a JOIN t b ON a.s = b.c",
   "SELECT c, MAX(d) AS d, LENGTH(MIN(d)) AS l, SUM(r)::TEXT AS r, MIN(r)::TEXT AS low, AVG(r)::TEXT AS mean FROM t GROUP BY c",
@@ -29,7 +30,7 @@ const EQUAL = [
   "SELECT s FROM t UNION ALL SELECT c FROM t",
 ];
 const REJECTED = [
-  ...selects("n::TEXT; CONCAT(-n + 1); ABS(n) || ''; (m / 3)::TEXT; COALESCE(m, 0)::TEXT; r::NUMERIC::TEXT"),
+  ...selects("n::TEXT; CONCAT(-n + 1); ABS(n) || ''; (m / 3)::TEXT; r::NUMERIC::TEXT"),
   "SELECT SUM(n)::TEXT FROM t",
   "SELECT AVG(m)::TEXT FROM t",
   "SELECT DISTINCT COALESCE(c, d) FROM t",

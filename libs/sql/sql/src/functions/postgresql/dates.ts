@@ -12,7 +12,7 @@ import {
   ValueError,
 } from "@moldau/rows";
 import { checkedTime, dateOf, modulo, monthStartMs } from "../../values/calendar";
-import { isLocalTime, LOCAL_TIMESTAMP } from "../../values/common-type";
+import { withZoneOf } from "../../values/common-type";
 import { converterOf } from "../../values/convert";
 import { bound, type CallSite, type Implementation, scalarsOf, type Variant, type VariantsByName } from "../definition";
 
@@ -137,7 +137,7 @@ const TIME_TYPES = [...Object.keys(MILLISECONDS_OF), "TIMESTAMP(6)"];
 export const standardDates: VariantsByName = {
   DATE_TRUNC: byUnit(TRUNCATIONS, "TIMESTAMP").map((variant) => ({
     ...variant,
-    resultType: ([, time]) => (isLocalTime(time!) ? LOCAL_TIMESTAMP : Types.TIMESTAMP),
+    resultType: ([, time]) => withZoneOf(time, Types.TIMESTAMP),
   })),
   EXTRACT: TIME_TYPES.map((type) => exactPart(type, exactPartType)),
   DATE_PART: TIME_TYPES.map((type) => exactPart(type, () => Types.DOUBLE)),

@@ -108,7 +108,7 @@ export const stringFunctions = [
     }),
     bound("first ANY, second ANY", "STRING", ({ types, environment }) => {
       const [first, second] = types.map((type) =>
-        (environment.isStrict ? standardConverterOf : converterOf)(type, Types.STRING),
+        environment.isStrict ? standardConverterOf(type, Types.STRING, environment) : converterOf(type, Types.STRING),
       );
       if (!first || !second) throw new ValueError("BYTES can only be concatenated with BYTES");
       return (a: Value, b: Value) => joinBounded([first(a) as string, second(b) as string], "");
@@ -135,9 +135,9 @@ function padding(side: "start" | "end") {
 
 /** `join` receives the arguments as text. Unlike a cast, these functions print a boolean as one letter, and keep padding. */
 function concatenation(parameters: string, join: (texts: (string | null)[]) => Value) {
-  const variant = bound(parameters, "STRING", ({ types }) => {
+  const variant = bound(parameters, "STRING", ({ types, environment }) => {
     const printers = types.map((type) =>
-      standardConverterOf(type.kind === "STRING" ? Types.STRING : type, Types.STRING),
+      standardConverterOf(type.kind === "STRING" ? Types.STRING : type, Types.STRING, environment),
     );
     if (printers.includes(undefined)) throw new ValueError("BYTES can only be concatenated with ||");
     const print = (value: Value, index: number) =>

@@ -44,9 +44,11 @@ const FUNCTIONS: VariantsByName = {
   EQUALS_ANY: [nullable("value T, array ARRAY<T>", "BOOLEAN", equalsAny), { ...equalsAnyInText, acceptsNull: true }],
   TRANSLATE: [strict("text STRING, from STRING, to STRING", "STRING", translate)],
   ARRAY_TO_STRING: [
-    bound("array ARRAY<T>, separator STRING", "STRING", ({ types: [array, text] }) => {
+    bound("array ARRAY<T>, separator STRING", "STRING", ({ types: [array, text], environment }) => {
       const print =
-        array?.kind === "ARRAY" && array.element.kind !== "BOOLEAN" && standardConverterOf(array.element, text!);
+        array?.kind === "ARRAY" &&
+        array.element.kind !== "BOOLEAN" &&
+        standardConverterOf(array.element, text!, environment);
       if (!print) throw new ValueError("the elements must be converted to text first");
       return (list: List, separator: string) =>
         joinBounded(list.filter((each) => each !== null).map(print) as string[], separator);

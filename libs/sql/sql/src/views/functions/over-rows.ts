@@ -8,7 +8,7 @@ import { canonicalText } from "../../values/compare";
 import { converterOf, roundToEven } from "../../values/convert";
 import { withoutPadding, paddingOf } from "../../values/database-types";
 import { checkElements, joinBounded } from "../../values/limits";
-import { comparableText, isInterval, meaningOf, withMeaning } from "../../values/meanings";
+import { comparableText, isInterval, meaningOf, rejectStoredInterval, withMeaning } from "../../values/meanings";
 import { comparatorOf } from "./sorting";
 
 /** A function of the sorted arguments. For WITHIN GROUP, it receives the sorted values that are not NULL, and its constants apart. */
@@ -99,6 +99,7 @@ export function compileCollecting(call: Call, compiler: Compiler): CollectingCal
     compiler.value(each),
   );
   const types = inputs.map(({ type }) => type);
+  if (name.text === "PERCENTILE_CONT") rejectStoredInterval(types[0] ?? null, at);
   const constants = isWithinGroup ? args.map(fractionOf) : [];
   const isValid = !isWithinGroup || (orderBy.length === 1 && !distinct);
   const collector = isValid ? (isWithinGroup ? WITHIN_GROUP : OF_ARGUMENTS)[name.text]!(types, constants) : undefined;

@@ -34,7 +34,7 @@ export interface Derived {
 }
 
 const reference = { kind: "column", source: "", name: "NOW", at: NO_SPAN } as const;
-export const CLOCK: ViewColumn = { id: idOf(reference), type: Types.TIMESTAMP, reference };
+export const CLOCK: ViewColumn = { id: idOf(reference), type: { kind: "TIMESTAMP", isLocal: false }, reference };
 
 const CASTS: ReadonlyMap<string, string | undefined> = new Map([
   ["NOW", undefined],

@@ -33,6 +33,9 @@ export type PlanSubquery = (
 
 /** A row is taken back by computing it again, which must give the same values. */
 const VOLATILE = /^(?:RANDOM|UUID|UNIX_DATE|UNIX_TIMESTAMP)$/;
+/** PostgreSQL's. Taken for scalar functions, they would cause an error about GROUP BY. */
+const MISSING_AGGREGATE =
+  /^(?:JSONB?_(?:OBJECT_)?AGG|XMLAGG|RANGE_AGG|BIT_(?:AND|OR|XOR)|EVERY|COVAR_(?:POP|SAMP)|REGR_\w+)$/;
 /** A subquery can repeat the plan of its outer query. */
 const NODES_MAX = 2000;
 
@@ -74,6 +77,16 @@ export class Resolver {
         const time = clockOf(node, isOnce, false);
         if (time) return time;
       }
+      if (
+        node.kind === "call" &&
+        MISSING_AGGREGATE.test(node.name.text) &&
+        !columns.context.functions.find(node.name.text)
+      )
+        throw notInViews(
+          `the aggregate function ${node.name.text}`,
+          node.at,
+          node.name.text.endsWith("AGG") ? "Use ARRAY_AGG or STRING_AGG." : "Compute it from SUM, COUNT or BOOL_AND.",
+        );
       if (node.kind === "window" && node.base)
         throw new SqlError(`Window ${node.base.text} is not defined.`, node.base.at);
       if (node.kind !== "subquery")
