@@ -306,3 +306,25 @@ describe("a view of columns whose values differ from PostgreSQL's", () => {
     ["SELECT (placed + INTERVAL '1 day')::TEXT FROM t", "2025-03-02 10:00:00+00"],
   ])("computes %s", async (select, expected) => expect(await resultOf(select)).toContain(expected));
 });
+
+it.each([
+  ["inferred", "", ""],
+  ["declared", "(id INT PRIMARY KEY, cat STRING)", "(id INT PRIMARY KEY, cat STRING, category STRING)"],
+])(
+  "follows the new name of a column that is %s, when the table and the view are replaced",
+  async (_, before, after) => {
+    const rowWith = (field: string) => event("u", { id: 1, [field]: "tea" }, [ID, { field, type: "string" }]);
+    const declare = (columns: string, column: string) => `CREATE OR REPLACE ${TABLE.replace("WITH", `${columns} WITH`)}
+    CREATE OR REPLACE VIEW v AS SELECT ${column} AS cat, COUNT(*) AS n FROM t GROUP BY ${column};`;
+    const bench = await new Bench().send(rowWith("cat"));
+    await bench.run(declare(before, "cat"));
+    await bench.send(rowWith("category"));
+    await bench.run(declare(after, "category"));
+    bench.columnStates.length = 0;
+    await bench.send(rowWith("category"));
+    expect([(await bench.texts("V")).at(-1), bench.columnStates]).toEqual([
+      "tea,1",
+      [{ table: "T", column: "CATEGORY", state: "present" }],
+    ]);
+  },
+);
