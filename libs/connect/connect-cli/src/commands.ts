@@ -109,7 +109,7 @@ export function connectCommands(program: Command, session: Session): Command {
     .option("--url <url>", URL_HELP)
     .option("--name <name>", "the prefix of the connectors and topics; the default is SOURCE-to-TARGET")
     .option("--table <name>", "copy only this table; repeat it", collect)
-    .addOption(formatOption())
+    .addOption(formatOption("json"))
     .option("--source-config <key=value>", "sets a key of the source connector; repeat it", collect)
     .option("--sink-config <key=value>", "sets a key of the sink connector; repeat it", collect)
     .option(

@@ -13,7 +13,7 @@ import { markdown } from "../report/table";
 const usage = `Copies one table from PostgreSQL to PostgreSQL, and verifies the copy and the topic. It needs Linux and PostgreSQL.
 
   --rows N           rows in the table (default 500000)
-  --format FORMAT    avro or json, instead of the command's default
+  --format FORMAT    avro, which is the default here, or json
   --release FOLDER   measure this built checkout of Moldau instead`;
 
 const SAMPLE_MS = 100;
@@ -72,14 +72,7 @@ async function main(): Promise<void> {
       );
     const phases = {
       async Copying() {
-        await connect(
-          "copy",
-          ...urls,
-          "--name",
-          "c",
-          "--no-wait",
-          ...(values.format ? ["--format", values.format] : []),
-        );
+        await connect("copy", ...urls, "--name", "c", "--no-wait", "--format", values.format ?? "avro");
         const isDone = async () => (
           await api.healthyStatus("c-source"),
           await api.healthyStatus("c-sink"),

@@ -98,6 +98,26 @@ describeUnless(!(findPostgres() && findMysql("mariadb")) && "PostgreSQL or Maria
     assert.deepEqual(await incidentsOf("shop"), []);
   });
 
+  test("a copy keeps the format of release 0.5, and the effect of the keys that it is given", async () => {
+    const [from, to] = [await database(postgres, "plain"), await database(postgres, "former")];
+    await from.query(`${SCHEMA}; ${ROWS}`);
+    const configOf = (name: string) => api.call("GET", `/connectors/${name}/config`);
+    const json = "org.apache.kafka.connect.json.JsonConverter";
+    assert.match(await copy(0, from.url, to.url), /--format avro is smaller/);
+    for (const side of ["source", "sink"])
+      expect(await configOf(`plain-to-former-${side}`)).toMatchObject({
+        "key.converter": json,
+        "value.converter": json,
+      });
+    assert.doesNotMatch(await copy(0, from.url, to.url, "--no-wait"), /avro/);
+    await moldau(0, "capture", "remove", "plain-to-former", "--url", url);
+
+    const keys = ["name=brief", "topic.creation.default.retention.ms=60000"].flatMap((key) => ["--source-config", key]);
+    assert.match(await copy(0, from.url, to.url, ...keys, "--no-wait"), /retention\.ms, the source is not a capture/);
+    await copy(0, from.url, to.url, ...keys, "--no-wait");
+    for (const name of ["brief", "plain-to-former-sink"]) await api.call("DELETE", `/connectors/${name}`);
+  });
+
   test("partitions that leave between two reviews are repaired, and one that stays attached in the copy is an incident", async () => {
     const [from, to] = [await database(postgres, "parts"), await database(postgres, "whole")];
     const schema = (name: string) => `CREATE TABLE ${name} (id int PRIMARY KEY) PARTITION BY RANGE (id);
@@ -424,7 +444,7 @@ describeUnless(!(findPostgres() && findMysql("mariadb")) && "PostgreSQL or Maria
   test("a copy keeps names that Avro rejects, and a sink that is far behind deletes with tombstones alone", async () => {
     const [from, to] = [await database(postgres, "odd"), await database(postgres, "even")];
     await from.query(`CREATE TABLE "a-b" ("é 1" int PRIMARY KEY); INSERT INTO "a-b" VALUES (1), (2), (3)`);
-    await copy(0, from.url, to.url);
+    await copy(0, from.url, to.url, "--format", "avro");
     await api.stop("odd-to-even-sink");
     const admin = createAdmin({ bootstrap: cluster.bootstrap });
     const eager = { "min.compaction.lag.ms": "0", "segment.ms": "100", "min.cleanable.dirty.ratio": "0" };

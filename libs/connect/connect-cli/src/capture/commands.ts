@@ -6,8 +6,8 @@ import { adopt, alter, type CaptureCall, type CaptureOptions, create, list, remo
 export const SOURCE_HELP =
   "postgresql://USER:PASSWORD@HOST:PORT/DATABASE, or mysql:// or mariadb://; env MOLDAU_SOURCE_PASSWORD";
 
-export function formatOption(): Option {
-  const help = "the format of the topics; the default is avro if the worker has a schema registry";
+export function formatOption(byDefault: string): Option {
+  const help = `the format of the topics; the default is ${byDefault}`;
   return new Option("--format <format>", help).choices(["avro", "json"]);
 }
 
@@ -49,7 +49,7 @@ export function captureCommands(program: Command, session: Session): void {
   )
     .argument("<source-url>", SOURCE_HELP)
     .option("--table <name>", "capture only this table; repeat it", collect)
-    .addOption(formatOption());
+    .addOption(formatOption("avro if the worker has a schema registry"));
   add("list", list, "list captures with the states of their tables", [["list --output json", "for scripts"]]);
   add("show <name>", show, "show a capture's database, slot, lag and tables", [
     ["show shop", "and the cause of a failure"],

@@ -30,10 +30,23 @@ function configsOf({ plan, given }: Wishes, as: { isCapture: boolean; format: Ca
 
 /** Keys that a capture cannot have keep their effect, so the source is then an ordinary connector. */
 async function mayCapture(session: Session, { plan, given }: Wishes): Promise<boolean> {
-  const keys = [...replacedByCapture(given.source), ...rejectedByCapture({ ...plan.source, ...given.source })];
+  const keys = [
+    ...replacedByCapture(given.source),
+    ...rejectedByCapture({ ...plan.source, ...given.source }),
+    ...expiryKeys(given.source),
+  ];
   if (keys.length > 0 && !keys.includes("capture"))
     await note(session, `warning: with ${keys.join(" and ")}, the source is not a capture, and its topics expire`);
   return keys.length === 0;
+}
+
+/** The keys that ask for the deletion of old records, which a capture's topics keep. */
+function expiryKeys(given: Keys): string[] {
+  return Object.keys(given).filter((key) => {
+    const [, group, setting] = /^(topic\.creation\.[^.]+)\.(cleanup\.policy|retention\.(ms|bytes))$/.exec(key) ?? [];
+    const isCompacted = given[`${group}.cleanup.policy`]?.trim() === "compact";
+    return setting !== undefined && !isCompacted && given[key]!.trim() !== "-1";
+  });
 }
 
 /** The keys of a converter that the user gives are meant for JSON, unless they replace it. */
@@ -51,23 +64,29 @@ export async function printedConfigs(session: Session, wishes: Wishes): Promise<
 const formatOf = (converter: string | null | undefined): CaptureFormat =>
   /avro/i.test(converter ?? "") ? "avro" : "json";
 
+/** The worker proposes Avro for a capture if it has a registry, and no topic has JSON already. */
+async function prefersAvro(api: WorkerApi, { plan, given }: Wishes): Promise<boolean> {
+  const values = await validatedValues(api, { ...asCapture(plan.source), ...given.source });
+  return formatOf(values.find(({ name }) => name === "value.converter")?.value) === "avro";
+}
+
 /** Nothing is created unless both databases pass their checks. A copy that exists stays as it is. */
 export async function ensureConnectors(session: Session, api: WorkerApi, wishes: Wishes): Promise<Sides<Config>> {
-  const storedOf = ({ name }: Config) => optional(api.call<Config>("GET", `${connectorPath(name)}/config`));
-  const stored = { source: await storedOf(wishes.plan.source), sink: await storedOf(wishes.plan.sink) };
+  const storedOf = (side: "source" | "sink") =>
+    optional(api.call<Config>("GET", `${connectorPath(wishes.given[side].name ?? wishes.plan[side].name)}/config`));
+  const stored = { source: await storedOf("source"), sink: await storedOf("sink") };
   const capturing = stored.source
     ? isCapture(stored.source)
     : (await capturesOf(api)) !== undefined && (await mayCapture(session, wishes));
   const existing = stored.source ?? stored.sink;
-  const format = chosenFormat(wishes) ?? (existing ? formatOf(existing["value.converter"]) : await workersFormat());
-  const configs = configsOf(wishes, { isCapture: capturing, format });
-
-  async function workersFormat(): Promise<CaptureFormat> {
-    const values = capturing
-      ? await validatedValues(api, { ...asCapture(wishes.plan.source), ...wishes.given.source })
-      : [];
-    return formatOf(values.find(({ name }) => name === "value.converter")?.value);
-  }
+  const chosen = chosenFormat(wishes);
+  // Programs read the topics of a copy, so JSON stays the default, as in release 0.5.
+  const configs = configsOf(wishes, {
+    isCapture: capturing,
+    format: chosen ?? formatOf(existing?.["value.converter"]),
+  });
+  if (capturing && !chosen && !existing && (await prefersAvro(api, wishes)))
+    await note(session, "The topics will be in JSON. For a new copy, --format avro is smaller and faster.");
 
   const problems: string[] = [];
   for (const [side, title] of [
