@@ -196,6 +196,18 @@ it("warns while a capture writes no marks", async () => {
   await warns("silent", undefined);
 });
 
+it("warns while a capture leaves a table out", async () => {
+  const database = await new Database("renamed").create(["former", "kept"]);
+  await sql.run("CREATE VIEW frozen AS SELECT COUNT(*) AS n FROM former;");
+  await warns("frozen", undefined);
+  const value = '{"capture":"renamed","offsets":{"renamed.kept":[0]},"stale":{}}';
+  await fixture.producer.send({ topic: "renamed-commits", key: "mark", value });
+  for (const name of ["former", "frozen"]) await warns(name, "no longer writes renamed.former");
+  await warns("kept", undefined);
+  await database.commit();
+  await warns("frozen", undefined);
+});
+
 it("warns the readers of those views that started after retention had deleted rows", async () => {
   const database = await new Database("plain").create(["users"], { isCaptured: false });
   await database.write("users", [1, 0], [2, 0]);

@@ -17,8 +17,8 @@ const capturedTopicsOf = (sources: Iterable<Source>) => [
 export class CaptureWatch {
   /** The topics outside a capture from which retention has deleted records, each with its connector if that is known. */
   private readonly shortened = new Map<string, string | undefined>();
-  /** By topic outside a capture, its connector if that has failed. */
-  private failed: ReadonlyMap<string, string> = new Map();
+  /** As of the last check at which a topic was outside a capture. */
+  private connectors: readonly { name: string; writes: readonly string[]; hasFailed: boolean }[] = [];
   private readonly timer = setInterval(() => this.startCheck(), timerMs(CHECK_MS)).unref();
   private checking: Promise<void> | undefined;
 
@@ -33,12 +33,22 @@ export class CaptureWatch {
   /** Why the topic no longer follows its table, as a sentence that begins in lower case. */
   problemOf(topic: string): string | undefined {
     const mark = this.marks.markOf(topic);
-    const connector = mark ? undefined : this.failed.get(topic);
-    if (connector !== undefined)
-      return `the connector ${connector}, which writes ${topic}, has failed. To see why, run: moldau connect status ${shellWord(connector)}`;
-    if (mark && mark.ageMs > SILENCE_MS_MAX)
+    if (mark === undefined) return this.problemOfUnmarked(topic);
+    if (mark.ageMs > SILENCE_MS_MAX)
       return `the capture ${mark.capture} has failed or stopped. To see why, run: moldau capture show ${shellWord(mark.capture)}`;
-    return mark?.stale && `the capture ${mark.capture} is bringing ${topic} up to date. ${mark.stale.cause}`;
+    return mark.stale && `the capture ${mark.capture} is bringing ${topic} up to date. ${mark.stale.cause}`;
+  }
+
+  private problemOfUnmarked(topic: string): string | undefined {
+    const capture = this.marks.captureWithPrefixOf(topic);
+    const writers = this.connectors.filter(({ name, writes }) => name !== capture && writes.includes(topic));
+    if (capture !== undefined && writers.length === 0)
+      return `the capture ${capture} no longer writes ${topic}. Its table was renamed, dropped or left out, or has lost its key. To see the tables, run: moldau capture show ${shellWord(capture)}`;
+    const failed = writers.find(({ hasFailed }) => hasFailed)?.name;
+    return (
+      failed &&
+      `the connector ${failed}, which writes ${topic}, has failed. To see why, run: moldau connect show ${shellWord(failed)}`
+    );
   }
 
   /** Why a reader that starts at the beginning of the topic may lack rows, in the same form. */
@@ -92,11 +102,12 @@ export class CaptureWatch {
     await this.findShortened(sources);
     if (capturedTopicsOf(sources).every((topic) => this.marks.markOf(topic))) return;
     const { stages = [], findings = [] } = (await this.store.admin.describePipeline({ stages: true })) ?? {};
-    // A stage is also in the state "failed" for an incident, which concerns only the tables that it names.
-    const names = findings.flatMap(({ id, check, subject }) =>
-      id === "workload-failed" && check === "connectors" ? subject : [],
+    // A stage's state is also `failed` during an incident, which concerns only the topics that it names.
+    const failed = new Set(
+      findings.flatMap(({ id, check, subject }) => (id === "workload-failed" && check === "connectors" ? subject : [])),
     );
-    const failed = stages.filter(({ kind, name }) => kind === "connector" && names.includes(name));
-    this.failed = new Map(failed.flatMap(({ name, writes }) => writes.map((topic) => [topic, name] as const)));
+    this.connectors = stages
+      .filter(({ kind }) => kind === "connector")
+      .map(({ name, writes }) => ({ name, writes, hasFailed: failed.has(name) }));
   }
 }

@@ -57,6 +57,14 @@ export class CommitMarks {
     return undefined;
   }
 
+  /** The capture that names its topics like this one, with a schema and a table after its prefix. */
+  captureWithPrefixOf(topic: string): string | undefined {
+    return commitsTopicsFor(topic)
+      .slice(-2)
+      .map((name) => this.followed.get(name)?.mark?.capture)
+      .find((capture) => capture !== undefined);
+  }
+
   /** Resolves when the captures of these topics are known. With `again`, it also looks for those that were created since. */
   async search(topics: readonly string[], { again = false } = {}): Promise<void> {
     const unknown = () => topics.filter((topic) => !this.searched.has(topic) || (again && !this.markOf(topic)));
