@@ -11,7 +11,7 @@ import { Placeholder, placeholderKey } from "@moldau/connectors-kit";
 import { columnMappers } from "./column-mappers";
 import type { ChangeCaptureConfig } from "./config";
 import { anyOf, includedNames, keyColumnFilters, type NameFilter, snapshotOverrides } from "./filters";
-import { adjustFieldName, adjustSchemaName, tableTopic, topicName } from "./names";
+import { adjustFieldName, adjustSchemaName, sharedTopics, tableTopic, topicName } from "./names";
 import { eventTime } from "./source-info";
 import type { StatesContext } from "./states/table-entries";
 import { TableStates } from "./states/table-states";
@@ -127,16 +127,7 @@ export class ChangeCapture {
 
   /** What is wrong with the captured tables as a whole. */
   warningsFor(tables: readonly TableId[]): string[] {
-    const byTopic = new Map<string, TableId>();
-    const warnings = tables.flatMap((table) => {
-      const topic = tableTopic(this.config, table);
-      const other = byTopic.get(topic);
-      byTopic.set(topic, table);
-      return other
-        ? `${qualifiedName(other)} and ${qualifiedName(table)} share the topic ${topic}, where equal keys replace each other. ` +
-            "Set topic.naming.strategy to io.debezium.schema.SchemaUnicodeTopicNamingStrategy."
-        : [];
-    });
+    const warnings = [...new Set(sharedTopics(this.config, tables).values())];
     const signals = this.config["signal.data.collection"];
     if (signals && !tables.some((table) => this.isSignalTable(table))) {
       warnings.push(

@@ -1,5 +1,5 @@
 import type { ChangeCaptureConfig } from "./config";
-import type { TableId } from "./table";
+import { qualifiedName, type TableId } from "./table";
 
 type AdjustmentMode = ChangeCaptureConfig["schema.name.adjustment.mode"];
 
@@ -11,6 +11,23 @@ export function tableTopic(config: ChangeCaptureConfig, { namespace, name }: Tab
   const parts = [config["topic.prefix"], namespace, name];
   if (!config["topic.naming.strategy"]?.includes("Unicode")) return topicName(config, ...parts);
   return parts.join(config["topic.delimiter"]).replace(/[^A-Za-z\d.-]/g, escape);
+}
+
+/** For each table whose topic has another table too, such as one whose name has as many letters outside ASCII, what to do. */
+export function sharedTopics(config: ChangeCaptureConfig, tables: Iterable<TableId>): Map<string, string> {
+  const firstByTopic = new Map<string, string>();
+  const texts = new Map<string, string>();
+  for (const table of tables) {
+    const [name, topic] = [qualifiedName(table), tableTopic(config, table)];
+    const first = firstByTopic.get(topic) ?? name;
+    firstByTopic.set(topic, first);
+    if (first === name) continue;
+    const text =
+      `${first} and ${name} share the topic ${topic}, where equal keys replace each other. ` +
+      "Set topic.naming.strategy to io.debezium.schema.SchemaUnicodeTopicNamingStrategy.";
+    texts.set(first, texts.get(first) ?? text).set(name, text);
+  }
+  return texts;
 }
 
 export function adjustSchemaName(mode: AdjustmentMode, name: string): string {

@@ -441,6 +441,18 @@ describeUnless(!(findPostgres() && findMysql("mariadb")) && "PostgreSQL or Maria
     assert.match(await capture(1, "show", "front"), /there is no capture front/);
   });
 
+  test("an idle table returns with its key, and tables that share a topic are not called equal", async () => {
+    const [from, to] = [await database(postgres, "keyed"), await database(postgres, "rekeyed")];
+    await from.query(`CREATE TABLE t (id int PRIMARY KEY); INSERT INTO t VALUES (1), (2);
+      CREATE TABLE заказы (id int PRIMARY KEY); CREATE TABLE товары (id int PRIMARY KEY)`);
+    assert.match(await copy(1, from.url, to.url), /stale: .* share the topic.*Equal: 1 of 3 tables/s);
+    await from.query("ALTER TABLE t DROP CONSTRAINT t_pkey, REPLICA IDENTITY FULL; DELETE FROM t WHERE id = 1");
+    await until("it is left out", async () => (await statesOf("keyed-to-rekeyed-source")).t === "SKIPPED", WAIT);
+    await from.query("ALTER TABLE t ADD PRIMARY KEY (id)");
+    await until("it is repaired", async () => isDeepStrictEqual(await to.query("SELECT id FROM t"), [{ id: 2 }]), WAIT);
+    await moldau(0, "capture", "remove", "keyed-to-rekeyed", "--url", url);
+  });
+
   test("a copy keeps names that Avro rejects, and a sink that is far behind deletes with tombstones alone", async () => {
     const [from, to] = [await database(postgres, "odd"), await database(postgres, "even")];
     await from.query(`CREATE TABLE "a-b" ("é 1" int PRIMARY KEY); INSERT INTO "a-b" VALUES (1), (2), (3)`);

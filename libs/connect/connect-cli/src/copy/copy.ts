@@ -1,7 +1,7 @@
 // `moldau connect copy`. Running it again continues to watch and verify the same connectors.
 import { join } from "node:path";
 import { parseConfigs, parseDatabaseUrl, plural, type Session, table } from "@moldau/admin-kit";
-import type { CaptureFormat } from "@moldau/extensions";
+import { type CaptureFormat, isCapture } from "@moldau/extensions";
 import { connectorPath } from "@moldau/http-client";
 import { Progress, type TableProgress } from "../capture/progress";
 import { note, runningStatus, untilRead } from "../capture/waiting";
@@ -146,7 +146,9 @@ async function verify(
   if (result.state === "FAILED") return { name, problem: `not verified: ${result.message}` };
   const { rows, differences } = result;
   const problem = `${rows.different} different, ${rows.missing} missing, ${rows.extra} extra; see moldau connect verify ${source.name} ${name} --sink ${sink.name}`;
-  return { name, rows, problem: differences.length > 0 ? problem : undefined };
+  if (differences.length > 0) return { name, rows, problem };
+  // The comparison reads only this table's events, and does not see that those of another table replace them.
+  return { name, rows, problem: state === "STALE" && isCapture(source) ? `stale: ${detail}` : undefined };
 }
 
 /** The worker runs few verifications at once, and that of an interrupted command lasts for another minute. */

@@ -1,7 +1,7 @@
 // The states of a capture's tables. Every suspicion ends with a comparison, and every difference with a repair.
 import { reportIncident, type TopicDifference } from "@moldau/connect";
 import { incident, incidentKeyOf } from "@moldau/problems";
-import { tableTopic } from "../names";
+import { sharedTopics, tableTopic } from "../names";
 import { qualifiedName, type TableId } from "../table";
 import { restartCommand } from "./incidents";
 import { badRowText, type StatesContext, type Suspicion, type TableEntries } from "./table-entries";
@@ -24,6 +24,8 @@ interface Tables {
 }
 
 export class Repairs {
+  private shared: { of?: ReadonlyMap<string, string>; texts: ReadonlyMap<string, string> } = { texts: new Map() };
+
   constructor(
     private readonly context: StatesContext,
     private readonly entries: TableEntries,
@@ -43,7 +45,18 @@ export class Repairs {
         (hasHistory && `The events of ${name} include its history`);
       if (cause) stale.set(name, `${cause}.`);
     }
+    for (const [name, text] of this.sharingTables()) stale.set(name, text);
     return stale;
+  }
+
+  /** No repair makes a topic give two tables, so these are stale until they have their own. */
+  sharingTables(): ReadonlyMap<string, string> {
+    const topics = this.states.topicsOfTables();
+    if (this.shared.of !== topics) {
+      const tables = [...topics.keys()].map((name) => this.states.tableOf(name));
+      this.shared = { of: topics, texts: sharedTopics(this.context.config, tables) };
+    }
+    return this.shared.texts;
   }
 
   /** Sinks give a new column's default to the older rows. Other readers need events, which only a capture writes. */

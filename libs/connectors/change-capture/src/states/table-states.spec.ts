@@ -32,3 +32,20 @@ it.each([
   states.judge("public.orders", comparison);
   expect(keys.map((key) => key.split(":")[0])).toEqual(expected);
 });
+
+it.each([
+  ["Schema", ["STALE", "STALE", "IN_SYNC"], ["public.заказы", "public.товары"]],
+  ["SchemaUnicode", ["IN_SYNC", "IN_SYNC", "IN_SYNC"], []],
+])("with the %s strategy, a capture's tables with Cyrillic names are %j", (name, expected, stale) => {
+  let statuses!: () => { state: string }[];
+  const strategy = `io.debezium.schema.${name}TopicNamingStrategy`;
+  const states = new TableStates({
+    config: { "topic.prefix": "shop", "topic.delimiter": ".", "topic.naming.strategy": strategy },
+    tableTopics: {},
+    reportTables: (report: typeof statuses) => (statuses = report),
+  } as unknown as StatesContext);
+  states.list(["заказы", "товары", "цены"].map((each) => ({ namespace: "public", name: each })));
+  states.publish();
+  expect(statuses().map(({ state }) => state)).toEqual(expected);
+  expect([...states.repairs!.staleTables()!.keys()]).toEqual(stale);
+});

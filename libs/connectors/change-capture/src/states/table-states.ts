@@ -307,6 +307,8 @@ export class TableStates {
     const rows = this.unread.get(name) ?? this.requested.get(name);
     const omission = this.unstreamed.get(name) ?? (this.skipped.has(name) && "It has no key.");
     if (omission) return { name, state: "SKIPPED", detail: omission };
+    const sharing = this.repairs?.sharingTables().get(name);
+    if (sharing && rows === undefined) return { name, state: "STALE", detail: sharing };
     if (this.repairs?.hasBadRow(name) && rows === undefined)
       return { name, state: "STALE", detail: `${badRowText(name)}.` };
     if (staleBecause && suspicion && rows === undefined && this.repairs)

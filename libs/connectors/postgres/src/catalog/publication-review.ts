@@ -133,6 +133,8 @@ function noteUnstreamed(scope: TableScope, publication: Publication, captured: r
     if (!isSkipped(config, publication, table)) {
       const cause = isLogged ? `The publication ${config["publication.name"]} lacks it` : "It is unlogged";
       if (!published.has(table.oid)) reasons.set(name, `${cause}, so its changes have no events.`);
+      // The stream shows a new key only with the table's next change. A capture compares each table that returns.
+      else if (capture.states.repairs && table.hasPlainKey && !rejection) capture.states.noteNotSkipped(table);
     } else if (rejection === undefined || (rejection.cause === "no-key" && !hasReplicaIdentity))
       capture.states.noteSkipped(table);
     else {

@@ -15,6 +15,8 @@ export interface ListedTable extends TableId {
   readonly isReadable: boolean;
   readonly isOwned: boolean;
   readonly hasReplicaIdentity: boolean;
+  /** It has a primary key without generated columns. */
+  readonly hasPlainKey: boolean;
   /** Why the server rejects UPDATE and DELETE on the table while the connector's publication includes it. */
   readonly rejection: Rejection | undefined;
   /** Its replica identity is an index that lacks a column of its primary key. */
@@ -97,6 +99,11 @@ export async function listTables(connection: Connection, config: PostgresConfig)
       relreplident = 'f' OR EXISTS (
         SELECT FROM pg_index WHERE indrelid = c.oid AND indimmediate AND (indisreplident OR indisprimary AND relreplident = 'd')
       ) AS "hasReplicaIdentity",
+      EXISTS (
+        SELECT FROM pg_index WHERE indrelid = c.oid AND indisprimary AND NOT EXISTS (
+          SELECT FROM pg_attribute WHERE attrelid = c.oid AND attnum = ANY (indkey) AND attgenerated <> ''
+        )
+      ) AS "hasPlainKey",
       relreplident = 'i' AND EXISTS (
         SELECT FROM pg_index p JOIN pg_index i USING (indrelid)
         WHERE indrelid = c.oid AND p.indisprimary AND i.indisreplident AND NOT p.indkey::int2[] <@ i.indkey::int2[]
