@@ -417,7 +417,11 @@ describeUnless(!(findPostgres() && findMysql("mariadb")) && "PostgreSQL or Maria
     assert.match(await capture(0, "create", "front", from.url, "--table", "orders"), /public\.orders +in sync/);
     assert.match(await capture(1, "create", "front", from.url), /exists with another table\.include\.list/);
     assert.match(await capture(1, "alter", "front", "-c", "skipped.operations=d"), /would not equal its table/);
-    assert.match(await capture(0, "alter", "front", "--all-tables"), /public\.users +in sync/);
+    const shortened = ["-c", "topic.creation.default.delete.retention.ms=86400000"];
+    assert.match(
+      await capture(0, "alter", "front", "--all-tables", ...shortened),
+      /warning: A sink .* misses deletes.*public\.users +in sync/s,
+    );
     assert.match(await capture(0, "show", "front"), /Slot:? +moldau_front.*Format:? +Avro/s);
     await capture(0, "restart", "front");
     assert.match(await sql("CREATE TABLES FROM CAPTURE front;"), /Declared the tables ORDERS, TAGS, USERS/);
@@ -458,17 +462,29 @@ describeUnless(!(findPostgres() && findMysql("mariadb")) && "PostgreSQL or Maria
     await from.query(`CREATE TABLE "a-b" ("é 1" int PRIMARY KEY); INSERT INTO "a-b" VALUES (1), (2), (3)`);
     await copy(0, from.url, to.url, "--format", "avro");
     await api.stop("odd-to-even-sink");
-    const admin = createAdmin({ bootstrap: cluster.bootstrap });
-    const eager = { "min.compaction.lag.ms": "0", "segment.ms": "100", "min.cleanable.dirty.ratio": "0" };
-    await admin.alterConfigs({ type: "topic", name: "odd-to-even.public.a-b" }, eager).finally(() => admin.close());
-    await from.query(`DELETE FROM "a-b" WHERE "é 1" = 2`);
-    const isCompacted = async () => {
-      await from.query(`UPDATE "a-b" SET "é 1" = 3 WHERE "é 1" = 3`);
-      const records = await readTopic({ bootstrap: cluster.bootstrap, admin: watcher }, "odd-to-even.public.a-b");
-      return records.some(({ value }) => value === null) && !records.some(({ offset }) => offset === 3);
-    };
-    const watcher = createAdmin({ bootstrap: cluster.bootstrap });
-    await until("the delete event is gone", isCompacted, WAIT).finally(() => watcher.close());
+    const [admin, name] = [createAdmin({ bootstrap: cluster.bootstrap }), "odd-to-even.public.a-b"];
+    try {
+      const retentionMs = async () => Number((await admin.topicConfigValues([name], "delete.retention.ms")).get(name));
+      assert.ok((await retentionMs()) > 10 * 365 * 86_400_000, "a sink can be paused for longer than tombstones last");
+      const eager = { "min.compaction.lag.ms": "0", "segment.ms": "100", "min.cleanable.dirty.ratio": "0" };
+      await admin.alterConfigs({ type: "topic", name }, { ...eager, "delete.retention.ms": "0" });
+      await until("the capture keeps its tombstones again", async () => (await retentionMs()) > 0, WAIT);
+      await from.query(`DELETE FROM "a-b" WHERE "é 1" = 2`);
+      const offsets = async () =>
+        (await readTopic({ bootstrap: cluster.bootstrap, admin }, name)).map(({ offset }) => offset);
+      // The first round removes the delete event, and the second would remove an expired tombstone.
+      for (let round = 0; round < 2; round++) {
+        const last = round === 0 ? 3 : (await offsets()).at(-1)!;
+        const isCompacted = async () => {
+          await from.query(`UPDATE "a-b" SET "é 1" = 3 WHERE "é 1" = 3`);
+          const left = await offsets();
+          return left.at(-1)! > last && !left.includes(last);
+        };
+        await until(`offset ${last} is gone`, isCompacted, WAIT);
+      }
+    } finally {
+      await admin.close();
+    }
     await api.call("PUT", "/connectors/odd-to-even-sink/resume");
     await api.untilRunning("odd-to-even-sink");
     assert.match(await copy(0, from.url, to.url), /public\.a-b +2 +equal/);

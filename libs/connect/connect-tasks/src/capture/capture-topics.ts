@@ -9,13 +9,16 @@ import { ensureTopic, partitionsOf, rangesOf, readRanges } from "../connector/to
 const RECORD_BYTES_MAX = 32 << 20;
 const TOPICS_AT_ONCE = 16;
 const HOUR_MS = 3_600_000;
+const DELETE_RETENTION = "delete.retention.ms";
 
 const TABLE_TOPIC = {
   "cleanup.policy": "compact",
   "max.message.bytes": String(RECORD_BYTES_MAX),
   // A reader that is less far behind sees every event, and every commit as it was.
   "min.compaction.lag.ms": String(HOUR_MS),
-  "delete.retention.ms": String(7 * 24 * HOUR_MS),
+  // A sink can stand still for any time, and its offsets may expire meanwhile. Raising this value only when a reader is behind
+  // would be too late, because the first compaction fixes the end of a tombstone (KIP-534). No value means "unlimited".
+  [DELETE_RETENTION]: String(100 * 365 * 24 * HOUR_MS),
   // The active segment is never compacted.
   "segment.ms": String(24 * HOUR_MS),
 };
@@ -41,7 +44,10 @@ export function createMarksTopic(connector: Connector): Promise<void> {
   return ensureTopic(connector.admin, { ...settings, partitions: 1, configs: MARKS_TOPIC });
 }
 
-/** Creates the topics that are missing. Those in `adopted`, and any that is not compacted, get the settings of a capture. */
+/**
+ * Creates the topics that are missing. Those in `adopted`, and any that is not compacted, get the settings of a capture.
+ * A retention of tombstones that was shortened is restored.
+ */
 export async function prepareTopics(
   connector: Connector,
   { topics, adopted }: { topics: readonly string[]; adopted: ReadonlySet<string> },
@@ -50,13 +56,21 @@ export async function prepareTopics(
   const existing = new Set((await admin.listTopics()).map(({ name }) => name));
   const present = topics.filter((name) => existing.has(name));
   const policies = await unlessForbidden(admin.topicConfigValues(present, "cleanup.policy"));
+  const retentions = await unlessForbidden(admin.topicConfigValues(present, DELETE_RETENTION));
   await forEachLimited(topics, TOPICS_AT_ONCE, async (name) => {
     const settings = settingsOf(connector, name);
     scope.usesTopic(name);
     if (!existing.has(name)) return ensureTopic(admin, settings);
     // A principal that may not see the settings can still run the topics that it has created.
     if ((policies?.get(name) ?? "compact") !== "compact" || adopted.has(name))
-      await admin.alterConfigs({ type: "topic", name }, settings.configs);
+      return admin.alterConfigs({ type: "topic", name }, settings.configs);
+    const [found, wanted] = [retentions?.get(name), settings.configs[DELETE_RETENTION]];
+    if (Number(found) < Number(wanted)) {
+      await admin.alterConfigs({ type: "topic", name }, { [DELETE_RETENTION]: wanted });
+      scope.log.warn(
+        `The capture has restored ${DELETE_RETENTION} of ${name}, which was ${found}. A sink that was behind may have missed deletes; check it with moldau connect verify --sink. To keep a shorter time, set topic.creation.default.${DELETE_RETENTION} in the capture.`,
+      );
+    }
   });
 }
 

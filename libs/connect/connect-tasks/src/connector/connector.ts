@@ -120,6 +120,10 @@ function checkCapture(given: Properties, findings: Findings): void {
     const message = `With this value of ${key}, a topic would not equal its table. Remove the key, or set capture to false.`;
     findings.errors.push({ key, message });
   }
+  for (const key of Object.keys(given).filter((each) => /^topic\.creation\..+\.delete\.retention\.ms$/.test(each))) {
+    const message = `A sink that is behind for longer than ${key} misses deletes, and keeps those rows. After such a delay, run moldau connect verify --sink.`;
+    findings.warnings.push({ key, message });
+  }
 }
 
 function checkDeadLetters(common: CommonConfig, findings: Findings): void {

@@ -238,7 +238,7 @@ export class Life {
     await until("the records are deleted", deleted, { intervalMs: 100 });
   }
 
-  /** From now on, the broker compacts the topic at once, and keeps no tombstone. */
+  /** From now on, the broker compacts the topic at once. It keeps no tombstone until the capture restores their retention. */
   private async compact(): Promise<void> {
     const eager = {
       "min.compaction.lag.ms": "0",
