@@ -1,11 +1,11 @@
 // `moldau connect copy` between real databases, the states of tables through migrations, and what capture must not do to its source.
 import assert from "node:assert/strict";
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { isDeepStrictEqual } from "node:util";
 import { DuckDBInstance } from "@duckdb/node-api";
-import { createAdmin } from "@moldau/client";
+import { createAdmin, optionsFromProperties } from "@moldau/client";
 import { testSink, type WritingCluster } from "@moldau/connect";
 import { jdbcSink } from "@moldau/connectors-jdbc";
 import { eventually, freePort, until } from "@moldau/e2e-support";
@@ -117,6 +117,60 @@ describeUnless(!(findPostgres() && findMysql("mariadb")) && "PostgreSQL or Maria
     await copy(0, from.url, to.url, ...keys, "--no-wait");
     for (const name of ["brief", "plain-to-former-sink"]) await api.call("DELETE", `/connectors/${name}`);
   });
+
+  test.each([["producer"], ["producer", "consumer", "admin"]].map((clients) => ({ clients })))(
+    "a copy runs with the ACLs that sufficed in release 0.5, for $clients",
+    async ({ clients }) => {
+      const [from, to] = [
+        await database(postgres, `narrow${clients.length}`),
+        await database(postgres, `granted${clients.length}`),
+      ];
+      await from.query(`${SCHEMA}; ${ROWS}`);
+      const secured = await startLocalCluster({ args: ["--secure", "--connect-port", "0", "--no-sql", "--no-rest"] });
+      try {
+        const properties = join(secured.data, "security/admin/client.properties");
+        const asAdmin = ["--bootstrap", secured.bootstrap.join(), "--command-config", properties];
+        await using admin = createAdmin({
+          ...(await optionsFromProperties(readFileSync(properties, "utf8"))),
+          bootstrap: secured.bootstrap,
+        });
+        await admin.alterUserScramCredentials([
+          { user: "copier", mechanism: "SCRAM-SHA-512", password: "copier-secret" },
+        ]);
+        const rule = {
+          principal: "User:copier",
+          host: "*",
+          permission: "allow",
+          resourceType: "topic",
+          patternType: "prefixed",
+        } as const;
+        await admin.createAcls(
+          (["create", "read", "write"] as const).map((operation) => ({
+            ...rule,
+            operation,
+            resourceName: `own${clients.length}.`,
+          })),
+        );
+        const login = `override.sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required username="copier" password="copier-secret";`;
+        const words = [
+          from.url,
+          to.url,
+          "--name",
+          `own${clients.length}`,
+          ...clients.flatMap((client) => ["--source-config", `${client}.${login}`]),
+          "--url",
+          await secured.serviceUrl("connect"),
+        ];
+        assert.match(await moldau(0, ...asAdmin, "connect", "copy", ...words), /Equal: 3 of 3 tables/);
+        const logs = readdirSync(join(secured.data, "log")).map((name) =>
+          readFileSync(join(secured.data, "log", name), "utf8"),
+        );
+        assert.match(logs.join(""), /may not use the topic own\d-commits/);
+      } finally {
+        await secured.stop("SIGKILL");
+      }
+    },
+  );
 
   test("partitions that leave between two reviews are repaired, and one that stays attached in the copy is an incident", async () => {
     const [from, to] = [await database(postgres, "parts"), await database(postgres, "whole")];

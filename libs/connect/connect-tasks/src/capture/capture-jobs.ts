@@ -4,7 +4,7 @@ import type { SourceConnector } from "@moldau/connect";
 import type { CaptureFormat } from "@moldau/extensions";
 import type { CaptureRemoval, RemovalRequest } from "../api";
 import type { Connector } from "../connector/connector";
-import { messageOf, sentence } from "../connector/failures";
+import { messageOf, sentence, unlessForbidden } from "../connector/failures";
 import { partitionsOf, rangesOf, readRanges } from "../connector/topics";
 import { resetOffsets } from "../jobs/offsets";
 import { withinTimeLimit } from "../jobs/task-configs";
@@ -38,13 +38,14 @@ export async function removeCapture(connector: Connector, request: RemovalReques
   });
   await resetOffsets(connector);
   const marksTopic = marksTopicOf(connector);
-  const listed = [...Object.keys((await lastMark(connector))?.offsets ?? {}), ...request.usedTopics];
+  const mark = await unlessForbidden(lastMark(connector).then((last) => ({ ...last })));
+  const listed = [...Object.keys(mark?.offsets ?? {}), ...request.usedTopics];
   const prefix = context.config["topic.prefix"] as string;
   // The worker also counts the topics that a connector shares, such as that of its dead letters.
   const own = new Set(listed.filter((name) => name !== marksTopic && name.startsWith(prefix)));
   own.delete(connector.common["errors.deadletterqueue.topic.name"]);
   const topics: string[] = [];
-  for (const names of [request.keepsTopics ? [] : [...own].sort(), [marksTopic]]) {
+  for (const names of [request.keepsTopics ? [] : [...own].sort(), mark ? [marksTopic] : []]) {
     for (const { name, error } of names.length > 0 ? await admin.deleteTopics(names) : []) {
       if (error === null) topics.push(name);
       else if (!hasCode(error, KafkaError.UNKNOWN_TOPIC_OR_PARTITION)) throw error;

@@ -9,7 +9,7 @@ import type { Task } from "../connector/task";
 import { type Range, rangesOf } from "../connector/topics";
 import type { Commits } from "../source/commits";
 import { openQuietly } from "../verify/compare-in-task";
-import { createMarksTopic, lastMark, marksTopicOf, prepareTopics } from "./capture-topics";
+import { createMarksTopic, lastMark, marksTopicOf, prepareTopics, warnOfMissingMarks } from "./capture-topics";
 import { CommitCuts } from "./commit-cuts";
 import { MarkWriter } from "./mark-writer";
 import { findDifference } from "./topic-difference";
@@ -82,11 +82,12 @@ export class CaptureTask implements TableTopics {
   }
 
   onAcknowledged(): void {
-    if (!isExactlyOnce(this.task.connector.scope)) this.marks?.publish();
+    if (!isExactlyOnce(this.task.connector.scope)) this.onCommitted();
   }
 
   onCommitted(): void {
-    this.marks?.publish();
+    if (this.marks) this.marks.publish();
+    else if (!this.isStarting) this.cuts.advance();
   }
 
   private async review(wanted: ReadonlyMap<string, string>): Promise<void> {
@@ -98,11 +99,12 @@ export class CaptureTask implements TableTopics {
     );
     const known = new Map(JSON.parse(state.get(ORIGINS) ?? "[]") as [string, string][]);
     const names = [...new Set(topics.values())];
-    await createMarksTopic(connector);
-    connector.scope.usesTopic(marksTopicOf(connector));
+    const hasMarks = await createMarksTopic(connector);
+    if (hasMarks) connector.scope.usesTopic(marksTopicOf(connector));
+    else if (isStart) warnOfMissingMarks(connector);
     const adopted = new Set([...topics].flatMap(([name, topic]) => (known.has(name) ? [] : topic)));
     await prepareTopics(connector, { topics: names, adopted });
-    const marked = isStart ? await lastMark(connector) : undefined;
+    const marked = isStart && hasMarks ? await lastMark(connector) : undefined;
     const described = await this.describe(names);
 
     const origins = new Map<string, string>();
@@ -123,6 +125,7 @@ export class CaptureTask implements TableTopics {
     }
     state.set(ORIGINS, JSON.stringify([...origins]));
     [this.reviewed, this.topics, this.reviewDueMs] = [wanted, topics, performance.now() + timerMs(REVIEW_MS)];
+    if (!hasMarks) return;
     this.marks ??= new MarkWriter(this.task, this.cuts, {
       stale: () => this.tables!.stale(),
       topics: () => this.topics,

@@ -39,9 +39,17 @@ function settingsOf({ topicGroups }: Connector, name: string) {
   };
 }
 
-export function createMarksTopic(connector: Connector): Promise<void> {
+/** False if the principal may not: the ACLs of a copy of release 0.5 can cover only the names that begin with `PREFIX.`. */
+export async function createMarksTopic(connector: Connector): Promise<boolean> {
   const settings = settingsOf(connector, marksTopicOf(connector));
-  return ensureTopic(connector.admin, { ...settings, partitions: 1, configs: MARKS_TOPIC });
+  const created = ensureTopic(connector.admin, { ...settings, partitions: 1, configs: MARKS_TOPIC });
+  return (await unlessForbidden(created.then(() => true))) ?? false;
+}
+
+export function warnOfMissingMarks(connector: Connector): void {
+  connector.scope.log.warn(
+    `The capture may not use the topic ${marksTopicOf(connector)}, so views cannot follow its commits. Give its principal the permissions Create, Read and Write on that topic, and restart it.`,
+  );
 }
 
 /**

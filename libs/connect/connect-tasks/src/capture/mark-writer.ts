@@ -1,10 +1,10 @@
 // Writes the marks of a capture's commits. One is on its way at a time, and the next has the latest commit.
-import { timerMs } from "@moldau/base";
+import { hasCode, KafkaError, timerMs } from "@moldau/base";
 import { createProducer } from "@moldau/client";
 import type { CapturedTables } from "@moldau/connect";
 import { type CommitMark, MARK_INTERVAL_MS } from "@moldau/extensions";
 import type { Task } from "../connector/task";
-import { marksTopicOf } from "./capture-topics";
+import { marksTopicOf, warnOfMissingMarks } from "./capture-topics";
 import type { CommitCuts, Stale } from "./commit-cuts";
 
 const PAUSE_MS = 20;
@@ -71,7 +71,13 @@ export class MarkWriter {
     for (this.isSending = true; this.next !== undefined && !connector.scope.isStopping;) {
       const value = this.next;
       this.next = undefined;
-      await this.producer.sendAll([{ topic: marksTopicOf(connector), key: "commit", value }]);
+      try {
+        await this.producer.sendAll([{ topic: marksTopicOf(connector), key: "commit", value }]);
+      } catch (error) {
+        // The producer can have other credentials than the client that has created the topic. `isSending` stays set, which ends the marks.
+        if (hasCode(error, KafkaError.TOPIC_AUTHORIZATION_FAILED)) return warnOfMissingMarks(connector);
+        throw error;
+      }
       await connector.scope.sleep(PAUSE_MS);
     }
     this.isSending = false;
