@@ -59,7 +59,7 @@ export function mirrorFailback(parent: Command, session: Session): void {
     .option("-y, --yes", "do not ask for confirmation")
     .addHelpText(
       "after",
-      examples([["moldau --bootstrap a:9092 mirror failback --source b:9092 --yes", "b has taken over from a"]]),
+      examples([["moldau mirror failback --bootstrap a:9092 --source b:9092 --yes", "b has taken over from a"]]),
     )
     .action(async (name: string | undefined, flags: Flags) => {
       const source = await sourceOf(session, flags);
