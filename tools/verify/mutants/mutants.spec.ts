@@ -46,7 +46,8 @@ describe.each(Object.entries(scenarioFiles))("direct scenarios of %s", (file, sc
   it.each(found)(
     "$direct: fails with $name",
     async (mutant) => {
-      expect(await runScenario(await bundleScenario(directory, mutant))).toMatch(/^expected: /);
+      // An assertion of the product can stop the fault before the scenario sees its effect. Any other error is a broken scenario.
+      expect(await runScenario(await bundleScenario(directory, mutant))).toMatch(/^(expected|asserted): /);
     },
     120_000,
   );

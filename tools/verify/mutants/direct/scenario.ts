@@ -1,3 +1,5 @@
+import { InvariantError } from "@moldau/base";
+
 /** A few steps that directly expose a fault. Throws (or rejects) if the fault is there. */
 export type Scenario = () => void | Promise<void>;
 
@@ -11,7 +13,8 @@ export async function runOne(scenario: Scenario): Promise<void> {
   try {
     await scenario();
   } catch (error) {
-    console.log(error instanceof Error ? error.message : String(error));
+    const kind = error instanceof InvariantError ? "asserted: " : "";
+    console.log(kind + (error instanceof Error ? error.message : String(error)));
     process.exit(1);
   }
 }
