@@ -11,6 +11,7 @@ import {
   foreignTypes,
   libraries,
   manifestOf,
+  minified,
   packageOf,
   peerLoader,
   programs,
@@ -142,6 +143,7 @@ async function bundleModules({ modules, files = [], external = [] }: Bundled): P
       resolveDir: root,
     },
     outfile: file,
+    minifyIdentifiers: minified.has(modules[0]!),
     external: [...external],
   });
   for (const name of modules) {

@@ -139,6 +139,23 @@ export const bundled: readonly Bundled[] = [
   { modules: ["yaml"] },
 ];
 
+/**
+ * The large packages among those, whose local names are shortened. Their methods keep their names in stack traces. Only a package
+ * whose behavior does not depend on the names of its classes and functions can be listed.
+ */
+export const minified: ReadonlySet<string> = new Set([
+  "@bufbuild/protobuf",
+  "@opentelemetry/api",
+  "@sinclair/typebox",
+  "ajv",
+  "hyparquet-writer",
+  "mysql2",
+  "node-forge",
+  "re2js",
+  "sucrase",
+  "yaml",
+]);
+
 /** Declarations of third-party packages that those of the libraries refer to, by their path in node_modules. */
 export const foreignTypes = [
   "pino/pino.d.ts",

@@ -17,12 +17,15 @@ export function bundledFolders(metafiles: readonly Metafile[]): string[] {
 }
 
 export function licences(folders: readonly string[]): string {
-  const texts = folders.map((folder) => {
+  // Many packages have the same text, which then follows all their names once.
+  const titlesByText = new Map<string, string[]>();
+  for (const folder of folders) {
     const { name, version, license } = manifestOf(join(root, folder));
     const files = readdirSync(join(root, folder)).filter((file) => /^(licen[cs]e|notice|copying)/i.test(file));
-    const notices = files.map((file) => readFileSync(join(root, folder, file), "utf8").trim());
-    return [`${name} ${version} (${license ?? "see below"})`, ...notices].join("\n\n");
-  });
+    const text = files.map((file) => readFileSync(join(root, folder, file), "utf8").trim()).join("\n\n");
+    titlesByText.set(text, [...(titlesByText.get(text) ?? []), `${name} ${version} (${license ?? "see below"})`]);
+  }
+  const texts = [...titlesByText].map(([text, titles]) => `${titles.join("\n")}\n\n${text}`.trim());
   return `${texts.join(`\n\n${"-".repeat(80)}\n\n`)}\n`;
 }
 
