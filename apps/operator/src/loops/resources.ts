@@ -88,7 +88,7 @@ async function applyResources(
       ...credentialsOf(resource, name),
     };
   });
-  // Nobody has chosen the prefix of a selected namespace, so it may be a tenant's by accident.
+  // The prefix of a selected namespace is derived from its name, and can overlap the prefix of a tenant.
   const isDerived = settings.isSecured && !grant.tenant && !Object.hasOwn(settings.namespaces, namespace);
   const apply: Apply = (some, cluster, { ownerSuffix = "", ...options } = {}) => {
     const owner = `kubernetes-${namespace}${ownerSuffix}`;

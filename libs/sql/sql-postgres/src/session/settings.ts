@@ -7,7 +7,7 @@ export const SERVER_VERSION = "15.0";
 
 interface Definition {
   readonly preset: string;
-  /** The client is told of each change. */
+  /** The server sends a ParameterStatus message for each change. */
   readonly isReported?: true;
   /** The values that SET accepts, beside the preset. */
   readonly accepts?: RegExp;
