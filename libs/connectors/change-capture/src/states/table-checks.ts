@@ -23,9 +23,14 @@ interface Check<P> {
 const EQUAL: TopicComparison = { stale: 0, surplus: 0, isOrdered: true };
 /** Under a constant series of suspicions, the last comparison counts. */
 const REPEATS_MAX = 3;
+/** Under frequent suspicions, comparisons and repairs read a table for at most a quarter of the time. */
+const REST_PER_WORK = 3;
 
 export class TableChecks<P> {
   private check: Check<P> | undefined;
+  /** By table, the start of the comparison whose repair has not ended, and the end of the rest that follows. */
+  private readonly startedMs = new Map<string, number>();
+  private readonly restedMs = new Map<string, number>();
 
   constructor(
     private readonly context: Pick<StatesContext, "log" | "compareTable" | "tableTopics">,
@@ -45,7 +50,8 @@ export class TableChecks<P> {
     let hasChanged = false;
     for (;;) {
       if (this.check === undefined) {
-        const next = states.nextSuspicion();
+        this.startRests();
+        const next = states.nextSuspicion((name) => performance.now() < (this.restedMs.get(name) ?? 0));
         if (next === undefined) break;
         this.check = { ...next, until: await source.endOfLog(), repeats: 0 };
       }
@@ -61,9 +67,19 @@ export class TableChecks<P> {
     return hasChanged;
   }
 
+  private startRests(): void {
+    for (const [name, startedMs] of this.startedMs) {
+      if (this.states.isBeingRead(name)) continue;
+      const nowMs = performance.now();
+      this.restedMs.set(name, nowMs + REST_PER_WORK * (nowMs - startedMs));
+      this.startedMs.delete(name);
+    }
+  }
+
   private compare(check: Check<P>): void {
     const { context, states } = this;
     const { name } = check;
+    if (check.suspicion.isFrequent) this.startedMs.set(name, performance.now());
     check.suspicion = states.suspicionOf(name) ?? check.suspicion;
     if (context.tableTopics)
       this.follow(

@@ -22,6 +22,8 @@ export interface Suspicion {
   readonly wasEmptied?: boolean | undefined;
   /** Nothing but a removal has happened, so every row that the table has now has its event. */
   readonly isOnlyRemoval?: boolean | undefined;
+  /** Ordinary writes cause it, so the table rests between its comparisons. */
+  readonly isFrequent?: boolean | undefined;
 }
 
 /** Stored as JSON. A table that is in sync has none. */

@@ -202,17 +202,25 @@ export class TableStates {
     const reach = REACHES.findLast((each) => each === earlier.reach || each === latest.reach)!;
     const wasEmptied = earlier.wasEmptied ?? latest.wasEmptied;
     const isOnlyRemoval = earlier.isOnlyRemoval && latest.isOnlyRemoval;
+    const isFrequent = earlier.isFrequent && latest.isFrequent;
     this.entries.update(name, {
-      suspicion: { ...(earlier.isUnlikely ? latest : earlier), reach, wasEmptied, isOnlyRemoval },
+      suspicion: { ...(earlier.isUnlikely ? latest : earlier), reach, wasEmptied, isOnlyRemoval, isFrequent },
       isCovered: undefined,
     });
   }
 
-  /** The first one whose table is not being read. */
-  nextSuspicion(): { readonly name: string; readonly suspicion: Suspicion } | undefined {
+  /** The first one whose table is not being read, and is not resting from frequent ones. */
+  nextSuspicion(
+    isResting: (name: string) => boolean = () => false,
+  ): { readonly name: string; readonly suspicion: Suspicion } | undefined {
     for (const [name, { suspicion }] of this.entries.all)
-      if (suspicion && !this.requested.has(name)) return { name, suspicion };
+      if (suspicion && !this.requested.has(name) && !(suspicion.isFrequent && isResting(name)))
+        return { name, suspicion };
     return undefined;
+  }
+
+  isBeingRead(name: string): boolean {
+    return this.requested.has(name);
   }
 
   /** Each call of `suspect` makes it another object. Undefined while the table is being read. */

@@ -56,7 +56,7 @@ export function cascadeSuspector(
     if (!before || (after && indexes.every((index) => isDeepStrictEqual(before[index], after[index])))) return;
     for (const child of reached) {
       const cause = `A change of ${qualifiedName(parent)} may have triggered a foreign key's action on ${qualifiedName(child)}`;
-      selection.capture.states.suspect(child, { cause, reach: "removed" });
+      selection.capture.states.suspect(child, { cause, reach: "removed", isFrequent: true });
     }
   };
 }
