@@ -172,7 +172,7 @@ export class ChangeCapture {
     const fields = table.columns.map(({ name, schema, placeholder }, index): ColumnField => {
       return { name: adjustFieldName(config["field.name.adjustment.mode"], name), schema, index, placeholder };
     });
-    const keyFields = this.keyIndexes(table).map((index) => fields[index]!);
+    const keyFields = this.keyIndexes(table).map((index) => ({ ...fields[index]!, ...table.columns[index]!.asKey }));
     const valueFields = table.columns.flatMap((column, index) =>
       this.capturesColumn(table, column.name) ? [{ ...fields[index]!, ...this.mapColumn(table, column) }] : [],
     );
@@ -184,7 +184,8 @@ export class ChangeCapture {
     const topic = tableTopic(config, table);
     const rowIdFields = valueFields
       .filter(
-        ({ index }) => table.primaryKey.includes(table.columns[index]!.name) && !keyFields.includes(fields[index]!),
+        ({ index }) =>
+          table.primaryKey.includes(table.columns[index]!.name) && !keyFields.some((key) => key.index === index),
       )
       .map((field) => field.name);
     const schemaName = (suffix: string): string =>

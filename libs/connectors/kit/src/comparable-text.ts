@@ -15,12 +15,12 @@ import { logicalText, type LogicalType, logicalTypeOf } from "@moldau/rows";
 
 const cachedType = cachedBySchema((schema: Schema): LogicalType | null => logicalTypeOf(schema) ?? null);
 
-/** A date equals its midnight, an instant its time in UTC, and 12.50 equals 12.5. */
+/** A date equals its midnight, an instant its time in UTC, and 12.50 equals 12.5 unless the type keeps the scale. */
 export function comparableText(value: Value, schema: Schema | undefined): string | null {
   if (value === null) return null;
   const type = schema && cachedType(schema);
   if (type?.kind === "json") return comparableJson(type.read(value));
-  if (type?.kind === "decimal") return comparableNumber(type.read(value).toString());
+  if (type?.kind === "decimal" && !type.keepsScale) return comparableNumber(logicalText(type, value));
   if (type) return logicalText(type, value).replace(/(T00:00:00)?Z?$/, "");
   if (typeof value === "string") return value;
   return ArrayBuffer.isView(value) ? Buffer.from(value).toString("hex") : jsonOf(value, schema);

@@ -1,7 +1,7 @@
 // Removes what a capture has created on the server.
 import { setTimeout as delay } from "node:timers/promises";
 import { ConfigError, type Context, errorKindOf } from "@moldau/connect";
-import { findPublication } from "./catalog/publication";
+import { findPublication, isOwnPublication } from "./catalog/publication";
 import { dropUnusedSlot, slotConflict } from "./catalog/slot";
 import type { PostgresConfig } from "./config";
 import { Connection } from "./connection/connection";
@@ -44,8 +44,8 @@ async function dropSlotOfStoppedTask(connection: Connection, config: PostgresCon
 async function dropPublication(connection: Connection, config: PostgresConfig): Promise<boolean> {
   const name = config["publication.name"];
   const publication = await findPublication(connection, config);
-  const isOwn = name === config["slot.name"] || !publication?.mayBeShared;
-  if (publication === undefined || !isOwn || config["publication.autocreate.mode"] === "disabled") return false;
+  const isOwn = publication !== undefined && isOwnPublication(config, publication);
+  if (!isOwn || config["publication.autocreate.mode"] === "disabled") return false;
   try {
     await connection.query(`DROP PUBLICATION IF EXISTS ${identifier(name)}`);
     return true;

@@ -11,6 +11,8 @@ export interface Focus {
   readonly types?: RegExp;
   /** Selects the scenario's only migration, by its statements. */
   readonly migration?: RegExp;
+  /** The connector has `capture=true`. Otherwise it has that in every second odd seed on PostgreSQL. */
+  readonly isCapture?: boolean;
   /** The migration comes before the task has stored the offset of a row. */
   readonly isEarly?: boolean;
 }
@@ -30,6 +32,8 @@ export const FOCUSES: Readonly<Record<string, Focus>> = {
   "new-default": { ...postgres, migration: /^[^;]* ADD [^;]*DEFAULT[^;]*;INSERT/ },
   "idle-table": { ...postgres, migration: /^[^;]* ADD [^;]*$/ },
   "early-migration": { ...postgres, isEarly: true, migration: /RENAME COLUMN id/ },
+  "generated-columns": { ...postgres, isCapture: true, trait: "generated", types: /^numeric/ },
   "idle-mysql-table": { isPostgres: false, migration: /^[^;]* ADD [^;]*$/ },
   "timestamp-key": { isPostgres: false, types: /^timestamp/ },
+  "virtual-columns": { isPostgres: false, trait: "generated virtual" },
 };

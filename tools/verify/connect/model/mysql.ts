@@ -69,7 +69,7 @@ export async function startMysql(flavor: Flavor): Promise<Dialect> {
       "connection.user": user,
       "connection.password": password,
     },
-    traits: ["plain", "plain", "generated", ...(flavor === "mysql" ? ["generated key"] : [])],
+    traits: ["plain", "plain", "generated", "generated virtual", ...(flavor === "mysql" ? ["generated key"] : [])],
     types: { all: flavor === "mysql" ? all : [...all, ["uuid", "'123e4567-e89b-12d3-a456-426614174000'"]], key, added },
     query,
     async disconnect() {

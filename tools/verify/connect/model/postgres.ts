@@ -78,7 +78,7 @@ export async function startPostgres(programs?: string): Promise<Dialect> {
     const sql = "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE application_name LIKE 'moldau %'";
     await until("the connector's sessions end", async () => (await query("shop", sql)).length === 0);
   };
-  const hasGeneratedKeys = Number((await query("shop", "SHOW server_version_num"))[0]!.server_version_num) >= 180_000;
+  const isVersion18 = Number((await query("shop", "SHOW server_version_num"))[0]!.server_version_num) >= 180_000;
   const { host, port, user, password } = server;
   return {
     isPostgres: true,
@@ -107,9 +107,13 @@ export async function startPostgres(programs?: string): Promise<Dialect> {
       "generated",
       "deferrable",
       "partitioned",
-      ...(hasGeneratedKeys ? ["generated key"] : []),
+      ...(isVersion18 ? ["generated key", "generated virtual"] : []),
     ],
     types: { all, key, added },
+    captureTypes: [
+      ["numeric", "1.50", "1.5", "100.000", "'NaN'", "'-Infinity'"],
+      ["numeric[]", "'{0.10,NULL,Infinity}'", "'{0.1}'"],
+    ],
     query,
     disconnect,
     async reset() {

@@ -47,6 +47,8 @@ export class Scenario {
   /** PostgreSQL's publication, or MySQL's binlog_row_metadata. `partial` has a column list and a row filter. */
   private readonly setting: "all_tables" | "filtered" | "partial" | "MINIMAL" | "FULL";
   private readonly isViaRoot: boolean | undefined;
+  /** Only the values are those of a capture, because the worker's part is missing. */
+  private readonly isCapture: boolean;
   private marks = 0;
 
   constructor(
@@ -70,7 +72,9 @@ export class Scenario {
       const matching = all.filter((type) => focus?.types?.test(type.join()));
       return matching.length > 0 ? matching : all;
     };
-    const types = { ...dialect.types, key: focused(key), all: focused(dialect.types.all) };
+    this.isCapture = focus ? Boolean(focus.isCapture) : dialect.isPostgres && !release && seed % 4 === 3;
+    const exact = this.isCapture ? dialect.captureTypes! : [];
+    const types = { ...dialect.types, key: focused(key), all: focused([...dialect.types.all, ...exact, ...exact]) };
     this.isViaRoot = focus ? focus.isViaRoot : dialect.isPostgres && !release && orDefault(dice.oneIn(3), false);
     this.workload = new Workload(
       { ...dialect, traits, publishesAllTables: this.setting === "all_tables", types },
@@ -81,6 +85,7 @@ export class Scenario {
       "topic.prefix": "p",
       "table.exclude.list": ".*ghost.*",
       ...orDefault<Config>({ "skipped.operations": "none", "incremental.snapshot.chunk.size": 4 }, {}),
+      ...(this.isCapture && { capture: true }),
       ...(this.isViaRoot && { "publish.via.partition.root": true }),
       ...(this.setting === "filtered" && { "publication.autocreate.mode": "filtered" }),
     };
@@ -196,7 +201,7 @@ export class Scenario {
   private hasCause(warning: string): boolean {
     const hasRun = (statement: string) => this.trace.some((line) => new RegExp(`^(${statement})\\b`).test(line));
     if (warning.startsWith(".*ghost.* in table.exclude.list matches no table")) return true;
-    if (/generated columns? .*left out/.test(warning)) return hasRun("CREATE TABLE .* STORED");
+    if (/generated columns? .*left out/.test(warning)) return !this.isCapture && hasRun("CREATE TABLE .* STORED");
     const incomplete = /^Some events of \w+\.([a-z\d]+)\w* have a placeholder/.exec(warning)?.[1];
     if (incomplete) return hasRun(`UPDATE ${incomplete}`) && hasRun(".*generate_series");
     const migrated = /^(?:Changed rows|The key(?: or the query)?) of \w+\.([a-z\d]+)/.exec(warning)?.[1];
@@ -367,7 +372,7 @@ export class Scenario {
     const records = this.recordsOf(name, all);
     await dialect.query(
       "copy",
-      `DROP TABLE IF EXISTS ${name}; ${createTable({ ...table, columns: table.columns.filter((each) => !each.isAdded && !lacking.includes(each.name)) })}`,
+      `DROP TABLE IF EXISTS ${name}; ${createTable({ ...table, columns: table.columns.filter((each) => !each.isAdded && !lacking.includes(each.name)) }, { generates: dialect.isPostgres && !this.isCapture })}`,
     );
     const sink = await testSink(
       { ...this.options.subject.debeziumSink, validate: undefined },

@@ -66,6 +66,8 @@ export interface Dialect {
   readonly traits: readonly string[];
   /** `added` are the types for which the sink creates a column with the same text. */
   readonly types: Readonly<Record<"all" | "key" | "added", readonly ColumnType[]>>;
+  /** Types with values that only a capture keeps exactly. */
+  readonly captureTypes?: readonly ColumnType[];
   query(database: "shop" | "copy", sql: string): Promise<Row[]>;
   /** Empties both databases. */
   reset(): Promise<void>;
@@ -74,12 +76,16 @@ export interface Dialect {
   stop(): Promise<void>;
 }
 
-export function createTable({ name, id, secondKey, columns, trait }: Table): string {
+/** A copy that computed the generated columns itself would hide that the events lack them. */
+export function createTable({ name, id, secondKey, columns, trait }: Table, { generates = true } = {}): string {
+  const generated = (column: string, expression: string, kind: string): string =>
+    generates ? `${column} GENERATED ALWAYS AS (${expression}) ${kind}` : column;
   const parts = [
     `${id} int NOT NULL${trait === "identity" ? " GENERATED ALWAYS AS IDENTITY" : ""}`,
     ...(secondKey ? [`k ${secondKey[0]} NOT NULL`] : []),
     "n int, secret int",
-    ...(trait.startsWith("generated") ? ["twice int GENERATED ALWAYS AS (n * 2) STORED"] : []),
+    ...(trait.startsWith("generated") ? [generated("twice int", "n * 2", "STORED")] : []),
+    ...(trait === "generated virtual" ? [generated("half decimal(12,1)", "n / 2.0", "VIRTUAL")] : []),
     ...columns.map(definitionOf),
     `PRIMARY KEY (${id}${secondKey ? ", k" : ""}${trait === "generated key" ? ", twice" : ""})${trait === "deferrable" ? " DEFERRABLE" : ""}`,
   ];

@@ -2,6 +2,7 @@
 import { prepareJavaWorker } from "../../../support/connect/java-worker";
 import { findPostgres, PostgresServer } from "../../../support/connect/postgres-server";
 import { checkEach, describeUnless, includesLong } from "../../../support/suites";
+import { captureChecks } from "./capture-checks";
 import { debeziumChecks } from "./debezium-checks";
 import { killChecks } from "./kill-checks";
 import { rejectionChecks } from "./rejection-checks";
@@ -20,7 +21,10 @@ describeUnless(!findPostgres() && "the server is not installed")("PostgreSQL", (
   });
   afterAll(() => server.stop());
 
-  checkEach({ ...snapshotChecks, ...streamChecks, ...schemaChecks, ...rejectionChecks }, () => server);
+  checkEach(
+    { ...snapshotChecks, ...streamChecks, ...schemaChecks, ...rejectionChecks, ...captureChecks },
+    () => server,
+  );
   if (includesLong) {
     checkEach(killChecks, () => server);
     describeUnless(prepareJavaWorker({ debezium: true }))("beside Debezium", () =>
@@ -37,5 +41,5 @@ describeUnless(!POSTGRESQL_18_BIN && "POSTGRESQL_18_BIN is not set")("PostgreSQL
   beforeAll(async () => (server = await PostgresServer.start({}, POSTGRESQL_18_BIN)));
   afterAll(() => server.stop());
 
-  checkEach(rejectionChecks, () => server);
+  checkEach({ ...rejectionChecks, ...captureChecks }, () => server);
 });

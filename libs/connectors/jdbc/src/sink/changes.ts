@@ -23,12 +23,15 @@ import {
   type Placeholder,
   tombstoneOrigin,
 } from "@moldau/connectors-kit";
+import { KEEPS_SCALE } from "@moldau/rows";
 import type { SinkSettings } from "./config";
 
 export interface FieldValue {
   readonly name: string;
   readonly schema: Schema | undefined;
   readonly value: Value;
+  /** For a key that lacks the trailing zeros of its decimal: the value that a new row gets. */
+  readonly exact?: Value;
 }
 
 export interface Change {
@@ -207,7 +210,9 @@ function keysOf(
     const field = fields.find((each) => each.name === name);
     if (!field || field.value === null)
       throw new DataError(`The field ${name} of the primary key is ${field ? "null" : "missing"}.`);
-    return field;
+    // Equal numbers must be one key in Kafka, so only the row has the scale.
+    const exact = valueFields.find((each) => each.name === name && each.schema?.parameters?.[KEEPS_SCALE]);
+    return exact?.value ? { ...field, exact: exact.value } : field;
   });
 }
 

@@ -118,7 +118,10 @@ function partOf(change: Change, { table, mode }: StatementOptions, isChecked: bo
       unmatched: { problem: "no row" },
     };
   }
-  const { head, row } = insertion(table, [...keys.filter(isWritable), ...others]);
+  const exact =
+    change.keys.some((key) => key.exact) && change.keys.map((key) => ({ ...key, value: key.exact ?? key.value }));
+  const inserted = exact ? literalsOf(exact, table, change) : keys;
+  const { head, row } = insertion(table, [...inserted.filter(isWritable), ...others]);
   if (mode === "insert") return { head, row };
   if (change.partial === "superseded") return { sql: update(table, keys, others) };
   // NOT NULL is checked before the conflict, so an upsert cannot leave a column out.

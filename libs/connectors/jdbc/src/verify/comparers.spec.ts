@@ -1,13 +1,21 @@
 import { Decimal, type Schema, Schemas, type Value } from "@moldau/connect";
-import { zoneOf } from "@moldau/rows";
+import { KEEPS_SCALE, zoneOf } from "@moldau/rows";
 import type { ColumnKind } from "../database/database";
 import { comparerOf } from "./comparers";
 
 const micros = Schemas.int64({ name: "io.debezium.time.MicroTimestamp" });
+const variable = Schemas.struct(
+  { scale: Schemas.int32(), value: Schemas.bytes() },
+  { name: "io.debezium.data.VariableScaleDecimal" },
+);
+const exact = { ...variable, parameters: { [KEEPS_SCALE]: "true" } };
 
 it.each<[ColumnKind, equal: string, different: string, Schema, Value]>([
   ["int32", "01234", "1234", Schemas.string(), "01234"],
   ["decimal", "12.5000", "BOI=", Schemas.decimal(2), Decimal.parse("12.50")],
+  ["decimal", "1.50", "1.51", variable, { scale: 1, value: Buffer.from([15]) }],
+  ["decimal", "1.20", "1.2", exact, { scale: 2, value: Buffer.from([120]) }],
+  ["decimal", "NaN", "0", exact, { scale: 2 ** 31 - 1, value: Buffer.alloc(0) }],
   ["decimal", "100.00", "1", Schemas.int32(), 100],
   ["date", "1970-01-01 00:00:01.000000", "1970-01-01", micros, 1_000_000],
   ["timestamp", "2026-03-04 00:00:00", "20516", Schemas.date(), 20_516],

@@ -92,7 +92,12 @@ function logicalComparer(
   type: LogicalType,
   { schema, column, zone }: { schema: Schema; column: ColumnType; zone: Zone },
 ): Comparer {
-  if (type.kind === "decimal") return by(comparableNumber, schema);
+  // A column with a scale of its own pads every value.
+  if (type.kind === "decimal")
+    return by(
+      type.keepsScale && column.kind === "decimal" && column.scale === undefined ? String : comparableNumber,
+      schema,
+    );
   if (type.kind === "bits")
     return { ofValue: (value) => bitsOf(type.read(value)), ofCell: column.scale === undefined ? bitsOf : textOf };
   switch (type.kind) {

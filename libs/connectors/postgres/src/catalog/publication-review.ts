@@ -10,6 +10,7 @@ import type { Connection } from "../connection/connection";
 import { codeOf } from "../connection/remedies";
 import { reviewStorage } from "../events/storage-review";
 import type { TableScope } from "../events/task-scope";
+import { reportWithdrawn, withdrawRejecting } from "./lost-keys";
 import {
   alteration,
   capturedTables,
@@ -101,6 +102,7 @@ async function report(
     isStart = false,
   }: { all: readonly ListedTable[]; existing: Publication | undefined; readsAllRows?: boolean; isStart?: boolean },
 ): Promise<TableId[]> {
+  await withdrawRejecting(scope, connection, { publication: existing, all });
   const publication = await findPublication(connection, scope.config);
   if (publication === undefined) {
     scope.warnOnce(
@@ -116,6 +118,11 @@ async function report(
   rememberAncestors(scope, all);
   scope.capture.states.list(captured);
   noteUnstreamed(scope, publication, captured);
+  reportWithdrawn(
+    scope,
+    captured.filter(({ oid }) => !published.has(oid)),
+    { isStart },
+  );
   const streamed = captured.filter(({ oid }) => published.has(oid));
   const settled = new Set(readsAllRows ? streamed : added);
   await reviewStorage(scope, connection, { all, streamed, settled, publishesAllTables: publication.hasAllTables });
@@ -256,7 +263,7 @@ export function publicationWarnings(
       "The replica identity of these tables lacks their primary key. Deletes need REPLICA IDENTITY FULL, or the index's columns in message.key.columns",
     ),
     ...about(
-      publication.hasGeneratedColumns ? [] : generated,
+      publication.hasGeneratedColumns || config.capture ? [] : generated,
       "These generated columns are left out, unless a publication of PostgreSQL 18 includes them (publish_generated_columns)",
     ),
   ];

@@ -14,6 +14,8 @@ export interface Publication {
   readonly tableOids: readonly number[];
   /** The tables that it names. A partitioned table stands for its partitions, also for future ones. */
   readonly memberOids: readonly number[];
+  /** The members with a column list or a row filter. */
+  readonly restrictedOids: readonly number[];
   /** The operations that it leaves out, as in `skipped.operations`. */
   readonly skipped: readonly string[];
   readonly hasGeneratedColumns: boolean;
@@ -29,6 +31,8 @@ export async function findPublication(
     `SELECT puballtables AS "hasAllTables", pubviaroot AS "isViaRoot",
        ARRAY(SELECT relid FROM pg_get_publication_tables(pubname::text)) AS "tableOids",
        ARRAY(SELECT prrelid FROM pg_publication_rel WHERE prpubid = p.oid) AS "memberOids",
+       ARRAY(SELECT prrelid FROM pg_publication_rel r
+         WHERE prpubid = p.oid AND coalesce(to_json(r)->>'prattrs', to_json(r)->>'prqual') IS NOT NULL) AS "restrictedOids",
        ARRAY(SELECT op FROM (VALUES ('c', pubinsert), ('u', pubupdate), ('d', pubdelete), ('t', pubtruncate)) o(op, sent)
          WHERE NOT sent) AS skipped,
        (to_json(p)->>'pubgencols' = 's') IS TRUE AS "hasGeneratedColumns",
@@ -37,6 +41,11 @@ export async function findPublication(
     [config["publication.name"], config["slot.name"]],
   );
   return publication;
+}
+
+/** Whether no reader of another slot can be expected to use it. */
+export function isOwnPublication(config: PostgresConfig, { mayBeShared }: Publication): boolean {
+  return config["publication.name"] === config["slot.name"] || !mayBeShared;
 }
 
 /** The tables that changes are reported for: either a partitioned table or its partitions, never both. */
@@ -172,6 +181,7 @@ export function expectedPublication(
       : [];
   return {
     memberOids: [],
+    restrictedOids: [],
     skipped: [],
     mayBeShared: false,
     hasGeneratedColumns: scope.serverVersion >= 180_000,

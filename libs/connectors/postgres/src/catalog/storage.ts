@@ -11,6 +11,8 @@ export interface TableStorage {
   >;
   /** By `attnum`. `version` is the transaction that last altered the column. */
   readonly columns: Readonly<Record<string, readonly [name: string, version: string]>>;
+  /** By `attnum`, the OID of a generated column's expression. It is kept only by a capture. */
+  readonly expressions?: Readonly<Record<string, string>> | undefined;
   /** By OID, the labels of the enums in its columns. */
   readonly labels: Readonly<Record<string, string>>;
   /** The entries of the publication that include it, each with the version of the publication. */
@@ -55,6 +57,9 @@ export function describeStorage(
           FROM tree JOIN pg_class USING (oid) WHERE relkind = 'r') AS parts,
        (SELECT coalesce(json_object_agg(attnum, json_build_array(attname, xmin::text) ORDER BY attnum), '{}')
         FROM pg_attribute WHERE attrelid = c.oid AND attnum > 0 AND NOT attisdropped) AS columns,
+       (SELECT coalesce(json_object_agg(attnum, d.oid ORDER BY attnum), '{}')
+        FROM pg_attribute JOIN pg_attrdef d ON adrelid = attrelid AND adnum = attnum
+        WHERE attrelid = c.oid AND attgenerated <> '') AS expressions,
        (SELECT coalesce(json_object_agg(e.oid, enumlabel ORDER BY e.oid), '{}') FROM pg_enum e WHERE enumtypid IN (
           SELECT unnest(ARRAY[t.oid, typelem, typbasetype]) FROM pg_attribute JOIN pg_type t ON t.oid = atttypid
           WHERE attrelid = c.oid AND attnum > 0

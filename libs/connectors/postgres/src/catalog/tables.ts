@@ -50,6 +50,8 @@ export interface TableDefinition {
   readonly location: (TableId & { readonly isPartitioned: boolean; readonly fileNumber: number }) | undefined;
   readonly columns: readonly CatalogColumn[];
   readonly unpublished: readonly CatalogColumn[];
+  /** The generated ones among `columns` that the stream lacks. Only a capture has any. */
+  readonly unsent: readonly CatalogColumn[];
   /** An SQL condition. */
   readonly rowFilter: string | null;
   /** Two rows can have the same key until the end of a statement or a transaction. */
@@ -61,6 +63,9 @@ export interface TableDefinition {
   /** Unique columns that every change contains, even a deletion. Empty if there are none. */
   readonly identity: readonly string[];
 }
+
+/** Lower OIDs belong to the objects that come with the server. */
+export const FIRST_USER_OID = 16_384;
 
 const AS_TABLE_IDS = `SELECT coalesce(json_agg(json_build_object('namespace', s.nspname, 'name', a.relname)), '[]') AS ancestors
   FROM pg_class a JOIN pg_namespace s ON s.oid = a.relnamespace`;
@@ -159,18 +164,21 @@ export async function describeTable(scope: TableScope, connection: Connection, o
   const identity = indexes.find(({ isIdentity }) => isIdentity) ?? indexes.find(({ isPrimary }) => isPrimary);
   const isStreamed = scope.config["snapshot.mode"] !== "initial_only";
   const { numbers, rowFilter = null, hasStored } = isStreamed ? await publishedPart(scope, connection, oid) : {};
-  const columns = all.filter(
+  const sent = all.filter(
     ({ number, isGenerated, isStored }) =>
       numbers?.includes(number) ?? (!isStreamed || !isGenerated || (isStored && hasStored)),
   );
+  // A column list may be meant to withhold the values from which a column is generated.
+  const columns = scope.config.capture && !numbers ? all : sent;
   // A part of a key would not be unique.
   const ifPublished = (names: string[] = []) =>
-    names.every((name) => columns.some((each) => each.name === name)) ? names : [];
+    names.every((name) => sent.some((each) => each.name === name)) ? names : [];
   const key = ifPublished(indexes[0]?.columns);
   return {
     location,
     columns,
     unpublished: all.filter((column) => !columns.includes(column)),
+    unsent: columns.filter((column) => !sent.includes(column)),
     rowFilter,
     key,
     identity: ifPublished(identity?.columns),

@@ -25,6 +25,8 @@ const SESSION_SETTINGS = [
   "row_security=off",
 ];
 
+const AS_TEXT = { rowMode: "array", types: { getTypeParser: () => (text: string) => text } } as const;
+
 export type ConnectionKind = "sql" | "replication";
 
 /** A connection that ends when the context's signal is aborted, even in the middle of a statement. */
@@ -101,9 +103,13 @@ export class Connection {
 
   /** Sends the statements at once, and returns the rows of each, in the text that the stream would have. */
   async texts(statements: readonly string[]): Promise<(string | null)[][][]> {
-    const types = { getTypeParser: () => (text: string) => text };
-    const results = await this.client.query<(string | null)[]>({ text: statements.join(";"), rowMode: "array", types });
+    const results = await this.client.query<(string | null)[]>({ ...AS_TEXT, text: statements.join(";") });
     return [results].flat().map(({ rows }) => rows);
+  }
+
+  /** As `texts`, for one statement with parameters. */
+  async textRows(text: string, values: unknown[]): Promise<(string | null)[][]> {
+    return (await this.client.query<(string | null)[]>({ ...AS_TEXT, text, values })).rows;
   }
 
   /** It does not wait for the server, which may be unreachable. */

@@ -197,8 +197,9 @@ export class CapturedTable {
 
   private createEvents(): TableEvents {
     const { namespace, name, ancestors, key } = this.table;
-    const columns = this.columns.map(({ name, schema, typeName, placeholder, type: { length, scale } }) => {
-      return { name, schema, typeName, placeholder, length, scale };
+    const columns = this.columns.map(({ name, schema, typeName, placeholder, type: { length, scale, asKey } }) => {
+      const key = asKey && { ...asKey, schema: { ...asKey.schema, optional: schema.optional } };
+      return { name, schema, typeName, placeholder, length, scale, asKey: key };
     });
     return this.scope.capture.table({ namespace, name, ancestors, columns, primaryKey: key });
   }

@@ -92,11 +92,10 @@ export async function reviewStorage(scope: TableScope, connection: Connection, r
     const name = qualifiedName(streamed.get(now.oid)!);
     if (!known && Number(state.get(`name:${name}`) ?? now.oid) !== now.oid) states.suspect(name, replacement(name));
   }
-  for (const { oid, parts, columns, labels, memberships } of tables.map(({ now }) => now))
-    state.set(
-      `storage:${oid}`,
-      JSON.stringify({ name: qualifiedName(streamed.get(oid)!), parts, columns, labels, memberships }),
-    );
+  for (const { oid, parts, columns, expressions, labels, memberships } of tables.map(({ now }) => now)) {
+    const known: KnownStorage = { name: qualifiedName(streamed.get(oid)!), parts, columns, labels, memberships };
+    state.set(`storage:${oid}`, JSON.stringify(config.capture ? { ...known, expressions } : known));
+  }
   state.set(TABLES, JSON.stringify([...streamed.keys()]));
   state.set(NEWEST, String(review.all.at(-1)?.oid ?? 0));
   if (skipped.length > 0) state.set(SKIPPED, null);
@@ -219,6 +218,8 @@ function causeOfEdit(name: string, now: TableStorage, known: KnownStorage): stri
     const current = now.columns[number]?.[0];
     if (current === undefined ? names.has(old) : current !== old)
       return `The column ${old} of ${name} was renamed or replaced`;
+    if (current !== undefined && known.expressions && known.expressions[number] !== now.expressions?.[number])
+      return `The expression of the column ${old} of ${name} was changed or dropped`;
   }
   const label = Object.entries(known.labels).find(([oid, old]) => (now.labels[oid] ?? old) !== old);
   return label && `The value ${label[1]} of an enum in ${name} was renamed`;

@@ -134,9 +134,13 @@ export class ChangeTranslator {
     if (fields.length === 0) return;
     const record = out.pop() as SourceRecord;
     out.push({ ...record, headers: [...(record.headers ?? []), ...unavailableHeaders(fields, isSuperseded)] });
+    const { columns, current } = table.table;
+    const isLarge = (index: number) => !current.unsent.some(({ name }) => name === columns[index]!.name);
     this.scope.warnOnce(
-      `Some events of ${qualifiedName(table.table)} have a placeholder or null for a large value that an update did not change. ` +
-        "If every event must be complete, set the table's REPLICA IDENTITY to FULL.",
+      `Some events of ${qualifiedName(table.table)} have a placeholder or null for ` +
+        (after!.some((text, index) => text === undefined && isLarge(index))
+          ? "a large value that an update did not change. If every event must be complete, set the table's REPLICA IDENTITY to FULL."
+          : "a generated column that is read from the table, because their rows were gone by then."),
     );
   }
 

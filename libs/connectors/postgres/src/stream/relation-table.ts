@@ -41,9 +41,10 @@ export function tableOfRelation(
 /** For each column of the stream, the column that it is at present. Undefined if it was dropped, or if that is uncertain. */
 export function currentColumns(relation: Relation, current: TableDefinition): (CatalogColumn | undefined)[] {
   const names = new Set(relation.columns.map(({ name }) => name));
+  const absent = [...current.unpublished, ...current.unsent.filter(({ name }) => !names.has(name))];
   let next = 1;
   return relation.columns.map(({ name }) => {
-    while (current.unpublished.some(({ number }) => number === next)) next++;
+    while (absent.some(({ number }) => number === next)) next++;
     // A renamed column still follows its predecessor.
     const column =
       current.columns.find((each) => each.name === name) ??

@@ -1,6 +1,6 @@
 // Reads from the table what a change lacks. A row may have changed again by then, but then another event follows, so the last
 // event of each key is always right.
-import { qualifiedName } from "@moldau/connectors-change-capture";
+import { qualifiedName, type TableId } from "@moldau/connectors-change-capture";
 import { describeTable, publishedRows } from "../catalog/tables";
 import type { Connection } from "../connection/connection";
 import { codeOf } from "../connection/remedies";
@@ -13,9 +13,11 @@ import { currentColumns } from "./relation-table";
 /** Each row can have megabytes. */
 export const LOOKUPS_MAX = 32;
 
-export function needsLookup({ config }: TableScope, table: CapturedTable, change: RowChange): boolean {
-  if (vacatesDeferrableKey(table, change)) return true;
-  const { after } = change;
+export function needsLookup(scope: TableScope, table: CapturedTable, change: RowChange): boolean {
+  return vacatesDeferrableKey(table, change) || lacksValues(scope, table, change);
+}
+
+function lacksValues({ config }: TableScope, table: CapturedTable, { after }: RowChange): boolean {
   return (
     after !== undefined &&
     after.includes(undefined) &&
@@ -50,6 +52,7 @@ export async function reselect(
     scope.warnOnce(
       `Changed rows of ${qualifiedName(relation)} cannot be read again, so its copies may be incomplete: ${cause}.`,
     );
+    noteUnread(scope, relation);
     return changes;
   };
   if (keyIndexes.length === 0 || keyIndexes.some((index) => !columns[index]))
@@ -57,17 +60,19 @@ export async function reselect(
   const isReadable = relation.columns.map(
     ({ typeOid }, index) => table.usedIndexes.has(index) && columns[index]?.typeOid === typeOid,
   );
-  const selects = changes.map((change) => {
-    const isVacated = vacatesDeferrableKey(table, change);
-    const tuple = (isVacated ? change.before : change.after)!;
+  const selectOf = (tuple: Tuple, readsAll: boolean): string => {
     const list = columns.map((column, index) =>
-      isReadable[index] && (isVacated || tuple[index] === undefined) ? identifier(column!.name) : "NULL",
+      isReadable[index] && (readsAll || tuple[index] === undefined) ? identifier(column!.name) : "NULL",
     );
     const key = keyIndexes.map((index) =>
       typeof tuple[index] === "string" ? `${identifier(columns[index]!.name)} = ${literal(tuple[index])}` : "false",
     );
     return `SELECT ${list.join(", ")} ${publishedRows(current, ...key)} LIMIT 1`;
-  });
+  };
+  const selects = changes.flatMap((change) => [
+    ...(vacatesDeferrableKey(table, change) ? [selectOf(change.before!, true)] : []),
+    ...(lacksValues(scope, table, change) ? [selectOf(change.after!, false)] : []),
+  ]);
   let results: Tuple[][];
   try {
     results = await connection.texts(selects);
@@ -76,15 +81,22 @@ export async function reselect(
     if (/^(42501|22)/.test(codeOf(error) ?? "")) return giveUp((error as Error).message);
     throw error;
   }
-  return changes.map((change, at) => {
-    const found = results[at]![0]?.map((text, index) => (isReadable[index] ? text : undefined));
-    if (vacatesDeferrableKey(table, change)) {
-      return {
-        ...change,
-        successor: found?.map((text, index) => (keyIndexes.includes(index) ? change.before![index] : text)),
-      };
-    }
-    if (found === undefined) return { ...change, isSuperseded: true };
-    return { ...change, after: change.after!.map((text, index) => (text === undefined ? found[index] : text)) };
+  let at = 0;
+  const next = () => results[at++]![0]?.map((text, index) => (isReadable[index] ? text : undefined));
+  return changes.map((change) => {
+    const successor = vacatesDeferrableKey(table, change)
+      ? next()?.map((text, index) => (keyIndexes.includes(index) ? change.before![index] : text))
+      : undefined;
+    if (!lacksValues(scope, table, change)) return { ...change, successor };
+    const found = next();
+    if (found === undefined) return { ...change, successor, isSuperseded: true };
+    const after = change.after!.map((text, index) => (text === undefined ? found[index] : text));
+    return { ...change, successor, after };
   });
+}
+
+/** A capture repairs the rows whose last events have remained incomplete. */
+export function noteUnread({ capture: { states } }: TableScope, table: TableId): void {
+  const cause = `Changed rows of ${qualifiedName(table)} could not be read again`;
+  if (states.repairs) states.suspect(table, { cause, reach: "changed" });
 }

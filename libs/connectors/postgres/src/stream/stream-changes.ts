@@ -1,5 +1,6 @@
 import type { SourceItem } from "@moldau/connect";
 import type { IncrementalSnapshots } from "@moldau/connectors-change-capture";
+import { IdentityWatch } from "../catalog/lost-keys";
 import { readAddedTables, reviewPublication } from "../catalog/publication-review";
 import { codeOf } from "../connection/remedies";
 import type { TaskScope } from "../events/task-scope";
@@ -50,6 +51,8 @@ export async function* streamChanges(scope: StreamScope, options: StreamOptions)
   if (untilLsn === Infinity) capture.states.publish();
   let checkpoint = { lsn: -1, dueMs: 0 };
   let reviewedMs = Date.now();
+  const identities =
+    config.capture && new IdentityWatch(scope, { open: () => side.open(), wake: () => stream.requestKeepalive() });
   try {
     for (let waiting = await filter(first); ;) {
       if (waiting.length === 0) waiting = await filter(await stream.next());
@@ -79,7 +82,8 @@ export async function* streamChanges(scope: StreamScope, options: StreamOptions)
       if (out.length > 0) yield out;
       if (isComplete) return;
       if (!sourceOffset || untilLsn < Infinity) continue;
-      if (Date.now() - reviewedMs >= REVIEW_INTERVALS * config["status.update.interval.ms"]) {
+      const isUrgent = identities && (await identities.hasChanged(translator.lsn));
+      if (isUrgent || Date.now() - reviewedMs >= REVIEW_INTERVALS * config["status.update.interval.ms"]) {
         readAddedTables(scope, await reviewPublication(scope, await side.open()), snapshots);
         reviewedMs = Date.now();
       }
@@ -92,6 +96,7 @@ export async function* streamChanges(scope: StreamScope, options: StreamOptions)
     }
   } finally {
     snapshots.onSignal = () => undefined;
+    if (identities) identities.close();
     await Promise.all([stream.close(), side.close()]);
   }
 }

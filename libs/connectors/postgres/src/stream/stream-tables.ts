@@ -1,4 +1,5 @@
 // The queries that messages need before they can be translated: the definitions of their tables, and missing values.
+import { describeGenerations } from "../catalog/generations";
 import { columnsAlteredSince } from "../catalog/storage";
 import { ancestorsOf, describeTable } from "../catalog/tables";
 import { describeTypes } from "../catalog/types";
@@ -7,13 +8,16 @@ import { noteUncaptured, noteVersion } from "../events/migrations";
 import { noteChanged } from "../events/storage-review";
 import type { TaskScope } from "../events/task-scope";
 import { noteWritten } from "../events/written-tables";
+import { GeneratedColumns } from "./generated-columns";
 import type { Relation, RowChange, WalMessage } from "./pgoutput";
 import { tableOfRelation } from "./relation-table";
-import { LOOKUPS_MAX, needsLookup, reselect, vacatesDeferrableKey } from "./reselect";
+import { LOOKUPS_MAX, needsLookup, noteUnread, reselect, vacatesDeferrableKey } from "./reselect";
 import type { SideConnection } from "./side-connection";
 
 export class StreamTables {
   private readonly tables = new WeakMap<Relation, CapturedTable | null>();
+  /** By the relation that the server has sent. */
+  private readonly generated = new WeakMap<Relation, GeneratedColumns>();
   private readonly written = new WeakSet<CapturedTable>();
   private transaction = { commitLsn: 0, txId: 0 };
 
@@ -30,8 +34,9 @@ export class StreamTables {
   /** Removes the first messages from `waiting`, and returns them ready for translation. */
   async prepare(waiting: WalMessage[]): Promise<WalMessage[]> {
     const incomplete: RowChange[] = [];
-    let count = 0;
-    while (count < waiting.length && incomplete.length < LOOKUPS_MAX) {
+    const widened = new Map<GeneratedColumns, RowChange[]>();
+    let [count, lookups] = [0, 0];
+    while (count < waiting.length && lookups < LOOKUPS_MAX) {
       const message = waiting[count++]!;
       if ("relation" in message) {
         const table = this.tables.has(message.relation)
@@ -43,7 +48,15 @@ export class StreamTables {
           noteChanged(this.scope, message.relation);
         }
         if (table && message.partition) noteChanged(this.scope, message.relation, message.partition);
-        if (table && needsLookup(this.scope, table, message)) incomplete.push(message);
+        const generated = this.generated.get(message.relation);
+        if (generated) {
+          const change = (waiting[count - 1] = generated.widen(message));
+          if (!widened.get(generated)?.push(change)) widened.set(generated, [change]);
+          if (change.after && !generated.completes(change.after, table!.usedIndexes)) lookups++;
+        } else if (table && needsLookup(this.scope, table, message)) {
+          incomplete.push(message);
+          lookups++;
+        }
       } else if (message.kind === "BEGIN") {
         this.side.received(message.txId);
         this.transaction = message;
@@ -51,6 +64,11 @@ export class StreamTables {
         for (const relation of message.relations) if (!this.tables.has(relation)) await this.describe(relation);
     }
     const messages = waiting.splice(0, count);
+    for (const [generated, changes] of widened) {
+      const table = this.of(generated.relation)!;
+      await generated.compute(await this.side.open(), changes, table.usedIndexes);
+      for (const change of changes) if (needsLookup(this.scope, table, change)) incomplete.push(change);
+    }
     if (incomplete.length === 0) return messages;
     const completed = await this.complete(incomplete);
     return messages.map((message) => completed.get(message) ?? message);
@@ -59,14 +77,17 @@ export class StreamTables {
   private async complete(changes: readonly RowChange[]): Promise<Map<WalMessage, RowChange>> {
     const { scope, side } = this;
     const completed = new Map<WalMessage, RowChange>();
+    const relations = new Set(changes.map((change) => change.relation));
     if (!(await side.untilVisible())) {
       // A placeholder is better than a value from before the change. A deferrable key has no such substitute.
-      if (!changes.some((change) => vacatesDeferrableKey(this.of(change.relation)!, change))) return completed;
-      throw new Error(
-        "A transaction that changed a deferrable key is not visible yet. Check the synchronous standby servers.",
-      );
+      if (changes.some((change) => vacatesDeferrableKey(this.of(change.relation)!, change)))
+        throw new Error(
+          "A transaction that changed a deferrable key is not visible yet. Check the synchronous standby servers.",
+        );
+      for (const relation of relations) noteUnread(scope, relation);
+      return completed;
     }
-    for (const relation of new Set(changes.map((change) => change.relation))) {
+    for (const relation of relations) {
       const ofTable = changes.filter((change) => change.relation === relation);
       const results = await reselect(scope, await side.open(), this.of(relation)!, ofTable);
       ofTable.forEach((change, index) => completed.set(change, results[index]!));
@@ -85,11 +106,20 @@ export class StreamTables {
     const placed = scope.capture.captures(relation) && (await this.withAncestors(relation));
     if (placed && scope.capture.captures(placed)) {
       const connection = await side.open();
+      const current = await describeTable(scope, connection, relation.oid);
+      const generated =
+        current.unsent.length > 0 &&
+        new GeneratedColumns(relation, current, await describeGenerations(connection, relation.oid));
+      const { columns } = generated ? generated.relation : relation;
       const types = await describeTypes(
         connection,
-        relation.columns.map(({ typeOid }) => typeOid),
+        columns.map(({ typeOid }) => typeOid),
       );
-      table = tableOfRelation(scope, placed, await describeTable(scope, connection, relation.oid), types);
+      table = tableOfRelation(scope, { ...placed, columns }, current, types);
+      if (generated) {
+        this.generated.set(relation, generated);
+        this.tables.set(generated.relation, table);
+      }
       const { commitLsn, txId } = this.transaction;
       noteVersion(scope, table, {
         commitLsn,

@@ -58,6 +58,7 @@ export function testDefinition(...given: Partial<CatalogColumn>[]): TableDefinit
     location,
     columns,
     unpublished: [],
+    unsent: [],
     rowFilter: null,
     key,
     identity: key,

@@ -44,6 +44,14 @@ describe("columnType", () => {
     expect(typeOf(name).convert(text)).toEqual(expected);
   });
 
+  it("keeps the scale of a capture's numeric, except in a key", () => {
+    const { convert, asKey } = typeOf("numeric", { capture: "true" });
+    expect(convert("1.20")).toEqual({ scale: 2, value: Buffer.from([120]) });
+    for (const [text, key] of Object.entries({ "1.20": "1.2", "10.0": "10", NaN: "NaN" }))
+      expect(asKey!.map(convert(text))).toEqual(convert(key));
+    expect(typeOf("numeric[]", { capture: "true" }).convert("{1.20}")).toEqual([convert("1.20")]);
+  });
+
   it.each([
     ["numeric", "NaN", /decimal.handling.mode/],
     ["int4[]", "{{1},{2}}", /several dimensions/],

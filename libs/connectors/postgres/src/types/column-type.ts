@@ -1,16 +1,23 @@
 // Maps PostgreSQL's types to Debezium's schemas and values (PostgresValueConverter).
 import { DataError, formatJson, type Schema, Schemas } from "@moldau/connect";
-import { binaryType, decimalType, type Representation, SemanticSchemas } from "@moldau/connectors-change-capture";
+import {
+  binaryType,
+  type Column,
+  decimalType,
+  type Representation,
+  SemanticSchemas,
+} from "@moldau/connectors-change-capture";
 import { int64 } from "@moldau/rows";
 import type { CatalogTypes } from "../catalog/types";
 import type { PostgresConfig } from "../config";
+import { exactNumeric, withoutTrailingZeros } from "./exact-numeric";
 import { geometricTypes } from "./geometry";
 import { parseArray, parseBits, parseHstore, parseMoney } from "./literals";
 import { numericModifier, sizeOf, UNLIMITED } from "./modifiers";
 import * as temporal from "./temporal";
 
 /** `convert` takes the text of a value, and throws a DataError if the schema cannot hold the value. */
-export interface ColumnType extends Representation<string> {
+export interface ColumnType extends Representation<string>, Pick<Column, "asKey"> {
   /** The name of the base type, or `enum`, `array` or `unknown`. */
   readonly kind: string;
   readonly length?: number | undefined;
@@ -74,6 +81,7 @@ export function columnType(context: TypeContext, oid: number, modifier: number):
   return {
     ...element,
     kind: "array",
+    asKey: undefined,
     schema: Schemas.array({ ...element.schema, optional: element.kind !== "enum" }),
     convert: (value) => parseArray(value, type.delimiter).map((each) => (each === null ? null : element.convert(each))),
   };
@@ -94,6 +102,7 @@ function baseType(
   const precision = modifier < 0 ? 6 : modifier;
   switch (name) {
     case "numeric":
+      if (config.capture && modifier < 0 && config["decimal.handling.mode"] === "precise") return exactNumeric;
       return numeric(config["decimal.handling.mode"], modifier);
     case "money":
       return money(config, moneyScale);
@@ -155,13 +164,6 @@ function padFraction(decimal: string, scale: number): string {
   if (scale <= 0) return decimal;
   const point = decimal.indexOf(".");
   return point < 0 ? `${decimal}.${"0".repeat(scale)}` : decimal.padEnd(point + 1 + scale, "0");
-}
-
-function withoutTrailingZeros(decimal: string): string {
-  if (!decimal.includes(".")) return decimal;
-  let end = decimal.length;
-  while (decimal[end - 1] === "0") end--;
-  return decimal.slice(0, decimal[end - 1] === "." ? end - 1 : end);
 }
 
 function money(config: PostgresConfig, localeScale: number): Representation<string> {

@@ -62,6 +62,16 @@ export const CONNECTOR_INCIDENTS = {
     cause: "The publication makes PostgreSQL reject updates of tables without a usable replica identity.",
     remedy: "Give the tables a primary key or a replica identity. The incident then ends by itself.",
   },
+  "withdrawn-tables": {
+    ...POSTGRESQL,
+    page: "connect/captures.md#a-table-that-loses-its-key",
+    ifChanged: true,
+    text: verbatim,
+    cause: "A captured table has lost its replica identity, so its topic and its copies no longer change.",
+    ...repairedBy(
+      "Give the table a primary key as its replica identity. The capture then repairs its topic, and the incident ends by itself.",
+    ),
+  },
   "omitted-columns": {
     ...POSTGRESQL,
     subject: "TABLE",

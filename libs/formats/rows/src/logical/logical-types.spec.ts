@@ -19,6 +19,8 @@ test.each<[string, object, unknown]>([
   ["12.50", decimal, "BOI="],
   ["12.50", decimal, 12.5],
   ["1.250", variable, { scale: 3, value: "BOI=" }],
+  ["NaN", variable, { scale: 2 ** 31 - 1, value: "" }],
+  ["-Infinity", variable, { scale: 2 ** 31 - 3, value: "" }],
   ["1969-12-31", time("int32", "Date"), -1],
   ["-infinity", time("int32", "Date"), -2_147_472_691],
   ["-0043-03-15", time("string", "IsoDate"), "-0043-03-15Z"],
@@ -44,6 +46,11 @@ test.each<[object, unknown]>([
   [time("int64", "MicroTime"), 0.5],
 ])("rejects what is not a value of %j", (schema, value) => {
   expect(() => textOf(schema, value)).toThrow(ValueError);
+});
+
+test("has no decimal for NaN", () => {
+  const type = logicalTypeOf(parseEnvelopeSchema(variable))!;
+  expect(() => type.read({ scale: 2 ** 31 - 1, value: "" })).toThrow("cannot be NaN");
 });
 
 test("ignores a name on another type", () => {

@@ -34,7 +34,12 @@ interface Reading<Kind, Exact> {
  * | bits | the binary digits, most significant first |
  */
 export type LogicalType =
-  | (Reading<"decimal", Decimal> & { readonly scale?: number; readonly precision?: number | undefined })
+  | (Reading<"decimal", Decimal> & {
+      readonly scale?: number;
+      readonly precision?: number | undefined;
+      /** The scale is a part of each value, so 1.5 and 1.50 differ. */
+      readonly keepsScale?: boolean;
+    })
   | Reading<"date", number>
   | (Reading<"time" | "duration", bigint> & { readonly digits: TimeDigits })
   | (Reading<"timestamp" | "instant", EpochNanos> & { readonly digits: TimeDigits })
@@ -44,6 +49,14 @@ export type LogicalType =
 export const AVRO_LOGICAL_TYPE = "avro.logical.type";
 /** The parameter of a ZonedTime whose offset is a part of its value. */
 export const KEEPS_OFFSET = "moldau.keeps.offset";
+/** The parameter of a VariableScaleDecimal that has the scale of the database's value, and can be one of `NON_FINITE_SCALES`. */
+export const KEEPS_SCALE = "moldau.keeps.scale";
+/** With no bytes as the digits. No decimal has such a scale, so a reader that does not know them rejects the value. */
+export const NON_FINITE_SCALES: ReadonlyMap<string, number> = new Map([
+  ["NaN", 2 ** 31 - 1],
+  ["Infinity", 2 ** 31 - 2],
+  ["-Infinity", 2 ** 31 - 3],
+]);
 
 /** PostgreSQL's limit for the digits on either side of the point. */
 const SCALE_MAX = 131_072;
@@ -80,9 +93,16 @@ const variableScaleDecimal: LogicalType = {
   kind: "decimal",
   read(struct) {
     const { scale, value } = struct as Record<string, unknown>;
+    if (nonFiniteText(struct)) throw new ValueError(`a decimal cannot be ${nonFiniteText(struct)}`);
     return decimalOf(value, scaleOf(scale));
   },
 };
+const exactScaleDecimal: LogicalType = { ...variableScaleDecimal, keepsScale: true };
+
+function nonFiniteText(struct: unknown): string | undefined {
+  const scale = Number((struct as { scale?: unknown }).scale);
+  return scale > SCALE_MAX ? [...NON_FINITE_SCALES].find(([, each]) => each === scale)?.[0] : undefined;
+}
 
 const INTEGER_TYPES = new Map<string | undefined, LogicalType>([
   ["org.apache.kafka.connect.data.Date", date],
@@ -143,7 +163,8 @@ export function logicalTypeOf(schema: ConnectSchema): LogicalType | undefined {
   if (type === "struct") {
     // Protobuf does not keep the package of a nested message, and numbers repeated names.
     const isNamed = /(^|\.)VariableScaleDecimal_?\d*$/.test(name ?? "");
-    return isNamed && schema.fields.map(({ name }) => name).join() === "scale,value" ? variableScaleDecimal : undefined;
+    if (!isNamed || schema.fields.map(({ name }) => name).join() !== "scale,value") return undefined;
+    return parameters?.[KEEPS_SCALE] ? exactScaleDecimal : variableScaleDecimal;
   }
   if (type !== "bytes") return undefined;
   if (name === "io.debezium.data.Bits") return bits(Number(parameters?.length));
@@ -164,8 +185,10 @@ export function logicalText(type: LogicalType, value: unknown): string {
     case "timestamp":
     case "instant":
       return formatExactTimestamp(type.read(value), type.kind === "instant" ? "Z" : "");
+    case "decimal":
+      return (type.scale === undefined ? nonFiniteText(value) : undefined) ?? type.read(value).toString();
     default:
-      return type.read(value).toString();
+      return type.read(value);
   }
 }
 
