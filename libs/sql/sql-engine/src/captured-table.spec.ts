@@ -328,3 +328,23 @@ it.each([
     ]);
   },
 );
+
+it("skips the records from before a capture's new primary key, and names a key that is newer than the table", async () => {
+  const [bench, topic, CODE] = [new Bench(), "shop.t", { field: "code", type: "string" }];
+  const send = (key: typeof ID, row: Record<string, unknown>, timestampMs: number) =>
+    bench.send(event("c", row, [ID, CODE]), {
+      topic,
+      timestampMs,
+      key: envelope([key], { [key.field]: row[key.field] }),
+    });
+  await bench.ports.topics.create("shop-commits", {});
+  await send(ID, { id: 1, code: "a" }, 1);
+  await send(CODE, { id: 1, code: "a" }, 2);
+  await bench.run(`CREATE TABLE t WITH (kafka_topic='shop.t', change_format='debezium');
+    CREATE VIEW v AS SELECT COUNT(*) FROM t;`);
+  await send(ID, { id: 1, code: "a" }, 1);
+  await send(CODE, { id: 1, code: "a" }, 2);
+  expect([(await bench.texts("V")).at(-1), bench.log, bench.warnings]).toEqual(["1,", [], []]);
+  await send(ID, { id: 2, code: "b" }, 3);
+  expect(bench.log).toMatchObject([{ hasNewKey: true, message: expect.stringContaining("lacks the column CODE") }]);
+});

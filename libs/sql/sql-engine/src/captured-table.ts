@@ -24,6 +24,7 @@ import {
 } from "@moldau/sql";
 import { decoderOf } from "./change-serde";
 import { type Sample, subjectOf } from "./ports";
+import { deletesReplacedKey } from "./replaced-keys";
 import type { Role } from "./row-serde";
 import { inUpperCase } from "./schemas";
 import type { Session } from "./session";
@@ -36,6 +37,8 @@ export function changeFormatOf({ sourceKind, properties }: CreateSource, clause:
   const name = clause.choice("CHANGE_FORMAT", ["DEBEZIUM", "CONNECT"] as const);
   const unit = clause.choice("TIME_UNIT", ["MILLISECONDS", "MICROSECONDS", "NANOSECONDS"] as const);
   if (name === undefined && unit !== undefined) throw clause.error("TIME_UNIT", "requires CHANGE_FORMAT.");
+  if (name !== "DEBEZIUM" && clause.text("CAPTURE"))
+    throw clause.error("CAPTURE", "requires CHANGE_FORMAT 'debezium'.");
   if (name === undefined) return undefined;
   if (name === "DEBEZIUM" && sourceKind === "STREAM")
     throw clause.error("CHANGE_FORMAT", "'debezium' applies to a table. For a stream of the events, use 'connect'.");
@@ -58,7 +61,7 @@ export async function capturedColumns(
   capture: Capture,
   declared: readonly Column[],
   session: Session,
-): Promise<Column[]> {
+): Promise<{ columns: Column[]; keySinceMs: number | undefined }> {
   const { topic, kind } = capture;
   const { topics } = session.ports;
   const ends = (await topics.describe(topic))
@@ -116,7 +119,8 @@ export async function capturedColumns(
   );
   if (value) warnOfTypes(columns, { ...value, isTyped: value.isTyped || declaredValues.length > 0 }, session);
   if (value && kind === "TABLE" && !isOfCapture) warnOfLateColumns(topic, value, session);
-  return columns;
+  const hasOwnKeys = isOfCapture && capture.changeFormat?.name === "DEBEZIUM";
+  return { columns, keySinceMs: hasOwnKeys ? (samples.at(-1)?.timestampMs ?? 0) : undefined };
 }
 
 async function hasCommitsTopic(topic: string, { ports }: Session): Promise<boolean> {
@@ -206,7 +210,15 @@ async function fieldsOf(
   const isJson = samples.findLast((sample) => sample[role])?.[role]![0] === "{".charCodeAt(0);
   const latest = isJson ? undefined : await registry?.latest(subjectOf(capture.topic, role));
   if (latest) await attempt(() => ({ type: decoder.typeOf(latest), row: null }));
-  const type = rows.at(-1)?.type;
+  const [sampled, registered] = [rows.at(-2)?.type, rows.at(-1)?.type];
+  // A key that has been changed back has an earlier version in the registry.
+  const isReverted =
+    role === "key" &&
+    latest &&
+    sampled &&
+    namesOf(sampled.fields) !== namesOf(registered?.fields ?? []) &&
+    !deletesReplacedKey(samples.at(-1)!);
+  const type = isReverted ? sampled : registered;
   if (type) {
     const hasNames = containsType(type, (each) => each.kind !== "STRUCT" && logicalTypeIn(each) !== undefined);
     return {

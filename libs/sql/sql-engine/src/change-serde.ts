@@ -4,6 +4,7 @@ import { type Field, type Row, ValueError } from "@moldau/rows";
 import { absentColumns, type Source, SqlError } from "@moldau/sql";
 import { isPromise, type Serde } from "@moldau/topology";
 import { type RegistryPort, subjectOf } from "./ports";
+import { OtherKey } from "./replaced-keys";
 
 const UNAVAILABLE = "__debezium_unavailable_value";
 
@@ -52,8 +53,19 @@ export function changeSerde(
   const slot = source.changeFormat!.name === "DEBEZIUM" ? AS_EVENT : AS_ROW;
   const read = columnReader(columns, source.changeFormat!.timeDigits);
   const absentIn = absenceFinder(columns);
+  const { keySinceMs } = source.changeFormat!;
+  const readKey = (decoded: ConnectRow): Row | null => {
+    try {
+      const row = read(decoded);
+      const [absent] = row?.includes(null) ? absentIn(decoded, row) : [];
+      if (absent !== undefined) throw new ValueError(`the key lacks the column ${absent}`);
+      return row;
+    } catch (error) {
+      throw error instanceof ValueError ? new OtherKey(error.message, keySinceMs!) : error;
+    }
+  };
   const rowOf = (decoded: ConnectRow): Row | null => {
-    const row = read(decoded);
+    const row = role === "key" && keySinceMs !== undefined ? readKey(decoded) : read(decoded);
     if (role === "key" && row?.every((value) => value === null))
       throw new ValueError(
         "the key has none of the key columns; the primary key of the database's table may have changed",

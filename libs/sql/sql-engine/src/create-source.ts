@@ -63,8 +63,8 @@ export async function draftSource(statement: CreateSource, text: string, session
   const isBareValue = wrapsSingleValue(valueFormat, clause, properties) === false;
   const columns = captured
     ? existing?.changeFormat && declared.length === 0
-      ? afterColumnsOf(existing, captured)
-      : captured
+      ? afterColumnsOf(existing, captured.columns)
+      : captured.columns
     : await withRegisteredColumns(
         declared,
         { keyFormat, valueFormat, isBareValue },
@@ -75,7 +75,8 @@ export async function draftSource(statement: CreateSource, text: string, session
 
   const shape = found ?? { partitions: requested.partitions!, replicas: requested.replicas ?? 1 };
   const parts = { name: name.text, kind, topic, ...shape, columns, keyFormat, valueFormat, readOnly, statement: text };
-  const source = defineSource({ ...parts, changeFormat, window: clause.window() }, clause, properties, at);
+  const format = changeFormat && { ...changeFormat, keySinceMs: captured!.keySinceMs };
+  const source = defineSource({ ...parts, changeFormat: format, window: clause.window() }, clause, properties, at);
   if (existing) {
     checkReplacement(existing, source, at);
     checkHasNoQuery(existing, session, statement);

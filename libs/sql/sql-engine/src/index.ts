@@ -10,5 +10,6 @@ export { expiredWindowsWarning, timeAt, warnOfNewerTables } from "./sampled-warn
 export { typeInUpperCase } from "./schemas";
 export { contextOf, type Session } from "./session";
 export { type SourceCodec, sourceCodec, type SourceRecord } from "./source-codec";
+export { hasReplacedKey } from "./replaced-keys";
 export { entryOfSkipped, failsQuery, failureHandler, planSelect, topologyOf, type TopologyOptions } from "./topologies";
 export type { Materialization } from "@moldau/sql";

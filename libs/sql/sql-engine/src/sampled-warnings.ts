@@ -2,6 +2,7 @@
 import { formatTimestamp, ValueError } from "@moldau/rows";
 import { type Query, quoteName, rowFieldsOf, type Source } from "@moldau/sql";
 import type { Ports, TopicEnd } from "./ports";
+import { hasReplacedKey } from "./replaced-keys";
 import type { Session } from "./session";
 import { sourceCodec, type SourceRecord } from "./source-codec";
 
@@ -22,7 +23,7 @@ async function recordsAt(
         records.push(await read({ topic, partition: 0, offset: 0, key, value, timestampMs, headers: [...headers] }));
     } catch (error) {
       if (!(error instanceof ValueError)) break;
-      records.push(error);
+      if (!hasReplacedKey(error, { timestampMs, headers })) records.push(error);
     }
   }
   return records;

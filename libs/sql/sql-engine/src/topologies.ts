@@ -21,6 +21,7 @@ import {
 import type { RecordFailure, SkippedRecord } from "@moldau/topology";
 import { FIRST_PLAN } from "./plan-choices";
 import type { RegistryPort } from "./ports";
+import { hasReplacedKey, OtherKey } from "./replaced-keys";
 import { contextOf, planContext, type Session } from "./session";
 
 export interface TopologyOptions extends Pick<Session, "functions" | "log">, Pick<PlanContext, "onColumn"> {
@@ -72,6 +73,7 @@ export function failureHandler(
 ): (failure: RecordFailure) => "fail" | "continue" {
   return ({ stage, record, error }) => {
     if (error instanceof SchemaRegistryError || (stage !== "processing" && isOutage(error))) return "fail";
+    if (record && hasReplacedKey(error, record)) return "continue";
     const message = error instanceof Error ? error.message : String(error);
     const { topic, partition, offset, value } = record ?? {};
     log({
@@ -81,6 +83,7 @@ export function failureHandler(
       partition,
       offset,
       recordValue: value,
+      hasNewKey: error instanceof OtherKey || undefined,
       isLost: stage === "processing" && !(error instanceof TimestampError),
     });
     // A view that skipped a part of a change would later remove rows that it has never added.

@@ -53,6 +53,9 @@ export function rejectedByCapture(config: Keys): string[] {
   ];
 }
 
+/** On the events with which a capture deletes the rows under a primary key that their table no longer has. */
+export const REPLACED_KEY_HEADER = "__moldau.replaced.key";
+
 export type CaptureFormat = "avro" | "json";
 
 export function convertersOf(format: CaptureFormat): Keys {

@@ -17,6 +17,8 @@ export interface RemovalOptions {
   isSurplus(this: void, record: SinkRecord, key: string): boolean;
   /** Whether the key may have such a record. */
   concerns(this: void, record: SinkRecord, key: string): boolean;
+  /** Further headers for the delete events and tombstones. */
+  readonly headers?: readonly RawHeader[];
 }
 
 /** Bytes are in Base64. */
@@ -54,8 +56,7 @@ export async function* removals(source: Connector, options: RemovalOptions): Asy
     let batch: SourceRecord[] = [];
     for await (const part of files.fold(compacted)) {
       for (const items of part.values()) {
-        if (items.some((item) => item[3] === "surplus"))
-          batch.push(...(await removalOf(source, options.example, items)));
+        if (items.some((item) => item[3] === "surplus")) batch.push(...(await removalOf(source, options, items)));
         if (batch.length < BATCH_RECORDS) continue;
         yield batch;
         batch = [];
@@ -88,14 +89,23 @@ async function* readItems(source: Connector, options: RemovalOptions): AsyncGene
 }
 
 /** A reader takes any tombstone of the key as the end of the row, so a row that remains is written again after it. */
-async function removalOf(source: Connector, example: ConnectRecord, items: readonly Item[]): Promise<SourceRecord[]> {
+async function removalOf(
+  source: Connector,
+  { example, headers = [] }: RemovalOptions,
+  items: readonly Item[],
+): Promise<SourceRecord[]> {
   const { topic } = example;
   const kept = items.findLast((item) => item[3] === "kept");
   const out: SourceRecord[] = [];
   for (const [, partition, keyBytes] of items.filter((item) => item[3] === "surplus")) {
     const key = bytesOf(keyBytes);
     const add = (serialized: SerializedRecord) =>
-      out.push(new ConvertedRecord({ topic, partition }, { ...serialized, key }));
+      out.push(
+        new ConvertedRecord(
+          { topic, partition },
+          { ...serialized, key, headers: [...(serialized.headers ?? []), ...headers] },
+        ),
+      );
     if (kept) add({ key, value: null, headers: undefined });
     else for (const each of await deletionOf(source, example, key)) add(each);
   }

@@ -6,6 +6,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { cachedBySchema, formatJson, type Position, type Schema, type SinkRecord } from "@moldau/connect";
 import type { ConnectRecord, SourceConnector, TopicDifference } from "@moldau/connect";
+import { REPLACED_KEY_HEADER } from "@moldau/extensions";
 import type { Connector } from "../connector/connector";
 import { messageOf } from "../connector/failures";
 import { partitionsOf, type Range, rangesOf } from "../connector/topics";
@@ -55,7 +56,7 @@ export async function findDifference(
   const keys = options.includesAll || found.hasNewKey ? undefined : found.keys;
   const ends = new Map(found.ranges.map(({ partition, end }) => [partition, end]));
   const isOld = ({ partition, offset }: SinkRecord): boolean => offset < (ends.get(partition) ?? 0);
-  const remove = async function* (selection: Pick<RemovalOptions, "concerns" | "isSurplus">) {
+  const remove = async function* (selection: Pick<RemovalOptions, "concerns" | "isSurplus" | "headers">) {
     await options.flush();
     yield* removals(source, { example, formOf, ...selection });
   };
@@ -63,7 +64,12 @@ export async function findDifference(
     isEqual: found.isEqual && !options.includesAll,
     hasNewKey: found.hasNewKey,
     includes: async (row) => keys?.has(await receivedKeyOf(source, source.transform(row)!)) ?? true,
-    outdatedKeys: () => remove({ concerns: (record) => formOf(record) === "replaced", isSurplus: () => true }),
+    outdatedKeys: () =>
+      remove({
+        concerns: (record) => formOf(record) === "replaced",
+        isSurplus: () => true,
+        headers: [{ name: REPLACED_KEY_HEADER, value: null }],
+      }),
     surplusRows: () => remove({ concerns: (_record, key) => keys?.has(key) ?? true, isSurplus: isOld }),
   };
 }

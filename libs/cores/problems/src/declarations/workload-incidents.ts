@@ -59,6 +59,16 @@ export const WORKLOAD_INCIDENTS = {
     cause: "A captured table no longer has a column that a view uses, so the view reads it as NULL.",
     remedy: "Declare the table again with `CREATE OR REPLACE`, and run `CREATE OR REPLACE VIEW` without that column.",
   },
+  changed_key: {
+    ...QUERY,
+    page: "sql/captured-tables.md#follow-a-migration",
+    text: ({ message }: { message: string }) =>
+      `Its result lacks rows, because the primary key of the table in ${message} has changed since it was declared.`,
+    repair: ({ sink }: Query) => `Drop that table with CASCADE, and create it and ${sink} again.`,
+    cause:
+      "The primary key of a captured table has changed since it was declared in SQL, so the query cannot read its rows.",
+    remedy: "Drop the table with `CASCADE`, and create it and its queries again.",
+  },
   "lost-input": {
     ...APPLICATION,
     cause: "The warning `OFFSET_RESET` has occurred, and records may have been skipped or an input was truncated.",

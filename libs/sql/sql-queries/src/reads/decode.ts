@@ -1,7 +1,7 @@
 import type { IncomingRecord } from "@moldau/client";
 import { TableTruncated, ValueError } from "@moldau/rows";
 import type { Source, UsedColumns } from "@moldau/sql";
-import { failsQuery, type Session, sourceCodec, type SourceRecord } from "@moldau/sql-engine";
+import { failsQuery, hasReplacedKey, type Session, sourceCodec, type SourceRecord } from "@moldau/sql-engine";
 import type { QueryHost } from "../host";
 import type { RecordErrors } from "../running/record-errors";
 import type { RecentRows } from "./recent-rows";
@@ -45,6 +45,7 @@ export function decoding(
   };
   const reject = (error: unknown, record: IncomingRecord): void => {
     if (!(error instanceof ValueError)) throw error;
+    if (hasReplacedKey(error, record)) return;
     if (error instanceof TableTruncated && onTruncated) return onTruncated(record);
     recent?.set(record, definition, error);
     host.onRecordError(entryOf(error.message, record), [record.topic]);

@@ -51,6 +51,7 @@ export const INCIDENT_KINDS = [
   "invalid_row",
   "inexact_value",
   "missing_column",
+  "changed_key",
 ] as const satisfies IncidentId[];
 
 export type IncidentKind = (typeof INCIDENT_KINDS)[number];

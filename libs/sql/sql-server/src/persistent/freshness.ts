@@ -59,6 +59,8 @@ export class Freshness {
     if (hosted === undefined) return "has not started yet.";
     // The error itself can quote records that the caller may not read.
     if (hosted.hasError) return `has failed. Run EXPLAIN ${quoteName(id)}; to see its error.`;
+    if (hosted.hasIncident("changed_key"))
+      return "lacks rows, because the primary key of a captured table has changed. Drop that table with CASCADE, and create it and its queries again.";
     const missing = hosted.missingColumn();
     if (missing !== undefined)
       return `lacks a column. ${missing} Declare the table again with CREATE OR REPLACE, and run CREATE OR REPLACE VIEW without that column.`;

@@ -217,6 +217,7 @@ export class HostedQuery {
     const { incidents } = this.services;
     if (reason === "lost_input") incidents.add(this.query, reason, entry.message);
     else if (entry.isMisplaced) incidents.add(this.query, "misplaced_key", entry.message);
+    else if (entry.hasNewKey) incidents.add(this.query, "changed_key", entry.topic ?? "");
     else if (entry.isInexact) incidents.add(this.query, "inexact_value", reason);
     // A plain table reports such records to each pull query itself. The message could quote one.
     else if (

@@ -39,7 +39,12 @@ export interface Source {
   readonly timestamp?: TimestampColumn | undefined;
   /** The records come from Kafka Connect, with any converter. The formats are then only the defaults of derived sources. */
   readonly changeFormat?:
-    | { readonly name: "DEBEZIUM" | "CONNECT"; readonly timeDigits?: TimeDigits | undefined }
+    | {
+        readonly name: "DEBEZIUM" | "CONNECT";
+        readonly timeDigits?: TimeDigits | undefined;
+        /** For a capture's table: the time of its newest record when the key was declared. Until then, it may have had other keys. */
+        readonly keySinceMs?: number | undefined;
+      }
     | undefined;
   /** CREATE VIEW. */
   readonly view?:

@@ -20,6 +20,8 @@ export interface LogEntry {
   readonly isMisplaced?: boolean | undefined;
   /** Set if a result has overflowed, or a value was cut, although the user has not asked for that. */
   readonly isInexact?: boolean | undefined;
+  /** The record is in a capture's topic, and its table has had another primary key since it was declared. */
+  readonly hasNewKey?: boolean | undefined;
   /** A step has given up on the record, so rows of the result are missing. */
   readonly isLost?: boolean | undefined;
   /** The value of a record that cannot be read. It is valid only during the call. */
