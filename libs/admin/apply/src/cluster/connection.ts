@@ -61,7 +61,7 @@ export class Connection implements Target {
       quota: quotaDriver(admin),
       acl: aclDriver(admin, client),
       schema: schemas,
-      sql: new SqlDriver(apiOf("sql"), { declared, schemas, warn }),
+      sql: new SqlDriver(apiOf("sql"), { declared, schemas, timeoutMs, warn }),
       connector: connectorDriver(apiOf("connect"), warn),
     };
   }

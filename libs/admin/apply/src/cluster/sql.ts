@@ -4,6 +4,7 @@ import type { Script } from "../files/expand";
 import { neededFirst } from "../planner/dependencies";
 import { type Change, type Fields, fieldsFrom, isDrift, keyOf, type Resource } from "../planner/resource";
 import { about, ApplyError, errorAt, type Warn } from "../problems";
+import { afterCaptures, CapturedTables, listOf, type Undeclared } from "./captured-tables";
 import { REQUESTS_AT_ONCE, type Driver } from "./driver";
 import { type JsonApi, statusOf, unlessNotFound } from "./json-api";
 import type { SchemaDriver } from "./schemas";
@@ -13,6 +14,7 @@ interface Definition {
   readonly statement: string;
   readonly needs: readonly string[];
   readonly properties: Fields;
+  readonly capture?: string;
 }
 
 type Stored = Definition & {
@@ -21,6 +23,8 @@ type Stored = Definition & {
   isBuiltIn?: boolean;
   columns?: string;
   queryId?: string;
+  /** The CREATE TABLES FROM CAPTURE that has declared it. */
+  partOf?: string;
 };
 type Preview = { tableTopic?: string; columns?: string; difference?: string };
 type Located<T> = T & { script: number; line: number };
@@ -28,11 +32,20 @@ type Located<T> = T & { script: number; line: number };
 export class SqlDriver implements Driver {
   private stored: Promise<Map<string, Stored>> | undefined;
   private commandSequenceNumber: number | undefined;
+  private readonly captured: CapturedTables;
 
   constructor(
     private readonly api: () => JsonApi,
-    private readonly around: { declared: ReadonlyMap<string, Resource>; schemas: SchemaDriver; warn: Warn },
-  ) {}
+    private readonly around: {
+      declared: ReadonlyMap<string, Resource>;
+      schemas: SchemaDriver;
+      timeoutMs: number;
+      warn: Warn;
+    },
+  ) {
+    const undeclared = (capture: string) => this.call<Undeclared>("/capture", { capture });
+    this.captured = new CapturedTables({ ...around, undeclared });
+  }
 
   async parse(scripts: readonly Script[]): Promise<Resource[]> {
     if (scripts.length === 0) return [];
@@ -47,8 +60,9 @@ export class SqlDriver implements Driver {
       line: scripts[script]!.at.line + line - 1,
     });
     if (error) throw errorAt(placeOf(error), error.message);
-    return definitions.map((each) => ({
+    const resources = definitions.map((each): Resource => ({
       type: "sql",
+      capture: each.capture,
       name: each.name,
       fields: { statement: each.statement },
       initial: each.properties,
@@ -57,13 +71,15 @@ export class SqlDriver implements Driver {
       document: scripts[each.script]!.document,
       isUnmanaged: scripts[each.script]!.isUnmanaged,
     }));
+    return afterCaptures(resources);
   }
 
   /** Adds what the statements imply: the columns that follow from changed schemas, and the compaction of tables' topics. */
-  async complete(resources: readonly Resource[]): Promise<Resource[]> {
+  async complete(given: readonly Resource[]): Promise<Resource[]> {
+    const resources = await this.withCapturedTables(given);
     const managed = resources.filter(({ isUnmanaged }) => !isUnmanaged);
     const definitions = neededFirst(
-      managed.filter(({ type }) => type === "sql"),
+      managed.filter(({ type, capture }) => type === "sql" && !capture),
       ({ needs }) => needs,
     );
     if (definitions.length === 0) return [...resources];
@@ -91,16 +107,25 @@ export class SqlDriver implements Driver {
   }
 
   async list(): Promise<string[]> {
-    return [...(await this.definitions()).values()].flatMap(({ name, isBuiltIn }) => (isBuiltIn ? [] : name));
+    return [...(await this.definitions()).values()].flatMap(({ name, isBuiltIn, partOf }) =>
+      isBuiltIn || partOf ? [] : name,
+    );
   }
 
-  async read(name: string): ReturnType<Driver["read"]> {
-    const found = (await this.definitions()).get(name);
+  async read(name: string, declared?: Resource): ReturnType<Driver["read"]> {
+    const stored = await this.definitions();
+    const found = stored.get(name);
+    if (declared?.capture || found?.capture) {
+      const tables = listOf(this.membersOf(name, stored).map((each) => each.name));
+      const exists = tables !== "" || (declared && (await this.captured.needsNothing(declared)));
+      return exists ? { fields: { statement: found?.statement ?? declared!.fields.statement!, tables } } : undefined;
+    }
     if (found === undefined) return undefined;
     const warning = found.isTerminated
       ? `its query was terminated; to start it again, run moldau sql -e '${found.drop}' and apply`
       : undefined;
-    const { statement, columns, properties, needs, queryId } = found;
+    const { statement, columns, properties, queryId } = found;
+    const needs = [...found.needs, ...found.needs.flatMap((each) => stored.get(each)?.partOf ?? [])];
     return { fields: fieldsFrom({ statement, columns }), inherited: properties, origin: queryId, needs, warning };
   }
 
@@ -130,19 +155,68 @@ export class SqlDriver implements Driver {
           ),
         ]);
     }
+    const checked = await this.checkableOf(changes, plan);
     const { error } = await this.call<{ error?: { index: number; message: string } }>("/check", {
-      statements: await Promise.all(changes.map((each) => this.requestOf(each))),
+      statements: [...checked.values()],
       ...(await this.assumptionsOf(plan.filter(isDrift).flatMap((each) => each.declared ?? []))),
     });
-    if (error) throw new ApplyError([about(changes[error.index]!, error.message)]);
+    if (error) throw new ApplyError([about([...checked.keys()][error.index]!, error.message)]);
   }
 
   async write(change: Change): Promise<void> {
     type Entity = { commandSequenceNumber?: number; warnings?: { message: string }[] };
-    const request = { ...(await this.requestOf(change)), commandSequenceNumber: this.commandSequenceNumber };
-    const [result] = await this.api().call<Entity[]>("POST", "/ksql", request);
-    this.commandSequenceNumber = result?.commandSequenceNumber;
-    for (const { message } of result?.warnings ?? []) this.around.warn(about(change, message));
+    const warn = (message: string) => this.around.warn(about(change, message));
+    const request = change.declared?.capture
+      ? { ksql: await this.captured.script(change.declared, warn) }
+      : await this.requestOf(change);
+    if (request.ksql === "") return;
+    const { commandSequenceNumber } = this;
+    const results = await this.api().call<Entity[]>("POST", "/ksql", { ...request, commandSequenceNumber });
+    this.commandSequenceNumber = results.at(-1)?.commandSequenceNumber;
+    for (const { message } of results.flatMap(({ warnings = [] }) => warnings)) warn(message);
+  }
+
+  private async withCapturedTables(resources: readonly Resource[]): Promise<Resource[]> {
+    const managed = resources.filter(({ type, isUnmanaged }) => type === "sql" && !isUnmanaged);
+    const captures = managed.filter(({ capture }) => capture);
+    if (captures.length === 0) return [...resources];
+    const stored = await this.definitions();
+    // With several captures, it is unknown which one would have such a table.
+    const unknown = (captures.length === 1 ? managed : [])
+      .flatMap(({ name, fields, needs = [] }) => (stored.get(name)?.statement === fields.statement ? [] : needs))
+      .filter((name) => !stored.has(name) && !resources.some((each) => each.type === "sql" && each.name === name));
+    const completed = new Map<Resource, Resource>();
+    for (const each of captures) {
+      const members = this.membersOf(each.name, stored).map(({ name }) => name);
+      completed.set(each, await this.captured.complete(each, { members, unknown }));
+      for (const problem of this.captured.problemsOf(each))
+        this.around.warn(about({ ...each, declared: each }, problem));
+    }
+    return resources.map((each) => completed.get(each) ?? each);
+  }
+
+  private membersOf(name: string, stored: ReadonlyMap<string, Stored>): Stored[] {
+    return this.captured.own([...stored.values()].filter(({ partOf }) => partOf === name));
+  }
+
+  /** Leaves out what needs the tables of a capture that does not show them yet. */
+  private async checkableOf(changes: readonly Change[], plan: readonly Change[]): Promise<Map<Change, object>> {
+    const requests = new Map<Change, object>();
+    const later = new Set<string>();
+    for (const change of changes) {
+      const { name, declared } = change;
+      if (declared?.capture) {
+        const ksql = this.captured.plannedScript(change, plan);
+        if (ksql) requests.set(change, { ksql });
+        if (ksql !== undefined) continue;
+        later.add(name);
+        this.around.warn(
+          about(change, "its tables, and the statements that use them, are checked once the capture has them"),
+        );
+      } else if (declared?.needs?.some((each) => later.has(each))) later.add(name);
+      else requests.set(change, await this.requestOf(change));
+    }
+    return requests;
   }
 
   /** The topics and schemas that a dry run takes to exist. A schema that cannot be resolved has an error of its own. */
@@ -164,7 +238,11 @@ export class SqlDriver implements Driver {
   }
 
   private async requestOf({ name, action, declared }: Change): Promise<{ ksql: string; streamsProperties?: Fields }> {
-    if (declared === undefined) return { ksql: (await this.definitions()).get(name)?.drop ?? "" };
+    if (declared === undefined) {
+      const stored = await this.definitions();
+      const dropped = stored.get(name)?.capture ? this.membersOf(name, stored) : [stored.get(name)];
+      return { ksql: dropped.map((each) => each?.drop ?? "").join("\n") };
+    }
     const statement = declared.fields.statement!;
     return {
       ksql: action === "update" ? statement.replace("CREATE", "CREATE OR REPLACE") : statement,

@@ -2,16 +2,17 @@ import { memberOf } from "./names";
 import { type Change, keyOf, type ResourceName } from "./resource";
 import { topicsInUse } from "./risks";
 
-/** Keeps the order, except that each item follows those of its type that it needs. */
+/** Keeps the order, except that each item follows those that it needs. A bare name has its own type. */
 export function neededFirst<T extends ResourceName>(
   items: readonly T[],
-  needsOf: (item: T) => readonly string[] | undefined,
+  needsOf: (item: T) => readonly (string | ResourceName)[] | undefined,
 ): T[] {
   const waiting = new Map(items.map((item) => [keyOf(item), item]));
   const ordered: T[] = [];
   const visit = (item: T | undefined): void => {
     if (item === undefined || !waiting.delete(keyOf(item))) return;
-    for (const name of needsOf(item) ?? []) visit(waiting.get(keyOf({ type: item.type, name })));
+    for (const need of needsOf(item) ?? [])
+      visit(waiting.get(keyOf(typeof need === "string" ? { type: item.type, name: need } : need)));
     ordered.push(item);
   };
   items.forEach(visit);
@@ -40,6 +41,8 @@ export function dependsOn({ type, name, declared }: Change, failed: ResourceName
     case "sql":
       // The statements are checked together, and a query must see the first record of a source.
       return type === "sql" || (type === "connector" && !declared.fields.topics);
+    case "connector":
+      return declared.awaits?.name === failed.name;
     default:
       return false;
   }

@@ -178,5 +178,8 @@ export function stageOf({ type, name }: ResourceName): number {
 
 function inDependencyOrder(changes: readonly Change[]): Change[] {
   const staged = changes.toSorted((a, b) => stageOf(a) - stageOf(b));
-  return neededFirst(staged, ({ declared, observed }) => (declared ?? observed)?.needs);
+  return neededFirst(staged, ({ declared, observed }) => [
+    ...((declared ?? observed)?.needs ?? []),
+    ...(declared?.awaits ? [declared.awaits] : []),
+  ]);
 }

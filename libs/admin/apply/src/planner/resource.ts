@@ -43,6 +43,10 @@ export interface Resource extends ResourceName {
   readonly sharedKeys?: readonly string[];
   /** The resources of the same type that must exist first. */
   readonly needs?: readonly string[];
+  /** For CREATE TABLES FROM CAPTURE: the capture's name, in upper case. */
+  readonly capture?: string | undefined;
+  /** A resource of a later type that must exist first. */
+  readonly awaits?: ResourceName | undefined;
   /** A value that the cluster may not return, and its slow hash. */
   readonly secret?: string | undefined;
   readonly fingerprint?: string | undefined;

@@ -13,7 +13,7 @@ export function wantedValue({ type, fields, implied }: Resource, key: string): s
 
 /** Whether the field stays as it is when the files no longer set it. */
 export function isKept(type: ResourceType, key: string): boolean {
-  if (type === "sql") return key === "columns";
+  if (type === "sql") return key === "columns" || key === "tables";
   return type === "topic" && (key === "partitions" || key === "replicas" || isThrottle(key));
 }
 

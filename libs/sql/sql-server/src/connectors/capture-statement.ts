@@ -10,7 +10,9 @@ export async function createCapturedTables(
   { capture, replaces: orReplace, ifNotExists }: StatementOf<"createCapturedTables">,
   context: StatementContext,
 ): Promise<Entity> {
-  const { prefix, mark } = await findCapture(capture, context);
+  const found = await findCapture(capture.text, context);
+  if (found === undefined) throw new SqlError(noCaptureText(capture.text), capture.at);
+  const { prefix, mark } = found;
   const { store } = context.node;
   await store.refresh();
   const created: string[] = [];
@@ -23,7 +25,7 @@ export async function createCapturedTables(
         failures.push(`${quoteName(name)} exists, with the topic ${existing.topic}.`);
       continue;
     }
-    const text = `CREATE ${orReplace ? "OR REPLACE " : ""}TABLE ${quoteName(name)} WITH (KAFKA_TOPIC = '${topic}', CHANGE_FORMAT = 'debezium');`;
+    const text = creationText({ name, topic, capture: capture.text, orReplace });
     try {
       await runCommand(parseStatement(text), {
         ...context,
@@ -50,11 +52,22 @@ export async function createCapturedTables(
   };
 }
 
+/** The property CAPTURE lets `moldau apply` find the statement's tables, also when the capture is gone. */
+export function creationText(table: { name: string; topic: string; capture: string; orReplace?: boolean }): string {
+  const capture = table.capture.toUpperCase().replaceAll("'", "''");
+  const properties = `KAFKA_TOPIC = '${table.topic}', CHANGE_FORMAT = 'debezium', CAPTURE = '${capture}'`;
+  return `CREATE ${table.orReplace ? "OR REPLACE " : ""}TABLE ${quoteName(table.name)} WITH (${properties});`;
+}
+
+export function noCaptureText(name: string): string {
+  return `There is no capture ${quoteName(name)}, or it has not started yet. moldau capture list shows them.`;
+}
+
 /** By its name or its prefix, in any case. It reads with the caller's permissions, and needs no Connect worker. */
-async function findCapture(
-  { text, at }: StatementOf<"createCapturedTables">["capture"],
-  { node, caller }: StatementContext,
-): Promise<{ prefix: string; mark: CommitMark }> {
+export async function findCapture(
+  text: string,
+  { node, caller }: Pick<StatementContext, "node" | "caller">,
+): Promise<{ prefix: string; mark: CommitMark } | undefined> {
   const { topics } = node.clients.of(caller).ports;
   const isNamed = (name: string): boolean => name.toUpperCase() === text.toUpperCase();
   const prefixes = (await topics.list()).flatMap((topic) =>
@@ -66,14 +79,11 @@ async function findCapture(
     const mark = last && parseCommitMark(Buffer.from(last).toString());
     if (mark && (isNamed(prefix) || isNamed(mark.capture))) return { prefix, mark };
   }
-  throw new SqlError(
-    `There is no capture ${quoteName(text)}, or it has not started yet. moldau capture list shows them.`,
-    at,
-  );
+  return undefined;
 }
 
 /** A table has its name in the database. Tables with one name in several schemas have the schema before it, except for `public`. */
-function tableNamesOf(topics: readonly string[], prefix: string): Map<string, string> {
+export function tableNamesOf(topics: readonly string[], prefix: string): Map<string, string> {
   const tables = topics.toSorted().map((topic) => {
     const [schema = "", ...rest] = topic
       .slice(prefix.length + 1)

@@ -29,7 +29,11 @@ export const checkRequest = Type.Object({
 export type CheckRequest = Static<typeof checkRequest>;
 
 /** The result has the first error, if there is one. */
-export async function checkStatements(request: CheckRequest, node: SqlNode, caller: Caller): Promise<object> {
+export async function checkStatements(
+  request: CheckRequest,
+  node: SqlNode,
+  caller: Caller,
+): Promise<{ error?: { index: number; message: string } }> {
   await node.store.refresh();
   const ports = withoutWrites(node.clients.of(caller).ports, request);
   let { catalog } = node.store.state;

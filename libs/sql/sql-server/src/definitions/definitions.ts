@@ -21,10 +21,11 @@ import { contextOf } from "@moldau/sql-engine";
 import { httpErrorOf, StatementError } from "../http/errors";
 import type { SqlNode } from "../sql-node";
 import { readScript, SCRIPT_LENGTH_MAX, type ScriptStep } from "../statements/read-script";
+import { captureDefinition, captureOf } from "./capture-definitions";
 import { columnsText } from "./columns";
 
 interface Definition {
-  /** The name of a stream or table, or a phrase that begins with TYPE or INSERT. */
+  /** The name of a stream or table, or a phrase that begins with TYPE, TABLES or INSERT. */
   readonly name: string;
   readonly statement: string;
   /** The names of the definitions that it may use. */
@@ -39,6 +40,7 @@ function typeDefinition(name: string, type: DataType): Definition {
 }
 
 function definitionOf(parsed: Statement, types: ReadonlyMap<string, DataType>): Definition {
+  if (parsed.kind === "createCapturedTables") return captureDefinition(parsed.capture.text);
   if (
     parsed.kind !== "createSource" &&
     parsed.kind !== "createAsSelect" &&
@@ -94,19 +96,23 @@ export async function listDefinitions({ store, authorizer, settings }: SqlNode, 
   const { sources, types } = store.state.catalog;
   const queries = await authorizer.visibleQueries(caller, store.state.queries.values());
   const visible = await authorizer.visible(caller, [...sources.values()], ({ topic }) => [topic]);
+  const creations = new Map(visible.map((source) => [source, creationOf(source)]));
+  const captures = [...creations.values()].flatMap((creation) => captureOf(creation)?.toUpperCase() ?? []);
   return [
+    ...[...new Set(captures)].map((capture) => ({ ...captureDefinition(capture), properties: {} })),
     ...[...types].map(([name, type]) => ({
       ...typeDefinition(name, type),
       properties: {},
       drop: `DROP ${typeKey(name)};`,
     })),
-    ...visible.map((source) => {
-      const creation = creationOf(source);
+    ...[...creations].map(([source, creation]) => {
+      const capture = captureOf(creation);
       const isOwn = ({ kind, sink }: (typeof queries)[number]) => kind === "CREATE" && sink.name === source.name;
       return {
         ...definitionOf(creation, types),
         properties: queries.find(isOwn)?.properties ?? {},
         columns: columnsText(source),
+        partOf: capture && captureDefinition(capture).name,
         queryId: queries.find(isOwn)?.id,
         isBuiltIn:
           source.topic === settings.processingLogTopic && source.name === settings.processingLogStream.toUpperCase(),

@@ -16,6 +16,7 @@ import {
 import { quoteName } from "@moldau/sql";
 import type { TransientQueries } from "@moldau/sql-queries";
 import { nullish, stringMap, Type } from "@moldau/validation";
+import { undeclaredTables } from "../definitions/capture-definitions";
 import { checkRequest, checkStatements } from "../definitions/check-statements";
 import { listDefinitions, parseDefinitions } from "../definitions/definitions";
 import { previewDefinitions } from "../definitions/preview-definitions";
@@ -36,6 +37,7 @@ const ksqlRequest = Type.Object({
   commandSequenceNumber: nullish(Type.Integer()),
 });
 const parseRequest = Type.Object({ scripts: Type.Array(Type.String(), { maxItems: 10_000 }) });
+const captureRequest = Type.Object({ capture: Type.String({ maxLength: 249 }) });
 const terminateRequest = Type.Object({ deleteTopicList: nullish(Type.Array(Type.String())) });
 
 export class StatementRoutes {
@@ -50,6 +52,7 @@ export class StatementRoutes {
     { method: "POST", path: "/definitions/parse", handle: (exchange) => this.withBody(exchange, this.parse) },
     { method: "POST", path: "/definitions/check", handle: (exchange) => this.withBody(exchange, this.check) },
     { method: "POST", path: "/definitions/preview", handle: (exchange) => this.withBody(exchange, this.preview) },
+    { method: "POST", path: "/definitions/capture", handle: (exchange) => this.withBody(exchange, this.capture) },
   ];
   readonly leader: LeaderForwarder;
   /** Resolves when this server has applied the commands of the requests that it has forwarded. */
@@ -97,6 +100,14 @@ export class StatementRoutes {
 
   private preview(_exchange: Exchange, caller: Caller, body: Buffer): Promise<unknown> {
     return previewDefinitions(validateInput(checkRequest, parseJson(body)), this.node, caller);
+  }
+
+  private capture(_exchange: Exchange, caller: Caller, body: Buffer): Promise<unknown> {
+    const { node } = this;
+    return undeclaredTables(validateInput(captureRequest, parseJson(body)).capture, { node, caller }, async (ksql) => {
+      const { error } = await checkStatements({ statements: [{ ksql }], topics: [], schemas: [] }, node, caller);
+      return error?.message;
+    });
   }
 
   /** Terminates all queries and drops all sources. An entry of `deleteTopicList` is a topic, or a prefix and `.*`. */
