@@ -1,5 +1,13 @@
 import { check, violationsOf } from "./check";
-import type { CommitEvent, HistoryEvent, PollEvent, RequestEvent, SendEvent, TransactionEvent } from "./events";
+import type {
+  CommitEvent,
+  HistoryEvent,
+  PollEvent,
+  RequestEvent,
+  SendEvent,
+  TransactionEvent,
+  WatermarkReadEvent,
+} from "./events";
 import { invariants, type Invariant } from "./findings";
 
 let sequence = 0;
@@ -94,6 +102,19 @@ const watermark = (type: "high-watermark" | "last-stable-offset", offset: number
   offset,
   atMs: 0,
 });
+
+const watermarkRead = (highWatermark: number, rest: Partial<WatermarkReadEvent> = {}): HistoryEvent => ({
+  type: "watermark-read",
+  request: "Fetch",
+  node: 1,
+  partition: "t-0",
+  leaderEpoch: 1,
+  highWatermark,
+  invokeMs: 1000,
+  ...rest,
+});
+
+const inEpoch = (leaderEpoch: number, atMs = 0) => ({ partition: "t-0", leaderEpoch, atMs });
 
 const rebalance = (
   consumer: string,
@@ -463,6 +484,42 @@ const cases: [name: string, events: () => HistoryEvent[], expected: Invariant[]]
     "a last stable offset that decreases",
     () => [watermark("last-stable-offset", 4), watermark("last-stable-offset", 3)],
     ["last-stable-offset-moved-back"],
+  ],
+  ["a high watermark above the acknowledged records", () => [send("a", 0), send("b"), watermarkRead(1)], []],
+  [
+    "a high watermark below an acknowledged record",
+    () => [send("a", 0), send("b", 1), watermarkRead(1)],
+    ["stale-high-watermark"],
+  ],
+  [
+    "a high watermark below a record that is acknowledged during the request, or with acks=1",
+    () => [send("a", 0, { acks: 1 }), send("b", 1, { invokeMs: 999 }), watermarkRead(0)],
+    [],
+  ],
+  [
+    "a former leader that lacks a record of its successor",
+    () => [{ type: "leader", node: 2, ...inEpoch(2, 100) }, send("a", 0, { invokeMs: 200 }), watermarkRead(0)],
+    [],
+  ],
+  [
+    "a former leader that lacks a record from before its successor",
+    () => [send("a", 0), { type: "leader", node: 2, ...inEpoch(2, 100) }, watermarkRead(0)],
+    ["stale-high-watermark"],
+  ],
+  [
+    "a stale Fetch below min.insync.replicas",
+    () => [send("a", 0), { type: "under-min-isr", ...inEpoch(1) }, watermarkRead(0)],
+    [],
+  ],
+  [
+    "a stale Fetch after an epoch below min.insync.replicas",
+    () => [send("a", 0), { type: "under-min-isr", ...inEpoch(0) }, watermarkRead(0)],
+    ["stale-high-watermark"],
+  ],
+  [
+    "a stale ListOffsets below min.insync.replicas",
+    () => [send("a", 0), { type: "under-min-isr", ...inEpoch(1) }, watermarkRead(0, { request: "ListOffsets" })],
+    ["stale-high-watermark"],
   ],
   ["equal logs of different lengths", () => [log(1, 2, ["a", "b", "c"]), log(2, 1, ["a", "b"])], []],
   [

@@ -13,6 +13,7 @@ import { nonmonotonicPoll, pollSkip } from "./checkers/polls";
 import { abortedRead, precommittedRead, tornTransaction } from "./checkers/transactions";
 import { requestUnanswered } from "./checkers/requests";
 import { shareAbortedDelivery, shareLostJob, shareReturnedAfterAccept, shareTwoHolders } from "./checkers/share-groups";
+import { staleHighWatermark } from "./checkers/watermark-reads";
 import { duplicate, inconsistentOffsets, lostWrite, nonmonotonicSend, unseenAfterHeal } from "./checkers/writes";
 import { zombieWriteAfterFence } from "./checkers/zombies";
 import type { HistoryEvent } from "./events";
@@ -36,6 +37,7 @@ export const checkers: Readonly<Record<Invariant, Checker>> = {
   "double-assignment": doubleAssignment,
   "high-watermark-moved-back": highWatermarkMovedBack,
   "last-stable-offset-moved-back": lastStableOffsetMovedBack,
+  "stale-high-watermark": staleHighWatermark,
   "log-prefix": logPrefix,
   "one-leader-per-epoch": oneLeaderPerEpoch,
   "one-owner-per-shard-epoch": oneOwnerPerShardEpoch,

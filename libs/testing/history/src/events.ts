@@ -23,6 +23,8 @@ export type ClientEvent =
 
 export type ObservedEvent =
   | WatermarkEvent
+  | WatermarkReadEvent
+  | UnderMinIsrEvent
   | LeaderEvent
   | ShardOwnerEvent
   | ControllerEvent
@@ -240,6 +242,27 @@ export interface WatermarkEvent {
   partition: PartitionName;
   leaderEpoch: number;
   offset: number;
+  atMs: number;
+}
+
+/** The high watermark in a leader's successful response to a consumer's Fetch, or to ListOffsets for the latest offset. */
+export interface WatermarkReadEvent {
+  type: "watermark-read";
+  request: "Fetch" | "ListOffsets";
+  node: number;
+  partition: PartitionName;
+  /** The epoch in which the node has responded. The history must have a `leader` event for each later one that acknowledged a record. */
+  leaderEpoch: number;
+  highWatermark: number;
+  /** No later than the request was sent. */
+  invokeMs: number;
+}
+
+/** At some time in this leader epoch, the partition had fewer in-sync replicas than `min.insync.replicas`. */
+export interface UnderMinIsrEvent {
+  type: "under-min-isr";
+  partition: PartitionName;
+  leaderEpoch: number;
   atMs: number;
 }
 

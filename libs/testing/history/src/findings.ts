@@ -18,6 +18,7 @@ export const invariants = [
   "double-assignment",
   "high-watermark-moved-back",
   "last-stable-offset-moved-back",
+  "stale-high-watermark",
   "log-prefix",
   "one-leader-per-epoch",
   "one-owner-per-shard-epoch",

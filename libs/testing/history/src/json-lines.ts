@@ -88,6 +88,15 @@ const fields: Record<HistoryEvent["type"], Record<string, FieldKind>> = {
     offset: "number",
     atMs: "number",
   },
+  "watermark-read": {
+    request: "string",
+    node: "number",
+    partition: "string",
+    leaderEpoch: "number",
+    highWatermark: "number",
+    invokeMs: "number",
+  },
+  "under-min-isr": { partition: "string", leaderEpoch: "number", atMs: "number" },
   leader: { node: "number", partition: "string", leaderEpoch: "number", atMs: "number" },
   "shard-owner": { node: "number", shard: "string", ownerEpoch: "number", atMs: "number" },
   controller: { node: "number", term: "number", atMs: "number" },
@@ -185,6 +194,8 @@ function timeOf(event: HistoryEvent): number | undefined {
     case "rebalance":
     case "committed-read":
       return event.endMs;
+    case "watermark-read":
+      return event.invokeMs;
     case "seek":
       return undefined;
     default:

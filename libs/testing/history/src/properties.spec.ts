@@ -151,6 +151,12 @@ const corruptions: Record<Exclude<Invariant, `share-${string}`>, Corruption> = {
   },
   "high-watermark-moved-back": (events, pick) => after(events, pick, "high-watermark", { offset: -1 }),
   "last-stable-offset-moved-back": (events, pick) => after(events, pick, "last-stable-offset", { offset: -1 }),
+  "stale-high-watermark": (events, pick) => {
+    const send = pick(events.filter(isAcked));
+    if (send?.type !== "send" || send.outcome.kind !== "acked") return undefined;
+    const read = { node: 1, partition: send.partition, leaderEpoch: 1e9, highWatermark: send.outcome.offset };
+    return [...events, { type: "watermark-read", request: "Fetch", invokeMs: 1e9, ...read }];
+  },
   "log-prefix": (events, pick) => {
     const log = pick(events.filter((event) => event.type === "log" && event.highWatermark > 0));
     if (log?.type !== "log") return undefined;

@@ -20,6 +20,7 @@ import { ShareWorkload } from "./share-workload";
 import { Bucket } from "./tiering/bucket";
 import { Trace } from "./trace";
 import { SIMULATION, type VirtualTime } from "./time/virtual-time";
+import { WatermarkProbes } from "./watermark-probes";
 
 /** A violation of a guarantee. */
 export interface SimulationViolation {
@@ -30,6 +31,7 @@ export interface SimulationViolation {
 /** First client id; each restarted client gets a new one. */
 const FIRST_CLIENT = 901;
 const TOPIC = "orders";
+const MIN_ISR = 2;
 const OFFSETS_TOPIC = "__consumer_offsets";
 const TRANSACTIONS_TOPIC = "__transaction_state";
 /** Long enough for a transaction with retries, short enough to expire within a run. */
@@ -74,6 +76,8 @@ export class World {
   readonly faultRandom: SeededRandom;
   readonly #clientRandom: SeededRandom;
   #nextClient = FIRST_CLIENT;
+  /** They start with the clients. */
+  #probes: WatermarkProbes | undefined;
 
   constructor(
     readonly plan: Plan,
@@ -99,7 +103,10 @@ export class World {
         random: nodeRandom,
         roleOf: (of) => this.bucket?.roleOf(of),
         onLog: (of, line) => this.#onLog(of, line),
-        onControllerImage: (image) => this.onControllerImage?.(image),
+        onControllerImage: (image) => {
+          this.#probes?.onControllerImage(image);
+          this.onControllerImage?.(image);
+        },
         onFatal: (of, error) => this.#onFatal(of, error),
       });
       this.nodes.set(spec.nodeId, node);
@@ -131,7 +138,7 @@ export class World {
 
   createTopics(onDone: () => void): void {
     const { plan } = this;
-    const safe = ["min.insync.replicas", "2"] as const;
+    const safe = ["min.insync.replicas", String(MIN_ISR)] as const;
     const replication = { replicationFactor: 3, configs: [safe, ...(plan.tiering?.topicConfigs ?? [])] };
     const compacted = {
       replicationFactor: 3,
@@ -170,7 +177,14 @@ export class World {
     }
     this.share?.start();
     this.accounts.start();
-    this.time.after(0, () => this.#sampleWatermarks(), SIMULATION);
+    this.#probes = new WatermarkProbes({
+      time: this.time,
+      partitions,
+      topicId: () => this.admin.client.observer.image.topicsByName.get(TOPIC)?.id,
+      minIsr: MIN_ISR,
+      brokers: () => this.brokers,
+      record: (event) => this.history.push(event),
+    });
   }
 
   startProducer(): void {
@@ -280,49 +294,6 @@ export class World {
     this.violations.push({ invariant, message: `${(this.time.nowMs / 1000).toFixed(3)} s: ${message}` });
   }
 
-  /** Asks every broker for the high watermarks of the partitions that it leads, like a consumer. */
-  #sampleWatermarks(): void {
-    for (const node of this.brokers) {
-      const { process } = node;
-      if (process === undefined) continue;
-      const sample = () => void this.#sampleNode(node, process.incarnation);
-      this.time.after(0, sample, process.owner);
-    }
-    this.time.after(250, () => this.#sampleWatermarks(), SIMULATION);
-  }
-
-  async #sampleNode(node: SimulatedNode, incarnation: number): Promise<void> {
-    const service = node.process?.brokerService();
-    const topicId = this.admin.client.observer.image.topicsByName.get(TOPIC)?.id;
-    if (service === undefined || topicId === undefined) return;
-    const reply = await service.listOffsets(
-      {
-        replicaId: -1,
-        isolationLevel: 0,
-        timeoutMs: 1_000,
-        partitions: this.partitions.map(({ partition }) => ({
-          topicId,
-          partition,
-          currentLeaderEpoch: -1,
-          timestamp: -1,
-        })),
-      },
-      { traceparent: "", deadlineMs: 0, callerNodeId: node.nodeId },
-    );
-    for (const { partition, errorCode, offset, leaderEpoch } of reply.partitions) {
-      if (errorCode !== 0) continue;
-      this.history.push({
-        type: "high-watermark",
-        node: node.nodeId,
-        incarnation,
-        partition: `${TOPIC}-${partition}`,
-        leaderEpoch,
-        offset,
-        atMs: this.time.nowMs,
-      });
-    }
-  }
-
   #onLog(node: SimulatedNode, { level, message, fields }: LogLine): void {
     const atMs = this.time.nowMs;
     const { nodeId } = node;
@@ -332,8 +303,9 @@ export class World {
     if (failure instanceof Error && failure.name === "InvariantError")
       this.violation("gave-up", `${node.role} ${nodeId}: ${message}: ${failure.stack ?? failure.message}`);
     if (message === "leading") {
-      const { partition, leaderEpoch } = fields as { partition: string; leaderEpoch: number };
-      this.history.push({ type: "leader", node: nodeId, partition, leaderEpoch, atMs });
+      const led = fields as { partition: string; leaderEpoch: number; epochStartOffset: number };
+      this.history.push({ type: "leader", node: nodeId, partition: led.partition, leaderEpoch: led.leaderEpoch, atMs });
+      this.#probes?.onLeading(node, led);
     } else if (message === "shard is open") {
       const { topic, shard, ownerEpoch } = fields as { topic: string; shard: number; ownerEpoch: number };
       this.history.push({ type: "shard-owner", node: nodeId, shard: `${topic}-${shard}`, ownerEpoch, atMs });

@@ -226,6 +226,15 @@ export function validHistory(seed: number, steps: number): HistoryEvent[] {
         const node = log.leader;
         events.push({ type: "leader", node, ...at });
         events.push({ type: "high-watermark", node, offset: log.end, ...at });
+        events.push({
+          type: "watermark-read",
+          request: "Fetch",
+          node,
+          partition: log.name,
+          leaderEpoch: log.epoch,
+          highWatermark: log.end,
+          invokeMs: now,
+        });
         events.push({ type: "last-stable-offset", node, offset: visibleEnd(log, "read_committed"), ...at });
         events.push({
           type: "shard-owner",

@@ -24,8 +24,6 @@ export class Consumer {
   readonly client: Client;
   /** By partition name. */
   readonly positions = new Map<string, number>();
-  /** High watermark of the last answer, by partition name. */
-  readonly ends = new Map<string, number>();
 
   constructor(private readonly options: ConsumerOptions) {
     this.client = new Client(options);
@@ -63,8 +61,8 @@ export class Consumer {
         );
       }
       const invokeMs = this.options.time.nowMs;
-      const result =
-        (await subscribed.read(position, WAIT_MS)) ?? (await this.#read(partition, found, position, lastEpoch));
+      const copied = await subscribed.read(position, WAIT_MS);
+      const result = copied?.result ?? (await this.#read(partition, found, position, lastEpoch));
       if (result === undefined) {
         await client.sleep(50);
         continue;
@@ -87,7 +85,16 @@ export class Consumer {
         );
         return;
       }
-      this.ends.set(name, result.highWatermark);
+      const { leader, leaderEpoch } = copied ?? found.image;
+      this.options.record({
+        type: "watermark-read",
+        request: "Fetch",
+        node: leader,
+        partition: name,
+        leaderEpoch,
+        highWatermark: result.highWatermark,
+        invokeMs,
+      });
       const read = this.#recordsOf(result, position, epochs);
       position = read.position;
       const { records } = read;
