@@ -1,4 +1,4 @@
-import { isRetriable, kafkaErrorName, type KafkaErrorCode } from "@moldau/base";
+import { isRetriable, KafkaError, kafkaErrorName, type KafkaErrorCode } from "@moldau/base";
 import type { KafkaClientErrorShape } from "./api";
 
 /** An error from the cluster, or a failure to reach it. The message says what was requested; `code` is Kafka's error code. */
@@ -42,4 +42,9 @@ function meaning(name: string): string {
 
 export function isClientError(error: unknown, ...codes: readonly number[]): error is KafkaClientError {
   return error instanceof KafkaClientError && (codes.length === 0 || codes.includes(error.code));
+}
+
+export function closedError(): KafkaClientError {
+  // Not retriable.
+  return new KafkaClientError("the client is closed", KafkaError.INVALID_REQUEST);
 }

@@ -1,21 +1,16 @@
-// A client's view of its cluster: nodes, topics with their leaders, coordinators, and the connections to them.
+// A client's view of its cluster: nodes, topics with their leaders, and coordinators. It routes requests to them over a `ConnectionPool`.
 import { setMaxListeners } from "node:events";
-import { fakeTimersProblem, formatAddress, KafkaError, type Uuid } from "@moldau/base";
+import { KafkaError, type Uuid } from "@moldau/base";
 import { callTag, type MetadataResponse } from "@moldau/protocol";
-import type { ClientOptions, ConnectionHooks, SaslOptions } from "./api";
+import type { ClientOptions, ConnectionHooks } from "./api";
 import { type Call, calls, type RequestFor } from "./calls";
 import { check, isClientError, KafkaClientError, refused } from "./client-error";
-import { Connection } from "./connection";
-import { ReconnectBackoff } from "./reconnect-backoff";
+import type { Connection } from "./connection";
+import { ConnectionPool, type Lane, laneKey } from "./connection-pool";
 import { Events } from "./events";
-import { firstResponse } from "./first-response";
 import { NodeRefresh } from "./node-refresh";
 import { type Address, parseAddress } from "./parse-address";
 import { backoffAfter, type RetryOptions, withRetries } from "./retry";
-import { settingsThatDoNotFit } from "./security/closed-early";
-import type { EarlyStage } from "./security/early-stage";
-import { isAuthenticationError } from "./security/authentication-error";
-import { TlsConnector } from "./security/tls-connector";
 import { type LeaderHint, mergeTopic, type TopicInfo, withLeader } from "./topic-info";
 import type { TopicPartition } from "./topic-partition";
 import { Traffic } from "./traffic";
@@ -27,12 +22,6 @@ export interface NodeInfo {
   port: number;
   rack: string | null;
 }
-
-/**
- * The purpose of a connection. Answers arrive in the order of requests, so requests that wait at the broker (fetch, join) have a
- * connection of their own and do not delay others. Numbers are the connections of a `ProtocolClient`.
- */
-export type Lane = "main" | "fetch" | "group" | number;
 
 export type CoordinatorOf = "group" | "transaction";
 const coordinatorTypes = { group: 0, transaction: 1 } as const;
@@ -55,15 +44,11 @@ export type Ask = <Q, S>(call: Call<Q, S>, request: RequestFor<Q>, options?: Cal
 /** Rounds through all addresses before a client that has never reached any node gives up: about 1.5 seconds. */
 const FIRST_CONTACT_ROUNDS = 5;
 const DEFAULT_TIMEOUT_MS = 30_000;
-/** A node that has not answered a simple question for so long may be frozen: another one is asked too. */
-const HEDGE_DELAY_MS = 1_000;
 /** A node that has been silent for so long may have lost its partitions or groups. */
 const SILENT_MS = 2_000;
 /** Added to the time that a request says it may wait at the broker. */
 export const ANSWER_SLACK_MS = 5_000;
 
-/** What an address that cannot answer now rejects with. */
-const unreachable: readonly number[] = [KafkaError.NETWORK_EXCEPTION, KafkaError.REQUEST_TIMED_OUT];
 /** Errors after which the coordinator is looked up again. */
 const coordinatorMoved: readonly number[] = [
   KafkaError.NOT_COORDINATOR,
@@ -81,39 +66,31 @@ export class Cluster {
   /** Totals over all connections. */
   readonly traffic = new Traffic();
   private bootstrap: Address[] = [];
-  private readonly tls: TlsConnector | undefined;
-  private readonly sasl: SaslOptions | undefined;
   private readonly nodesById = new Map<number, NodeInfo>();
   private readonly topics = new Map<string, TopicInfo>();
   private readonly coordinators = new Map<string, NodeInfo>();
-  private readonly connections = new Map<string, Opening>();
-  private readonly backoff: ReconnectBackoff;
-  /** Since when addresses owe an answer to a simple question. */
-  private readonly silentSinceMs = new Map<string, number>();
-  private answeredLast: string | undefined;
+  private readonly pool: ConnectionPool;
   private readonly refreshes = new Map<string, Promise<MetadataResponse>>();
-  private readonly examined = new Map<string, Promise<Error | undefined>>();
   private readonly ended = new AbortController();
   private readonly nodeRefresh = new NodeRefresh(() => this.metadata([]));
-  private reached = false;
-  /** Whether a node has reported that share groups follow the delay header of a record. */
-  delaysJobs = false;
-  private features: { epoch: number; levels: ReadonlyMap<string, number> } = { epoch: -1, levels: new Map() };
 
   constructor(
     options: ClientOptions,
     readonly hooks: ConnectionHooks = {},
   ) {
     this.setBootstrap(options);
-    this.tls = options.tls ? new TlsConnector(options.tls === true ? {} : options.tls) : undefined;
-    this.sasl = options.sasl;
     this.clientId = options.clientId ?? "moldau-client";
     this.timeoutMs = options.timeoutMs ?? DEFAULT_TIMEOUT_MS;
     this.traceparent = options.traceparent ?? (() => undefined);
     this.events = new Events(options.onEvent);
     // Every waiting call adds a listener.
     setMaxListeners(0, this.ended.signal);
-    this.backoff = new ReconnectBackoff(this.ended.signal);
+    const { clientId, traffic, events, signal } = this;
+    const onLost = () => {
+      if (this.nodesById.size > 0) this.nodeRefresh.connectionLost();
+    };
+    const addresses = () => [...this.nodesById.values(), ...this.bootstrap];
+    this.pool = new ConnectionPool(options, { clientId, traffic, events, hooks, signal, onLost, addresses });
   }
 
   setBootstrap(options: ClientOptions): void {
@@ -128,13 +105,18 @@ export class Cluster {
     return this.ended.signal;
   }
 
+  /** Whether a node has reported that share groups follow the delay header of a record. */
+  get delaysJobs(): boolean {
+    return this.pool.delaysJobs;
+  }
+
   nodes(): NodeInfo[] {
     return [...this.nodesById.values()].sort((a, b) => a.nodeId - b.nodeId);
   }
 
   /** Finalized level of a feature, as reported on the connections so far; 0 where the cluster is too old. Source: KIP-584. */
   featureLevel(name: string): number {
-    return this.features.levels.get(name) ?? 0;
+    return this.pool.featureLevel(name);
   }
 
   /** Cached metadata of a topic; undefined before the first metadata answer, and for a deleted topic. */
@@ -174,7 +156,7 @@ export class Cluster {
     const startedMs = performance.now();
     const mayRetry = (retries: number): boolean =>
       this.hooks.mayRetry?.({ retries, elapsedMs: performance.now() - startedMs }) ??
-      (this.reached || retries < FIRST_CONTACT_ROUNDS);
+      (this.pool.hasReachedNode || retries < FIRST_CONTACT_ROUNDS);
     return withRetries(
       {
         deadlineMs: options.deadlineMs ?? startedMs + this.timeoutMs,
@@ -225,9 +207,9 @@ export class Cluster {
   ): Promise<S> {
     const node = await this.node(nodeId);
     const key = laneKey(lane, node, nodeId);
-    const answer = this.connection(key, node).then((connection) =>
-      connection.request(call, request, timeoutMs, traceparent),
-    );
+    const answer = this.pool
+      .get(key, node)
+      .then((connection) => connection.request(call, request, timeoutMs, traceparent));
     if (asLeader === undefined) return answer;
     const { partitions, waitMs } = asLeader;
     return whileResponsible(answer, {
@@ -236,14 +218,14 @@ export class Cluster {
         await this.metadata([...new Set(partitions.map(({ topic }) => topic))]);
         return partitions.some(({ topic, partition }) => this.leaderOf(topic, partition) === nodeId);
       },
-      giveUp: () => this.closeOne(key, `node ${nodeId} is not responding, and its partitions have other leaders`),
+      giveUp: () => this.pool.closeOne(key, `node ${nodeId} is not responding, and its partitions have other leaders`),
     });
   }
 
   /** The connection of a lane to a node, for a session that the node ties to its connection. */
   async connectionTo(nodeId: number, lane: Lane): Promise<Connection> {
     const node = await this.node(nodeId);
-    return this.connection(laneKey(lane, node, nodeId), node);
+    return this.pool.get(laneKey(lane, node, nodeId), node);
   }
 
   /** Sends a request that has no answer; resolves when it was written to the socket. */
@@ -254,24 +236,14 @@ export class Cluster {
     traceparent = this.traceparent(),
   ): Promise<void> {
     const node = await this.node(nodeId);
-    const connection = await this.connection(laneKey("main", node, nodeId), node);
+    const connection = await this.pool.get(laneKey("main", node, nodeId), node);
     return connection.requestWithoutAnswer(call, request, traceparent);
   }
 
   /** Asks any node, the next one too if one is silent: for requests without an effect that may not happen twice. */
   askAny<Q, S>(call: Call<Q, S>, request: RequestFor<Q>): Promise<S> {
     const traceparent = this.traceparent();
-    return this.oneOf(async (key, address) => {
-      if (!this.silentSinceMs.has(key)) this.silentSinceMs.set(key, performance.now());
-      try {
-        const connection = await this.connection(key, address);
-        const answer = await connection.request(call, request, this.timeoutMs, traceparent);
-        this.answeredLast = key;
-        return answer;
-      } finally {
-        this.silentSinceMs.delete(key);
-      }
-    });
+    return this.pool.askAny((connection) => connection.request(call, request, this.timeoutMs, traceparent));
   }
 
   /** Sends a request to any node. Each address is tried once. */
@@ -281,26 +253,7 @@ export class Cluster {
 
   /** A connection to any reachable node. */
   anyConnection(): Promise<Connection> {
-    return this.oneOf((key, address) => this.connection(key, address));
-  }
-
-  private oneOf<T>(ask: (key: string, address: Address) => Promise<T>): Promise<T> {
-    const attempts = this.candidates().map(
-      ([key, address]) =>
-        () =>
-          ask(key, address),
-    );
-    return firstResponse(attempts, {
-      hedgeDelayMs: HEDGE_DELAY_MS,
-      // The other nodes know the same accounts: asking them too would only count as more failed logins.
-      isFinal: isAuthenticationError,
-      failed: (errors) => {
-        const other = errors.find((error) => !isClientError(error, ...unreachable));
-        if (other instanceof Error) return other;
-        const messages = errors.map((error) => (error as Error).message);
-        return new KafkaClientError([...new Set(messages)].join("; "), KafkaError.NETWORK_EXCEPTION);
-      },
-    });
+    return this.pool.any();
   }
 
   /**
@@ -314,7 +267,7 @@ export class Cluster {
   ): Promise<T> {
     const { of = "group" } = options;
     const pauseMs = (error: KafkaClientError, attempt: number) =>
-      options.pauseMs?.(error, attempt) ?? (this.reached ? backoffAfter(error.code, attempt) : undefined);
+      options.pauseMs?.(error, attempt) ?? (this.pool.hasReachedNode ? backoffAfter(error.code, attempt) : undefined);
     return this.retry(
       async () => {
         const node = await this.coordinator(id, of);
@@ -322,14 +275,17 @@ export class Cluster {
           return await work((call, request, { lane = "group", timeoutMs = this.timeoutMs } = {}) => {
             const key = laneKey(lane, node, node.nodeId);
             const ask = async () => {
-              const connection = await this.connection(key, node);
+              const connection = await this.pool.get(key, node);
               return connection.request(call, request, timeoutMs, this.traceparent());
             };
             return whileResponsible(ask(), {
               checkIntervalMs: SILENT_MS,
               isResponsible: async () => (await this.findCoordinator(id, of)).nodeId === node.nodeId,
               giveUp: () =>
-                this.closeOne(key, `node ${node.nodeId} is not responding, and ${of} ${id} has another coordinator`),
+                this.pool.closeOne(
+                  key,
+                  `node ${node.nodeId} is not responding, and ${of} ${id} has another coordinator`,
+                ),
             });
           });
         } catch (error) {
@@ -367,7 +323,7 @@ export class Cluster {
   close(): Promise<void> {
     this.ended.abort();
     this.nodeRefresh.stop();
-    for (const { connection } of [...this.connections.values()]) connection?.close();
+    this.pool.close();
     return Promise.resolve();
   }
 
@@ -408,106 +364,4 @@ export class Cluster {
   private leaderOf(topic: string, partition: number): number {
     return this.topics.get(topic)?.partitions[partition]?.leader ?? -1;
   }
-
-  /** Closes a connection: its requests reject, and are sent to whoever is responsible now. */
-  private closeOne(key: string, reason: string): void {
-    this.connections.get(key)?.connection?.close(new KafkaClientError(reason, KafkaError.NETWORK_EXCEPTION));
-  }
-
-  private connection(key: string, address: Address): Promise<Connection> {
-    if (this.ended.signal.aborted) return Promise.reject(closedError());
-    const problem = fakeTimersProblem(setTimeout);
-    if (problem !== undefined) return Promise.reject(new KafkaClientError(problem, KafkaError.INVALID_REQUEST));
-    const known = this.connections.get(key);
-    if (known !== undefined) {
-      if (known.connection?.hasRested) known.ready = known.connection.probe();
-      return known.ready;
-    }
-    const forget = (): void => {
-      if (this.connections.get(key) === opening) this.connections.delete(key);
-    };
-    const opening: Opening = {
-      connection: undefined,
-      ready: Promise.resolve().then(() =>
-        this.backoff.connect(`${address.host}:${address.port}`, () => this.open(address, opening, forget)),
-      ),
-    };
-    this.connections.set(key, opening);
-    opening.ready.catch(forget);
-    return opening.ready;
-  }
-
-  private async open({ host, port }: Address, opening: Opening, onClosed: () => void): Promise<Connection> {
-    if (this.ended.signal.aborted) throw closedError();
-    const { clientId, traffic, tls, sasl, hooks } = this;
-    // The examination opens plain sockets, which would bypass the proxy or the encryption of a custom one.
-    const whyClosed = hooks.openSocket ? undefined : (stage: EarlyStage) => this.whyClosed({ host, port }, stage);
-    const onLost = () => {
-      if (this.nodesById.size > 0) this.nodeRefresh.connectionLost();
-    };
-    const options = { host, port, clientId, traffic, tls, sasl, whyClosed, onLost, hooks, connectMs: hooks.connectMs };
-    const { connection, ready } = Connection.open(options, (reason) => {
-      onClosed();
-      this.events.emit({ type: "disconnected", address: formatAddress(host, port), reason: reason.message });
-    });
-    opening.connection = connection;
-    const { apiVersions } = await ready;
-    this.reached = true;
-    this.events.emit({ type: "connected", address: connection.address });
-    this.delaysJobs ||= apiVersions?.delaysJobs === true;
-    // A node with outdated metadata reports an older epoch.
-    if (apiVersions !== undefined && apiVersions.finalizedFeaturesEpoch >= this.features.epoch) {
-      const { finalizedFeaturesEpoch: epoch, finalizedFeatures } = apiVersions;
-      this.features = { epoch, levels: new Map(finalizedFeatures.map((f) => [f.name, f.maxVersionLevel])) };
-    }
-    return connection;
-  }
-
-  /** Looked into once for each address: an overloaded node closes connections too, and needs no further ones. */
-  private whyClosed(address: Address, stage: EarlyStage): Promise<Error | undefined> {
-    const key = `${stage} of ${address.host}:${address.port}`;
-    const known = this.examined.get(key) ?? settingsThatDoNotFit(address, stage);
-    this.examined.set(key, known);
-    return known;
-  }
-
-  /**
-   * Addresses for requests that any node can answer, each once: who answered last, the other known nodes, connected ones first, then the
-   * bootstrap addresses; and behind them those that are silent or refuse connections.
-   */
-  private candidates(): [key: string, address: Address][] {
-    const nodes = [...this.nodesById.values()];
-    const all = new Map<string, Address>();
-    for (const address of [...nodes, ...this.bootstrap]) {
-      const key = laneKey("main", address);
-      if (!all.has(key)) all.set(key, address);
-    }
-    const nowMs = performance.now();
-    const rank = (key: string, { host, port }: Address): number => {
-      if (this.backoff.isBackingOff(`${host}:${port}`)) return 4;
-      if (nowMs - (this.silentSinceMs.get(key) ?? nowMs) > HEDGE_DELAY_MS / 2) return 3;
-      if (key === this.answeredLast) return 0;
-      return this.connections.has(key) ? 1 : 2;
-    };
-    return [...all]
-      .map((entry) => ({ entry, rank: rank(...entry) }))
-      .sort((a, b) => a.rank - b.rank)
-      .map(({ entry }) => entry);
-  }
-}
-
-/** A connection, or the attempt to open one. */
-interface Opening {
-  connection: Connection | undefined;
-  ready: Promise<Connection>;
-}
-
-export function closedError(): KafkaClientError {
-  // Not retriable.
-  return new KafkaClientError("the client is closed", KafkaError.INVALID_REQUEST);
-}
-
-/** Requests of the main lane share one connection per address; the other lanes have one per node. */
-function laneKey(lane: Lane, { host, port }: Address, nodeId = -1): string {
-  return lane === "main" ? `main@${host}:${port}` : `${lane}/${nodeId}@${host}:${port}`;
 }

@@ -13,8 +13,8 @@ import type {
   PatientHandler,
   SeekTarget,
 } from "../api";
-import { isClientError, KafkaClientError } from "../client-error";
-import { closedError, Cluster } from "../cluster";
+import { closedError, isClientError, KafkaClientError } from "../client-error";
+import { Cluster } from "../cluster";
 import { checkMayCommitAutomatically, readOptions } from "../options";
 import { partitionName, type TopicPartition } from "../topic-partition";
 import { readOffsets, readPartition } from "../read-offsets";

@@ -12,8 +12,8 @@ import type {
   RecordToSend,
 } from "../api";
 import { activeTraceparent } from "../opentelemetry";
-import { KafkaClientError, refused } from "../client-error";
-import { closedError, type Cluster } from "../cluster";
+import { closedError, KafkaClientError, refused } from "../client-error";
+import type { Cluster } from "../cluster";
 import { mayTopicAppear, timedOut } from "../retry";
 import { SendSpan, withTrace } from "../spans";
 import type { TopicInfo } from "../topic-info";

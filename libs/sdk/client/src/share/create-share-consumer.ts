@@ -1,6 +1,5 @@
 import type { AcknowledgeType, ShareConsumer, ShareConsumerOptions, ShareRecord } from "../api";
-import type { KafkaClientError } from "../client-error";
-import { closedError } from "../cluster";
+import { closedError, type KafkaClientError } from "../client-error";
 import { readPollRecords, readPollTime } from "../consumer/read-arguments";
 import { Waker } from "../consumer/waker";
 import { tracePoll } from "../spans";
