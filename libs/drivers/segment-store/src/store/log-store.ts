@@ -5,24 +5,16 @@ import { writePartitionMetadata } from "../files/checkpoint-files";
 import { DeletionQueue } from "./deletion-queue";
 import { CleaningAborted } from "../cleaner/cleaning-aborted";
 import type { StoreEnvironment } from "../environment";
-import {
-  CLUSTER_METADATA_DIRECTORY,
-  FileSuffix,
-  INVENTORY_FILE,
-  parsePartitionDirectory,
-  PARTITION_METADATA_FILE,
-  partitionDirectory,
-  type PartitionDirectoryName,
-} from "../files/file-names";
+import { FileSuffix, INVENTORY_FILE, PARTITION_METADATA_FILE, partitionDirectory } from "../files/file-names";
 import { FutureLogs, setAsideAs } from "./future-logs";
 import { FILES_AT_ONCE, foldCase, isWithin, replaceFile } from "@moldau/disk";
 import { NoSpaceForInventory } from "../damage/inventory-file";
-import { defaultLogConfig, type LogConfig } from "../log/log-config";
-import { LogDirectory, type Checkpoints } from "./log-directory";
-import { emptyLog, loadLog, loadTopicId } from "../recovery/log-loader";
-import { type FoundDirectory, lostLogs } from "../recovery/lost-logs";
+import type { LogConfig } from "../log/log-config";
+import { loadLogs } from "./load-logs";
+import { LogDirectory } from "./log-directory";
+import { emptyLog, loadLog } from "../recovery/log-loader";
 import { PartitionLog } from "../log/partition-log";
-import { createLogDirectory, pathOfNewLog, readTopicName, writeTopicName } from "./log-names";
+import { createLogDirectory, pathOfNewLog, writeTopicName } from "./log-names";
 import { LogPacer } from "./log-pacer";
 import type { LogStoreOptions } from "./log-store-options";
 import { StorageError } from "../storage-error";
@@ -48,8 +40,6 @@ export interface NewLog {
   /** One of the log.dirs. Default: the working one with the fewest logs. */
   directory?: string;
 }
-
-const PARALLEL_LOADS = 64;
 
 /** All logs of one broker, over one or several directories. */
 export class LogStore {
@@ -92,7 +82,14 @@ export class LogStore {
       for (const [i, directory] of directories.entries()) {
         await directory.acquire(identity, found[i]);
       }
-      await store.#load(options);
+      await loadLogs(options, {
+        environment: store.#environment,
+        directories,
+        byName: store.#byName,
+        futures: store.#futures,
+        admit: (directory, log) => store.#admit(directory, log),
+        directoryOf: (log) => store.#directoryOf(log),
+      });
       await Promise.all(directories.map(({ reserve }) => reserve.measure()));
       const failed = directories.filter((directory) => directory.offline);
       if (failed.length === directories.length) throw failed[0]!.offline!;
@@ -304,95 +301,6 @@ export class LogStore {
     void this.runDeletions(this.#environment.clock.nowMs());
   }
 
-  async #load(options: LogStoreOptions): Promise<void> {
-    const startedMs = this.#environment.clock.monotonicMs();
-    const jobs: { directory: LogDirectory; load: () => Promise<void>; path: string }[] = [];
-    const found = new Map<LogDirectory, FoundDirectory>();
-    let loaded = 0;
-    for (const directory of this.#directories) {
-      await directory.guard("Reading the directory", directory.path, async () => {
-        const cleanStop = await directory.hadCleanStop();
-        const checkpoints = await directory.readCheckpoints();
-        const inTransit = new Set<string>();
-        found.set(directory, { path: directory.path, cleanStop, checkpoints, inTransit });
-        for (const { name, isDirectory } of await this.#environment.disk.list(directory.path)) {
-          if (!isDirectory || name === CLUSTER_METADATA_DIRECTORY) continue;
-          const path = join(directory.path, name);
-          const parsed = parsePartitionDirectory(name);
-          if (parsed && parsed.state !== "live") inTransit.add(partitionDirectory(parsed.topic, parsed.partition));
-          if (parsed?.state === "live" || parsed?.state === "future") {
-            const load = (): Promise<void> =>
-              this.#loadOne(directory, { ...parsed, path, cleanStop, checkpoints }, options);
-            jobs.push({ directory, load, path });
-          } else if (parsed?.state === "delete") {
-            directory.deleteLater([path], 0);
-          } else {
-            const reason = parsed ? "stray" : "notAPartition";
-            this.#environment.emit({ type: "directoryIgnored", path, reason });
-          }
-        }
-      });
-    }
-    this.#environment.emit({ type: "logsFound", total: jobs.length });
-    const atOnce = Math.max(options.parallelLoads ?? 0, PARALLEL_LOADS);
-    await forEachLimited(jobs, atOnce, async ({ directory, load, path }) => {
-      await directory.guard("Loading a log", path, load);
-      loaded += 1;
-      const elapsedMs = this.#environment.clock.monotonicMs() - startedMs;
-      this.#environment.emit({ type: "logLoaded", path, loaded, total: jobs.length, elapsedMs });
-    });
-    for (const directory of this.#directories) {
-      const logs = directory.offline ? [] : lostLogs(found.get(directory)!, this.#byName);
-      const emptied = logs.filter((name) => !this.#byName.get(name)?.sizeBytes);
-      const committedEnds = logs
-        .map((log) => ({ log, offset: found.get(directory)!.checkpoints.highWatermarks.get(log) ?? 0 }))
-        .filter(({ log, offset }) => offset > (this.#byName.get(log)?.logEndOffset ?? 0));
-      if (logs.length > 0)
-        this.#environment.emit({ type: "logsLost", directory: directory.path, logs, emptied, committedEnds });
-      await directory.guard("Opening the directory", directory.path, () => directory.forgetCleanStop());
-    }
-  }
-
-  async #loadOne(
-    directory: LogDirectory,
-    found: PartitionDirectoryName & { path: string; cleanStop: boolean; checkpoints: Checkpoints },
-    options: LogStoreOptions,
-  ): Promise<void> {
-    const { partition, path, cleanStop, checkpoints } = found;
-    const topic = await readTopicName(this.#environment.disk, path);
-    if (topic === undefined) return this.#environment.emit({ type: "directoryIgnored", path, reason: "notAPartition" });
-    // Checkpoints have no separate names for copies: a directory never has both the log and its copy.
-    const name = partitionDirectory(topic, partition);
-    const topicId = await loadTopicId(this.#environment, path);
-    const loaded = await loadLog(this.#environment, directory, {
-      topic,
-      partition,
-      topicId,
-      path,
-      cleanStop,
-      hasInventories: checkpoints.hasInventories,
-      summary: checkpoints.summaries.get(name),
-      config: options.configOf?.({ topic, partition, topicId }) ?? defaultLogConfig,
-      recoveryPoint: checkpoints.recoveryPoints.get(name) ?? 0,
-      logStartOffset: checkpoints.logStarts.get(name) ?? 0,
-      highWatermark: checkpoints.highWatermarks.get(name) ?? 0,
-      cleanOffset: checkpoints.cleanOffsets.get(name),
-    });
-    if (found.state === "future") {
-      await this.#admitFuture(directory, new PartitionLog(this.#environment, directory, loaded));
-      return;
-    }
-    const other = this.#byName.get(name);
-    if (other) {
-      throw new StorageError(
-        KafkaError.KAFKA_STORAGE_ERROR,
-        path,
-        `${name} is in both ${other.directory} and ${directory.path}; move the older one away`,
-      );
-    }
-    this.#admit(directory, new PartitionLog(this.#environment, directory, loaded));
-  }
-
   async #create(log: NewLog): Promise<PartitionLog> {
     const name = partitionDirectory(log.topic, log.partition);
     const existing = this.#byName.get(name);
@@ -496,16 +404,6 @@ export class LogStore {
       await this.#ignoringFailures(() => directory.checkpointCleaner());
     }
     return promoted;
-  }
-
-  /** Adds a copy found at the start. If there are two, because a directory was offline for a time, the longer one is kept. */
-  async #admitFuture(directory: LogDirectory, log: PartitionLog): Promise<void> {
-    const other = this.#futures.of(log.topic, log.partition);
-    // Without a topic id its creation was interrupted.
-    if (log.topicId === undefined) return this.#futures.drop(directory, log);
-    if (other && other.logEndOffset >= log.logEndOffset) return this.#futures.drop(directory, log);
-    if (other) await this.#futures.drop(this.#directoryOf(other), other);
-    this.#futures.add(directory, log);
   }
 
   /** Runs work on a log after earlier operations. Rejects with UNKNOWN_TOPIC_OR_PARTITION if there is no such log then. */
