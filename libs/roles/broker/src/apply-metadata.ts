@@ -1,4 +1,4 @@
-import { KafkaError, type KafkaErrorCode, NO_NODE, type Uuid, ZERO_UUID } from "@moldau/base";
+import { KafkaError, type KafkaErrorCode, NO_NODE, type Uuid } from "@moldau/base";
 import type { NodeRegistration, RoleContext } from "@moldau/host";
 import {
   ConfigResourceType,
@@ -11,17 +11,11 @@ import {
   type PartitionImage,
   storedDocuments,
 } from "@moldau/metadata";
-import {
-  LogPacer,
-  StorageError,
-  type DirectoryStatus,
-  type LogStore,
-  type NewLog,
-  type PartitionLog,
-} from "@moldau/segment-store";
+import { LogPacer, StorageError, type LogStore, type PartitionLog } from "@moldau/segment-store";
 import type { BrokerMetrics } from "./broker-metrics";
 import type { DirectoryAssignments } from "./directories/directory-assignments";
 import type { DirectoryMoves } from "./directories/directory-moves";
+import { LogPlacement } from "./directories/log-placement";
 import type { StrayLogs } from "./directories/stray-logs";
 import { withoutRetention } from "./mirroring/local-access";
 import { beginOwnEpoch, followMirroredTopic } from "./mirroring/take-over";
@@ -68,8 +62,7 @@ export class MetadataApplier {
   readonly #host: PartitionHost;
   readonly #settings = new SharedSettings();
   readonly #pacer = new LogPacer();
-  /** How many logs are being created, by directory. */
-  readonly #creating = new Map<string, number>();
+  readonly #placement: LogPlacement;
   /** Logs that are being deleted, by partition: a new log of the same partition waits for it. */
   readonly #removing = new Map<string, Promise<void>>();
   /** The last opening for each `topic-partition`, whatever the topic id. */
@@ -85,7 +78,9 @@ export class MetadataApplier {
 
   constructor(options: MetadataApplierOptions) {
     this.#options = options;
-    const { context, isrChanges, metrics } = options;
+    const { context, store, moves, isrChanges, metrics } = options;
+    const { signal } = this.#stopping;
+    this.#placement = new LogPlacement({ context, store, moves, registered: this.#registered, signal });
     this.#host = {
       nodeId: context.nodeId,
       nowMs: () => context.clock.nowMs(),
@@ -247,9 +242,9 @@ export class MetadataApplier {
         await store.deleteLog(other.topicId, partition);
       }
     }
-    if (!(await this.#mayOpen(topicId, partition))) return;
+    if (!(await this.#placement.mayOpen(topicId, partition))) return;
     const isNew = store.log(topicId, partition) === undefined;
-    const log = await this.#createLog({ topic, topicId, partition, config: settings.log });
+    const log = await this.#placement.createLog({ topic, topicId, partition, config: settings.log });
     log.config = settings.log;
     // After a kill, the end of the log may be only in the page cache, and this replica is about to confirm it.
     if (log.recoveryPoint < log.logEndOffset && context.config.string("moldau.durability") === "fsync")
@@ -271,72 +266,6 @@ export class MetadataApplier {
     this.#assign(hosted);
     this.#options.repairs.note(hosted);
     await moves.resume(hosted);
-  }
-
-  /**
-   * Whether a replica without a log on this broker may get a new one. It may not while its log directory is offline: with an empty
-   * log this broker would count as a replica that has the records. A complete copy from an interrupted move between directories becomes
-   * the log. Source: Partition.createLogInAssignedDirectoryId, LogManager.recoverAbandonedFutureLogs.
-   */
-  async #mayOpen(topicId: Uuid, partition: number): Promise<boolean> {
-    const { context, store } = this.#options;
-    if (store.log(topicId, partition)) return true;
-    const copy = store.futureLog(topicId, partition);
-    const isAnyOffline = () => store.directories().some(({ offline }) => offline !== undefined);
-    if (!copy && !isAnyOffline()) return true;
-    // Metadata from before this start may name an older directory.
-    await this.#registered;
-    const known = this.#directoryOf(topicId, partition);
-    if (this.#stopped || known === undefined) return false;
-    const isOnline = store.directories().some(({ directoryId, offline }) => directoryId === known && !offline);
-    if (!isOnline && isAnyOffline() && known !== ZERO_UUID) {
-      const paths = store.directories().flatMap(({ path, offline }) => (offline ? path : []));
-      const message = `its log is in an offline directory (${paths.join(", ")})`;
-      throw new StorageError(KafkaError.KAFKA_STORAGE_ERROR, paths[0]!, message);
-    }
-    if (copy && store.futureLog(topicId, partition)) {
-      context.telemetry.log.info(
-        { path: copy.path },
-        "a move between log directories was interrupted; its copy becomes the log",
-      );
-      await store.promoteFutureLog(topicId, partition);
-    }
-    return true;
-  }
-
-  /** The log directory of this broker's replica in the metadata; undefined if this broker has none. */
-  #directoryOf(topicId: Uuid, partition: number): Uuid | undefined {
-    const { observer, nodeId } = this.#options.context;
-    const image = observer.image.partition(topicId, partition);
-    const index = image?.replicas.indexOf(nodeId) ?? -1;
-    return index < 0 ? undefined : (image?.directories[index] ?? ZERO_UUID);
-  }
-
-  /**
-   * Creates the log in the directory that AlterReplicaLogDirs asked for, else in the one that the controller knows, else in the
-   * working directory with the fewest logs, preferring those with space. Logs that are being created count too, since a topic's partitions arrive together.
-   */
-  async #createLog(log: NewLog): Promise<PartitionLog> {
-    const { store, moves } = this.#options;
-    const existing = store.logByName(log.topic, log.partition);
-    // A log of another topic with this name is being deleted.
-    if (existing && (existing.topicId ?? log.topicId) === log.topicId) return store.createLog(log);
-    const working = store.directories().filter(({ offline }) => !offline);
-    const wanted = moves.takePreferred(log.topic, log.partition);
-    const known = this.#directoryOf(log.topicId, log.partition);
-    const given =
-      working.find(({ path }) => path === wanted) ?? working.find(({ directoryId }) => directoryId === known);
-    if (given) return store.createLog({ ...log, directory: given.path });
-    const load = ({ path, logCount }: DirectoryStatus) => logCount + (this.#creating.get(path) ?? 0);
-    const [least] = working.sort((a, b) => Number(a.isFull) - Number(b.isFull) || load(a) - load(b));
-    if (!least) return store.createLog(log);
-    const { path } = least;
-    this.#creating.set(path, (this.#creating.get(path) ?? 0) + 1);
-    try {
-      return await store.createLog({ ...log, directory: path });
-    } finally {
-      this.#creating.set(path, this.#creating.get(path)! - 1);
-    }
   }
 
   /** Leads or follows as the newest metadata say. */
