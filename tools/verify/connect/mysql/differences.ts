@@ -1,4 +1,4 @@
-// The listed differences from Debezium. docs/connect/mysql.md has the same list.
+// The listed differences from Debezium. docs/connect/mysql-reference.md has the same list.
 import { parseJson } from "@moldau/connect";
 import { compareEvents } from "../../../support/connect/compare-events";
 import type { TextRecord } from "./topics";

@@ -240,7 +240,9 @@ export class Engine {
     const exposed = topologies.filter(
       ({ error, history }) => (this.settings.mode === "runtime" || !history?.isComplete) && error === undefined,
     );
-    const tasks = (await Promise.all(exposed.map((topology) => findTasksToRecommit(this.parts.admin, topology)))).flat();
+    const tasks = (
+      await Promise.all(exposed.map((topology) => findTasksToRecommit(this.parts.admin, topology)))
+    ).flat();
     if (tasks.length > 0) await this.exclusively(() => Promise.resolve(tasks.forEach((task) => task.requestCommit())));
   }
 
