@@ -3,15 +3,13 @@ import { spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { releases } from "../../releases/releases";
 import { bundleModel, bundleRelease } from "./bundle";
-
-/** The previous release whose instances can share a group with those of this checkout. */
-const RELEASE = "293a588c";
 
 const directory = mkdtempSync(join(tmpdir(), "moldau-streams-model-"));
 void bundleModel(directory)
   .then(async (program) => {
-    if (process.argv.includes("--upgrade")) await bundleRelease(directory, RELEASE);
+    if (process.argv.includes("--upgrade")) await bundleRelease(directory, releases.at(-1)!);
     process.exitCode =
       spawnSync(process.execPath, [program, ...process.argv.slice(2)], { stdio: "inherit" }).status ?? 1;
   })
