@@ -172,7 +172,8 @@ class AvroTypes {
         python: `timedelta(days=${months}*30+${days},milliseconds=${milliseconds})`,
       };
     };
-    const size = random.below(5);
+    // fastavro rejects a schema with the size 0.
+    const size = 1 + random.below(4);
     return random.pick([
       type(16, "uuid", uuid),
       type(12, "duration", duration),
