@@ -137,6 +137,8 @@ it("limits a caller to their connectors and to their own credentials", async () 
     ["POST /connectors/anns-1/dry-run", source, "may not use the worker's credentials"],
     ["PUT /connectors/anns-1/config", { ...own, topic: "${env:OUT_NAME}" }, "to use a config provider"],
     ["PUT /connectors/anns-1/config", { ...s3, ...credentialsOf("ann") }, "Set aws.access.key.id"],
+    ["PUT /connectors/anns-1/config", { ...own, "source.connector": "in" }, "alter permission on the topic workers.in"],
+    ["POST /connectors/in/repairs", "", "alter permission on the topic workers.in"],
     ["POST /connectors/in/replay", "", "alter permission on the topic workers.in"],
     ["PUT /admin/loggers/root", { level: "DEBUG" }, "alter permission on the cluster"],
   ];

@@ -12,7 +12,7 @@ function filesIn(folder: string): string[] {
   });
 }
 
-const files = ["libs", "apps", "tools/verify/problems", "tools/verify/connect/incidents"]
+const files = ["libs", "apps", "tools/verify/problems", "tools/verify/connect/incidents", "tools/verify/connect/copy"]
   .flatMap(filesIn)
   .filter((path) => !path.startsWith("libs/cores/problems/") && !path.endsWith("problems/catalog.spec.ts"));
 const read = (path: string) => readFileSync(join(root, path), "utf8");

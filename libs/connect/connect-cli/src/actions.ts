@@ -28,6 +28,7 @@ export interface Options {
   readonly wait?: boolean;
   readonly onlyFailed?: boolean;
   readonly task?: string;
+  readonly repair?: boolean;
   readonly set?: string;
   readonly reset?: boolean;
   readonly stop?: boolean;
@@ -229,17 +230,20 @@ export async function snapshot({ session, api, argument, tables, options }: Invo
 }
 
 export async function verify({ session, api, argument, tables: [table], options }: Invocation): Promise<void> {
+  const { sink, repair } = options;
+  if (repair && sink === undefined)
+    throw usageError(`--repair needs --sink; to repair the topic, run moldau connect snapshot ${argument} ${table}`);
   let shown = "";
   const data = await runVerification(
     { session, api },
-    { connector: argument, table: table!, sink: options.sink },
+    { connector: argument, route: repair ? "repairs" : "verifications", table: table!, sink },
     async (progress) => {
       if (progress !== shown) await session.terminal.notes.write(`${printable((shown = progress))}\n`);
     },
   );
   if (data.state === "FAILED") throw new CliError(printable(data.message));
   if (data.differences.length > 0) session.exitCode = 1;
-  await session.print({ data, text: () => verificationText(data, { connector: argument, name: table! }) });
+  await session.print({ data, text: () => verificationText(data, { connector: argument, name: table!, sink }) });
 }
 
 async function configOf({ session, argument: path, options }: Invocation): Promise<ConnectorFile> {

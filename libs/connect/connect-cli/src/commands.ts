@@ -97,7 +97,10 @@ export function connectCommands(program: Command, session: Session): Command {
   add("verify <name> <table>", "verify", "compare a captured table with its topic or its JDBC copy, row by row", [
     ["verify shop public.orders", "exit status 1 if the topic differs"],
     ["verify shop public.orders --sink reports", "the table that the connector reports writes"],
-  ]).option("--sink <name>", "compare with the table of this JDBC sink, instead of the topic");
+    ["verify shop public.orders --sink reports --repair", "makes that table equal"],
+  ])
+    .option("--sink <name>", "compare with the table of this JDBC sink, instead of the topic")
+    .option("--repair", "write the missing and different rows to the sink's table, and delete its extra rows");
   connect
     .command("copy")
     .description("copy a database into another, verify it, and keep it up to date")
@@ -117,6 +120,7 @@ export function connectCommands(program: Command, session: Session): Command {
       "write the connectors for moldau apply, to standard output or into a folder, and create nothing",
     )
     .option("--no-wait", "return as soon as the connectors are created")
+    .option("--repair", "write the missing and different rows to the target, and delete the extra rows of its tables")
     .addHelpText(
       "after",
       examples([
@@ -125,6 +129,7 @@ export function connectCommands(program: Command, session: Session): Command {
           "exit status 1 unless all tables are equal",
         ],
         ["moldau connect copy $SHOP $REPORTS --table orders --table items", "two tables"],
+        ["moldau connect copy $SHOP $REPORTS --repair", "makes a copy that differs equal again"],
         ["moldau connect copy $SHOP s3://lake/shop", "Parquet files, with a folder for each table"],
         ["moldau connect copy $SHOP $REPORTS --print resources", "files for moldau apply"],
       ]),

@@ -35,14 +35,21 @@ export async function problemsOf(
   return { errors: problems("errors"), warnings: problems("warnings") };
 }
 
+interface VerificationRequest {
+  readonly connector: string;
+  readonly route: "verifications" | "copies" | "repairs";
+  readonly table: string;
+  readonly sink: string | undefined;
+}
+
 export async function runVerification(
   { session, api }: { session: Session; api: WorkerApi },
-  { connector, isCopy, ...body }: { connector: string; isCopy?: boolean; table: string; sink: string | undefined },
+  { connector, route, ...body }: VerificationRequest,
   onProgress: (text: string) => Promise<void>,
 ): Promise<Outcome> {
   type View = { id: string } & (Outcome | { state: "RUNNING"; progress: string });
   const path = `${connectorPath(connector)}/verifications`;
-  let view = await api.call<View>("POST", isCopy ? `${connectorPath(connector)}/copies` : path, body);
+  let view = await api.call<View>("POST", `${connectorPath(connector)}/${route}`, body);
   for (let polls = 1; view.state === "RUNNING"; view = await api.call<View>("GET", `${path}/${view.id}`)) {
     if (polls++ % POLLS_PER_PROGRESS === 0) await onProgress(view.progress);
     await session.terminal.sleep(POLL_MS, new AbortController().signal);

@@ -52,6 +52,8 @@ export interface Verification {
   readonly columns: readonly string[];
   readonly rows: Readonly<Record<"equal" | "changing" | "missing" | "extra" | "different", number>>;
   readonly differences: readonly { readonly kind: string; readonly key: string; readonly columns: readonly string[] }[];
+  readonly repaired?: Readonly<Record<"written" | "deleted", number>>;
+  readonly note?: string;
 }
 
 const rounded = (value: number | null | undefined): number | undefined =>
@@ -131,18 +133,23 @@ export function errorText({ message, timestamp, record }: RecordError): string {
 }
 
 export async function verificationText(
-  { copy, columns, rows, differences }: Verification,
-  { connector, name }: { connector: string; name: string },
+  { copy, columns, rows, differences, repaired, note }: Verification,
+  { connector, name, sink }: { connector: string; name: string; sink: string | undefined },
 ): Promise<string> {
   const { equal, changing, missing, extra, different } = rows;
   const summary = [
+    ...(repaired ? [`Repaired rows: ${repaired.written} written, ${repaired.deleted} deleted.`] : []),
     `Compared ${name} with ${copy}, in the columns ${columns.join(", ") || "of the key"}.`,
     `Rows: ${equal} equal, ${different} different, ${missing} missing, ${extra} extra.`,
     ...(changing > 0 ? [`Rows that changed meanwhile, and were not compared: ${changing}.`] : []),
-    ...(missing + different > 0
+    ...(missing + different > 0 && !repaired
       ? [`To write the table's rows again, run: moldau connect snapshot ${connector} ${name}`]
       : []),
-    ...(extra > 0 ? ["A snapshot does not remove extra rows. Delete them from the copy."] : []),
+    ...(extra > 0 && !repaired ? ["A snapshot does not remove extra rows. Delete them from the copy."] : []),
+    ...(differences.length > 0 && sink && !repaired
+      ? [`To change only these rows, including the extra ones, run this command with --repair.`]
+      : []),
+    ...(note ? [note] : []),
   ]
     .map(printable)
     .join("\n");

@@ -186,6 +186,8 @@ export interface VerifyRequest {
   readonly sink?: ResolvedConfig | undefined;
   /** Whether to create the sink's table for an empty table. */
   readonly createsTable?: boolean;
+  /** `pending` repairs the sink's table if the sink has that source, and lists the table as pending. `all` always repairs it. */
+  readonly repairs?: "pending" | "all";
   readonly signal: AbortSignal;
   onProgress(this: void, text: string): void;
 }
@@ -206,6 +208,10 @@ export interface Verification {
   readonly rows: Readonly<Record<"equal" | "changing" | RowDifference["kind"], number>>;
   /** At most 100. */
   readonly differences: readonly RowDifference[];
+  /** The rows that a repair has changed before this comparison. */
+  readonly repaired?: Readonly<Record<"written" | "deleted", number>>;
+  /** Why a repair has left the extra rows. */
+  readonly note?: string | undefined;
 }
 
 export interface Replay {
@@ -244,6 +250,8 @@ export interface TaskRuntime {
   snapshot(config: ResolvedConfig, request: SnapshotRequest): Promise<void>;
   /** Compares a table of a source with its copy, while both connectors run. */
   verify(config: ResolvedConfig, request: VerifyRequest): Promise<Verification>;
+  /** The source's tables whose copies a sink lists as pending, because they may differ from their topics. */
+  pendingRepairs(sink: ResolvedConfig): Promise<readonly string[]>;
   /** The format of the records that exist under a capture's prefix, if there are any. */
   formatInTopics(config: ResolvedConfig): Promise<CaptureFormat | undefined>;
   /** Removes all that a stopped capture owns, except for its connector. */

@@ -59,7 +59,9 @@ export interface Jobs {
     sink: Properties | undefined;
     directory: string;
     createsTable?: boolean;
+    repairs?: "pending" | "all";
   }): Verification;
+  pendingRepairs(input: null): string[];
   task(input: TaskPlace & { isPaused: boolean }): void;
 }
 

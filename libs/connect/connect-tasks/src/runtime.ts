@@ -150,6 +150,10 @@ class Runtime implements TaskRuntime {
     return this.run("snapshot", config, request);
   }
 
+  pendingRepairs(sink: ResolvedConfig): Promise<readonly string[]> {
+    return this.run("pendingRepairs", sink, null);
+  }
+
   formatInTopics(config: ResolvedConfig): Promise<CaptureFormat | undefined> {
     return this.run("formatInTopics", config, null);
   }
@@ -163,6 +167,7 @@ class Runtime implements TaskRuntime {
     const secrets = [...(await this.secretsOf(config)), ...(sink ? await this.secretsOf(sink) : [])];
     const directory = await mkdtemp(join(tmpdir(), "moldau-verify-"));
     try {
+      signal.throwIfAborted();
       const thread = this.pool.take();
       signal.addEventListener("abort", () => void thread.end("The verification was canceled."));
       const outcome = await thread.run(

@@ -7,7 +7,7 @@ import {
   type Struct,
   type StructSchema,
 } from "@moldau/connect";
-import { Placeholder, placeholderKey } from "@moldau/connectors-kit";
+import { COPIES_TABLE, Placeholder, placeholderKey } from "@moldau/connectors-kit";
 import { columnMappers } from "./column-mappers";
 import type { ChangeCaptureConfig } from "./config";
 import { anyOf, includedNames, keyColumnFilters, type NameFilter, snapshotOverrides } from "./filters";
@@ -89,6 +89,8 @@ export class ChangeCapture {
   /** It runs regular expressions, so keep the result for each table. */
   captures(table: TableId): boolean {
     if (this.isSignalTable(table)) return true;
+    // It describes this database as the target of a copy, and the next copy's target has its own.
+    if (table.name === COPIES_TABLE) return false;
     const { includes, options } = this;
     const family = [table, ...(table.ancestors ?? [])];
     const tested = (subject: string) => (this.hasIncludeList(subject) ? [table] : family);

@@ -1,5 +1,6 @@
 export * from "./cascades";
 export * from "./comparable-text";
+export * from "./copies-table";
 export * from "./database-tls";
 export { forEachLimited } from "@moldau/timers";
 export * from "./connector-http";

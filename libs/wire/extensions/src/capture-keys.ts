@@ -22,6 +22,9 @@ const REJECTED = [
   "unavailable.value.handling.mode=placeholder",
 ];
 
+/** In a JDBC sink, it names the capture from which the worker repairs the sink's tables. */
+export const SOURCE_CONNECTOR_KEY = "source.connector";
+
 export function isCapture(config: Keys): boolean {
   return config.capture?.trim().toLowerCase() === "true";
 }

@@ -10,7 +10,7 @@ import {
 } from "@moldau/admin-kit";
 import { type Session, sourceKeys, table, tableList, usageError } from "@moldau/admin-kit";
 import { asCapture, type CaptureFormat, convertersOf, isCapture } from "@moldau/extensions";
-import { rejectedByCapture, replacedByCapture } from "@moldau/extensions";
+import { rejectedByCapture, replacedByCapture, SOURCE_CONNECTOR_KEY } from "@moldau/extensions";
 import { connectorPath } from "@moldau/http-client";
 import { optional, problemsOf } from "../requests";
 import {
@@ -169,6 +169,11 @@ export async function adopt(call: CaptureCall): Promise<void> {
     await store(call, config);
     for (const key of replacedByCapture(stored)) await note(session, `Changed ${key} to ${(config as Config)[key]}`);
   }
+  const sink = await sinkOfCopy(api, name, stored["topic.prefix"]);
+  if (sink?.["insert.mode"] === "upsert" && sink[SOURCE_CONNECTOR_KEY] === undefined) {
+    await api.call("PUT", `${connectorPath(sink.name!)}/config`, { ...sink, [SOURCE_CONNECTOR_KEY]: name });
+    await note(session, `Set ${SOURCE_CONNECTOR_KEY} in ${sink.name}`);
+  }
   await report(call, name, `${name} is a capture. Its topics are compacted, and it keeps them equal to their tables.`);
 }
 
@@ -226,8 +231,8 @@ export async function show(call: CaptureCall): Promise<void> {
 export async function remove(call: CaptureCall): Promise<void> {
   const { session, api, options } = call;
   const { name, topic_prefix: prefix } = await find(call);
-  const sink = name === `${prefix}-source` ? await configOf(api, `${prefix}-sink`) : undefined;
-  const isCopy = sink?.["topics.regex"] === `${prefix}\\..+`;
+  const sink = await sinkOfCopy(api, name, prefix);
+  const isCopy = sink !== undefined;
   if (isCopy) await removeSink(call, sink.name!);
   type Removal = Record<"released" | "topics" | "warnings", string[]>;
   const query = `keepTopics=${Boolean(options.keepTopics)}&force=${Boolean(options.force)}`;
@@ -250,6 +255,12 @@ export async function remove(call: CaptureCall): Promise<void> {
     data: { name, ...removal },
     text: () => `Removed the capture ${name}, with ${parts.join(", ")}.`,
   });
+}
+
+/** Undefined unless `moldau connect copy` has created both connectors. */
+async function sinkOfCopy(api: WorkerApi, name: string, prefix: string | undefined): Promise<Config | undefined> {
+  const sink = name === `${prefix}-source` ? await configOf(api, `${prefix}-sink`) : undefined;
+  return sink?.["topics.regex"] === `${prefix}\\..+` ? sink : undefined;
 }
 
 /** Its offsets would be wrong for the topics of a later copy with this name. */

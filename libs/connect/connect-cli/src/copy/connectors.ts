@@ -1,7 +1,7 @@
 // Completes the plan of a copy for the worker at hand, and creates the connectors that are missing.
 import { CliError, type Session } from "@moldau/admin-kit";
 import { asCapture, type CaptureFormat, convertersOf, isCapture, isConverterKey } from "@moldau/extensions";
-import { rejectedByCapture, replacedByCapture } from "@moldau/extensions";
+import { rejectedByCapture, replacedByCapture, SOURCE_CONNECTOR_KEY } from "@moldau/extensions";
 import { connectorPath } from "@moldau/http-client";
 import { capturesOf, differingKey } from "../capture/actions";
 import { note } from "../capture/waiting";
@@ -22,9 +22,12 @@ export interface Wishes {
 
 function configsOf({ plan, given }: Wishes, as: { isCapture: boolean; format: CaptureFormat }): Sides<Config> {
   const converters = convertersOf(as.format);
+  const { "insert.mode": insertMode, "pk.mode": keyMode } = { ...plan.sink, ...given.sink } as Keys;
+  const isRepaired = as.isCapture && insertMode === "upsert" && keyMode !== "kafka";
+  const origin = isRepaired && { [SOURCE_CONNECTOR_KEY]: given.source.name ?? plan.source.name };
   return {
     source: { ...(as.isCapture ? asCapture(plan.source) : plan.source), ...converters, ...given.source },
-    sink: { ...plan.sink, ...converters, ...given.sink },
+    sink: { ...plan.sink, ...origin, ...converters, ...given.sink },
   };
 }
 

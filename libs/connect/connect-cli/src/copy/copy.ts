@@ -1,6 +1,6 @@
 // `moldau connect copy`. Running it again continues to watch and verify the same connectors.
 import { join } from "node:path";
-import { parseConfigs, parseDatabaseUrl, plural, type Session, table } from "@moldau/admin-kit";
+import { parseConfigs, parseDatabaseUrl, plural, type Session, table, usageError } from "@moldau/admin-kit";
 import { type CaptureFormat, isCapture } from "@moldau/extensions";
 import { connectorPath } from "@moldau/http-client";
 import { Progress, type TableProgress } from "../capture/progress";
@@ -21,6 +21,7 @@ export interface CopyOptions {
   readonly format?: CaptureFormat;
   readonly print?: string | true;
   readonly wait: boolean;
+  readonly repair?: boolean;
 }
 
 interface Copy {
@@ -28,11 +29,13 @@ interface Copy {
   readonly api: WorkerApi;
   readonly source: Config;
   readonly sink: Config;
+  readonly repairs: boolean;
 }
 
 interface TableResult {
   readonly name: string;
   readonly rows?: Verification["rows"];
+  readonly repaired?: Verification["repaired"] | undefined;
   /** Absent if the copy equals the table. */
   readonly problem?: string | undefined;
 }
@@ -46,12 +49,11 @@ export async function copy(
 ): Promise<void> {
   const { env } = session.terminal;
   const wanted = options.table ?? [];
-  const plan = planCopy({
-    source: parseDatabaseUrl(urls.source, "source", env),
-    target: parseTarget(urls.target, env),
-    name: options.name,
-    tables: wanted,
-  });
+  const [origin, target] = [parseDatabaseUrl(urls.source, "source", env), parseTarget(urls.target, env)];
+  const repairs = options.repair ?? false;
+  if (repairs && (target.kind === "files" || options.print !== undefined || !options.wait))
+    throw usageError("--repair needs a database as the target, and cannot be combined with --print or --no-wait");
+  const plan = planCopy({ source: origin, target, name: options.name, tables: wanted });
   const given = { source: parseConfigs(options.sourceConfig ?? []), sink: parseConfigs(options.sinkConfig ?? []) };
   const wishes = { plan, given, format: options.format };
   if (options.print !== undefined)
@@ -65,17 +67,20 @@ export async function copy(
   await note(session, "Waiting for the snapshot, which starts when the source's open transactions have ended");
   const { tables: statuses, table_count: count } = await untilRead({ session, api }, source.name, [sink.name]);
   if (count > statuses.length) await note(session, `warning: only ${statuses.length} of ${count} tables are verified`);
-  const tables = await verifyAll({ session, api, source, sink }, statuses);
+  const tables = await verifyAll({ session, api, source, sink, repairs }, statuses);
   for (const name of wanted.filter(
     (each) => !tables.some(({ name }) => `.${name}`.toLowerCase().endsWith(`.${each.toLowerCase()}`)),
   ))
     tables.push({ name, problem: "not copied: The source has no such table." });
   const equal = tables.filter(({ problem }) => problem === undefined).length;
   if (equal < tables.length) session.exitCode = 1;
-  const rows = tables.map(({ name, rows, problem = "equal" }) => [
+  const rows = tables.map(({ name, rows, repaired, problem = "equal" }) => [
     printable(name),
     rows && rows.equal + rows.changing,
-    printable(problem),
+    printable(problem) +
+      (repaired?.written || repaired?.deleted
+        ? ` (repaired: ${repaired.written} written, ${repaired.deleted} deleted)`
+        : ""),
   ]);
   await session.print({
     data: { ...names, tables },
@@ -124,7 +129,7 @@ async function verifyAll(run: Copy, statuses: readonly TableStatus[]): Promise<T
 }
 
 async function verify(
-  { session, api, source, sink }: Copy,
+  { session, api, source, sink, repairs }: Copy,
   { name, state, detail }: TableStatus,
   show: (detail: string) => Promise<void>,
 ): Promise<TableResult> {
@@ -132,7 +137,7 @@ async function verify(
   const start = () =>
     runVerification(
       { session, api },
-      { connector: source.name, table: name, sink: sink.name, isCopy: true },
+      { connector: source.name, route: repairs ? "repairs" : "copies", table: name, sink: sink.name },
       async (progress) => {
         for (const each of [source, sink]) await runningStatus(api, each.name);
         const written =
@@ -144,11 +149,11 @@ async function verify(
     );
   const result = await whenAdmitted(session, start, show);
   if (result.state === "FAILED") return { name, problem: `not verified: ${result.message}` };
-  const { rows, differences } = result;
+  const { rows, differences, repaired, note: reason } = result;
   const problem = `${rows.different} different, ${rows.missing} missing, ${rows.extra} extra; see moldau connect verify ${source.name} ${name} --sink ${sink.name}`;
-  if (differences.length > 0) return { name, rows, problem };
+  if (differences.length > 0) return { name, rows, repaired, problem: reason ? `${problem}. ${reason}` : problem };
   // The comparison reads only this table's events, and does not see that those of another table replace them.
-  return { name, rows, problem: state === "STALE" && isCapture(source) ? `stale: ${detail}` : undefined };
+  return { name, rows, repaired, problem: state === "STALE" && isCapture(source) ? `stale: ${detail}` : undefined };
 }
 
 /** The worker runs few verifications at once, and that of an interrupted command lasts for another minute. */

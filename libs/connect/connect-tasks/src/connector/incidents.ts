@@ -1,9 +1,10 @@
 import { createWorkloadReporter, type WorkloadReporter } from "@moldau/client";
+import type { Log } from "@moldau/connect";
 import type { Connector } from "./connector";
 
 /** Stores the incidents of a task in its connector's record, as the worker's principal. */
-export function storeIncidents({ name, common, scope }: Connector): WorkloadReporter {
-  const { worker, log, redact } = scope;
+export function storeIncidents({ name, common, scope }: Connector, log: Log = scope.log): WorkloadReporter {
+  const { worker, redact } = scope;
   const reporter = createWorkloadReporter({
     client: worker.client,
     workload: { kind: "connector", name, service: worker.groupId },

@@ -10,7 +10,7 @@ import { transactionalIdOf } from "../source/commits";
 import { runSource } from "../source/source-loop";
 import { describePlugin } from "../thread/plugins";
 import type { Scope } from "../thread/scope";
-import { verify } from "../verify/verify";
+import { pendingRepairs, verifyOrRepair } from "../verify/repair";
 import { dryRun } from "./dry-run";
 import { alterOffsets, listOffsets, resetOffsets } from "./offsets";
 import { replay } from "./replay";
@@ -37,7 +37,8 @@ const runners: { readonly [N in JobName]: Runner<N> } = {
   alterOffsets: withConnector(alterOffsets),
   resetOffsets: withConnector(resetOffsets),
   snapshot: withConnector(snapshot),
-  verify: withConnector(verify),
+  verify: withConnector(verifyOrRepair),
+  pendingRepairs: withConnector(pendingRepairs),
   formatInTopics: withConnector(formatInTopics),
   removeCapture: withConnector(removeCapture),
   replay,

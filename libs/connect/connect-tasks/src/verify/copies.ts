@@ -18,6 +18,8 @@ import type { Entry, Place, Settle } from "./row-files";
 
 export interface Copy {
   readonly name: string;
+  /** The name of the sink's table. */
+  readonly table?: string;
   readonly columns: readonly string[];
   readonly settle?: Settle;
   create?(): Promise<void>;
@@ -130,16 +132,33 @@ export function checkSink(sink: Connector, topic: string): void {
   if (!readsTopic(common, topic)) throw new ConfigError(`The connector ${name} does not read the topic ${topic}.`);
 }
 
+type Connectors = Record<"source" | "sink", Connector>;
+
+function throughTransforms(sink: Connector, records: readonly ConnectRecord[]): SinkRecord[] {
+  return records.flatMap((record) => {
+    const result = sink.transform(placed(record, record.topic));
+    return result ? placed(result, record.topic) : [];
+  });
+}
+
+/** The records as the sink's task would get them. */
+export async function receivedBy(
+  { source, sink }: Connectors,
+  records: readonly ConnectRecord[],
+): Promise<SinkRecord[]> {
+  return throughTransforms(sink, await throughConverters(records, { source, reader: sink }));
+}
+
 /** The rows bypass the converters, which may lose their types, unless those change the names of fields. */
-export async function tableCopy({ source, sink }: Record<"source" | "sink", Connector>, sample: Sample): Promise<Copy> {
+export async function tableCopy(
+  { source, sink }: Connectors,
+  sample: Sample,
+  { withLocators = false } = {},
+): Promise<Copy> {
   const { plugin, name, scope } = sink;
   const convert = (records: readonly ConnectRecord[]) => throughConverters(records, { source, reader: sink });
   const keepsNames = namesIn((await convert([sample.transformed]))[0]!) === namesIn(sample.transformed);
-  const transform = (records: readonly ConnectRecord[]): SinkRecord[] =>
-    records.flatMap((record) => {
-      const result = sink.transform(placed(record, record.topic));
-      return result ? placed(result, record.topic) : [];
-    });
+  const transform = (records: readonly ConnectRecord[]) => throughTransforms(sink, records);
   const receive = async (records: readonly ConnectRecord[]) => transform(keepsNames ? records : await convert(records));
   const [first] = await receive([sample.transformed]);
   if (first === undefined) throw new ConfigError(`The connector ${name} filters out the table's first row.`);
@@ -149,16 +168,17 @@ export async function tableCopy({ source, sink }: Record<"source" | "sink", Conn
   const read = readerOf(sink, sample);
   return {
     name: `the table ${reader.name} of ${name}`,
+    table: reader.name,
     columns: reader.columns,
     async create() {
-      const [example] = transform(await convert([sample.transformed]));
+      const [example] = await receivedBy({ source, sink }, [sample.transformed]);
       // Without a schema, the sink takes the types from real values.
       if (example?.valueSchema) await reader.create?.(example);
     },
     rowsOf: async (records) => reader.rowsOf(await receive(records)),
     keysOf: async (records) => reader.keysOf(withoutTruncation(transform(await read(records)))),
     async *entries() {
-      for await (const rows of reader.rows()) yield rows.map((row) => ({ side: "copy", ...row }));
+      for await (const rows of reader.rows({ withLocators })) yield rows.map((row) => ({ side: "copy", ...row }));
     },
   };
 }

@@ -14,6 +14,11 @@ export interface Entry {
   /** Absent for a deletion. */
   readonly cells?: ComparableRow["cells"] | undefined;
   readonly place?: Place;
+  readonly locator?: string;
+}
+
+export interface Difference extends Pick<RowDifference, "kind" | "key"> {
+  readonly locator: string | undefined;
 }
 
 /** Replaces a short cell of the copy that stood for a value that was not known yet. */
@@ -25,11 +30,13 @@ export interface CompareOptions {
   readonly hasOneRowPerKey?: boolean;
   /** Called for every key that differs, also beyond the listed ones, or that only a truncate event has removed. */
   readonly onDifference?: ((key: string) => void) | undefined;
+  /** Gets all rows that differ, some at a time. */
+  readonly onDifferences?: ((differences: readonly Difference[]) => Promise<void>) | undefined;
 }
 
 /** A value, or the digest of a long one. */
 type Cell = string | null | readonly [number, number];
-type Item = readonly [key: string, side: number, cells: readonly Cell[] | null, place: Place | null];
+type Item = readonly [key: string, side: number, cells: readonly Cell[] | null, place: Place | null, locator?: string];
 
 interface Sides {
   table: Item | undefined;
@@ -40,6 +47,7 @@ interface Sides {
 
 const SIDES = { table: 0, copy: 1, event: 2 } as const;
 const DIFFERENCES_MAX = 100;
+const DIFFERENCES_AT_ONCE = 500;
 /** A longer value would take more space than its digest. */
 const CELL_LENGTH_MAX = 24;
 
@@ -80,7 +88,10 @@ export class RowFiles {
 
   add(entries: readonly Entry[]): Promise<void> {
     return this.files.add(
-      entries.map(({ key, side, cells, place }) => [key, SIDES[side], cells?.map(shorten) ?? null, place ?? null]),
+      entries.map(({ key, side, cells, place = null, locator }): Item => {
+        const item = [key, SIDES[side], cells?.map(shorten) ?? null, place] as const;
+        return locator === undefined ? item : [...item, locator];
+      }),
     );
   }
 
@@ -92,12 +103,13 @@ export class RowFiles {
   async compare(
     columns: readonly string[],
     onProgress: (keys: number) => void,
-    { settle = (cell) => cell, hasOneRowPerKey = false, onDifference }: CompareOptions = {},
+    { settle = (cell) => cell, hasOneRowPerKey = false, onDifference, onDifferences }: CompareOptions = {},
   ): Promise<Pick<Verification, "rows" | "differences">> {
     const rows = { equal: 0, changing: 0, missing: 0, extra: 0, different: 0 };
     const isSame = (wanted: Cell, found: Cell, index: number): boolean =>
       isSameCell(wanted, found) || (typeof found === "string" && isSameCell(wanted, shorten(settle(found, index))));
     const differences: RowDifference[] = [];
+    const unreported: Difference[] = [];
     for await (const part of this.files.fold(withItem)) {
       for (const [key, { table, copy, hasEvent, tableRows }] of part) {
         const [wanted, found] = [table?.[2], isBefore(copy?.[3], this.truncation) ? undefined : copy?.[2]];
@@ -110,6 +122,7 @@ export class RowFiles {
         rows[hasEvent && kind !== "equal" ? "changing" : kind]++;
         if (!hasEvent && kind !== "equal") {
           onDifference?.(key);
+          if (onDifferences) unreported.push({ kind, key, locator: copy?.[4] });
           if (differences.length < DIFFERENCES_MAX) differences.push({ kind, key, columns: differing });
         }
         if (!hasOneRowPerKey || tableRows < 2) continue;
@@ -117,8 +130,10 @@ export class RowFiles {
         if (!hasEvent && kind !== "missing" && differences.length < DIFFERENCES_MAX)
           differences.push({ kind: "missing", key, columns: [] });
       }
+      if (unreported.length >= DIFFERENCES_AT_ONCE) await onDifferences!(unreported.splice(0));
       onProgress(part.size);
     }
+    if (unreported.length > 0) await onDifferences!(unreported);
     return { rows, differences: differences.sort((a, b) => a.key.localeCompare(b.key, "en", { numeric: true })) };
   }
 }

@@ -7,13 +7,13 @@ import { isDeepStrictEqual } from "node:util";
 import { ConfigError, formatJson, type Position, type TableReader } from "@moldau/connect";
 import { incidentKeyOf } from "@moldau/problems";
 import type { Verification } from "../api";
-import { type Connector, openConnector } from "../connector/connector";
+import type { Connector } from "../connector/connector";
 import { partitionName, partitionsOf, type Range, rangesOf, readRanges } from "../connector/topics";
 import { openTable } from "../jobs/snapshot";
 import type { InputOf } from "../messages";
 import { isState, OffsetStore } from "../source/offset-store";
 import { canBeRead, checkSink, type Copy, type Sample, TableChangedError, tableCopy, topicCopy } from "./copies";
-import { type Entry, RowFiles } from "./row-files";
+import { type Difference, type Entry, RowFiles } from "./row-files";
 
 export interface CompareOptions {
   readonly table: TableReader;
@@ -28,9 +28,10 @@ export interface CompareOptions {
   untilStored(this: void, isReached: (offset: Position) => boolean): Promise<void>;
   /** Called before either side is read. */
   onRanges?(ranges: readonly Range[]): void;
-  /** Replaces the comparison with a topic as it is. */
+  /** Replaces the comparison with the topic, or the sink's table, as it is. */
   copyOf?(sample: Sample): Promise<Copy>;
   readonly onDifference?: (key: string) => void;
+  readonly onDifferences?: (differences: readonly Difference[]) => Promise<void>;
   onProgress(this: void, activity: string, rows: number): void;
 }
 
@@ -39,20 +40,22 @@ const STALL_MS = 60_000;
 /** By then, a sink has tried a bad record again, and has resolved its incident if the cause is gone. */
 const BLOCKED_MS = 20_000;
 
-export async function verify(
+/** For a comparison outside the source's task. */
+export async function optionsOfJob(
   source: Connector,
-  { table: name, sink, directory, createsTable }: InputOf<"verify">,
-): Promise<Verification> {
+  { table: name, directory, createsTable }: InputOf<"verify">,
+  sink: Connector | undefined,
+): Promise<CompareOptions> {
   const { scope } = source;
-  return compare(source, {
+  return {
     table: await openTable(source, name),
     name,
-    sink: sink && (await openConnector(sink, scope)),
+    sink,
     directory,
     createsTable,
     untilStored: (isReached) => untilCaptured(source, isReached),
     onProgress: (activity, rows) => scope.emit({ type: "progress", text: `${activity}: ${rows} rows` }),
-  });
+  };
 }
 
 export async function compare(source: Connector, options: CompareOptions): Promise<Verification> {
@@ -75,9 +78,8 @@ export async function compare(source: Connector, options: CompareOptions): Promi
   const before = await caughtUp();
   options.onRanges?.(before);
   if (options.sink) await untilWritten(options.sink, before);
-  const copy = await (sink
-    ? tableCopy({ source, sink }, sample)
-    : (options.copyOf?.(sample) ?? topicCopy(source, sample)));
+  const copy = await (options.copyOf?.(sample) ??
+    (sink ? tableCopy({ source, sink }, sample) : topicCopy(source, sample)));
   if (options.createsTable && sample.original === table.example) await copy.create?.();
 
   const files = new RowFiles(options.directory);
@@ -119,6 +121,7 @@ export async function compare(source: Connector, options: CompareOptions): Promi
       settle: copy.settle,
       hasOneRowPerKey: sink !== undefined,
       onDifference: options.onDifference,
+      onDifferences: options.onDifferences,
     })),
   };
 }

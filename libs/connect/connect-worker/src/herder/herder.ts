@@ -11,6 +11,7 @@ import { defaultsOf, withRelease } from "../state/connector-release";
 import { StatusKey } from "../state/status-state";
 import { WorkerStore } from "../state/worker-store";
 import { ConnectorSupervisor } from "./connector-supervisor";
+import { CopyRepairs } from "./copy-repairs";
 import { Leadership } from "./leadership";
 import { LocalTasks } from "./local-tasks";
 import type { Services } from "./services";
@@ -34,6 +35,7 @@ export class Herder implements Services {
   /** Rejects when the worker cannot continue. */
   readonly failed: Promise<never>;
   readonly supervisors: Map<string, ConnectorSupervisor> = new Map();
+  private readonly repairs = new CopyRepairs(this);
   private fail!: (error: Error) => void;
   private started: Promise<void> | undefined;
   private stopped: Promise<void> | undefined;
@@ -117,6 +119,7 @@ export class Herder implements Services {
 
   private async shutDown(): Promise<void> {
     this.standbyGate.stop();
+    this.repairs.stop();
     await this.group.leave(async () => {
       for (const supervisor of this.supervisors.values()) supervisor.close({ isFinal: true });
       this.supervisors.clear();
@@ -163,6 +166,7 @@ export class Herder implements Services {
   private supervise(): void {
     if (this.stopped !== undefined) return;
     const { connectors } = this.store.config;
+    this.repairs.update();
     for (const [name, supervisor] of this.supervisors) {
       if (this.group.isLeader && connectors.has(name)) continue;
       supervisor.close({ isFinal: false });

@@ -86,7 +86,7 @@ export class StandbyGate {
 }
 
 /** Apache Kafka and release 0.4 have no standbys that could be asked. */
-function unlessUnsupported(error: unknown): MirrorResponse {
+export function unlessUnsupported(error: unknown): MirrorResponse {
   const { UNSUPPORTED_VERSION, INVALID_REQUEST, CLUSTER_AUTHORIZATION_FAILED } = KafkaError;
   if (!hasCode(error, UNSUPPORTED_VERSION, INVALID_REQUEST, CLUSTER_AUTHORIZATION_FAILED)) throw error;
   return { mirrors: [] };

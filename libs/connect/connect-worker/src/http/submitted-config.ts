@@ -1,6 +1,7 @@
 // The checks of a configuration that a caller has sent.
 import type { ConfigProblem, Properties } from "@moldau/connect";
 import type { ResolvedConfig, ValidatedKey, Validation } from "@moldau/connect-tasks";
+import { SOURCE_CONNECTOR_KEY } from "@moldau/extensions";
 import { HttpError } from "@moldau/services-kit";
 import { pluginOf } from "../herder/services";
 import { shareCredentials } from "../security/connector-credentials";
@@ -21,6 +22,9 @@ export interface Submitted {
 export async function submit({ herder, permissions }: Call, given: Properties): Promise<Submitted> {
   const name = given.name ?? "";
   await permissions.require("alter", name);
+  // A repair reads that connector's database with its credentials, and writes the rows to this one's.
+  const source = given[SOURCE_CONNECTOR_KEY]?.trim();
+  if (source) await permissions.require("alter", source);
   const stored = herder.store.config.connectors.get(name)?.config ?? {};
   const unmasked = unmaskConfig(given, stored, await herder.runtime.secretKeys(stored));
   if (unmasked.problem) return { config: given, resolved: { properties: given }, problems: [unmasked.problem] };

@@ -1,6 +1,6 @@
 // Incremental snapshots, and comparisons of tables with their copies. Kafka has neither.
 import { randomUUID } from "node:crypto";
-import type { ResolvedConfig, Verification } from "@moldau/connect-tasks";
+import type { ResolvedConfig, Verification, VerifyRequest } from "@moldau/connect-tasks";
 import { HttpError } from "@moldau/services-kit";
 import { type Call, connectorOf, type WorkerRoute } from "../http/call";
 import { settingsBody } from "../http/request-bodies";
@@ -30,7 +30,13 @@ export function tableRoutes(): WorkerRoute[] {
       method: "POST",
       path: "/connectors/:connector/copies",
       needs: "alter",
-      handle: (call) => startVerification(call, runs, { createsTable: true }),
+      handle: (call) => startVerification(call, runs, { createsTable: true, repairs: "pending" }),
+    },
+    {
+      method: "POST",
+      path: "/connectors/:connector/repairs",
+      needs: "alter",
+      handle: (call) => startVerification(call, runs, { createsTable: true, repairs: "all" }),
     },
     { method: "GET", path: `${path}/:id`, needs: "alter", handle: (call) => showVerification(call, runs) },
   ];
@@ -53,7 +59,11 @@ async function snapshot(call: Call): Promise<unknown> {
 }
 
 /** Verifications run on the leader, where the requests to any worker find them. */
-async function startVerification(call: Call, runs: Map<string, Run>, { createsTable = false } = {}): Promise<unknown> {
+async function startVerification(
+  call: Call,
+  runs: Map<string, Run>,
+  changes: Pick<VerifyRequest, "createsTable" | "repairs"> = {},
+): Promise<unknown> {
   const { name } = connectorOf(call);
   const { table, sink: sinkName } = settingsBody(call.body);
   if (typeof table !== "string" || (sinkName !== undefined && typeof sinkName !== "string")) {
@@ -62,6 +72,8 @@ async function startVerification(call: Call, runs: Map<string, Run>, { createsTa
       'The request must have the form {"table": "public.orders"}, and may name a connector in "sink".',
     );
   }
+  if (changes.repairs === "all" && sinkName === undefined)
+    throw new HttpError(400, 'A repair needs the connector of the copy in "sink". A snapshot repairs a topic.');
   await call.herder.leadership.confirm();
   const [source, sink] = [
     await usableConfig(call, name),
@@ -81,7 +93,7 @@ async function startVerification(call: Call, runs: Map<string, Run>, { createsTa
   const run: Run = { connector: name, lease, view: { state: "RUNNING", progress: "Connecting" } };
   runs.set(id, run);
   const onProgress = (progress: string): void => void (run.view = { state: "RUNNING", progress });
-  call.herder.runtime.verify(source, { table, sink, createsTable, signal: cancel.signal, onProgress }).then(
+  call.herder.runtime.verify(source, { table, sink, ...changes, signal: cancel.signal, onProgress }).then(
     (result) => (run.view = { state: "COMPLETE", ...result }),
     ({ message }: Error) => (run.view = { state: "FAILED", message }),
   );

@@ -1,7 +1,7 @@
 import type { ConfigDefinition, ConfigOf } from "../config/definition";
 import type { SinkRecord, TopicPartition } from "../data/record";
 import type { ConnectorDescription, Context, TaskContext } from "./context";
-import type { CopyReader } from "./tables";
+import type { CopyReader, CopyRepair } from "./tables";
 
 /** The offset of the next record to read. The topic is the `originalTopic` of the records. */
 export interface PartitionOffset extends TopicPartition {
@@ -101,6 +101,8 @@ export interface SinkConnector<D extends ConfigDefinition = ConfigDefinition> ex
   start(context: SinkContext<ConfigOf<D>>): Promise<SinkTask> | SinkTask;
   /** For a sink of tables. It opens the table for `sample`, to compare those of `fields` that it writes. @throws ConfigError */
   openCopy?(context: Context<ConfigOf<D>>, sample: SinkRecord, fields: readonly string[]): Promise<CopyReader>;
+  /** For a sink with `openCopy` whose tables can be repaired. */
+  openRepair?(context: SinkContext<ConfigOf<D>>): Promise<CopyRepair>;
   /**
    * For a sink that keeps offsets in the target (KIP-875). It is called while the connector is stopped, before the
    * offsets of these partitions are changed. Without `partitions`, all offsets are reset.

@@ -35,6 +35,8 @@ export interface TableReader {
 export interface ComparableRow {
   readonly key: string;
   readonly cells: readonly (string | null)[];
+  /** Identifies a row of a copy for `CopyRepair.delete`. */
+  readonly locator?: string;
 }
 
 /** Reads the table that a sink writes, and changes none of its rows. */
@@ -42,12 +44,41 @@ export interface CopyReader {
   readonly name: string;
   /** The names of the cells. */
   readonly columns: readonly string[];
-  rows(): AsyncIterable<readonly ComparableRow[]>;
+  rows(options?: { readonly withLocators?: boolean }): AsyncIterable<readonly ComparableRow[]>;
   /** The rows that the table would have for these records. */
   rowsOf(records: readonly SinkRecord[]): Promise<readonly ComparableRow[]>;
   /** The keys of the rows that these records write or delete. */
   keysOf(records: readonly SinkRecord[]): Promise<readonly string[]>;
   /** Creates the table if it is missing, as the sink would for this record, but without its row. */
   create?(example: SinkRecord): Promise<void>;
+  close(): Promise<void> | void;
+}
+
+/**
+ * Changes the tables that a sink writes, beside its running tasks. `mayCommit` is asked last in a transaction, when no task can
+ * change its rows before the commit.
+ */
+export interface CopyRepair {
+  /** The source's tables whose copies may differ from their topics, as after a failover. */
+  pendingTables(): Promise<string[]>;
+  /** Makes a table pending for a user. @throws ConfigError if the sink's settings allow no repair */
+  request(table: string): Promise<void>;
+  /** Call it before each comparison of a source's table. */
+  begin(
+    table: string,
+    options: { readonly isRequested: boolean },
+  ): Promise<{
+    readonly isPending: boolean;
+    /** A clause, if the rows that only the copy has may belong to another writer. */
+    readonly keepsExtraRowsBecause: string | undefined;
+    /** The table is no longer pending. It returns false instead if the sink has left out changes meanwhile. */
+    end(this: void, result: { readonly hasExtraRows: boolean }): Promise<boolean>;
+  }>;
+  /** Creates or extends the table, as the sink would for this record. */
+  adapt(example: SinkRecord): Promise<void>;
+  /** Returns the cause if some rows were not written because other rows still have their unique values. */
+  write(records: readonly SinkRecord[], mayCommit: () => Promise<boolean>): Promise<string | undefined>;
+  /** `table` is the name of a `CopyReader`. */
+  delete(table: string, locators: readonly string[], mayCommit: () => Promise<boolean>): Promise<void>;
   close(): Promise<void> | void;
 }

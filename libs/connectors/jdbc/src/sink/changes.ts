@@ -43,6 +43,8 @@ export interface Change {
   /** Of its record. */
   readonly position: PartitionOffset;
   readonly event: Struct | undefined;
+  /** The `source` of its event, or what a capture's tombstone has of it. */
+  readonly source?: Struct | undefined;
   readonly valueSchema: Schema | undefined;
   /** The foreign keys whose actions the event has set off, if the source names them. */
   readonly cascades: readonly ForeignKey[] | undefined;
@@ -73,6 +75,11 @@ export const rowIdOf = ({ table, keys }: Change): string => formatJson([table, .
 export function isFromMysql({ event }: Pick<Change, "event">): boolean {
   const connector = event && (event.source as Struct).connector;
   return connector === "mysql" || connector === "mariadb";
+}
+
+/** The qualified name of the source's table. */
+export function sourceTableOf({ source }: Change): string | undefined {
+  return source && `${(source.schema ?? source.db) as string}.${source.table as string}`;
 }
 
 export function rowBefore({ event, valueSchema, keys }: Change): readonly FieldValue[] {
@@ -160,6 +167,7 @@ function originOf(record: SinkRecord, event: Struct | undefined, settings: SinkS
     table: tableOf(record, source ? { source } : event, settings),
     position: { topic, partition, offset },
     event,
+    source: source ?? (event?.source as Struct | undefined),
     valueSchema,
     // With a fixed table.name.format, the copies of other tables are unknown.
     cascades: cascades?.every(({ table, parent, isOwn }) => isOwn || table !== parent) ? cascades : undefined,

@@ -87,6 +87,12 @@ export const sinkKeys = {
     documentation:
       "After a failover, keeps the former cluster from writing to the database. The default is true with `constraint.handling.mode=source`.",
   },
+  "source.connector": {
+    type: "string",
+    importance: "low",
+    documentation:
+      "The capture whose tables the sink copies. The worker then repairs them after a failover, and a rejected row stops only its table.",
+  },
   "fields.whitelist": {
     type: "list",
     default: [],

@@ -2,6 +2,7 @@ import { ConfigError, type ConfigOf, type Context, defineSink, type TopicPartiti
 import { keepsFormerDefault } from "@moldau/connectors-kit";
 import { type ConnectionContext, ignoredConnectionKeys, withDatabase } from "../database/connect";
 import { openCopy } from "../verify/copy-reader";
+import { openRepair } from "../verify/copy-repair";
 import { sinkKeys, type SinkSettings } from "./config";
 import { rewindProgress } from "./constraints/progress-table";
 import { PERMISSION_REMEDY } from "./reports";
@@ -31,6 +32,7 @@ export const jdbcSink = defineSink({
   start: (context) => new JdbcSinkTask(context, settingsOf(context)),
   alterOffsets: (context, partitions) => alterOffsets(context, partitions),
   openCopy: (context, ...table) => openCopy(context, settingsOf(context), ...table),
+  openRepair: (context) => openRepair(context, settingsOf(context)),
 });
 
 const debeziumKeys = {
@@ -55,6 +57,7 @@ export const debeziumSink = defineSink({
   start: (context) => new JdbcSinkTask(context, debeziumSettings(context)),
   alterOffsets: (context, partitions) => alterOffsets(context, partitions),
   openCopy: (context, ...table) => openCopy(context, debeziumSettings(context), ...table),
+  openRepair: (context) => openRepair(context, debeziumSettings(context)),
 });
 
 /** Most sinks keep no progress in their database, so the offsets can be changed while that is down. */
@@ -91,6 +94,11 @@ async function validate(context: ConnectionContext, settings: SinkSettings): Pro
   if (keyMode === "kafka" && keyFields.length !== 0 && keyFields.length !== 3) {
     throw new ConfigError("With pk.mode=kafka, pk.fields names three columns: topic, partition and offset.", {
       key: "pk.fields",
+    });
+  }
+  if (settings["source.connector"] && (insertMode !== "upsert" || keyMode === "kafka")) {
+    throw new ConfigError("source.connector needs insert.mode=upsert, and the table's key in pk.mode.", {
+      key: "source.connector",
     });
   }
   const key = "constraint.handling.mode";

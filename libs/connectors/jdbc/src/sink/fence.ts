@@ -1,20 +1,18 @@
 // After a failover, the former primary may still run the connector, or start it again, and would write old rows over new ones.
 // A sink that has moved to another cluster therefore lists the former clusters in the target, and each transaction looks for
 // its own cluster in that list. The table exists only after the first takeover.
-import { errorKindOf, RetriableError, type SinkContext, type WritingCluster } from "@moldau/connect";
+import { type Context, errorKindOf, RetriableError, type WritingCluster } from "@moldau/connect";
 import type { ColumnType, Database } from "../database/database";
 
 const TABLE = "moldau_fences";
 const TEXT: ColumnType = { kind: "string" };
 
-type Owner = Pick<SinkContext<unknown>, "connectorName" | "log" | "writingCluster">;
+type Owner = Pick<Context<unknown>, "connectorName" | "log">;
 
 /** It lasts as long as its connection, so a fenced task that retries learns of a new term. */
 export class Fence {
-  /** Call it outside a transaction. Undefined for a cluster that cannot have a standby. */
-  static async open(database: Database, owner: Owner): Promise<Fence | undefined> {
-    const cluster = await owner.writingCluster?.();
-    if (cluster === undefined) return undefined;
+  /** Call it outside a transaction. */
+  static async open(database: Database, owner: Owner, cluster: WritingCluster): Promise<Fence> {
     const fence = new Fence(database, owner, cluster);
     if (cluster.replaces.length > 0) await fence.excludeFormerWriters();
     // A fenced sink must not alter tables either.

@@ -49,6 +49,13 @@ export class Reports {
     this.open(incident("attached-partition", { subject: partition, table }));
   }
 
+  /** The incident also calls for the repair, which has resolved any earlier one if the postponement `isNew`. */
+  postponed(subject: string, error: string, { isNew }: { isNew: boolean }): void {
+    const raised = incident("pending-repair", { subject, error });
+    if (isNew) this.openedMs.delete(raised.key);
+    this.open(raised);
+  }
+
   waiting({ oldest }: WaitingRows): void {
     const subject = String(this.context.taskId);
     const key = incidentKeyOf("waiting-rows", { subject });

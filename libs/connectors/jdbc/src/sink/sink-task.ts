@@ -9,19 +9,19 @@ import {
   type TopicPartition,
 } from "@moldau/connect";
 import { changeEventOf, Placeholder, tombstoneOrigin } from "@moldau/connectors-kit";
-import { connect, type ConnectionContext } from "../database/connect";
+import type { ConnectionContext } from "../database/connect";
 import { ConstraintError } from "../database/database";
-import { type Change, changeOf, isFromMysql, partitionOf } from "./changes";
+import { type Change, changeOf, isFromMysql, partitionOf, sourceTableOf } from "./changes";
 import type { SinkSettings } from "./config";
 import { ForeignKeys } from "./constraints/foreign-keys";
 import { type NewChanges, ProgressTable } from "./constraints/progress-table";
 import { SourceOrder } from "./constraints/source-order";
 import { WaitingRows } from "./constraints/waiting-rows";
-import { Fence } from "./fence";
 import { Overlaps } from "./overlaps";
+import { postpone } from "./postponement";
 import { MODE_REMEDY, PERMISSION_REMEDY, Reports } from "./reports";
 import { ColumnError, columnsAtFault, namingColumn } from "./statements";
-import { Target } from "./target";
+import { openTarget, type Target } from "./target";
 import { byTable, Transaction, type TransactionOptions } from "./transaction";
 
 const WAITING_ROWS_MAX = 20_000;
@@ -42,6 +42,8 @@ export class JdbcSinkTask implements SinkTask {
   private readonly lastDeletes = new Map<string, number>();
   /** A record that is kept after its `put` can no longer go to the dead-letter topic. */
   private readonly mayKeepRecords: boolean;
+  /** Whether the changes of a table that rejects one are left to a repair. The worker's own ways with bad records come first. */
+  private readonly postponesRejections: boolean;
   private waiting = new WaitingRows();
   private target: Target | undefined;
   private progress: ProgressTable | undefined;
@@ -61,6 +63,9 @@ export class JdbcSinkTask implements SinkTask {
     this.isCopy = settings["constraint.handling.mode"] === "source";
     this.mayKeepRecords =
       !context.isReplay && (this.isCopy || context.properties["errors.tolerance"]?.toLowerCase() !== "all");
+    const { "errors.tolerance": tolerance, "errors.isolate.partitions": isolates } = context.properties;
+    this.postponesRejections =
+      !context.isReplay && tolerance?.toLowerCase() !== "all" && isolates?.trim().toLowerCase() !== "true";
   }
 
   assigned(partitions: readonly TopicPartition[]): void {
@@ -95,11 +100,24 @@ export class JdbcSinkTask implements SinkTask {
   async flush(): Promise<PartitionOffset[]> {
     this.order.tick();
     await this.writeKept({ retriesWaiting: true });
+    if (this.waiting.size > 0) await this.withTarget((target) => this.leaveWaitingRowsToRepairs(target));
     const offsets = new Map(this.accepted);
     for (const { position } of [...this.order.heads, ...this.waiting.changes])
       if (position.offset < (offsets.get(partitionOf(position))?.offset ?? 0))
         offsets.set(partitionOf(position), position);
     return [...offsets.values()].filter((offset) => offset !== undefined);
+  }
+
+  /** Writes rows of one table for a repair. Returns the cause if some need unique values that other rows still have. */
+  async repair(records: readonly SinkRecord[], mayCommit: () => Promise<boolean>): Promise<string | undefined> {
+    const changes = this.changesOf(records);
+    const rejection = (message: string) => `The table ${changes[0]!.table} rejects a row. ${message}`;
+    await this.write(changes, { retriesWaiting: true, mayCommit }).catch((cause: Error) => {
+      throw errorKindOf(cause) === "data" ? new DataError(rejection(cause.message), { cause }) : cause;
+    });
+    const { oldest } = this.waiting;
+    this.waiting = new WaitingRows();
+    return oldest && rejection(oldest.cause);
   }
 
   close(): void {
@@ -159,29 +177,58 @@ export class JdbcSinkTask implements SinkTask {
   /** Each failure that the sink can remedy is followed by another attempt. */
   private async write(
     changes: readonly Change[],
-    { retriesWaiting, later = [] }: { retriesWaiting: boolean; later?: readonly Change[] },
+    {
+      later = [],
+      ...options
+    }: Pick<TransactionOptions, "retriesWaiting" | "mayCommit"> & { later?: readonly Change[] },
   ): Promise<void> {
+    const { retriesWaiting, mayCommit } = options;
+    const mayWait = mayCommit !== undefined || (this.isCopy && this.mayKeepRecords);
     if (changes.length === 0 && !(retriesWaiting && this.waiting.size > 0)) return;
     await this.withTarget(async (target) => {
       const failures = new Set<string>();
       target.forgetIfOld();
-      const fresh = await this.withoutRepeats(target, changes);
+      let fresh = await this.withoutRepeats(target, changes);
       for (let isolatesConflicts = false; ;) {
         try {
-          return await this.attempt(target, fresh, { isolatesConflicts, retriesWaiting, later });
+          return await this.attempt(target, fresh, { ...options, isolatesConflicts, later });
         } catch (error) {
           if (errorKindOf(error) !== "data") throw error;
           await target.database.execute("ROLLBACK");
           await target.restoreChecks();
           const { message } = error as Error;
-          if (ConstraintError.is(error, "unique") && this.isCopy && this.mayKeepRecords && !isolatesConflicts)
-            isolatesConflicts = true;
-          else if (failures.has(message) || !(await this.remedy(target, error, changes)))
-            throw this.explain(target, error as Error, changes);
+          const isRepeated = failures.has(message);
           failures.add(message);
+          if (ConstraintError.is(error, "unique") && mayWait && !isolatesConflicts) isolatesConflicts = true;
+          else if (isRepeated || !(await this.remedy(target, error, changes))) {
+            fresh = await this.withoutFailedTable(target, fresh, this.explain(target, error as Error, changes));
+            failures.delete(message);
+          }
         }
       }
     });
+  }
+
+  /** @throws the error, unless a repair will write the rows of the table */
+  private async withoutFailedTable(target: Target, fresh: NewChanges, error: Error): Promise<NewChanges> {
+    const isOfTable = ({ table }: Change): boolean => table === this.failed[0]?.table;
+    const own = [...this.waiting.changes, ...fresh.changes].filter(isOfTable);
+    const options = { target, reports: this.reports, cause: originOf(this.failed) + error.message };
+    if (!this.postponesRejections || own.length === 0 || !(await postpone(own, options))) throw error;
+    this.waiting.deleteIf(isOfTable);
+    return { ...fresh, changes: fresh.changes.filter((change) => !isOfTable(change)) };
+  }
+
+  /** Only the repair may be able to free their unique values, and it begins when their offsets are committed. */
+  private async leaveWaitingRowsToRepairs(target: Target): Promise<void> {
+    for (const rows of byTable(this.waiting.changes)) {
+      const { table } = rows[0]!;
+      if (!(await target.copied?.of(target.table(table)))?.some(({ isPending }) => isPending)) continue;
+      const cause = `Another row of ${table} has the same value in a unique index.`;
+      if (await postpone(rows, { target, reports: this.reports, cause }))
+        this.waiting.deleteIf((change) => change.table === table);
+    }
+    this.reports.waiting(this.waiting);
   }
 
   /** Only cascades that have no events make repeats harmful. */
@@ -197,16 +244,18 @@ export class JdbcSinkTask implements SinkTask {
   private async attempt(
     target: Target,
     { changes, sqlOf, onCommitted }: NewChanges,
-    options: Pick<TransactionOptions, "isolatesConflicts" | "retriesWaiting" | "later">,
+    options: Pick<TransactionOptions, "isolatesConflicts" | "retriesWaiting" | "later" | "mayCommit">,
   ): Promise<void> {
     const { isCopy, reports, foreignKeys } = this;
     const mode = this.settings["insert.mode"];
     const waiting = this.waiting.copy();
     const unchecked = new Set<string>();
-    this.failed = [];
     for (const ofTable of byTable([...waiting.changes, ...changes])) {
+      this.failed = ofTable;
       const name = ofTable[0]!.table;
       const table = target.table(name);
+      if (target.copied)
+        for (const source of new Set(ofTable.map(sourceTableOf))) if (source) await target.copied.add(source, table);
       for (const change of ofTable) if (!table.fits(change)) await table.adapt(change);
       reports.review(table, ofTable, { mayOverwrite: mode === "upsert" && !isCopy });
       if (this.upsertsEvents(ofTable)) reports.checkedByCopy(name, table);
@@ -214,6 +263,7 @@ export class JdbcSinkTask implements SinkTask {
         for (const overlap of await this.overlaps.note(target, name)) reports.overlap(overlap);
       if (isCopy && (await this.ignoresForeignKeys(target, name))) unchecked.add(name);
     }
+    this.failed = [];
     const cascades = await foreignKeys.cascadesOf(target, isCopy ? changes : []);
     await new Transaction({
       ...options,
@@ -295,21 +345,8 @@ export class JdbcSinkTask implements SinkTask {
     return new DataError(`${cause.message} ${isDenied ? PERMISSION_REMEDY : MODE_REMEDY}`, { cause });
   }
 
-  private async openTarget(): Promise<Target> {
-    const { context, settings } = this;
-    const target = new Target(await connect(context, { writes: true }), settings, this.reports.log);
-    try {
-      if (settings["fencing.enabled"] ?? settings["constraint.handling.mode"] === "source")
-        target.fence = await Fence.open(target.database, context);
-      return target;
-    } catch (error) {
-      target.database.close();
-      throw error;
-    }
-  }
-
   private async withTarget<T>(work: (target: Target) => Promise<T>): Promise<T> {
-    const target = (this.target ??= await this.openTarget());
+    const target = (this.target ??= await openTarget(this.context, this.settings, this.reports.log));
     try {
       return await work(target);
     } catch (error) {

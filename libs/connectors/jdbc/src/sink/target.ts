@@ -1,17 +1,42 @@
 // The sink's connection, and what it knows of the database's tables.
-import { errorKindOf, type Log } from "@moldau/connect";
+import { errorKindOf, type Log, type SinkContext } from "@moldau/connect";
 import type { ForeignKey } from "@moldau/connectors-kit";
+import { connect, type ConnectionContext } from "../database/connect";
 import { type Database, displayName } from "../database/database";
 import type { SinkSettings } from "./config";
-import type { Fence } from "./fence";
+import { CopiedTables } from "./copied-tables";
+import { Fence } from "./fence";
 import { TargetTable } from "./target-table";
 
 const CACHED_TABLES_MAX = 10_000;
 /** A column that someone narrows, or a new foreign key, causes no error by which the sink would notice it. */
 const DEFINITIONS_MS = 30_000;
 
+/** Connects for writing. `log` gets the messages about tables. */
+export async function openTarget(
+  context: SinkContext<ConnectionContext["config"]>,
+  settings: SinkSettings,
+  log: Log,
+): Promise<Target> {
+  const target = new Target(await connect(context, { writes: true }), settings, log);
+  const { database } = target;
+  const fences = settings["fencing.enabled"] ?? settings["constraint.handling.mode"] === "source";
+  const listsTables = Boolean(settings["source.connector"]);
+  try {
+    // It is undefined for a cluster that cannot have a standby.
+    const cluster = fences || listsTables ? await context.writingCluster?.() : undefined;
+    if (fences && cluster) target.fence = await Fence.open(database, context, cluster);
+    if (listsTables) target.copied = await CopiedTables.open(database, { ...context, log }, cluster);
+    return target;
+  } catch (error) {
+    database.close();
+    throw error;
+  }
+}
+
 export class Target {
   fence: Fence | undefined;
+  copied: CopiedTables | undefined;
   private readonly tables = new Map<string, TargetTable>();
   private readonly keys = new Map<string | undefined, readonly ForeignKey[]>();
   private readMs = performance.now();

@@ -8,6 +8,7 @@ import { Outlook } from "./constraints/outlook";
 import type { WaitingRows } from "./constraints/waiting-rows";
 import { type Statement, statementsOf } from "./statements";
 import type { Target } from "./target";
+import type { TargetTable } from "./target-table";
 
 export interface TransactionOptions {
   readonly target: Target;
@@ -23,6 +24,8 @@ export interface TransactionOptions {
   readonly retriesWaiting: boolean;
   /** Changes that are known to follow. */
   readonly later: readonly Change[];
+  /** Set for the rows of a repair, which belong to one table. It is asked when they are locked. */
+  readonly mayCommit?: (() => Promise<boolean>) | undefined;
   onUnmatched(this: void, problem: NonNullable<Statement["unmatched"]>["problem"], table: string): void;
   /** These changes of one table include the cause of the error that ends the transaction. */
   onFailure(this: void, changes: readonly Change[]): void;
@@ -35,8 +38,9 @@ export class Transaction {
 
   /** The caller rolls back after an error. */
   async run(changes: readonly Change[], progressSql: string | undefined): Promise<void> {
-    const { target, cascades, waiting, retriesWaiting } = this.options;
+    const { target, cascades, waiting, retriesWaiting, mayCommit } = this.options;
     await target.database.execute("BEGIN");
+    if (mayCommit) await lockForRepair(target.table(changes[0]!.table));
     const outlook = new Outlook(cascades.size > 0 ? [...changes, ...this.options.later] : []);
     let start = 0;
     for (const [index, change] of changes.entries()) {
@@ -50,6 +54,9 @@ export class Transaction {
         keys: action.keys,
         waiting,
         survivors: (reference, parent) => outlook.survivors(index, reference, parent),
+      }).catch((error: unknown) => {
+        this.options.onFailure([change]);
+        throw error;
       });
     }
     await this.writeAll(changes.slice(start));
@@ -57,8 +64,7 @@ export class Transaction {
     // A successor must not take a waiting row for written.
     if (progressSql && waiting.size === 0) await target.database.execute(progressSql);
     if (!this.isChecking) await target.database.checkForeignKeys(true);
-    await target.fence?.check();
-    await target.database.execute("COMMIT");
+    await commit(target, mayCommit);
   }
 
   /** The changes of a table share statements, unless foreign keys make the order among tables matter. */
@@ -133,6 +139,19 @@ export class Transaction {
     if (rest.length < 2 || this.isBound(table)) return;
     await this.conflictOf([...rest.map((change): Change => ({ ...change, kind: "delete" })), ...rest]);
   }
+}
+
+/** In PostgreSQL, the sink's DELETE would not wait for a row that the repair has inserted, and so would miss it. */
+export async function lockForRepair({ database, quoted }: TargetTable): Promise<void> {
+  if (database.dialect !== "postgresql") return;
+  // All later writers wait too, while it waits for a long transaction.
+  await database.execute("SET LOCAL lock_timeout = '30s'");
+  await database.execute(`LOCK TABLE ${quoted} IN SHARE ROW EXCLUSIVE MODE`);
+}
+
+export async function commit({ database, fence }: Target, mayCommit: TransactionOptions["mayCommit"]): Promise<void> {
+  await fence?.check();
+  await database.execute(mayCommit && !(await mayCommit()) ? "ROLLBACK" : "COMMIT");
 }
 
 export function byTable(changes: readonly Change[]): Change[][] {

@@ -58,15 +58,24 @@ export async function openCopy(
   return {
     name: first.table,
     columns: compared.map(({ name }) => name),
-    async *rows() {
+    async *rows({ withLocators = false } = {}) {
       if (!table.exists) return;
       const list = all.map(({ column, comparer }) =>
         column ? (comparer.select?.(`t.${column.quoted}`) ?? `t.${column.quoted}`) : "NULL",
       );
+      const keys = withLocators ? all.slice(0, first.keys.length).flatMap(({ column }) => column ?? []) : [];
+      list.push(...keys.map(({ quoted }) => `t.${quoted}`));
       for await (const { rows } of database.select(`SELECT ${list.join(", ")} FROM ${table.quoted} t`, BATCH_ROWS))
-        yield rows.map((row) =>
-          rowOf(row.map((cell, index) => (cell === null ? null : all[index]!.comparer.ofCell(cell)))),
-        );
+        yield rows.map((cells) => {
+          const row = rowOf(all.map(({ comparer }, at) => (cells[at] === null ? null : comparer.ofCell(cells[at]!))));
+          if (!withLocators) return row;
+          const tests = keys.map((column, index) => {
+            const cell = cells[all.length + index] ?? null;
+            return `${column.quoted} ${cell === null ? "IS" : "="} ${database.literal(cell, column)}`;
+          });
+          // Without a column of the key, no condition could tell the rows apart.
+          return { ...row, locator: keys.length === first.keys.length ? `(${tests.join(" AND ")})` : "1 = 0" };
+        });
     },
     async rowsOf(records) {
       // The sink creates tables and columns with their first row.

@@ -5,6 +5,8 @@ import { verbatim } from "../problem";
 
 type Subject = { subject: string };
 type Reset = { connectorName: string; partition: string; offset: number; nextOffset: number };
+type DifferingCopy = Subject &
+  Record<"different" | "missing" | "extra", number> & { source: string; sink: string; note?: string | undefined };
 
 /** For a repair that needs no facts, and that is therefore the remedy too. */
 const repairedBy = (remedy: string) => ({ remedy, repair: () => remedy });
@@ -13,6 +15,7 @@ const CAPTURE = { workload: "Change capture", page: "connect/copies-reference.md
 const POSTGRESQL = { workload: "PostgreSQL capture", page: "connect/postgresql-reference.md" } as const;
 const MYSQL = { workload: "MySQL capture", subject: "TABLE", page: "connect/mysql-reference.md" } as const;
 const JDBC_SINK = { workload: "JDBC sink", subject: "TABLE", page: "connect/jdbc.md#sink" } as const;
+const COPY = { workload: "JDBC sink", subject: "TABLE", page: "connect/copies-reference.md#repairs" } as const;
 const SEARCH = { workload: "Search sink", page: "connect/elasticsearch.md" } as const;
 const HTTP = { workload: "HTTP source", subject: "TOPIC", page: "connect/http.md" } as const;
 
@@ -165,7 +168,7 @@ export const CONNECTOR_INCIDENTS = {
       `The sink was moved back to before a cascade into ${subject}. The source does not log the rows of a cascade, so the repeated events may undo it.`,
     cause: "The sink was moved back to before a cascade, which the repeated events may undo.",
     ...repairedBy(
-      "When the sink has caught up, run moldau connect verify with --sink. Delete the extra rows, take a snapshot if others differ, and acknowledge the incident.",
+      "When the sink has caught up, run moldau connect verify with --sink and --repair, and acknowledge the incident.",
     ),
   },
   "attached-partition": {
@@ -188,6 +191,27 @@ export const CONNECTOR_INCIDENTS = {
     ...repairedBy(
       "Drop the unique index if the source does not have it, or else delete the copy's other row with that value.",
     ),
+  },
+  "pending-repair": {
+    ...COPY,
+    text: ({ subject, error }: Subject & { error: string }) =>
+      `The copy of ${subject} may differ until it is repaired, and the other tables continue. ${error}`,
+    cause:
+      "The target has rejected a row, or the repair after a failover has failed. The incident ends by itself when the table is repaired.",
+    ...repairedBy(
+      "Remove the cause, for example by changing the target or correcting the row in the source. The repair is tried again by itself.",
+    ),
+  },
+  "differing-copy": {
+    ...COPY,
+    text: ({ subject, different, missing, extra, note }: DifferingCopy) =>
+      `After a repair, the copy of ${subject} has ${different} different, ${missing} missing and ${extra} extra rows.${note ? ` ${note}` : ""}`,
+    repair: ({ subject, source, sink }: DifferingCopy) =>
+      `If the rows are intended, acknowledge the incident. To make the copy equal, which deletes its extra rows, run: \`moldau connect verify ${shellWord(source)} ${shellWord(subject)} --sink ${shellWord(sink)} --repair\``,
+    cause:
+      "A repair has kept extra rows that may belong to another writer, or the target changes the values that are written.",
+    remedy:
+      "Run `moldau connect verify` with `--sink` and `--repair`, or acknowledge the incident if the rows are intended.",
   },
   "blocked-partition": {
     workload: "Sink",

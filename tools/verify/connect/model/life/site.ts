@@ -27,6 +27,7 @@ export async function startSite({ isExactlyOnce }: { isExactlyOnce: boolean }) {
   const [api, admin] = [new ConnectApi(`http://127.0.0.1:${connectPort}`), createAdmin({ bootstrap })];
   return {
     clients: { bootstrap, api, admin, registryUrl: `http://127.0.0.1:${registryPort}` },
+    url: `http://127.0.0.1:${connectPort}`,
     output: () => cluster.program.output,
     async moldau(...words: string[]): Promise<void> {
       const program = Program.node([launcher, "--bootstrap", bootstrap.join(), ...words]);

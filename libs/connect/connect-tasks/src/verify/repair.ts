@@ -1,0 +1,111 @@
+// Verifies a sink's table, and repairs it if a user has requested that, or the sink lists it as pending.
+//
+// The table stays pending until a comparison finds nothing more to change, so a repair that is interrupted begins again.
+import { mkdtemp, rm } from "node:fs/promises";
+import { join } from "node:path";
+import { ConfigError, type CopyRepair, reportIncident, type SinkConnector } from "@moldau/connect";
+import { SOURCE_CONNECTOR_KEY } from "@moldau/extensions";
+import { incident, incidentKeyOf } from "@moldau/problems";
+import type { Verification } from "../api";
+import { type Connector, openConnector } from "../connector/connector";
+import { messageOf, sentence } from "../connector/failures";
+import { storeIncidents } from "../connector/incidents";
+import type { InputOf } from "../messages";
+import { writingClusterOf } from "../sink/writing-cluster";
+import { RepairRound } from "./repair-round";
+import { compare, type CompareOptions, optionsOfJob } from "./verify";
+
+interface RepairOptions extends CompareOptions {
+  readonly sink: Connector;
+  readonly repair: CopyRepair;
+  readonly isRequested: boolean;
+}
+
+/** A second round writes the rows that needed the unique values of others. Some rows never become equal. */
+const REPAIRS_MAX = 3;
+const COMPARISONS_MAX = 6;
+
+export async function verifyOrRepair(source: Connector, input: InputOf<"verify">): Promise<Verification> {
+  const sink = input.sink && (await openConnector(input.sink, source.scope));
+  const isRequested = input.repairs === "all";
+  if (!sink || !(isRequested || (input.repairs && sink.context.config[SOURCE_CONNECTOR_KEY] === source.name)))
+    return compare(source, await optionsOfJob(source, input, sink));
+
+  // The source shares the job's log, and must not open incidents for the sink.
+  const log = { ...source.scope.log };
+  const [repair, incidents] = [await openRepair(sink), storeIncidents(sink, log)];
+  const facts = { subject: input.table, source: source.name, sink: sink.name };
+  const isPending = async () => (await repair.pendingTables()).includes(input.table);
+  try {
+    const options = { ...(await optionsOfJob(source, input, sink)), sink, repair, isRequested };
+    if (isRequested) await repair.request(input.table);
+    const { result, wasPending } = await repairTable(source, options);
+    log.incidents!.resolve(incidentKeyOf("pending-repair", facts));
+    if (result.differences.length === 0) log.incidents!.resolve(incidentKeyOf("differing-copy", facts));
+    else if (wasPending && !isRequested)
+      reportIncident(log, incident("differing-copy", { ...facts, ...result.rows, note: result.note }));
+    await incidents.flush();
+    // The sink may have opened the incident again just before it was resolved.
+    if (await isPending()) throw new Error(`The sink has left out further changes of ${input.table}.`);
+    return result;
+  } catch (error) {
+    // The error may have ended the connection, or left it in a transaction.
+    await repair.close();
+    if ((await pendingRepairs(sink).catch((): string[] => [])).includes(input.table))
+      reportIncident(log, incident("pending-repair", { ...facts, error: sentence(messageOf(error)) }));
+    await incidents.flush();
+    throw error;
+  }
+}
+
+export async function pendingRepairs(sink: Connector): Promise<string[]> {
+  return (await openRepair(sink)).pendingTables();
+}
+
+async function openRepair({ name, plugin, context, scope }: Connector): Promise<CopyRepair> {
+  const sink = plugin as SinkConnector;
+  if (sink.openRepair === undefined) throw new ConfigError(`The connector ${name} is not a JDBC sink.`);
+  return scope.own(
+    await sink.openRepair({
+      ...context,
+      taskId: 0,
+      taskCount: 1,
+      isReplay: true,
+      writingCluster: () => writingClusterOf(scope.worker),
+      reject(_record, error) {
+        throw error;
+      },
+    }),
+  );
+}
+
+async function repairTable(source: Connector, options: RepairOptions) {
+  const { name, repair, isRequested } = options;
+  const repaired = { written: 0, deleted: 0 };
+  const rounds: RepairRound[] = [];
+  for (let count = 0; count < COMPARISONS_MAX; count++) {
+    const { isPending, keepsExtraRowsBecause: reason, end } = await repair.begin(name, { isRequested });
+    const makesProgress = rounds.length < 2 || rounds.at(-1)!.found < rounds.at(-2)!.found;
+    const directory = await mkdtemp(join(options.directory, "round-"));
+    const own = { ...options, directory, sparesDisk: isPending && !isRequested, deletes: reason === undefined };
+    const round =
+      (isPending || isRequested) && makesProgress && rounds.length < REPAIRS_MAX
+        ? new RepairRound(source, own)
+        : undefined;
+    const found = await (round?.run() ?? compare(source, own)).finally(() => rm(directory, { recursive: true }));
+    if (round && round.found > 0) {
+      rounds.push(round);
+      repaired.written += round.written;
+      repaired.deleted += round.deleted;
+      continue;
+    }
+    const obstacle = rounds.at(-1)?.obstacle;
+    if (obstacle && found.rows.missing + found.rows.different > 0) throw new Error(obstacle);
+    if (!(await end({ hasExtraRows: found.rows.extra > 0 }))) continue;
+    if (!isPending && !isRequested) return { result: found, wasPending: false };
+    const note = reason && found.rows.extra > 0 ? `The extra rows are kept, because ${reason}.` : undefined;
+    const result: Verification = { ...found, repaired, note };
+    return { result, wasPending: isPending };
+  }
+  throw new Error(`The sink keeps leaving out changes of ${name}.`);
+}

@@ -1,0 +1,152 @@
+// On the leader, repairs the tables that the sinks of copies list as pending. The list is in each target, and reading it takes a
+// thread, so it is read only after a change of the leader or of the writing cluster, during an incident, and at long intervals.
+import { isCapture, SOURCE_CONNECTOR_KEY } from "@moldau/extensions";
+import type { StoredConnector } from "../state/config-state";
+import { Reconciler } from "./reconciler";
+import type { Services } from "./services";
+import { unlessUnsupported } from "./standby-gate";
+
+const POLL_MS = 5_000;
+const RETRY_MS = 10_000;
+/** Failed comparisons of large tables take at most a quarter of the time. */
+const PAUSE_FACTOR = 3;
+const REVIEW_MS = 600_000;
+/** Apache Kafka stores no incidents. */
+const BLIND_REVIEW_MS = 60_000;
+/** The name of the source's table follows it. */
+const INCIDENT_PREFIX = "pending-repair:";
+
+type Copy = Readonly<Record<"source" | "sink", StoredConnector>>;
+
+interface Review {
+  readonly atMs: number;
+  /** The term of the writing cluster in which the list was read. Undefined if that has failed. */
+  readonly sinceMs: number | undefined;
+  /** The tables that have failed, or could not be compared yet. */
+  readonly left: readonly string[];
+  readonly pauseMs: number;
+}
+
+export class CopyRepairs {
+  /** By sink. */
+  private readonly reviews = new Map<string, Review>();
+  private readonly reconciler: Reconciler;
+  private running: { readonly copy: Copy; readonly cancel: AbortController } | undefined;
+  private isStopped = false;
+
+  constructor(private readonly services: Services) {
+    const onError = ({ message }: Error) => services.log("warn", `cannot check the copies for repairs: ${message}`);
+    this.reconciler = new Reconciler(() => this.reconcile(), onError);
+  }
+
+  /** Call it when the connectors or the leader have changed. */
+  update(): void {
+    const { running } = this;
+    if (running && !this.isCurrent(running.copy)) running.cancel.abort();
+    this.reconciler.wake();
+  }
+
+  stop(): void {
+    this.isStopped = true;
+    this.reconciler.close();
+    this.running?.cancel.abort();
+  }
+
+  /** Those whose connectors are meant to run. */
+  private copies(): Copy[] {
+    const { group, store } = this.services;
+    const { connectors } = store.config;
+    if (!group.isLeader || this.isStopped) return [];
+    return [...connectors.values()].flatMap((sink) => {
+      const source = connectors.get(sink.config[SOURCE_CONNECTOR_KEY]?.trim() ?? "");
+      const isStarted = source?.targetState === "STARTED" && sink.targetState === "STARTED";
+      return isStarted && isCapture(source.config) ? { source, sink } : [];
+    });
+  }
+
+  private isCurrent({ source, sink }: Copy): boolean {
+    return this.copies().some(
+      (each) => each.source.revision === source.revision && each.sink.revision === sink.revision,
+    );
+  }
+
+  private async reconcile(): Promise<number | undefined> {
+    const { store, settings, standbyGate } = this.services;
+    const copies = this.copies();
+    for (const name of this.reviews.keys())
+      if (!copies.some(({ sink }) => sink.name === name)) this.reviews.delete(name);
+    if (copies.length === 0) return undefined;
+    if (!standbyGate.tryPass()) return POLL_MS;
+    const topic = settings.topics.config.name;
+    const sinceMs = (await store.admin.mirror({ action: "check", topic }).catch(unlessUnsupported)).term?.sinceMs ?? 0;
+    const workloads = (await store.admin.describeWorkloads({ withIncidents: true }).catch(() => undefined))?.workloads;
+    for (const copy of copies) {
+      const reported = (workloads ?? [])
+        .flatMap(({ kind, name, incidents }) => (kind === "connector" && name === copy.sink.name ? incidents : []))
+        .flatMap(({ key }) => (key.startsWith(INCIDENT_PREFIX) ? key.slice(INCIDENT_PREFIX.length) : []));
+      const last = this.reviews.get(copy.sink.name);
+      const ageMs = performance.now() - (last?.atMs ?? -Infinity);
+      const isDue =
+        last?.sinceMs !== sinceMs ||
+        ageMs > (workloads ? REVIEW_MS : BLIND_REVIEW_MS) ||
+        [...reported, ...last.left].some((table) => this.canCompare(copy, table));
+      if (isDue && ageMs >= (last?.pauseMs ?? 0) && this.isCurrent(copy))
+        this.reviews.set(copy.sink.name, await this.review(copy, { sinceMs, reported }));
+    }
+    return POLL_MS;
+  }
+
+  /** A status that lists only some tables leaves out those that are in sync. */
+  private canCompare({ source }: Copy, table: string): boolean {
+    const status = this.services.store.statuses.tables.get(source.name);
+    const state = status?.tables.find(({ name }) => name === table)?.state;
+    if (state === undefined) return status !== undefined && status.tables.length < status.table_count;
+    return state !== "SNAPSHOTTING" && state !== "SKIPPED";
+  }
+
+  private async review(copy: Copy, { sinceMs, reported }: { sinceMs: number; reported: string[] }): Promise<Review> {
+    const { services } = this;
+    const beganMs = performance.now();
+    const left: string[] = [];
+    let [isRead, hasFailed] = [false, false];
+    const fail = (what: string, { message }: Error): void => {
+      hasFailed = true;
+      if (this.isCurrent(copy)) services.log("warn", `connector ${copy.sink.name}: ${what}: ${message}`);
+    };
+    try {
+      const pending = await services.runtime.pendingRepairs(services.resolve(copy.sink.config));
+      isRead = true;
+      for (const table of new Set([...pending, ...reported])) {
+        if (!this.canCompare(copy, table) || !this.isCurrent(copy)) left.push(table);
+        else
+          await this.repair(copy, table).catch((error: Error) => {
+            left.push(table);
+            fail(`the repair of ${table} has failed, and will be retried`, error);
+          });
+      }
+    } catch (error) {
+      fail("cannot read which tables need a repair", error as Error);
+    }
+    const atMs = performance.now();
+    const pauseMs = hasFailed ? Math.max(RETRY_MS, PAUSE_FACTOR * (atMs - beganMs)) : 0;
+    return { atMs, sinceMs: isRead ? sinceMs : undefined, left, pauseMs };
+  }
+
+  private async repair(copy: Copy, table: string): Promise<void> {
+    const { services } = this;
+    const { cancel } = (this.running = { copy, cancel: new AbortController() });
+    try {
+      const { repaired } = await services.runtime.verify(services.resolve(copy.source.config), {
+        table,
+        sink: services.resolve(copy.sink.config),
+        repairs: "pending",
+        signal: cancel.signal,
+        onProgress() {},
+      });
+      const counts = `written=${repaired?.written ?? 0} deleted=${repaired?.deleted ?? 0}`;
+      services.log("info", `connector ${copy.sink.name}: ${table} has been compared with its copy: ${counts}`);
+    } finally {
+      this.running = undefined;
+    }
+  }
+}

@@ -1,0 +1,145 @@
+// The list of a copy's tables, which the sink keeps in the target. A table is pending from the moment at which it may differ from
+// its topic until a repair has compared it with the source:
+//
+//   in sync → pending    the connector has moved to another cluster, whose topics may lack changes that the target has
+//   in sync → pending    the sink has left changes out, or a user has requested a repair
+//   pending → in sync    a repair has ended, and the sink has left nothing out since its last comparison began
+import { randomUUID } from "node:crypto";
+import { type Context, errorKindOf, type WritingCluster } from "@moldau/connect";
+import { COPIES_TABLE } from "@moldau/connectors-kit";
+import { type ColumnType, type Database, quoteTable } from "../database/database";
+import type { TargetTable } from "./target-table";
+
+const TEXT: ColumnType = { kind: "string" };
+
+export interface CopiedTable {
+  /** As the capture names it. */
+  readonly source: string;
+  /** Qualified and quoted. */
+  readonly target: string;
+  /** It has been found without rows of other writers. */
+  readonly isOwn: boolean;
+  readonly isPending: boolean;
+  /** Changes whenever changes are left out. Empty after a repair. */
+  readonly token: string;
+}
+
+export class CopiedTables {
+  /** Call it outside a transaction. Undefined if the account may not have the list. */
+  static async open(
+    database: Database,
+    { connectorName, log }: Pick<Context<unknown>, "connectorName" | "log">,
+    cluster: WritingCluster | undefined,
+  ): Promise<CopiedTables | undefined> {
+    const [key, text] = [database.typeName(TEXT, [TEXT, TEXT]), database.typeName(TEXT)];
+    const create = `CREATE TABLE IF NOT EXISTS ${COPIES_TABLE} (connector ${key}, source_table ${key}, target_table ${key}, is_own smallint, writer ${text}, pending ${text}, PRIMARY KEY (connector, source_table))`;
+    const exists = async () => (await database.describe({ name: COPIES_TABLE })).length > 0;
+    try {
+      if (!(await exists()))
+        // Another task may create it at the same time.
+        await database.execute(create).catch(async (error: unknown) => {
+          if (!(await exists())) throw error;
+        });
+      await database.execute(`UPDATE ${COPIES_TABLE} SET pending = pending WHERE 1 = 0`);
+    } catch (error) {
+      if (errorKindOf(error) !== "config") throw error;
+      log.warn(
+        `The copy cannot repair itself after a failover or a rejected row, until you run ${create}, let the connector's account write to that table, and restart the connector. ${(error as Error).message}`,
+      );
+      return undefined;
+    }
+    const namespace =
+      database.dialect === "mysql" ? database.name : (await database.rows("SELECT current_schema()"))[0]![0];
+    return new CopiedTables(database, {
+      connectorName,
+      namespace: String(namespace),
+      writer: cluster ? `${cluster.clusterId} ${cluster.sinceMs}` : "",
+    });
+  }
+
+  private readonly listed = new Set<string>();
+
+  private constructor(
+    private readonly database: Database,
+    private readonly own: Readonly<Record<"connectorName" | "namespace" | "writer", string>>,
+  ) {}
+
+  /** Call it outside a transaction, before the table is written. */
+  async add(source: string, table: TargetTable): Promise<void> {
+    if (this.listed.has(source)) return;
+    const { database, own } = this;
+    const [known, target] = [await this.find(source), this.nameOf(table)];
+    if (known?.target !== target || !known.isOwn) {
+      if (!table.exists) await table.describe();
+      const isEmpty = !table.exists || (await database.execute(`SELECT 1 FROM ${table.quoted} LIMIT 1`)) === 0;
+      const names = [own.connectorName, source, target].map((each) => this.text(each));
+      await database.execute(
+        `INSERT INTO ${COPIES_TABLE} VALUES (${names.join(", ")}, ${Number(isEmpty)}, ${this.text(own.writer)}, '') ${database.onConflict(["connector", "source_table"], ["target_table", "is_own"])}`,
+      );
+    }
+    this.listed.add(source);
+  }
+
+  async find(source: string): Promise<CopiedTable | undefined> {
+    return (await this.select(`source_table = ${this.text(source)}`))[0];
+  }
+
+  pending(): Promise<CopiedTable[]> {
+    return this.select(`(pending <> '' OR writer <> ${this.text(this.own.writer)})`);
+  }
+
+  /** The entries of the source tables that are written to this one. */
+  of(table: TargetTable): Promise<CopiedTable[]> {
+    return this.select(`target_table = ${this.text(this.nameOf(table))}`);
+  }
+
+  async markPending({ source }: CopiedTable): Promise<void> {
+    await this.database.execute(`UPDATE ${COPIES_TABLE} SET pending = '${randomUUID()}' ${this.where(source)}`);
+  }
+
+  /** False if changes have been left out since the entry was read. */
+  async markRepaired({ source, token, isOwn }: CopiedTable, { hasExtraRows }: { hasExtraRows: boolean }) {
+    const values = `pending = '', writer = ${this.text(this.own.writer)}, is_own = ${Number(isOwn || !hasExtraRows)}`;
+    const sql = `UPDATE ${COPIES_TABLE} SET ${values} ${this.where(source)} AND pending = ${this.text(token)}`;
+    return (await this.database.execute(sql)) > 0;
+  }
+
+  /** Another copy or source table whose rows are in the same table. In PostgreSQL, that includes its partitions. */
+  async otherWriterOf({ source, target }: CopiedTable): Promise<{ connector: string; source: string } | undefined> {
+    const isSame =
+      this.database.dialect === "mysql"
+        ? `target_table = ${this.text(target)}`
+        : `target_table IN (
+            WITH RECURSIVE down (id) AS (
+              SELECT to_regclass(${this.text(target)})::oid UNION SELECT inhrelid FROM down JOIN pg_inherits ON inhparent = id
+            ) SELECT '"' || replace(nspname, '"', '""') || '"."' || replace(relname, '"', '""') || '"'
+            FROM down JOIN pg_class c ON c.oid = id JOIN pg_namespace n ON n.oid = relnamespace)`;
+    const [row] = await this.database.rows(
+      `SELECT connector, source_table FROM ${COPIES_TABLE} WHERE ${isSame}
+        AND NOT (connector = ${this.text(this.own.connectorName)} AND source_table = ${this.text(source)}) LIMIT 1`,
+    );
+    return row && { connector: String(row[0]), source: String(row[1]) };
+  }
+
+  private async select(condition: string): Promise<CopiedTable[]> {
+    const rows = await this.database.rows(
+      `SELECT source_table, target_table, is_own, writer, pending FROM ${COPIES_TABLE} WHERE connector = ${this.text(this.own.connectorName)} AND ${condition}`,
+    );
+    return rows.map((row) => {
+      const [source, target, isOwn, writer, token] = row.map(String) as [string, string, string, string, string];
+      return { source, target, isOwn: isOwn === "1", isPending: token !== "" || writer !== this.own.writer, token };
+    });
+  }
+
+  private where(source: string): string {
+    return `WHERE connector = ${this.text(this.own.connectorName)} AND source_table = ${this.text(source)}`;
+  }
+
+  private nameOf({ name: { namespace = this.own.namespace, name } }: TargetTable): string {
+    return quoteTable(this.database, { namespace, name });
+  }
+
+  private text(value: string): string {
+    return this.database.literal(value, TEXT);
+  }
+}

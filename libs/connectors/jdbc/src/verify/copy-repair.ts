@@ -1,0 +1,70 @@
+// Changes the rows that a comparison has found, beside the running sink.
+import { ConfigError, type CopyRepair, DataError, errorKindOf, type SinkContext } from "@moldau/connect";
+import { COPIES_TABLE } from "@moldau/connectors-kit";
+import type { ConnectionContext } from "../database/connect";
+import { type Change, changeOf } from "../sink/changes";
+import type { SinkSettings } from "../sink/config";
+import type { CopiedTable } from "../sink/copied-tables";
+import { JdbcSinkTask } from "../sink/sink-task";
+import { openTarget } from "../sink/target";
+import { commit, lockForRepair } from "../sink/transaction";
+
+export async function openRepair(
+  context: SinkContext<ConnectionContext["config"]>,
+  settings: SinkSettings,
+): Promise<CopyRepair> {
+  // That also fences the former cluster, which could otherwise change rows after their comparison.
+  const target = await openTarget(context, settings, context.log);
+  const { database, copied } = target;
+  const task = new JdbcSinkTask(context, settings);
+
+  async function reasonToKeepRows(entry: CopiedTable | undefined, isRequested: boolean): Promise<string | undefined> {
+    if (!settings["delete.enabled"]) return "delete.enabled is false";
+    const other = entry && (await copied!.otherWriterOf(entry));
+    if (other)
+      return `${other.connector} writes ${other.source} to the same table; if it no longer does, delete its row from ${COPIES_TABLE}`;
+    if (isRequested) return undefined;
+    if (context.properties.transforms?.trim()) return "the sink's transforms may keep rows on purpose";
+    return entry?.isOwn ? undefined : "the table already had rows when the copy began";
+  }
+
+  return {
+    pendingTables: async () => ((await copied?.pending()) ?? []).map(({ source }) => source),
+    async request(table) {
+      if (settings["insert.mode"] !== "upsert")
+        throw new ConfigError("A repair needs a sink with insert.mode=upsert.", { key: "insert.mode" });
+      const entry = await copied?.find(table);
+      if (entry) await copied!.markPending(entry);
+    },
+    async begin(table, { isRequested }) {
+      const entry = await copied?.find(table);
+      return {
+        isPending: entry?.isPending ?? false,
+        keepsExtraRowsBecause: await reasonToKeepRows(entry, isRequested),
+        end: async (result) => entry === undefined || copied!.markRepaired(entry, result),
+      };
+    },
+    async adapt(example) {
+      const change = changeOf(example, settings, { matches: () => false }) as Change;
+      await target.table(change.table).adapt(change);
+    },
+    write: (records, mayCommit) => task.repair(records, mayCommit),
+    async delete(name, locators, mayCommit) {
+      const table = target.table(name);
+      // The rows that refer to these are repaired with their own tables.
+      const ignoresKeys = settings["constraint.handling.mode"] === "source" && (await target.mayIgnoreForeignKeys());
+      if (ignoresKeys) await database.checkForeignKeys(false);
+      await database.execute("BEGIN");
+      await lockForRepair(table);
+      await database.execute(`DELETE FROM ${table.quoted} WHERE ${locators.join(" OR ")}`).catch((cause: Error) => {
+        if (errorKindOf(cause) !== "data") throw cause;
+        throw new DataError(`The table ${name} rejects the deletion of a row. ${cause.message}`, { cause });
+      });
+      await commit(target, mayCommit);
+    },
+    close() {
+      task.close();
+      database.close();
+    },
+  };
+}
