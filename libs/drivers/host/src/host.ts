@@ -190,10 +190,12 @@ class Host implements RunningHost {
       if (observer.caughtUp) for (const { spec } of this.nodes) this.storedSettings.check(spec, observer.image);
       for (const nodeId of lostNodes(delta)) for (const { peers } of this.nodes) peers.failCalls(nodeId);
     });
+    const hasRealDisk = this.environment.disk === nodeDisk;
+    if (hasRealDisk) for (const security of this.securities) await security.starting();
     await this.startRoles("controller", nodes, observer);
     if (this.observes()) observer.resume();
     for (const name of startOrder.slice(1)) await this.startRoles(name, nodes, observer);
-    if (this.environment.disk === nodeDisk) for (const security of this.securities) security.started();
+    if (hasRealDisk) for (const security of this.securities) security.started();
     if (this.environment.clock !== systemEnvironment.clock) return;
     this.view.startSampling();
     this.view.facts.startDepositing();

@@ -1,5 +1,5 @@
 import { once } from "node:events";
-import { appendFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { appendFileSync, existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { type AddressInfo, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -59,7 +59,9 @@ async function writeCertificate(nodeId: number, roles: RoleName[] = ["broker"]):
 it("a node from before stays open with a warning at every start, until it has had a certificate", async () => {
   writeFileSync(join(directory, "meta.properties"), "");
   for (let i = 1; i <= 3; i++) {
-    (await start()).started();
+    const security = await start();
+    await security.starting();
+    security.started();
     expect(logged.filter((line) => line.startsWith("INSECURE"))).toHaveLength(i);
   }
   (await start(await writeCertificate(1))).started();
@@ -71,6 +73,35 @@ it("a new node that was opened on purpose does not stay open without that settin
   writeFileSync(join(directory, "meta.properties"), "");
   security.started();
   await expect(start()).rejects.toThrow("moldau.cluster.insecure=true");
+});
+
+it.each(["broker", "controller"])(
+  "a new %s whose first start was interrupted still needs certificates",
+  async (role) => {
+    const data = join(directory, "new");
+    const node = { "process.roles": role, "log.dirs": data };
+    await (await start({ ...node, "moldau.cluster.insecure": "true" })).starting();
+    writeFileSync(join(data, "meta.properties"), "");
+    await expect(start(node)).rejects.toThrow("moldau cert node 1");
+  },
+);
+
+it("a node that has lost a disk still needs certificates", async () => {
+  const disks = ["a", "b"].map((name) => join(directory, name));
+  const node = { "log.dirs": disks.join() };
+  for (const disk of disks) {
+    mkdirSync(disk);
+    writeFileSync(join(disk, "meta.properties"), "");
+  }
+  (await start({ ...node, ...(await writeCertificate(1)) })).started();
+  rmSync(disks[0]!, { recursive: true });
+  await expect(start(node)).rejects.toThrow("moldau cert node 1");
+});
+
+it("creates no directory for a gateway", async () => {
+  const data = join(directory, "unused");
+  await (await start({ "process.roles": "gateway", "log.dirs": data })).starting();
+  expect(existsSync(data)).toBe(false);
 });
 
 it("refuses a certificate that is not this node's, or lacks a file", async () => {

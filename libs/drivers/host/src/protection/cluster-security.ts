@@ -4,7 +4,7 @@ import type { Logger, Metrics } from "@moldau/telemetry";
 import { repeatAligned } from "@moldau/timers";
 import { TrustedConnections } from "@moldau/tls";
 import { decideProtection, type Protection } from "./decide";
-import { hasEarlierData, markProtected } from "./earlier-data";
+import { hasEarlierData, markIfNew, markProtected } from "./earlier-data";
 import { openListenerStores } from "./listener-stores";
 import { type NodeCertificate, readNodeCertificate, stampOf } from "./node-certificate";
 import { storedClusterId } from "./own-cluster";
@@ -15,7 +15,9 @@ export interface ClusterSecurity {
   readonly protection: Protection;
   /** Undefined without certificates. */
   readonly tls: ClusterTls | undefined;
-  /** Call it when the node has its data. From then on it does not open its ports by itself, unless it always did. */
+  /** Call it before the node's roles write anything, so that a new node's data never counts as that of an earlier release. */
+  starting(): Promise<void>;
+  /** Call it when the roles have started. A node from an earlier release that has started with certificates then needs them. */
   started(): void;
   /** Call it when the metadata name the cluster. From then on certificates for other clusters are refused, whatever this node's own says. */
   joined(clusterId: string): void;
@@ -44,6 +46,7 @@ export async function openClusterSecurity(options: ClusterSecurityOptions): Prom
   const { config, log } = options;
   const isEarlier = hasEarlierData(config);
   const protection = decideProtection(config, { hasEarlierData: () => isEarlier });
+  const starting = () => markIfNew(config);
   const started = (): void => {
     if (!isEarlier || protection.kind === "certificates") markProtected(config);
   };
@@ -62,10 +65,10 @@ export async function openClusterSecurity(options: ClusterSecurityOptions): Prom
     );
   }
   if (protection.kind === "stores") {
-    return { protection, ...(await openListenerStores(config, protection, log)), started, joined, onRefused };
+    return { protection, ...(await openListenerStores(config, protection, log)), starting, started, joined, onRefused };
   }
   if (protection.kind !== "certificates")
-    return { protection, tls: undefined, started, joined, onRefused, close: () => undefined };
+    return { protection, tls: undefined, starting, started, joined, onRefused, close: () => undefined };
   const certificate = await followedCertificate(protection.folder, options);
   const { acceptsPlaintext } = protection;
   if (acceptsPlaintext) {
@@ -86,7 +89,7 @@ export async function openClusterSecurity(options: ClusterSecurityOptions): Prom
       return { ...identity, clusterId: identity.clusterId ?? (clusterId ??= storedClusterId(config)) };
     },
   };
-  return { protection, tls, started, joined, onRefused, close: certificate.close };
+  return { protection, tls, starting, started, joined, onRefused, close: certificate.close };
 }
 
 /** The certificate in a folder as it is now. After a change that cannot be used, the former one stays. */

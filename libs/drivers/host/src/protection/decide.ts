@@ -24,10 +24,11 @@ interface NamedProtocol {
 type ConfigReader = Pick<Config, "list" | "string" | "text" | "boolean" | "isSet" | "number">;
 
 /**
- * Decides it from a node's configuration. Loopback needs nothing. Any other address needs certificates, or somebody who has said that it
- * is to be open: `moldau.cluster.insecure`, or a protocol map that names PLAINTEXT for the listener of the roles, as Apache Kafka's
- * files and images do. Nodes from before this rule go on as they were, and processes without data follow the cluster that they
- * connect to, which refuses them if it has certificates. @throws ConfigError with the command that helps
+ * Decides a node's protection from its configuration. Loopback needs none. Any other address needs certificates, or an explicit
+ * exception: `moldau.cluster.insecure`, or a protocol map that names PLAINTEXT for the listener of the roles, as Apache Kafka's
+ * files and images do. A node with data from before this rule stays open (`earlier-data.ts`). So does a process without data,
+ * because a cluster with certificates rejects it anyway.
+ * @throws ConfigError with the command that creates the certificates
  */
 export function decideProtection(config: ConfigReader, { hasEarlierData }: { hasEarlierData(): boolean }): Protection {
   const folder = config.string("moldau.cluster.certificates");
