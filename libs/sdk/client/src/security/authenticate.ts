@@ -13,6 +13,13 @@ export interface Exchange {
 /** From version 1 on, the login's messages are requests, whose answers say why it failed (KIP-152). */
 export const saslHandshake = { ...calls.saslHandshake, min: 1 };
 const NONCE_BYTES = 24;
+/** What Moldau and Apache Kafka respond to wrong credentials with PLAIN. */
+const FIXED_REASONS: ReadonlySet<string> = new Set([
+  "authentication failed: the username or password is wrong (PLAIN)",
+  "Authentication failed: Invalid username or password",
+]);
+/** A shorter password occurs in almost any sentence. */
+const QUOTED_LENGTH_MIN = 4;
 
 /**
  * Logs in. Resolves to the time after which the node expects another login, in ms, 0 for never (KIP-368). A refusal rejects with an
@@ -24,7 +31,10 @@ export async function authenticate(sasl: SaslOptions, { address, encrypted, ask 
     import("node:crypto"),
     import("@moldau/sasl"),
   ]);
-  const who = "username" in sasl ? `the credentials of ${sasl.username} (${mechanism})` : `the ${mechanism} token`;
+  const whoIn = (reason: string): string => {
+    if (!("username" in sasl)) return `the ${mechanism} token`;
+    return `the credentials of ${sasl.username}${reason.includes(mechanism) ? "" : ` (${mechanism})`}`;
+  };
   try {
     const nonce = randomBytes(NONCE_BYTES).toString("base64url");
     const client = saslClient(await loginOf(sasl), nonce);
@@ -33,17 +43,17 @@ export async function authenticate(sasl: SaslOptions, { address, encrypted, ask 
     for (let message: Uint8Array | undefined = client.first(); ;) {
       const answer = await ask(calls.saslAuthenticate, { authBytes: message });
       if (answer.errorCode !== 0) {
-        const detail = withoutSecret(answer.errorMessage, sasl);
+        const detail = withoutPassword(answer.errorMessage ?? "", sasl);
         const why = `${detail || "no reason given"}; ${remedyOf(sasl)}`;
         const code = answer.errorCode;
-        throw new KafkaClientError(`${address} rejected ${who}: ${why}`, code, { detail });
+        throw new KafkaClientError(`${address} rejected ${whoIn(detail)}: ${why}`, code, { detail });
       }
       message = client.next(answer.authBytes);
       if (message === undefined) return answer.sessionLifetimeMs;
     }
   } catch (error) {
     if (!(error instanceof LoginError)) throw error;
-    const said = `${who} at ${address} failed: ${withoutSecret(error.message, sasl)}`;
+    const said = `${whoIn(error.message)} at ${address} failed: ${error.message}`;
     throw new KafkaClientError(said, KafkaError.SASL_AUTHENTICATION_FAILED);
   }
 }
@@ -125,8 +135,13 @@ function refusedMechanism({
   }
 }
 
-/** Some servers repeat in their answer what they were told. */
-function withoutSecret(text: string | null, sasl: SaslOptions): string {
-  const secret = "password" in sasl ? sasl.password : "";
-  return (text ?? "").replaceAll(secret.length < 4 ? "\0" : secret, "…");
+/**
+ * Some servers quote the password in their reason. A gap in a known sentence would itself reveal a password such as
+ * "wrong", so a reason is either returned unchanged or omitted as a whole. It is unchanged if it cannot be a quotation:
+ * only PLAIN sends the password, and the fixed reasons are the same for every password.
+ */
+function withoutPassword(reason: string, sasl: SaslOptions): string {
+  if (sasl.mechanism !== "PLAIN" || FIXED_REASONS.has(reason)) return reason;
+  const mayQuote = sasl.password.length >= QUOTED_LENGTH_MIN && reason.includes(sasl.password);
+  return mayQuote ? "the server's reason is omitted, because it may quote the credentials" : reason;
 }

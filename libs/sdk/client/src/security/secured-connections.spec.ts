@@ -234,7 +234,9 @@ describe("logins", () => {
     const failed = clusterIdOf(port, { sasl: { mechanism: "PLAIN", username: "alice", password: "wrong-one" } });
     await expect(failed).rejects.toMatchObject({
       code: KafkaError.SASL_AUTHENTICATION_FAILED,
-      ...refusal(/rejected the credentials of alice \(PLAIN\): bad password …; check the username and password$/),
+      ...refusal(
+        /rejected the credentials of alice \(PLAIN\): the server's reason is omitted[^;]*; check the username and password$/,
+      ),
     });
     expect(logins).toEqual(["alice"]);
   });
