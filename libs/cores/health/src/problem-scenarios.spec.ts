@@ -98,7 +98,7 @@ function pipelineIn(world: World): HealthFacts["pipeline"] {
   const process = { nodeId: 1, certificates: [], maxOf: () => 0, hadUncleanElection: false, busyShareMin: 0 };
   const own = [...processFindings({ ...process, ...world.process }), ...differingSettings(settings)];
   const facts = { missing, ...mergeFacts([{ groups, services, lostJobs, unevenPools, findings: own }]) };
-  const { findings, stages, troubled, counts } = examinePipeline(facts, image, 1e6);
+  const { findings, stages, troubled, counts } = examinePipeline(facts, image, { uptimeMs: 1e6, nowMs: 1e6 });
   findings.push(
     ...stages.flatMap((stage) => stage.finding ?? []),
     ...troubled.flatMap((each) => workloadFindings(each, image)),

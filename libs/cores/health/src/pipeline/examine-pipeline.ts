@@ -50,8 +50,12 @@ export interface Pipeline extends Pick<PipelineDescription, "counts" | "omitsCli
   troubled: WorkloadRecord[];
 }
 
-/** `uptimeMs`: for how long this gateway has been receiving reports. */
-export function examinePipeline(facts: GatheredFacts, image: MetadataImage, uptimeMs: number): Pipeline {
+/** `uptimeMs` is how long this gateway has been receiving reports, and `nowMs` is the time since 1970. */
+export function examinePipeline(
+  facts: GatheredFacts,
+  image: MetadataImage,
+  times: { uptimeMs: number; nowMs: number },
+): Pipeline {
   const lacksGateway = facts.missing.some(({ roles }) => roles.includes("gateway"));
   const omitsClients = lacksGateway || facts.overflowing.length > 0;
   // The brokers' rates include transaction markers, but also dead letters, which pass no gateway.
@@ -61,7 +65,7 @@ export function examinePipeline(facts: GatheredFacts, image: MetadataImage, upti
   const records = workloadsOf(image);
   const hasTopic = (name: string) =>
     image.topicsByName.has(name) && !isReadOnly(mirroredTopicOf(image, image.topicsByName.get(name)!.id));
-  const { sightings, absent } = withStoredServices(facts.services, { records, hasTopic, uptimeMs });
+  const { sightings, absent } = withStoredServices(facts.services, { records, hasTopic, ...times });
   for (const id of absent.flatMap((record) => record.groups)) if (groups.get(id)?.members === 0) groups.delete(id);
   const services = serviceStages(sightings, groups, lacksGateway);
   for (const stage of services) checkInputs(stage, image);

@@ -44,6 +44,8 @@ export interface ServiceSighting {
   ageMs: number;
   /** Since the first report after the process's start. */
   knownMs: number;
+  /** It stands for a restored or mirrored record, whose service has never run in this cluster. */
+  isCopy?: boolean | undefined;
 }
 
 /** A lasting imbalance among gateways that may not move their clients. Loads are in requests per second. */

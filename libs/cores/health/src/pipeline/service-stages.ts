@@ -25,7 +25,7 @@ export function serviceStages(sightings: readonly ServiceSighting[], groups: Gro
 
 function stagesOf(instances: readonly ServiceSighting[], groups: Groups, mayMissReports: boolean): Stage[] {
   const running = instances.filter(isReporting);
-  const { report, ageMs } = running[0] ?? instances[0]!;
+  const { report, ageMs, isCopy } = running[0] ?? instances[0]!;
   const hasWork = report.workloads.some(({ state }) => state !== "paused");
   if (report.isStopped && !hasWork && ageMs > MISSED_MS) return [];
   const service = newService(report.kind, declarationOfService(report).groups);
@@ -45,7 +45,7 @@ function stagesOf(instances: readonly ServiceSighting[], groups: Groups, mayMiss
     });
   const troubled = running.find((each) => each.report.problem !== undefined)?.report;
   if (report.isStopped) {
-    mark(service, "paused", finding("service-stopped", report));
+    mark(service, "paused", finding("service-stopped", { isCopy, ...report }));
   } else if (lost) {
     const silence = { kind: report.kind, instance: lost.report.instance, ageMs: lost.ageMs };
     if (mayMissReports) mark(service, "unknown", finding("service-unconfirmed", silence));
@@ -58,7 +58,7 @@ function stagesOf(instances: readonly ServiceSighting[], groups: Groups, mayMiss
     const { kind, name, state } = stage.view;
     if (running.length > 0 || state === "paused") return stage;
     const hosted = { title: `${kind} ${name}`, kind: report.kind };
-    if (report.isStopped) mark(stage, "paused", finding("workload-service-stopped", hosted));
+    if (report.isStopped) mark(stage, "paused", finding("workload-service-stopped", { isCopy, ...hosted }));
     else if (service.view.state === "unknown") mark(stage, "unknown", finding("workload-unreported", hosted));
     else mark(stage, "stuck", finding("workload-lacks-service", hosted));
     return stage;

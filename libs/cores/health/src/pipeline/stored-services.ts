@@ -11,7 +11,7 @@ import {
 import type { ServiceSighting } from "./pipeline-facts";
 /** A process that has not reported for so long is lost. */
 export const SILENT_MS = 5 * SERVICE_REPORT_INTERVAL_MS;
-/** After the start of a whole cluster, its services need some time too. */
+/** After the start or the restore of a whole cluster, its services need some time too. */
 const START_MS = 4 * SILENT_MS;
 
 interface Surroundings {
@@ -20,6 +20,8 @@ interface Surroundings {
   hasTopic: (name: string) => boolean;
   /** For how long this gateway has been receiving reports. */
   uptimeMs: number;
+  /** Unit: ms since 1970. */
+  nowMs: number;
 }
 
 export function isReporting({ report, ageMs }: ServiceSighting): boolean {
@@ -29,24 +31,27 @@ export function isReporting({ report, ageMs }: ServiceSighting): boolean {
 /** `absent`: the records of services that need no stage, with those of their workloads. */
 export function withStoredServices(
   seen: readonly ServiceSighting[],
-  { records, hasTopic, uptimeMs }: Surroundings,
+  { records, hasTopic, uptimeMs, nowMs }: Surroundings,
 ): { sightings: ServiceSighting[]; absent: WorkloadRecord[] } {
   const sightings = new Set(seen);
   const absent: WorkloadRecord[] = [];
   for (const service of records.filter(({ kind }) => kind in SERVICE_TITLES)) {
-    const { kind, name, target, stateTopics, isStandalone } = service;
+    const { kind, name, target, stateTopics, isStandalone, isCopy, changedMs } = service;
     const own = seen.filter(({ report }) => report.kind === kind && report.groupId === name);
     if (own.some(isReporting)) continue;
     const workloads = records.filter((each) => isRunBy(each, { service }) && !each.hasEnded);
     const isDeleted = stateTopics.length > 0 && !stateTopics.some(hasTopic);
     // A cluster starts its built-in services only if they have work.
     const hasWork = workloads.some((each) => each.target === "running");
-    const isMissed = target === "running" ? (hasWork || isStandalone) && uptimeMs >= START_MS : hasWork;
+    // A restore stores every service as stopped, but the cluster then starts a built-in one by itself.
+    const isAboutToStart = isCopy && !isStandalone && nowMs - changedMs < START_MS;
+    const isMissed =
+      target === "running" ? (hasWork || isStandalone) && uptimeMs >= START_MS : hasWork && !isAboutToStart;
     if (target === "retired" || isDeleted || (own.length === 0 && !isMissed)) {
       for (const each of own) sightings.delete(each);
       absent.push(service, ...workloads);
     } else if (own.length === 0) {
-      sightings.add({ report: reportOf(service, workloads), ageMs: uptimeMs, knownMs: uptimeMs });
+      sightings.add({ report: reportOf(service, workloads), ageMs: uptimeMs, knownMs: uptimeMs, isCopy });
     }
   }
   return { sightings: [...sightings], absent };

@@ -5,6 +5,8 @@ import type { HealthProblem } from "../kinds";
 
 type Service = { kind: ServiceKind };
 type Process = Service & { instance: string };
+/** The service was restored or mirrored, and has never run in this cluster. */
+type Copied = { isCopy?: boolean | undefined };
 /** `title` is the kind and the name, such as "query TOTALS". */
 type Workload = { title: string };
 type Waiting = Workload & { seconds: number };
@@ -12,6 +14,7 @@ type Backlog = Waiting & { jobs: number };
 
 const HOSTED = ["queries", "connectors"] as const;
 const READERS = ["streams", "queries", "consumers"] as const;
+const NOT_STARTED = "has not been started in this cluster";
 const DEAD_LETTERS = "guides/queues.md#dead-letters";
 
 const age = ({ seconds }: Waiting) => durationText(1000 * seconds);
@@ -44,8 +47,9 @@ export const PIPELINE_PROBLEMS = {
   "service-stopped": {
     checks: SERVICE_KINDS,
     level: "warning",
-    text: ({ kind, instance }: Process) => `no ${SERVICE_TITLES[kind]} is running: ${instance} has stopped`,
-    cause: "The last process of a service has stopped cleanly.",
+    text: ({ kind, instance, isCopy }: Process & Copied) =>
+      `no ${SERVICE_TITLES[kind]} is running: ${instance} ${isCopy ? NOT_STARTED : "has stopped"}`,
+    cause: "The last process of a service has stopped cleanly, or none has been started since a restore or a takeover.",
     remedy: "Start it, or run `moldau workload retire NAME`.",
   },
   "service-required": {
@@ -109,9 +113,10 @@ export const PIPELINE_PROBLEMS = {
   "workload-service-stopped": {
     checks: HOSTED,
     level: "warning",
-    text: ({ title, kind }: Workload & Service) =>
-      `${title} is not running, because its ${SERVICE_TITLES[kind]} was stopped`,
-    cause: "The service that runs a query or connector has stopped cleanly.",
+    text: ({ title, kind, isCopy }: Workload & Service & Copied) =>
+      `${title} is not running, because its ${SERVICE_TITLES[kind]} ${isCopy ? NOT_STARTED : "was stopped"}`,
+    cause:
+      "The service that runs a query or connector has stopped cleanly, or has not been started since a restore or a takeover.",
     remedy: "Start the service.",
   },
   "workload-unreported": {

@@ -65,7 +65,8 @@ export class PipelineMonitor {
       .then((gathered) => {
         this.services.adopt(gathered.services, askedMs);
         gathered.services = this.services.sightings(askedMs);
-        const pipeline = examinePipeline(gathered, observer.image, askedMs - this.startedMs);
+        const times = { uptimeMs: askedMs - this.startedMs, nowMs: clock.nowMs() };
+        const pipeline = examinePipeline(gathered, observer.image, times);
         this.readings = readingsOf(pipeline, observer.image);
         this.examinedMs = askedMs;
         return pipeline;

@@ -31,6 +31,8 @@ interface Scene extends Partial<GatheredFacts> {
   describes?: string[];
 }
 
+const NOW_MS = 1e9;
+
 function examine({
   gateway,
   leader = 1,
@@ -62,14 +64,18 @@ function examine({
       type === ConfigResourceType.GROUP ? new Map(Object.entries(config)) : stored.configs(type, name),
     configuredResources: () => stored.configuredResources(),
   } as unknown as MetadataImage;
-  return visiblePipeline(examinePipeline({ missing, ...mergeFacts([facts]) }, image, uptimeMs), image, {
-    requester: { principal: "User:ada", host: "" },
-    access: {
-      allows: (_, operation, __, name) =>
-        !describes || (operation === AclOperation.DESCRIBE && describes.includes(name)),
+  return visiblePipeline(
+    examinePipeline({ missing, ...mergeFacts([facts]) }, image, { uptimeMs, nowMs: NOW_MS }),
+    image,
+    {
+      requester: { principal: "User:ada", host: "" },
+      access: {
+        allows: (_, operation, __, name) =>
+          !describes || (operation === AclOperation.DESCRIBE && describes.includes(name)),
+      },
+      wantsStages: true,
     },
-    wantsStages: true,
-  });
+  );
 }
 
 const group = (facts: Partial<GroupFacts>): GroupFacts => ({
@@ -125,6 +131,9 @@ const connect = (service: Partial<WorkloadRecord> = {}): Partial<WorkloadRecord>
   { kind: "connect", name: "g", stateTopics: ["configs"], isStandalone: true, ...service },
   { kind: "connector", name: "mail", service: "g" },
 ];
+const restored = (ageMs: number, isStandalone: boolean): Scene => ({
+  records: connect({ target: "stopped", isCopy: true, isStandalone, changedMs: NOW_MS - ageMs }),
+});
 const acceptedLoss = { key: "lost-jobs:in", message: "", repair: "", atMs: 0, isAcknowledged: true };
 const inRuntime = (members: number): Scene => ({
   groups: [group(unattended), group({ groupId: "host", topics: [], members })],
@@ -221,6 +230,9 @@ it.each<[string, Scene, string[]]>([
     ["degraded connect connect", "degraded connectors mail"],
   ],
   ["a worker that may still be starting", { records: connect(), uptimeMs: 20_000 }, []],
+  ["a built-in worker that was just restored", restored(5_000, false), []],
+  ["a built-in worker that has not started since its restore", restored(90_000, false), stoppedConnect],
+  ["a separate worker that was just restored", restored(5_000, true), stoppedConnect],
   ["a worker that starts on its first use", { records: connect({ isStandalone: false }).slice(0, 1) }, []],
   [
     "a built-in worker that has not started its connectors",
@@ -252,6 +264,13 @@ it.each<[string, Scene, string[]]>([
   expect(examine(scene).findings.map(({ level, check, subject }) => `${level} ${check} ${subject}`.trim())).toEqual(
     expected,
   );
+});
+
+it("does not claim that a restored service was stopped", () => {
+  expect(examine(restored(5_000, true)).findings.map(({ message }) => message)).toEqual([
+    expect.stringMatching(/g has not been started in this cluster$/),
+    expect.stringMatching(/worker has not been started in this cluster$/),
+  ]);
 });
 
 it("leaves the checks of groups open while a coordinator does not respond", () => {
