@@ -54,6 +54,28 @@ it("warns of a table whose query, or a query before it, is paused or terminated"
   expect(await warningOf("SELECT * FROM totals;")).toContain(`${id} was terminated`);
 });
 
+it("warns of a new table until its query has caught up, however small the backlog is", async () => {
+  await sql.run(
+    "CREATE STREAM taps (k STRING KEY, n INT) WITH (kafka_topic='taps', partitions=1, value_format='JSON');",
+  );
+  const tap = () => fixture.producer.send({ topic: "taps", key: "k", value: '{"n":1}' });
+  await Promise.all(Array.from({ length: 500 }, tap));
+  await sql.run("CREATE TABLE tap_counts AS SELECT k, COUNT(*) AS n FROM taps GROUP BY k;");
+  const unwarned = await eventually(
+    async () => {
+      const response = await fetch(`${sql.url}/query-stream`, {
+        method: "POST",
+        body: '{"sql":"SELECT n FROM tap_counts;"}',
+      });
+      const text = await response.text();
+      expect([response.status, response.headers.get("moldau-warning")]).toEqual([200, null]);
+      return text;
+    },
+    { intervalMs: 1 },
+  );
+  expect(unwarned).toContain("[500]");
+});
+
 it("does not recreate a deleted output topic, and warns of the failed query", async () => {
   await sql.run("CREATE STREAM relay AS SELECT * FROM sales; CREATE STREAM onward AS SELECT * FROM relay;");
   await sql.rows("SELECT * FROM onward EMIT CHANGES LIMIT 2;");

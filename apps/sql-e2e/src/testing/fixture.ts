@@ -14,7 +14,7 @@ export class SqlCaller {
   readonly properties: Record<string, string> = { "auto.offset.reset": "earliest" };
 
   constructor(
-    private readonly url: string,
+    readonly url: string,
     options?: Parameters<typeof callerOf>[1],
   ) {
     this.request = callerOf(url, options);

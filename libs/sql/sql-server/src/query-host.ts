@@ -53,7 +53,7 @@ export function queryHostOf(node: SqlNode, metrics: ServiceMetrics, caughtUp: ()
     },
     checkFreshness({ name, kind, topic }, isPull) {
       if (isPull && kind === "TABLE") freshness.requireTrusted(name);
-      return freshness.warningsOf({ name, topic });
+      return freshness.warningsOf({ name, topic }, { isPull });
     },
     isPeer: (url) => store.isServer(url),
     onRecordError: (entry, topics) => node.processingLog.write("transient", entry, topics),

@@ -148,7 +148,7 @@ async function create(
       const body = JSON.stringify({ sql: `${summary};`, properties: { "moldau.sql.dialect": "standard" } });
       const response = await fetch(`${server.url}/query-stream`, { method: "POST", body });
       const [text, warning] = [await response.text(), response.headers.get("moldau-warning")];
-      if (/being computed|behind|not started|up to date\./.test(warning ?? "")) return false;
+      if (/being computed|behind|not started|not caught up|up to date\./.test(warning ?? "")) return false;
       if (response.ok && !warning && String(JSON.parse(text.split("\n")[1]!)) === String(expected)) return true;
       throw new Error(`${name} should have ${String(expected)}: ${warning ?? ""} ${text}`);
     };

@@ -1,4 +1,5 @@
 // Whether the streams and tables that persistent queries write are up to date, as far as this server knows.
+import { countText } from "@moldau/base";
 import { affectedTopicWarning } from "@moldau/extensions";
 import { quoteName, type Source, SqlError } from "@moldau/sql";
 import type { CaptureWatch } from "../captures/capture-watch";
@@ -29,7 +30,7 @@ export class Freshness {
   }
 
   /** A source is also out of date if one from which it is derived is. */
-  warningsOf(source: Pick<Source, "name" | "topic">): string[] {
+  warningsOf(source: Pick<Source, "name" | "topic">, { isPull }: { isPull: boolean }): string[] {
     const problems: string[] = [];
     const upstream = new Map([[source.name, source.topic]]);
     // A query has the rows that retention has deleted since its start.
@@ -42,7 +43,8 @@ export class Freshness {
       const ended = this.state.endedWriters.get(name);
       if (ended !== undefined) problems.push(`the query ${ended} was terminated.`);
       for (const query of this.writersOf(name)) {
-        const problem = this.problemOf(query);
+        // A push query receives the missing rows later, so it needs no warning while a query starts.
+        const problem = this.problemOf(query) ?? (isPull ? this.startProblemOf(query) : undefined);
         if (problem !== undefined) problems.push(`the query ${query.id} ${problem}`);
         for (const each of query.sources) upstream.set(each.name, each.topic);
         for (const each of query.shortenedInputs ?? []) shortened.add(each);
@@ -72,6 +74,15 @@ export class Freshness {
       return `has had a value that overflowed, was cut or could not be computed; the processing log names it. When all values fit, run RESUME ${quoteName(id)}; to end this warning.`;
     const backlog = hosted.backlog();
     return backlog > 0 ? `is about ${backlog} records behind its input.` : undefined;
+  }
+
+  /** Until a query has caught up once, even a small backlog can be the whole result. */
+  private startProblemOf({ id }: StoredQuery): string | undefined {
+    const records = this.runner.queries.get(id)?.initialBacklog();
+    if (records === undefined) return "has not started yet.";
+    return records > 0
+      ? `has not caught up since its start, and has about ${countText(records, "record")} left.`
+      : undefined;
   }
 
   private writersOf(source: string): readonly StoredQuery[] {

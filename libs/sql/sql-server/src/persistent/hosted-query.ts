@@ -99,6 +99,8 @@ export class HostedQuery {
   private retries = 0;
   private waiting: NodeJS.Timeout | undefined;
   private hasFailed = false;
+  /** How far it has come since its last start: whether its tasks have run, and have processed the input that they found. */
+  private progress: "starting" | "catching up" | "caught up" = "starting";
   /** When a view was checked, unless it has been stopped or paused since. */
   private checkedMs = -Infinity;
   private restarts = 0;
@@ -191,6 +193,16 @@ export class HostedQuery {
     const { rate = 0, lag = 0 } = this.running?.topology.status() ?? {};
     this.measured = { atMs, backlog: lag > Math.max(BACKLOG.records, BACKLOG.seconds * rate) ? lag : 0 };
     return this.measured.backlog;
+  }
+
+  /** How much of the input that existed at the query's start this server has yet to process. Undefined until its tasks run. */
+  initialBacklog(): number | undefined {
+    if (this.progress === "caught up") return 0;
+    const status = this.running?.topology.status();
+    if (this.progress === "starting" || status === undefined) return undefined;
+    const records = status.tasks.reduce((sum, { initialLag = 0 }) => sum + initialLag, 0);
+    if (records === 0 && status.state === "RUNNING") this.progress = "caught up";
+    return records;
   }
 
   /** Reports a warning of the runtime that means that the result lacks input. */
@@ -304,6 +316,7 @@ export class HostedQuery {
     const { onColumn } = new MissingColumns(query, this.services.incidents);
     const plan = topologyOf(query, { functions, registry, log, onColumn });
     this.plan = plan.topology.plan(query.applicationId);
+    this.progress = "starting";
     const topology: RunningTopology = runtime.add(query.applicationId, plan.topology, {
       replicationFactor: settings.queryReplicationFactor,
       internalTopicConfigs,
@@ -328,10 +341,15 @@ export class HostedQuery {
       },
       onSkippedRecord: (skipped) => log(entryOfSkipped(skipped)),
       onFailure: failureHandler(log, query.properties, { isView }),
-      onStateChange: (state) => void (state === "RUNNING" && (this.hasFailed = this.lacksOffsets = false)),
+      onStateChange: (state) => void (state === "RUNNING" && this.onRunning()),
       onError: (error) => void (this.running?.topology === topology && this.onFailed(error)),
     });
     return { query, plan, topology, startedAtMs: performance.now() };
+  }
+
+  private onRunning(): void {
+    this.hasFailed = this.lacksOffsets = false;
+    if (this.progress === "starting") this.progress = "catching up";
   }
 
   private onFailed(error: Error): void {

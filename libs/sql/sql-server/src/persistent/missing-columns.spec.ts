@@ -18,6 +18,7 @@ function open() {
     const hosted = {
       hasIncident: () => false,
       backlog: () => 0,
+      initialBacklog: () => 0,
       missingColumn: () => incidents.find(query, "missing_column")?.message,
     };
     const freshness = new Freshness(
@@ -28,7 +29,7 @@ function open() {
     );
     return {
       see: (column: string, found: ColumnState["state"]) => onColumn({ table: "T", column, state: found }),
-      warnings: () => freshness.warningsOf({ name: "V", topic: "V" }).join(),
+      warnings: () => freshness.warningsOf({ name: "V", topic: "V" }, { isPull: true }).join(),
     };
   };
   const readBack = () => {

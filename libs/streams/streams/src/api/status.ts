@@ -61,6 +61,8 @@ export interface TaskStatus {
   readonly phase: "starting" | "restoring" | "running";
   /** The input offsets that remain to be processed. */
   readonly lag: number;
+  /** The part of `lag` that existed when the task started. It is absent once the task has caught up with that input. */
+  readonly initialLag?: number;
   /** The changelog offsets that remain to be restored. */
   readonly restoreLag: number;
   /** By name, the watermark of each step that depends on time, in milliseconds since the epoch; -1 until it is known. */

@@ -18,6 +18,7 @@ import { WRITE_SPREAD_MS } from "../time/progress-watch";
 import { isCopied, isOfEarlierTopic, type SourceEntry, withFacts } from "../topics/store-manifest";
 import { CommitQuota } from "./commit-quota";
 import { CutFollower } from "./cut-follower";
+import { InitialInput } from "./initial-input";
 import { InputCursor } from "./input-cursor";
 import type { InputPosition } from "./input-starts";
 import { type EndObserver, inputsOf, LocalTask } from "./local-task";
@@ -65,6 +66,7 @@ export class ActiveTask extends LocalTask {
   private backfill: Iterator<OutputRecord> | undefined;
   /** The last stable offsets of the inputs, by topic. */
   private readonly ends = new Map<string, number>();
+  private readonly initialInput: InitialInput;
 
   constructor(
     readonly subtopology: SubtopologyPlan,
@@ -73,6 +75,7 @@ export class ActiveTask extends LocalTask {
     context: TaskContext,
   ) {
     super(stores, context);
+    this.initialInput = new InitialInput(context.plan, subtopology);
   }
 
   override get deadlineMs(): number {
@@ -163,6 +166,8 @@ export class ActiveTask extends LocalTask {
     this.stores.commit();
     this.backfill ??= this.stores.missingRecords();
     for (const { name } of this.stores.plans) this.storeTimes.set(name, this.task!.timeOfStore?.(name) ?? -1);
+    if (this.initialInput.takeHandover({ before: this.committed, after: positions }))
+      this.context.extendInitialInput(this.initialInput.repartitionTopics);
     this.committed = positions;
     this.isDirty = this.isAwaited = false;
     this.hasWork ||= this.quota.remaining === 0;
@@ -170,6 +175,13 @@ export class ActiveTask extends LocalTask {
     this.collectCounters(this.task!);
     if (this.follower?.onCommitted())
       this.context.lockstep!.onCommitted(this.follower, Math.max(this.outputStart, this.writer!.outputEnd));
+  }
+
+  /** Another task has written the results of its initial input to these topics. */
+  extendInitialInput(topics: readonly string[]): void {
+    const { partition, context } = this;
+    for (const { topic } of this.committed.filter((at) => topics.includes(at.topic)))
+      this.initialInput.extend(topic, context.offsets.highWatermark({ topic, partition }));
   }
 
   /** The next commit includes this task, even if it has done no work. */
@@ -231,11 +243,18 @@ export class ActiveTask extends LocalTask {
       const fetchedEnd = this.cursors.find((cursor) => cursor.topic === topic)?.endOffset ?? 0;
       lag += Math.max(offset, fetchedEnd, this.ends.get(topic) ?? 0) - offset;
     }
+    const awaitsCommit = this.isDirty && this.initialInput.repartitionTopics.length > 0;
+    const initialLag = this.initialInput.lagAt(
+      this.committed.map((before) =>
+        awaitsCommit ? before : (moved.find((at) => at.topic === before.topic) ?? before),
+      ),
+    );
     const awaited = this.task?.awaited.at(-1);
     const watermarks = this.task?.watermarks ?? {};
     return {
       ...super.status(),
       lag,
+      ...(initialLag > 0 && { initialLag }),
       ...(Object.keys(watermarks).length > 0 && { watermarks }),
       ...(awaited && { waitingFor: this.context.progress.describe(awaited, this.partition) }),
     };
@@ -250,6 +269,7 @@ export class ActiveTask extends LocalTask {
         const known = this.committed.find(({ topic }) => topic === input.topic);
         const [position, end] = await Promise.all([inputs.startOf(input, known), offsets.lastStable(input)]);
         this.ends.set(input.topic, end);
+        this.initialInput.endsAt(input.topic, end);
         return position;
       }),
     );

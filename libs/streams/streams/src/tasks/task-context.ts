@@ -48,6 +48,8 @@ export interface TaskContext {
   readonly fencePredecessors: () => Promise<void>;
   globalStore(name: string): ByteStore;
   hasGlobalState(): boolean;
+  /** Makes the local readers of these repartition topics count their present records as initial input. */
+  extendInitialInput(topics: readonly string[]): void;
   /** The processing loop should call the tasks again. */
   wake(): void;
   warn(code: StreamsWarning["code"], message: string, details?: Pick<StreamsWarning, "damagedPartition">): void;

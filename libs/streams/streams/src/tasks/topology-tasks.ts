@@ -19,11 +19,12 @@ export class TopologyTasks {
   private offsetSums: Record<string, number> = {};
   private readonly unusedSinceMs = new Map<string, number>();
 
-  constructor(context: Omit<TaskContext, "globalStore" | "hasGlobalState">) {
+  constructor(context: Omit<TaskContext, "globalStore" | "hasGlobalState" | "extendInitialInput">) {
     this.context = {
       ...context,
       globalStore: (name) => this.global!.stores.store(name),
       hasGlobalState: () => this.hasGlobalState,
+      extendInitialInput: (topics) => this.active().forEach((task) => task.extendInitialInput(topics)),
     };
     const { plan, topics } = context;
     const counts = partitionCountsOf(topics);
