@@ -15,11 +15,11 @@ export class PrincipalRulesError extends Error {
   override name = "PrincipalRulesError";
 }
 
-const takesName: PrincipalRule = { text: "DEFAULT", pattern: undefined, replace: (name) => name, letters: "same" };
+const DEFAULT_RULE: PrincipalRule = { text: "DEFAULT", pattern: undefined, replace: (name) => name, letters: "same" };
 
 /**
- * Reads rules: `DEFAULT` or `RULE:pattern/replacement/[L|U]`, separated by commas. Commas in a pattern separate nothing; a slash in it
- * has a backslash in front.
+ * Reads rules: `DEFAULT` or `RULE:pattern/replacement/[L|U]`, separated by commas. A pattern may contain commas, and a
+ * slash in it must be escaped with a backslash.
  * @throws PrincipalRulesError
  */
 export function readPrincipalRules(text: string): PrincipalRule[] {
@@ -37,7 +37,7 @@ export function readPrincipalRules(text: string): PrincipalRule[] {
 
 function readRule(text: string): [rule: PrincipalRule | undefined, length: number] {
   if (text.startsWith(",")) return [undefined, 0];
-  if (text.startsWith("DEFAULT")) return [takesName, 7];
+  if (text.startsWith("DEFAULT")) return [DEFAULT_RULE, 7];
   const parts = /^RULE:((?:\\.|[^\\/])*)\/((?:\\.|[^\\/])*)\/([LU]?)/s.exec(text);
   if (parts === null) {
     throw new PrincipalRulesError(
@@ -48,7 +48,8 @@ function readRule(text: string): [rule: PrincipalRule | undefined, length: numbe
   const letters = letter === "L" ? "lower" : letter === "U" ? "upper" : "same";
   return withRule(all, () => {
     const pattern = new JavaPattern(source);
-    // As in Kafka, each match is replaced: `.*` also matches the empty end.
+    // As in Kafka, each match is replaced, so `.*` also replaces the empty match at the end. A reference to a group
+    // that the pattern lacks, such as `$9`, stays in the result as text.
     const replace = pattern.replacer(replacement, { all: true, keepsUnknownGroups: true });
     return [{ text: all, pattern, replace, letters }, all.length];
   });

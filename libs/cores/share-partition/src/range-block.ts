@@ -9,7 +9,7 @@ const COLUMNS = 9;
  */
 export class RangeBlock {
   counts = noRecords();
-  /** No lock or pause ends earlier. Unit: monotonic ms. */
+  /** No lock, delay or backoff ends earlier. Unit: monotonic ms. */
   dueMs = Infinity;
   #content: Range[] | { bytes: Uint8Array; length: number; firstOffset: number; lastOffset: number };
 
@@ -20,7 +20,7 @@ export class RangeBlock {
   ) {
     this.#content = ranges;
     unpacked.add(this);
-    this.summarize();
+    this.recount();
   }
 
   get length(): number {
@@ -32,7 +32,7 @@ export class RangeBlock {
   get lastOffset(): number {
     return (Array.isArray(this.#content) ? this.#content[this.length - 1]! : this.#content).lastOffset;
   }
-  get isActive(): boolean {
+  get hasAcquiredOrArchiving(): boolean {
     return this.counts.acquired + this.counts.archiving > 0;
   }
 
@@ -57,7 +57,7 @@ export class RangeBlock {
   }
 
   pack(): void {
-    assert(!this.isActive, "a packed range has no holder and no failure");
+    assert(!this.hasAcquiredOrArchiving, "a packed range has no holder and no failure");
     const values: number[] = [];
     for (const range of this.ranges()) {
       values.push(range.firstOffset, range.lastOffset, RECORD_STATES.indexOf(range.state), range.deliveryCount);
@@ -68,7 +68,8 @@ export class RangeBlock {
     this.unpacked.delete(this);
   }
 
-  summarize(): void {
+  /** Computes `counts` and `dueMs` from the ranges. */
+  recount(): void {
     this.counts = noRecords();
     this.dueMs = Infinity;
     for (const range of this.ranges()) {

@@ -1,5 +1,7 @@
 /**
- * The states of an unfinished record, and their transitions:
+ * The states of an unfinished record. Besides Kafka's `available` and `acquired`, a record is `delayed` during a *pause*,
+ * which is a delay or a backoff, `blocked` while an earlier record with its key is unfinished, and `archiving` while its
+ * dead letter is being written. The transitions are:
  *
  *     available | suspect -> acquired      a fetch
  *     available -> delayed                 a fetch has found the record's delay header

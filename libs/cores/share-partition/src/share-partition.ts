@@ -73,7 +73,7 @@ export class SharePartition {
     this.jobs = new SingleJobs(this.#window, this.#transitions, {
       settings: () => this.#settings,
       onExtended: () => this.#delay.reset(),
-      compact: () => this.#compact(),
+      packIdleBlocks: () => this.#packIdleBlocks(),
     });
     this.restore(state.batches, now);
   }
@@ -83,7 +83,7 @@ export class SharePartition {
     restoreBatches(this.#window, batches, this.#settings, now);
     this.#transitions.configure(this.#settings);
     this.#freshOffset = this.endOffset;
-    this.#compact();
+    this.#packIdleBlocks();
   }
 
   get startOffset(): number {
@@ -133,8 +133,8 @@ export class SharePartition {
     this.#transitions.configure(settings);
   }
 
-  #compact(): void {
-    this.#window.compact(this.#changes.nextNumber);
+  #packIdleBlocks(): void {
+    this.#window.packIdleBlocks(this.#changes.nextNumber);
   }
 
   // ---- acquiring -----------------------------------------------------------------------------------------------------
@@ -203,7 +203,7 @@ export class SharePartition {
       offset = this.nextOffset(offset, request.worker);
     }
     if (acquisition.records > 0 && this.#turn !== "in order") this.#turn = this.#turn === "new" ? "resumed" : "new";
-    this.#compact();
+    this.#packIdleBlocks();
     return acquisition;
   }
 
@@ -367,7 +367,7 @@ export class SharePartition {
       }
       offset = this.nextWaiting(offset);
     }
-    this.#compact();
+    this.#packIdleBlocks();
     return offset;
   }
 
@@ -429,7 +429,7 @@ export class SharePartition {
         if (this.#turn === "in order") this.#turn = "resumed";
       }
     });
-    this.#compact();
+    this.#packIdleBlocks();
     return expired;
   }
 
@@ -475,6 +475,6 @@ export class SharePartition {
   onWritten({ number }: StateWrite): void {
     this.#changes.confirmedNumber = number;
     this.#transitions.onWritten(number);
-    this.#compact();
+    this.#packIdleBlocks();
   }
 }

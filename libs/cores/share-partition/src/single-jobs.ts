@@ -11,7 +11,7 @@ interface Owner {
   settings(): ShareSettings;
   /** The window's end offset has moved. */
   onExtended(): void;
-  compact(): void;
+  packIdleBlocks(): void;
 }
 
 /** A record that no fetch has looked at may turn out to have a delay header. */
@@ -53,7 +53,7 @@ export class SingleJobs {
       if (jobs !== undefined && states.includes(jobs.state)) ranges.push(jobs);
       offset = this.nextOffset(lastOffset + 1, states);
     }
-    this.owner.compact();
+    this.owner.packIdleBlocks();
     return { ranges, nextOffset: offset };
   }
 
@@ -64,15 +64,16 @@ export class SingleJobs {
   }
 
   /**
-   * The offset whose page `passOver` needs before a change at `offset`; undefined if it needs none. The group's delivery delay holds
-   * back only new records, so the records that a change passes must first be scheduled.
+   * The offset whose page `scheduleUpTo` needs before a change at `offset`; undefined if it needs none. The group's delivery delay holds
+   * back only new records, so the new records before the changed one must first be scheduled.
    */
-  nextToPass(offset: number): number | undefined {
+  nextToSchedule(offset: number): number | undefined {
     const { endOffset } = this.window;
     return this.owner.settings().deliveryDelayMs > 0 && endOffset < offset ? endOffset : undefined;
   }
 
-  passOver(page: LogPage, untilOffset: number, now: Now): void {
+  /** Adds the page's new records below `untilOffset` to the window, each with its remaining delay. None is finished. */
+  scheduleUpTo(page: LogPage, untilOffset: number, now: Now): void {
     const { window } = this;
     while (window.endOffset >= page.firstOffset && window.endOffset < Math.min(untilOffset, page.endOffset)) {
       const { lastOffset, jobs } = this.#jobsAt(window.endOffset, page, now);
@@ -80,7 +81,7 @@ export class SingleJobs {
       if (jobs?.state === "delayed") this.transitions.schedule(range, jobs.dueMs - now.wallMs, now);
     }
     this.owner.onExtended();
-    this.owner.compact();
+    this.owner.packIdleBlocks();
   }
 
   /** Cancels the page's first record, or ends its delay or backoff. An acquired record belongs to its holder, and is not changed. */
@@ -100,7 +101,7 @@ export class SingleJobs {
       transitions.schedule(range, 0, now);
     }
     this.owner.onExtended();
-    this.owner.compact();
+    this.owner.packIdleBlocks();
     return "done";
   }
 

@@ -104,8 +104,8 @@ function newSession(): (command: string, args: Map<string, string>) => string {
     },
     change(args) {
       const [[action, text]] = [...args] as [["cancel" | "run", string]];
-      const passed = records.jobs.nextToPass(Number(text));
-      if (passed !== undefined) records.jobs.passOver(log.page(passed), Number(text), now);
+      const passed = records.jobs.nextToSchedule(Number(text));
+      if (passed !== undefined) records.jobs.scheduleUpTo(log.page(passed), Number(text), now);
       return records.jobs.change(action, log.page(Number(text)), now);
     },
     close: (args) =>

@@ -35,7 +35,7 @@ export class Transitions {
       this.#finishedKeys = [];
       for (const range of window.inState("blocked")) {
         this.makeAvailable(range);
-        window.compact(this.changes.nextNumber);
+        window.packIdleBlocks(this.changes.nextNumber);
       }
     }
     if (!settings.hasDeadLetters) for (const range of window.inState("archiving")) this.#drop(range);

@@ -4,14 +4,14 @@ import { isTimed, newRange, noRecords, type Range, type RecordState, sizeOf } fr
 import { RangeBlock } from "./range-block";
 
 const BLOCK_RANGES_MAX = 256;
-/** So many blocks stay unpacked, which is all of them in a queue that keeps up. */
+/** The number of blocks that stay unpacked. A queue that keeps up has fewer, so it never packs one. */
 const UNPACKED_BLOCKS = 32;
-/** Bounds the work of one `expire` when very many pauses end together. */
+/** Bounds the work of one `expire` when very many delays end together. */
 const EXPIRED_BLOCKS_MAX = 128;
 
 /**
  * The unfinished records below `endOffset`, as ascending ranges. An offset between two ranges is finished and takes no memory, so a
- * slow record costs one range, however far the other records have advanced. A range object is valid until the next `compact`.
+ * slow record costs one range, however far the other records have advanced.
  *
  * - (new) → unfinished: `extend` adds the offsets at `endOffset`.
  * - unfinished → unfinished: `set` changes a range's state. `Transitions` decides which, and `range.ts` lists them.
@@ -20,14 +20,21 @@ const EXPIRED_BLOCKS_MAX = 128;
  * A record is thus finished by its absence, so removing a wrong range would lose it. Ranges never overlap, and each has
  * one state and at most one holder, so no record is acquired twice. `counts` must equal the sizes of the ranges,
  * because searches skip the blocks that count no record in a state.
+ *
+ * The ranges are kept in blocks. A queue can have millions of delayed records, so a block whose records only wait is
+ * *packed*: its ranges are encoded as bytes, which saves memory. `RangeBlock.ranges` unpacks a block as a side effect,
+ * and `packIdleBlocks` packs it again. Unpacking creates new objects, so a caller must not keep a `Range` across a call
+ * of `packIdleBlocks`.
  */
 export class Window {
   readonly counts = noRecords();
-  /** No lock or pause ends earlier. Unit: monotonic ms. */
+  /** No lock of an acquired record, and no delay or backoff of a delayed one, ends earlier. Unit: monotonic ms. */
   dueMs = Infinity;
   /** Ascending, and none is empty. */
   readonly #blocks: RangeBlock[] = [];
+  /** In the order in which they were unpacked. */
   readonly #unpacked = new Set<RangeBlock>();
+  /** The number of acquired records by holder. Entries come and go with each fetch, which a plain `Map` handles badly. */
   readonly #held = new InFlightMap<string, number>();
 
   /** `endOffset`: the first offset that the group has not seen. */
@@ -103,7 +110,7 @@ export class Window {
     return inside;
   }
 
-  /** The ranges in a state, in ascending order. The caller may change or remove each, and call `compact` afterwards. */
+  /** The ranges in a state, in ascending order. The caller may change or remove each, and call `packIdleBlocks` afterwards. */
   *inState(state: RecordState, fromOffset = 0): Generator<Range> {
     for (let offset = this.find(fromOffset, state); offset !== undefined;) {
       const range = this.at(offset)!;
@@ -112,11 +119,15 @@ export class Window {
     }
   }
 
-  /** The ranges whose changes belong to a write that was not taken yet, in any order. */
+  /**
+   * The ranges that the state write with this number must store, in any order. Writes to the share coordinator are
+   * numbered, and this must be the next one, because only its ranges are certain to be unpacked.
+   */
   changedIn(writeNumber: number): Range[] {
     return [...this.#unpacked].flatMap((block) => block.ranges().filter((range) => range.writeNumber === writeNumber));
   }
 
+  /** `holder` identifies who has acquired the records. `range.member` is a copy of its member id for the stored state. */
   set(range: Range, state: RecordState, holder = ""): void {
     const block = this.#blockOf(range);
     this.#count(block, range, -1);
@@ -133,12 +144,12 @@ export class Window {
     this.dueMs = Math.min(this.dueMs, dueMs);
   }
 
-  /** Calls `visit` for ranges whose lock or pause has ended. If there are too many for one call, `dueMs` stays in the past. */
+  /** Calls `visit` for ranges whose lock, delay or backoff has ended. If there are too many for one call, `dueMs` stays in the past. */
   expire(nowMs: number, visit: (range: Range) => void): void {
     const due = this.#blocks.filter((block) => block.dueMs <= nowMs).sort((a, b) => a.dueMs - b.dueMs);
     for (const block of due.slice(0, EXPIRED_BLOCKS_MAX)) {
       for (const range of block.ranges().filter(({ dueMs }) => dueMs <= nowMs)) if (isTimed(range)) visit(range);
-      block.summarize();
+      block.recount();
     }
     this.dueMs = this.#blocks.reduce((earliest, { dueMs }) => Math.min(earliest, dueMs), Infinity);
   }
@@ -162,17 +173,20 @@ export class Window {
     previous.span = sizeOf(previous);
   }
 
-  /** Packs the blocks that were unpacked first, unless they have changes for the write `nextWrite`. */
-  compact(nextWrite: number): void {
+  /**
+   * Packs all blocks except the most recently unpacked ones. The packed form omits holders, failures and write numbers,
+   * so a block stays unpacked while it needs one of them, for example for the state write `nextWrite`.
+   */
+  packIdleBlocks(nextWrite: number): void {
     if (this.#unpacked.size <= UNPACKED_BLOCKS) return;
     for (const block of [...this.#unpacked].slice(0, -UNPACKED_BLOCKS)) {
-      if (block.isActive || block.ranges().some(({ writeNumber }) => writeNumber === nextWrite)) continue;
+      if (block.hasAcquiredOrArchiving || block.ranges().some(({ writeNumber }) => writeNumber === nextWrite)) continue;
       const index = indexFrom(this.#blocks, block.firstOffset);
       const previous = this.#blocks[index - 1];
-      // Finished records thin the blocks out.
+      // Blocks shrink as their records finish, so this one absorbs its packed predecessor if both fit into one block.
       if (previous && !this.#unpacked.has(previous) && previous.length + block.length <= BLOCK_RANGES_MAX) {
         block.ranges().unshift(...previous.ranges());
-        block.summarize();
+        block.recount();
         this.#removeBlock(index - 1);
       }
       block.pack();
@@ -201,13 +215,14 @@ export class Window {
     const index = indexFrom(ranges, offset);
     const range = ranges[index]!;
     if (range.firstOffset >= offset) return;
+    // Both parts keep `span`, which is the size of the first acquisition and not of the range.
     const rest = { ...range };
     rest.firstOffset = offset;
     range.lastOffset = offset - 1;
     ranges.splice(index + 1, 0, rest);
     if (ranges.length <= BLOCK_RANGES_MAX) return;
     this.#blocks.splice(blockIndex + 1, 0, new RangeBlock(ranges.splice(BLOCK_RANGES_MAX / 2), this.#unpacked));
-    block.summarize();
+    block.recount();
   }
 
   #count(block: RangeBlock, range: Range, sign: 1 | -1): void {
@@ -217,7 +232,7 @@ export class Window {
     assert(this.counts[range.state] >= 0, "records leave a state in which they were not counted");
     if (range.state !== "acquired") return;
     const held = this.heldBy(range.holder) + records;
-    assert(held >= 0, "a member gives up records that it does not hold");
+    assert(held >= 0, "a holder gives up records that it does not hold");
     if (held === 0) this.#held.delete(range.holder);
     else this.#held.set(range.holder, held);
   }

@@ -39,7 +39,7 @@ export class ParentBudget {
 
   /** `caller`: its principal or service, its host, its client id or program, and its topic or path. */
   takeTrace(caller?: readonly string[]): boolean {
-    const overdraft = caller ? (1 - this.#usage.shareOf(caller)) * this.tracesPerSecond * this.burstSeconds : 0;
+    const overdraft = caller ? (1 - this.#usage.relativeUsageOf(caller)) * this.tracesPerSecond * this.burstSeconds : 0;
     if (this.#traces + overdraft < 1) return false;
     if (caller) this.#usage.add(caller);
     this.#traces--;

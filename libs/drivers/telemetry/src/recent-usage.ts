@@ -6,15 +6,19 @@ const NAME_LENGTH_MAX = 250;
 const FORGOTTEN_BELOW = 0.1;
 
 /**
- * Who has recently used a budget. No single name identifies a service: it may have many client ids or topics, and share any of them
- * with others. A caller's usage is therefore the sum of the counts of its names, such as its principal, host, client id and topic.
+ * Counts the traces that each caller has recently started, so that `ParentBudget` can favor light callers when its rate
+ * limit is reached. The counts halve every five seconds.
+ *
+ * No single name identifies an application: it may have many client ids or topics, and share any of them with others. A
+ * caller's usage is therefore the sum of the counts of its names, such as its principal, host, client id and topic. Each
+ * position in that list is counted separately, so all callers must give their names in the same order.
  */
 export class RecentUsage {
   readonly #counts = new BoundedMap<string, number>(NAMES_MAX);
   #heaviest = 0;
   #period = 0;
 
-  /** Unit: monotonic ms. */
+  /** Lets the counts decay up to this time. The owner calls it as time passes. Unit: monotonic ms. */
   advance(nowMs: number): void {
     const period = Math.floor(nowMs / HALF_LIFE_MS);
     if (period <= this.#period) return;
@@ -27,8 +31,11 @@ export class RecentUsage {
     }
   }
 
-  /** From 0, for a new caller, to 1, for the heaviest one. */
-  shareOf(names: readonly string[]): number {
+  /**
+   * The caller's usage divided by that of the heaviest caller: 0 for a new caller, and 1 for the heaviest. Without any
+   * recent usage, every caller is as heavy as the heaviest, and gets 1.
+   */
+  relativeUsageOf(names: readonly string[]): number {
     return this.#heaviest < FORGOTTEN_BELOW ? 1 : Math.min(1, this.#usageOf(names) / this.#heaviest);
   }
 

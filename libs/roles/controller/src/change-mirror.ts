@@ -9,7 +9,7 @@ import { logPolicyWarnings } from "./handle/topic-policies";
 import { isTemporaryFailure } from "./metadata/controller-queue";
 import type { Quorum } from "./quorum";
 
-/** The changes that are too frequent for the log. */
+/** These changes are stored like all others, but occur too often for a line in the process's log. See `MirrorChange`. */
 const ROUTINE: ReadonlySet<MirrorChange["kind"]> = new Set([
   "notes",
   "groups",
@@ -37,10 +37,10 @@ export function mirrorChanges(
         const context = { image, settings, random, newUuid, policies, compileNamePattern: policyRules.compile };
         return changeMirror({ ...context, nowMs: clock.nowMs() }, name, change);
       });
-      if (offset !== undefined) logPolicyWarnings({ log }, [...policies!.warnings.values()].flat(), { mirror: name });
+      const hasWritten = offset !== undefined;
+      if (hasWritten) logPolicyWarnings({ log }, [...policies!.warnings.values()].flat(), { mirror: name });
       // Only the kind is logged, because a change may have credentials.
-      if (offset !== undefined && !ROUTINE.has(change.kind))
-        log.info({ mirror: name, change: change.kind }, "mirror changed");
+      if (hasWritten && !ROUTINE.has(change.kind)) log.info({ mirror: name, change: change.kind }, "mirror changed");
       const { errorCode, errorMessage } = reply;
       const metadataOffset = offset ?? image.offset;
       return {
@@ -48,6 +48,7 @@ export function mirrorChanges(
         errorMessage: errorMessage ?? "",
         leaderId: quorum.leaderId,
         metadataOffset,
+        // During a rolling upgrade, this tells the gateway which kinds of changes this controller knows.
         revision: MIRROR_CHANGES_REVISION,
       };
     } catch (error) {

@@ -15,7 +15,7 @@ interface SharedPartition {
 }
 
 /** Partitions whose topics have the same subscribers. */
-interface Pool {
+interface TopicSet {
   readonly members: readonly AssignedMember[];
   readonly partitions: Map<Uuid, Map<number, SharedPartition>>;
 }
@@ -28,30 +28,32 @@ interface Pool {
 export function assignSimply(members: readonly AssignedMember[], assignable: Assignment): Map<string, Assignment> {
   const given = new Map<string, TopicPartitions[]>(members.map(({ memberId }) => [memberId, []]));
   const loadOf = ({ memberId }: AssignedMember): number => given.get(memberId)!.length;
-  for (const pool of poolsOf(members, assignable)) {
-    const lightestFirst = [...pool.members].sort((a, b) => loadOf(a) - loadOf(b));
-    for (const [{ memberId }, held] of assignPool({ ...pool, members: lightestFirst })) {
+  for (const topicSet of topicSetsOf(members, assignable)) {
+    // The first members get the extra partitions, so this order evens out the load across the sets.
+    const lightestFirst = [...topicSet.members].sort((a, b) => loadOf(a) - loadOf(b));
+    for (const [{ memberId }, held] of assignTopicSet({ ...topicSet, members: lightestFirst })) {
       for (const { topicId, partition } of held) given.get(memberId)!.push({ topicId, partitions: [partition] });
     }
   }
   return new Map([...given].map(([memberId, partitions]) => [memberId, assignmentOf(partitions)]));
 }
 
-function poolsOf(members: readonly AssignedMember[], assignable: Assignment): Iterable<Pool> {
+function topicSetsOf(members: readonly AssignedMember[], assignable: Assignment): Iterable<TopicSet> {
   const subscribers = new Map<Uuid, number[]>([...assignable.keys()].map((topicId) => [topicId, []]));
   members.forEach(({ topicIds }, index) => topicIds.forEach((topicId) => subscribers.get(topicId)?.push(index)));
-  const pools = new Map<string, Pool>();
+  const topicSets = new Map<string, TopicSet>();
   for (const [topicId, indexes] of subscribers) {
     if (indexes.length === 0) continue;
     const key = indexes.join();
-    if (!pools.has(key)) pools.set(key, { members: indexes.map((index) => members[index]!), partitions: new Map() });
+    if (!topicSets.has(key))
+      topicSets.set(key, { members: indexes.map((index) => members[index]!), partitions: new Map() });
     const partitions = assignable.get(topicId)!.map((partition) => ({ topicId, partition, holders: 0 }));
-    pools.get(key)!.partitions.set(topicId, new Map(partitions.map((each) => [each.partition, each])));
+    topicSets.get(key)!.partitions.set(topicId, new Map(partitions.map((each) => [each.partition, each])));
   }
-  return pools.values();
+  return topicSets.values();
 }
 
-function assignPool({ members, partitions }: Pool): Map<AssignedMember, Set<SharedPartition>> {
+function assignTopicSet({ members, partitions }: TopicSet): Map<AssignedMember, Set<SharedPartition>> {
   const all = [...partitions.values()].flatMap((ofTopic) => [...ofTopic.values()]);
   const holdersMax = Math.ceil(members.length / all.length);
   const quota = Math.floor((all.length * holdersMax) / members.length);
@@ -59,8 +61,10 @@ function assignPool({ members, partitions }: Pool): Map<AssignedMember, Set<Shar
   let extras = (all.length * holdersMax) % members.length;
   const held = new Map(members.map((member) => [member, new Set<SharedPartition>()]));
 
+  /** Fills all members up to the quota, and then hands out the extras. */
   const fill = (candidatesOf: (member: AssignedMember) => Iterable<SharedPartition>): void => {
-    const take = (member: AssignedMember, limit: number): boolean => {
+    /** Gives the member candidates, and returns whether these have brought it to the limit. */
+    const fillsUpTo = (member: AssignedMember, limit: number): boolean => {
       const own = held.get(member)!;
       if (own.size >= limit) return false;
       for (const candidate of candidatesOf(member)) {
@@ -70,10 +74,11 @@ function assignPool({ members, partitions }: Pool): Map<AssignedMember, Set<Shar
       }
       return false;
     };
-    for (const member of members) take(member, quota);
-    for (const member of members) if (extras > 0 && take(member, quota + 1)) extras--;
+    for (const member of members) fillsUpTo(member, quota);
+    for (const member of members) if (extras > 0 && fillsUpTo(member, quota + 1)) extras--;
   };
 
+  // In the first pass, members keep the partitions that they have.
   fill(function* ({ current }) {
     for (const [topicId, numbers] of current) {
       for (const number of numbers) {
@@ -82,7 +87,7 @@ function assignPool({ members, partitions }: Pool): Map<AssignedMember, Set<Shar
       }
     }
   });
-  // The partitions with room take turns, so that they are filled evenly and each is passed over once it is full.
+  // The second pass offers the partitions with too few holders in round-robin order, so that they fill up evenly.
   const open = all.filter(({ holders }) => holders < holdersMax).sort((a, b) => a.holders - b.holders);
   let next = 0;
   fill(function* () {

@@ -15,8 +15,8 @@ const stateNumbers: Readonly<Record<MemberState, number>> = {
 };
 
 /**
- * Key and value of a streams group's record, in the format of Kafka 4.4. The hash of the topics is computed differently,
- * so a group that moves between Kafka and Moldau gets a new epoch, and keeps its assignment.
+ * Key and value of a streams group's record, in the format of Kafka 4.4. Moldau computes `metadataHash` with
+ * another function than Kafka does. A group that moves between the two therefore gets a new epoch, but keeps its assignment.
  */
 export function encodeStreamsRecord(record: StreamsRecord): { key: Uint8Array; value: Uint8Array | null } {
   const { groupId } = record;
@@ -48,13 +48,16 @@ export function encodeStreamsRecord(record: StreamsRecord): { key: Uint8Array; v
       return groupRecords.write("StreamsGroupTargetAssignmentMember", { groupId, memberId: record.memberId }, value);
     }
     case "streams current": {
-      const value = record.value && currentValue(record.value);
+      const value = record.value && encodeCurrent(record.value);
       return groupRecords.write("StreamsGroupCurrentMemberAssignment", { groupId, memberId: record.memberId }, value);
     }
   }
 }
 
-/** Decodes a streams group's record; undefined for all other kinds. */
+/**
+ * Decodes a streams group's record; undefined for all other kinds. The `copy` functions sort lists and drop unknown tags,
+ * because the group compares these values with those of heartbeats by their JSON.
+ */
 export function decodeStreamsRecord(record: CoordinatorRecord<GroupRecords>): StreamsRecord | undefined {
   switch (record.name) {
     case "StreamsGroupMetadata": {
@@ -80,13 +83,13 @@ export function decodeStreamsRecord(record: CoordinatorRecord<GroupRecords>): St
     case "StreamsGroupTargetAssignmentMember":
       return { kind: "streams target", ...record.key, value: record.value && tasksOf(record.value) };
     case "StreamsGroupCurrentMemberAssignment":
-      return { kind: "streams current", ...record.key, value: record.value && currentFrom(record.value) };
+      return { kind: "streams current", ...record.key, value: record.value && decodeCurrent(record.value) };
     default:
       return undefined;
   }
 }
 
-function currentValue(current: CurrentAssignment): CurrentValue {
+function encodeCurrent(current: CurrentAssignment): CurrentValue {
   const { assigned, pendingRevocation: pending } = current;
   const epochsOf = ({ subtopologyId, partitions }: TaskIds) =>
     partitions.map((partition) => current.assignmentEpochs.get(taskId(subtopologyId, partition))!);
@@ -106,7 +109,7 @@ function currentValue(current: CurrentAssignment): CurrentValue {
   };
 }
 
-function currentFrom(value: CurrentValue): CurrentAssignment {
+function decodeCurrent(value: CurrentValue): CurrentAssignment {
   const assignmentEpochs = new Map<TaskId, number>();
   for (const tasks of [...value.activeTasks, ...value.activeTasksPendingRevocation]) {
     // Kafka 4.1 wrote no assignment epochs.

@@ -1,13 +1,20 @@
-// The notes of `moldau mirror create` and `moldau mirror status`.
+// The notes of `moldau mirror create` and `moldau mirror status`. `text` is the message of one note, and `cause` and
+// `remedy` are what `moldau explain` and the manual say about its id.
+//
+// A note with the level `problem` prevents the mirror's creation or promotion, and a `warning` does not. `kind` says what
+// the note concerns. Health repeats a note with `affectsData`. A note with `isPending` ends by itself, and
+// `mirror status --wait` waits for that.
 import { countText } from "@moldau/base";
 import type { NoteProblem } from "../kinds";
 import { verbatim } from "../problem";
 
 type List = { list: string };
+/** The name of the topic, group or setting that the note is about. */
 type Subject = { subject: string };
 /** A sentence with the command that grants the permission at the source. */
 type Grant = { grant: string };
 type Failure = { what: string; error: string };
+/** `effect` continues a sentence whose subject is "the offsets". */
 type GroupFailure = List & { effect: string };
 
 const GRANT = "Grant the mirror's user that permission at the source, with the command in the note.";
@@ -57,7 +64,7 @@ export const MIRROR_NOTES = {
     level: "warning",
     kind: "source",
     text: ({ what, error }: Failure) => `${what}: ${error}`,
-    cause: "A mirror cannot follow the source's groups, ACLs, schemas or writes. The note's kind tells which.",
+    cause: "A mirror cannot follow the source's groups, ACLs, schemas or writes. The note says which.",
     remedy: "Correct the cause in the note. The mirror tries again.",
   },
   "preview-failed": {
@@ -172,16 +179,16 @@ export const MIRROR_NOTES = {
     level: "warning",
     kind: "topic",
     text: ({ list, grant }: List & Grant) =>
-      `Only this cluster has ${list}, so going back would leave their records here. The source gets new topics if the mirror's user has Create. ${grant}`,
-    cause: "A topic was created here during a cut-over, so going back would leave its records here.",
+      `Only this cluster has ${list}, so a return to the source would leave their records here. The source gets new topics if the mirror's user has Create. ${grant}`,
+    cause: "A topic was created here during a cut-over, so a return to the source would leave its records here.",
     remedy:
-      "Grant the mirror's user Create at the source. Then save the topic's records, delete it here, and create it here again. A topic of that name that you create at the source conflicts with this one.",
+      "Grant the mirror's user Create at the source. Then save the topic's records, delete the topic, and create it again through this cluster, which now also creates it at the source. A topic of that name that you create at the source conflicts with this one.",
   },
   "service-topics-replaced": {
     level: "warning",
     kind: "topic",
     text: ({ list }: List) =>
-      `This cluster's services have no connectors or queries, so the source's replace ${list}. Their records are saved to NAME.unmirrored-N, and the services wait for a takeover.`,
+      `This cluster's services have no connectors or queries, so the topics ${list} are replaced by those of the source. Their records are saved to NAME.unmirrored-N, and the services wait for a takeover.`,
     cause: "The topics of the source's services replace those of this cluster's idle services.",
     remedy: "To keep this cluster's services, omit those topics with `--exclude-topic`.",
   },
@@ -206,8 +213,9 @@ export const MIRROR_NOTES = {
     level: "warning",
     kind: "topic",
     text: ({ list }: List) =>
-      `These topics begin with a message format from before Kafka 0.11, so their partitions will stop: ${list}. Raise their message.format.version and delete the old records, or omit them with --exclude-topic.`,
-    cause: "A topic begins with a message format from before Kafka 0.11, so its partitions will stop.",
+      `These topics begin with a message format from before Kafka 0.11, so the mirror will stop copying their partitions: ${list}. Raise their message.format.version and delete the old records, or omit them with --exclude-topic.`,
+    cause:
+      "A topic begins with a message format from before Kafka 0.11, so the mirror will stop copying its partitions.",
     remedy: "Raise its `message.format.version` and delete the old records, or omit it with `--exclude-topic`.",
   },
   "source-leaders-unreachable": {
@@ -437,8 +445,9 @@ export const MIRROR_NOTES = {
     kind: "topic",
     affectsData: true,
     text: ({ list }: List) =>
-      `These partitions had stopped before the failover, and lack records or deletions of the source: ${list}. ${AFTER_FAILOVER}`,
-    cause: "Partitions had stopped before the failover, and lack records or deletions of the source.",
+      `The mirror had stopped copying these partitions before the failover, so they lack records or deletions of the source: ${list}. ${AFTER_FAILOVER}`,
+    cause:
+      "The mirror had stopped copying partitions before the failover, so they lack records or deletions of the source.",
     remedy: AFTER_FAILOVER,
   },
   "transactions-aborted": {

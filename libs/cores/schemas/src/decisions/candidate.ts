@@ -10,8 +10,12 @@ export interface Candidate extends SchemaContent {
   readonly parsed: ParsedSchema;
 }
 
-/** `isNew`: with the checks that schemas of older registries may not pass. */
-export function candidateOf(schemas: RegisteredSchemas, request: SchemaRequest, isNew: boolean): Candidate {
+/** Parses the schema. `isNew` adds the checks for new schemas, which stored and imported ones need not pass. */
+export function candidateOf(
+  schemas: RegisteredSchemas,
+  request: SchemaRequest,
+  { isNew }: { isNew: boolean },
+): Candidate {
   const { subject, schemaType = "AVRO", schema = "", metadata, ruleSet } = request;
   if (schema.trim() === "") throw new RegistryError(Code.invalidSchema, "Empty schema");
   const config = schemas.settings.configFor(subject);

@@ -14,7 +14,7 @@ export function compare(
   request: SchemaRequest,
   versions: readonly RegisteredSchema[],
 ): string[] {
-  return violations(schemas, withInherited(schemas, candidateOf(schemas, request, true)), versions);
+  return violations(schemas, withInherited(schemas, candidateOf(schemas, request, { isNew: true })), versions);
 }
 
 /** The incompatibilities under the subject's configuration. The check stops at the newest incompatible version. */
@@ -23,6 +23,7 @@ export function violations(
   next: Candidate,
   versions: readonly RegisteredSchema[],
 ): string[] {
+  // A subject can have any number of versions, so all comparisons share one limit on their steps.
   const budget = { task: "comparing with the earlier versions", remedy: "delete old ones, or choose a weaker level" };
   return withOneBudget(budget, () => firstViolations(schemas, next, versions));
 }
@@ -30,20 +31,24 @@ export function violations(
 function firstViolations(schemas: RegisteredSchemas, next: Candidate, versions: readonly RegisteredSchema[]): string[] {
   const config = schemas.settings.configFor(next.subject);
   const { compatibilityLevel: level, compatibilityGroup: group, validateFields = false } = config;
+  // LENIENT lets a JSON Schema with an open content model gain and lose optional properties.
   const policy = config.compatibilityPolicy?.toUpperCase() === "LENIENT" ? "LENIENT" : "STRICT";
   const groupOf = ({ metadata }: SchemaContent) => group && metadata?.properties?.[group];
-  const line = level === "NONE" ? [] : versions.filter((known) => groupOf(known) === groupOf(next));
+  const sameGroup = level === "NONE" ? [] : versions.filter((known) => groupOf(known) === groupOf(next));
+  const checksBackward = !level.startsWith("FORWARD");
+  const checksForward = !level.startsWith("BACKWARD");
   let found = validateFields ? reservationsBroken(next, versions.at(-1)) : [];
-  for (const known of level.endsWith("_TRANSITIVE") ? line.toReversed() : line.slice(-1)) {
+  for (const known of level.endsWith("_TRANSITIVE") ? sameGroup.toReversed() : sameGroup.slice(-1)) {
     const old = parseStored(schemas, known);
     const wrong = [
-      ...(level.startsWith("FORWARD") ? [] : problems(next.parsed, old, { policy, readerIs: "new" })),
-      ...(level.startsWith("BACKWARD") ? [] : problems(old, next.parsed, { policy, readerIs: "old" })),
+      ...(checksBackward ? problems(next.parsed, old, { policy, readerIs: "new" }) : []),
+      ...(checksForward ? problems(old, next.parsed, { policy, readerIs: "old" }) : []),
     ];
     if (wrong.length === 0) continue;
     found = [...found, ...wrong, `{oldSchemaVersion: ${known.version}}`];
     break;
   }
+  // The entries in braces have the format of Confluent's registry.
   return found.length === 0 ? [] : [...found, `{validateFields: '${validateFields}', compatibility: '${level}'}`];
 }
 

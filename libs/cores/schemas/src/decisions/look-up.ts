@@ -29,7 +29,7 @@ export function lookUp(
   for (const subject of request.schema?.trim() ? subjects : []) {
     const versions = schemas.versionsOf(subject, { deleted });
     if (versions.length === 0) continue;
-    const candidate = candidateOf(schemas, { ...request, subject }, false);
+    const candidate = candidateOf(schemas, { ...request, subject }, { isNew: false });
     for (const schema of new Set([candidate.schema, candidate.parsed.confluentText ?? candidate.schema])) {
       const wanted = { ...candidate, schema };
       const found =

@@ -1,4 +1,13 @@
-// Source: KafkaSchemaRegistry.register.
+// Decides a registration, and returns the records for the schema topic. Source: KafkaSchemaRegistry.register.
+//
+// In the mode READWRITE, the registry checks compatibility and chooses the id and the version. In the mode IMPORT, the
+// request gives the id, and compatibility is not checked. In both, an id is never reassigned to other content, because
+// records in topics refer to it, and repeating a request adds no version.
+//
+// As in Confluent's API, a negative `id` means that the request gives none, and its `version` is one of these:
+// - ANY_VERSION, the default: any existing version with this content satisfies the request.
+// - LATEST: only the latest version does. A schema that equals an older version becomes a new version.
+// - A positive number: the schema must have or get exactly this version.
 import { tagsIn, withTags } from "../languages";
 import { checkRuleSet, mergeRuleSets, VERSION_PROPERTY, withoutRules, withVersion } from "../model/data-contracts";
 import { guidOf } from "../model/guid";
@@ -12,20 +21,27 @@ import { type Candidate, candidateOf, withInherited } from "./candidate";
 import { violations } from "./compatibility";
 import { matchAmong } from "./look-up";
 
+const ANY_VERSION = 0;
+const NO_ID = -1;
+
 /** The existing version that equals the request. Any node can return it, in any mode. */
 export function alreadyRegistered(schemas: RegisteredSchemas, request: SchemaRequest): RegisteredSchema | undefined {
-  const { subject, schema, version = 0, id = -1 } = request;
+  const { subject, schema, version = ANY_VERSION, id = NO_ID } = request;
   const config = schemas.settings.configFor(subject);
-  const isAmended =
+  // In these cases the stored schema would differ from the request's, so only `evolve` can tell whether it exists.
+  const amendment =
     config.defaultMetadata ?? config.overrideMetadata ?? config.defaultRuleSet ?? config.overrideRuleSet;
-  if (!schema?.trim() || isAmended || editsTags(request) || request.propagateSchemaTags) return undefined;
-  const versions = version === 0 ? schemas.versionsOf(subject) : [schemas.get(subject, version) ?? []].flat();
+  if (!schema?.trim() || amendment || editsTags(request) || request.propagateSchemaTags) return undefined;
+  const versions = version === ANY_VERSION ? schemas.versionsOf(subject) : [schemas.get(subject, version) ?? []].flat();
+  // A request with an id matches only that id. One with a version number but without an id is left to `evolve`.
   const possible = versions.filter((known) => known.id === id || (id < 0 && version <= 0));
-  return possible.length === 0 ? undefined : matchAmong(schemas, candidateOf(schemas, request, false), possible);
+  return possible.length === 0
+    ? undefined
+    : matchAmong(schemas, candidateOf(schemas, request, { isNew: false }), possible);
 }
 
 export function register(schemas: RegisteredSchemas, request: SchemaRequest): Decision<RegisteredSchema> {
-  const { subject, id = -1 } = request;
+  const { subject, id = NO_ID } = request;
   checkSubject(subject);
   checkRuleSet(request.ruleSet);
   const known = alreadyRegistered(schemas, request);
@@ -62,14 +78,16 @@ export function retag(
 }
 
 function evolve(schemas: RegisteredSchemas, request: SchemaRequest): Decision<RegisteredSchema> {
-  const { subject, version: wanted = editsTags(request) ? LATEST : 0 } = request;
+  // An edit of tags must show in the latest version, even if an older version has the resulting tags.
+  const { subject, version: wanted = editsTags(request) ? LATEST : ANY_VERSION } = request;
   const version = nextVersion(schemas, subject);
   const live = schemas.versionsOf(subject);
-  let next = withInherited(schemas, candidateOf(schemas, completed(schemas, request), true));
-  // Before the version property is renewed: a repeated request must not add a version each time.
-  const known = wanted > 0 ? undefined : matchAmong(schemas, next, wanted === 0 ? live : live.slice(-1));
+  let next = withInherited(schemas, candidateOf(schemas, completed(schemas, request), { isNew: true }));
+  // The metadata property `confluent:version` differs in each version. The search comes before its update, because a
+  // repeated request would otherwise never match, and would add a version each time.
+  const known = wanted > 0 ? undefined : matchAmong(schemas, next, wanted === ANY_VERSION ? live : live.slice(-1));
   if (known !== undefined) return { result: known, writes: [] };
-  if (wanted !== 0 || next.metadata?.properties?.[VERSION_PROPERTY] !== undefined) {
+  if (wanted !== ANY_VERSION || next.metadata?.properties?.[VERSION_PROPERTY] !== undefined) {
     next = { ...next, metadata: withVersion(next.metadata, version) };
   }
   const wrong = violations(schemas, next, live);
@@ -90,8 +108,9 @@ function evolve(schemas: RegisteredSchemas, request: SchemaRequest): Decision<Re
 }
 
 function importSchema(schemas: RegisteredSchemas, request: SchemaRequest, id: number): Decision<RegisteredSchema> {
-  const { subject, version: wanted = 0 } = request;
-  const next = candidateOf(schemas, request, false);
+  const { subject, version: wanted = ANY_VERSION } = request;
+  const next = candidateOf(schemas, request, { isNew: false });
+  // All subjects of a context share its ids, so these versions may belong to other subjects.
   const holders = schemas.holdersOf(id, subject);
   if (holders.some((holder) => !hasSameContent(holder, next))) {
     throw notPermitted(`the id ${id} belongs to another schema, which is never overwritten`);
@@ -137,7 +156,7 @@ function completed(schemas: RegisteredSchemas, given: SchemaRequest): SchemaRequ
   const request = { ...given, schemaType, references, schema };
   const inherited = given.propagateSchemaTags && latest ? tagsIn(schemas.parsed(latest)) : [];
   if (inherited.length === 0 && !editsTags(given)) return request;
-  const { parsed } = candidateOf(schemas, request, false);
+  const { parsed } = candidateOf(schemas, request, { isNew: false });
   const { schemaTagsToAdd = [], schemaTagsToRemove = [] } = given;
   return { ...request, schema: withTags(parsed, [...inherited, ...schemaTagsToAdd], schemaTagsToRemove) };
 }

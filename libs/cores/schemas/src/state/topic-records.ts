@@ -47,6 +47,7 @@ export function recordOf(key: object, value: object | null): TopicRecord {
   return { key: jacksonJson(key), value: value && jacksonJson(value) };
 }
 
+/** The first argument gives the key of the record, and `schema` its value. With null, the record is a tombstone. */
 export function schemaRecord(
   { subject, version }: Pick<RegisteredSchema, "subject" | "version">,
   schema: RegisteredSchema | null,

@@ -1,3 +1,6 @@
+// The life cycle of a server process: starting → running → stopping → exited. A signal, `stop` or `fatal` begins the stop,
+// also during the start, and the first reason counts. The exit status is 0 after a clean stop, 2 after an error that
+// the operator can correct, and 1 after any other error or a stop that took too long.
 import { isatty } from "node:tty";
 import { timerMs } from "@moldau/base";
 import { raiseFileThreads } from "@moldau/disk";
@@ -13,8 +16,11 @@ export class UsageError extends Error {
   override name = "UsageError";
 }
 
-/** Errors after which the process cannot start as requested: exit status 2, without a stack trace. */
-const refusals: ReadonlySet<string> = new Set([
+/**
+ * Errors whose cause is in the configuration or the environment, such as a port in use or an unusable disk. They are
+ * printed without a stack trace. They are matched by name, because this package cannot import all of their classes.
+ */
+const CORRECTABLE_ERRORS: ReadonlySet<string> = new Set([
   "UsageError",
   "ConfigError",
   "ListenError",
@@ -29,11 +35,11 @@ const refusals: ReadonlySet<string> = new Set([
 
 /** Exit status for an error at start: 2 if the user can correct it, 1 for a failure. */
 export function exitStatusOf(error: unknown): 1 | 2 {
-  return error instanceof Error && refusals.has(error.name) ? 2 : 1;
+  return error instanceof Error && CORRECTABLE_ERRORS.has(error.name) ? 2 : 1;
 }
 
 export interface ProcessLife {
-  /** A role cannot continue: ends the process with status 1 after a clean stop. */
+  /** A role cannot continue. This stops the process cleanly, with the status that `exitStatusOf` gives. */
   fatal(error: Error): void;
   /** Ends the process after a clean stop, with status 0. */
   stop(reason: string): void;
@@ -54,19 +60,24 @@ export interface RunningProcess {
   reopenLogs?(): void;
 }
 
-/** A start may wait for ever, for example for a controller, and has nothing to hand over: it does not get a long grace period. */
+/**
+ * How long a stop waits for an unfinished start. A start may wait for ever, for example for a controller, and has nothing
+ * to hand over. The process therefore exits just before Docker's default of 10 s, after which it would be killed.
+ */
 const UNFINISHED_START_MS = 9_500;
 
 /**
- * Starts, waits for SIGINT, SIGTERM, a fatal error or the parent, stops cleanly, and ends the process. A SIGINT during the stop ends
- * it at once, a repeated SIGTERM does not. SIGHUP stops a process whose terminal was closed; without a terminal it reopens the log files.
- * @throws errors at start that the user can correct, after everything was stopped again
+ * Calls `start`, waits for SIGINT, SIGTERM, `life.stop` or `life.fatal`, stops cleanly, and exits. A SIGINT during the stop exits
+ * at once, but a repeated SIGTERM does not. SIGHUP stops a process whose terminal was closed; without a terminal it reopens the log files.
+ * @param start must release what it has acquired before it rejects, because it then returns nothing to stop
+ * @throws the error of `start`, or a correctable error that was passed to `life.fatal`, for `runMain` to print
  */
 export async function runUntilStopped(
   telemetry: Pick<OwnedTelemetry, "log" | "reopenLog">,
-  { processMs }: Pick<StopTimes, "processMs">,
+  { processMs: stopTimeoutMs }: Pick<StopTimes, "processMs">,
   start: (life: ProcessLife) => Promise<RunningProcess>,
 ): Promise<void> {
+  // These tune V8 and the allocator for a server. They affect only speed and memory.
   raiseGcThreshold();
   allocateYoung();
   keepTicksFast();
@@ -77,11 +88,12 @@ export async function runUntilStopped(
   void ended.then(() => (ending = true));
   for (const signal of ["SIGINT", "SIGTERM"] as const) {
     process.on(signal, () => {
-      // Supervisors repeat SIGTERM; who presses Ctrl-C during a stop wants to end it.
+      // Supervisors repeat SIGTERM routinely, but a user who presses Ctrl-C during a stop wants to cut it short.
       if (ending && signal === "SIGINT") exitProcess(1);
       end({ reason: signal });
     });
   }
+  /** Set when `start` has succeeded. */
   let started: RunningProcess | undefined;
   // Node restores the default action of SIGHUP even under nohup, so the terminal is checked here. Neither nohup nor a supervisor
   // leaves a terminal on any of the three streams.
@@ -102,7 +114,8 @@ export async function runUntilStopped(
     stop: (reason) => end({ reason }),
     noteStopProgress() {
       timeout?.timer.refresh();
-      if (timeout === undefined || performance.now() - timeout.reportedMs < Math.min(1_000, processMs / 10)) return;
+      // The process that waits for this one has a timeout too. It needs a report now and then, but not for each part.
+      if (timeout === undefined || performance.now() - timeout.reportedMs < Math.min(1_000, stopTimeoutMs / 10)) return;
       timeout.reportedMs = performance.now();
       started?.stopAdvances?.();
     },
@@ -113,7 +126,8 @@ export async function runUntilStopped(
   process.on("unhandledRejection", (error) => life.fatal(error instanceof Error ? error : new Error(String(error))));
 
   const starting = start(life).then((running) => (started = running));
-  const startedOrEnded = await Promise.race([starting, ended.then(() => undefined)]);
+  // A start that fails before the stop begins throws here.
+  await Promise.race([starting, ended]);
   const outcome = await ended.then((value) => {
     telemetry.log.info({ reason: value.reason }, "stopping");
     return value;
@@ -122,15 +136,17 @@ export async function runUntilStopped(
     telemetry.log.error("the clean shutdown took too long; exiting now");
     exitProcess(1);
   };
-  timeout = { timer: setTimeout(giveUp, timerMs(processMs)).unref(), reportedMs: performance.now() };
-  setTimeout(() => started ?? giveUp(), UNFINISHED_START_MS).unref();
-  const refused = outcome.error !== undefined && exitStatusOf(outcome.error) === 2;
-  if (outcome.error && !refused) telemetry.log.fatal({ err: outcome.error }, outcome.error.message);
-  const running = startedOrEnded ?? (await starting.catch(() => undefined));
+  timeout = { timer: setTimeout(giveUp, timerMs(stopTimeoutMs)).unref(), reportedMs: performance.now() };
+  setTimeout(() => {
+    if (started === undefined) giveUp();
+  }, UNFINISHED_START_MS).unref();
+  const isCorrectable = outcome.error !== undefined && exitStatusOf(outcome.error) === 2;
+  if (outcome.error && !isCorrectable) telemetry.log.fatal({ err: outcome.error }, outcome.error.message);
+  const running = started ?? (await starting.catch(() => undefined));
   if (outcome.error) running?.failed?.(outcome.error.message);
   await running?.stop();
   telemetry.log.info("stopped");
-  if (refused) throw outcome.error as Error;
+  if (isCorrectable) throw outcome.error as Error;
   exitProcess(outcome.error ? 1 : 0);
 }
 

@@ -22,13 +22,18 @@ const LOCK_WAIT_MS = 30_000;
 const LOCK_PAUSE_MS = 10;
 
 /**
- * Each object is a file whose path is its key. Only the owner can read what is written, because no ACL protects it.
- * With `isShared`, the files are meant for other programs: the umask decides who can read them, names keep their case,
- * and the names of temporary files start with a dot.
+ * Each object is a file whose path is its key. Only the owner can read the files, because Kafka's ACLs do not apply
+ * to them. With `isShared`, the files are meant for other programs: the umask decides who can read them, names keep
+ * their case, and the names of temporary files start with a dot.
+ *
+ * `swap` is atomic only in relation to other calls of `swap`, in any process. `put` and `delete` take no lock, so they
+ * must not run concurrently with a `swap` of the same key.
  */
 export function directoryStore(location: string, disk: Disk = nodeDisk, { isShared = false } = {}): ObjectStore {
   const root = resolve(location);
   const writer = new DirectoryWriter(disk, root, isShared);
+  // Both rules accept only names that every system can store. `isPortable` also demands lower case, so that two keys
+  // cannot become one file on a file system that ignores case.
   const isAllowed = isShared ? isStorable : isPortable;
   const swaps = new Semaphore(1);
 
@@ -37,7 +42,7 @@ export function directoryStore(location: string, disk: Disk = nodeDisk, { isShar
     return join(root, key);
   }
 
-  /** The same rule applies on every system, so that a directory can be copied to any of them. */
+  /** The check does not depend on this machine's operating system, so that the directory can be copied to any other. */
   function writablePathOf(key: string): string {
     const path = pathOf(key);
     if (key.split("/").every((name) => isAllowed(name) && !isTemporary(name) && name !== LOCK_FOLDER)) return path;
@@ -125,6 +130,7 @@ export function directoryStore(location: string, disk: Disk = nodeDisk, { isShar
       } catch (error) {
         if (!(error instanceof DirectoryInUseError)) throw error;
         if (performance.now() < deadlineMs) continue;
+        // `unsureOf` is the lock file of a process that may or may not be running.
         const remedy = error.unsureOf ? `; if that process has ended, remove ${error.unsureOf}` : "";
         throw new ObjectStoreError("unavailable", `${location} is locked by ${error.holder}${remedy}`);
       }
@@ -145,6 +151,7 @@ export function directoryStore(location: string, disk: Disk = nodeDisk, { isShar
     });
   }
 
+  /** With `unfinished`, this includes the temporary files of running or interrupted writes. */
   async function* entriesIn(
     folder: string,
     prefix: string,

@@ -16,8 +16,9 @@ export interface ThreadSettings {
 
 export interface ThreadedStore extends ObjectStore {
   /**
-   * Like `put`, but the thread passes the body through the inspector that its program creates from `inspection`, and
-   * returns the inspector's result. The thread itself reads ranges of files, which must be in the page cache.
+   * Like `put`, but the thread also examines the body, for example to compute a checksum. Its program creates an
+   * `Inspector` from the argument `inspection`, and the call returns that inspector's result. The thread reads a piece
+   * that is a range of a file synchronously, so a range that is not in the page cache would stall all other calls.
    */
   putInspected<Result>(
     key: string,
@@ -42,6 +43,7 @@ export function threadedStore(settings: ThreadSettings, onRequest?: RequestListe
     if (thread && !thread.channel.hasEnded) return thread.channel;
     const worker = startThread(settings.program, { workerData: settings });
     const started = new Channel(worker, (method, [argument, memory]) => {
+      // The thread makes two calls: "request" reports an HTTP request for the metrics, and "next" pulls a piece of a body.
       if (method === "request") return onRequest?.(argument as StoreRequest);
       // Without this error, the thread would complete a cancelled upload with a part of its body.
       return (
@@ -50,7 +52,7 @@ export function threadedStore(settings: ThreadSettings, onRequest?: RequestListe
     });
     worker.on("error", (error: Error) => started.end(`the thread for ${settings.location} failed: ${error.message}`));
     worker.on("exit", () => started.end(`the thread for ${settings.location} has ended`));
-    // A broker that fails to start does not close its store.
+    // A broker that fails to start does not close its store, so the thread must not keep the process alive.
     worker.unref();
     thread = { worker, channel: started };
     return started;
@@ -66,7 +68,7 @@ export function threadedStore(settings: ThreadSettings, onRequest?: RequestListe
     let bodyFailure: unknown;
     bodies.set(id, async (memory) => {
       const next = await chunks.next().catch((error: unknown) => Promise.reject((bodyFailure = error)));
-      return next.done ? undefined : packed(next.value, memory);
+      return next.done ? undefined : inThreadMemory(next.value, memory);
     });
     try {
       return await channel().call("putStream", [key, id, inspection], signal);
@@ -106,6 +108,7 @@ export function threadedStore(settings: ThreadSettings, onRequest?: RequestListe
       Symbol.asyncIterator in body
         ? putStream(key, body, options)
         : channel().call("put", [key, copyOf(body)], options?.signal),
+    // The caller gives `into` away, and gets it back as the memory of the result; see `GetOptions`.
     async get(key, { range, into, signal } = {}) {
       const bytes = await channel().call<Uint8Array | undefined>("get", [key, range, into], signal);
       return bytes && asBuffer(bytes);
@@ -127,7 +130,7 @@ export function threadedStore(settings: ThreadSettings, onRequest?: RequestListe
 }
 
 /** Copies bytes into the memory that the thread has sent. For a range, it only makes the memory large enough. */
-function packed(piece: Piece, offered: ArrayBuffer): { piece: Piece; memory: ArrayBuffer } {
+function inThreadMemory(piece: Piece, offered: ArrayBuffer): { piece: Piece; memory: ArrayBuffer } {
   const memory =
     piece.length <= offered.byteLength ? offered : new ArrayBuffer(2 ** Math.ceil(Math.log2(piece.length)));
   if (piece instanceof FileRange) return { piece, memory };

@@ -2,7 +2,7 @@ import { KafkaError } from "@moldau/base";
 import type { LogAppends } from "../log/log-appends";
 import type { LogCompaction } from "../log/log-compaction";
 import type { OpenLog } from "../log/open-log";
-import { readTransactions } from "../recovery/transaction-recovery";
+import { rebuildTransactionIndexes } from "../recovery/transaction-recovery";
 import { floorSegment } from "../segment/segment-list";
 import { StorageError } from "../storage-error";
 import { CleaningAborted } from "../cleaner/cleaning-aborted";
@@ -42,7 +42,7 @@ export async function rebuildTransactions(log: OpenLog): Promise<boolean> {
   const segments = log.segments.all;
   if (!inventory.unindexed) return true;
   const unknown = new Set(segments.slice(floorSegment(segments, inventory.unindexed.from)));
-  const skipped = await readTransactions(environment, { segments, snapshots }, unknown);
+  const skipped = await rebuildTransactionIndexes(environment, { segments, snapshots }, unknown);
   await environment.disk.syncDirectory(log.path);
   if (skipped) return false;
   inventory.unindexed = undefined;

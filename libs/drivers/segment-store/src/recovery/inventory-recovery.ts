@@ -1,3 +1,5 @@
+// Reads the inventory of a log that is being opened, and brings it up to date after recovery. `inventory-file.ts` says
+// what an inventory is for.
 import { join } from "node:path";
 import { type DirectoryEntry, type Disk, readText } from "@moldau/disk";
 import type { OffsetRange } from "../damage/damaged-part";

@@ -5,7 +5,7 @@ import { Subscriptions, type MetricsSubscription } from "./subscriptions";
 
 /** The most client instances that are tracked; the one silent for longest makes room. As in Kafka. */
 const INSTANCES_MAX = 16_384;
-/** A client instance that is silent for this long, or for three push intervals, is forgotten. */
+/** A client instance is forgotten after it has been silent for this long or for three push intervals, whichever is longer. */
 const EXPIRY_MS = 60_000;
 /** How often expired instances are removed. */
 const SWEEP_MS = 10_000;
@@ -16,15 +16,16 @@ const ACCEPTED_CODECS: readonly number[] = [CODECS.zstd, CODECS.lz4, CODECS.gzip
 const RESERVED: ReadonlySet<Uuid> = new Set([ZERO_UUID, "AAAAAAAAAAAAAAAAAAAAAQ"]);
 
 interface Instance {
-  wanted: MetricsSubscription;
-  /** The version of the subscriptions from which `wanted` was computed. */
+  subscription: MetricsSubscription;
+  /** The version of the subscriptions from which `subscription` was computed. */
   version: number;
   lastGetMs: number;
   lastPushMs: number;
   /** Whether the client has got its subscription and has not pushed since. */
-  told: boolean;
+  awaitsFirstPush: boolean;
   lastHeardMs: number;
   lastError: KafkaErrorCode;
+  /** Whether the latest push announced that the client is closing. */
   terminating: boolean;
   /** The connection on which the instance was created. */
   owner: object;
@@ -94,20 +95,20 @@ export class ClientMetrics {
     const id = clientInstanceId === ZERO_UUID ? this.#newId() : clientInstanceId;
     const nowMs = this.#options.nowMs();
     const instance = this.#instance(id, client, nowMs);
-    const early = nowMs - Math.max(instance.lastGetMs, instance.lastPushMs) < instance.wanted.intervalMs;
-    // After UNKNOWN_SUBSCRIPTION_ID or UNSUPPORTED_COMPRESSION_TYPE a client may ask again at once, as KIP-714 means it. Kafka
-    // 4.0 makes it wait for a push interval.
-    const corrected =
+    const early = nowMs - Math.max(instance.lastGetMs, instance.lastPushMs) < instance.subscription.intervalMs;
+    // KIP-714 tells a client to request its subscription again after these two errors, so that request is not throttled.
+    // Kafka 4.0 makes the client wait for a push interval.
+    const needsNewSubscription =
       instance.lastError === KafkaError.UNKNOWN_SUBSCRIPTION_ID ||
       instance.lastError === KafkaError.UNSUPPORTED_COMPRESSION_TYPE;
-    if (early && !corrected) {
+    if (early && !needsNewSubscription) {
       this.counts.throttled++;
       return { error: KafkaError.THROTTLING_QUOTA_EXCEEDED };
     }
     instance.lastGetMs = nowMs;
-    instance.told = true;
+    instance.awaitsFirstPush = true;
     instance.lastError = KafkaError.NONE;
-    return { clientInstanceId: id, ...instance.wanted, acceptedCompressionTypes: ACCEPTED_CODECS };
+    return { clientInstanceId: id, ...instance.subscription, acceptedCompressionTypes: ACCEPTED_CODECS };
   }
 
   push(push: Push, client: ReportingClient): KafkaErrorCode | Promise<KafkaErrorCode> {
@@ -115,6 +116,8 @@ export class ClientMetrics {
     const nowMs = this.#options.nowMs();
     const instance = this.#instance(push.clientInstanceId, client, nowMs);
     instance.lastError = this.#judge(push, instance, nowMs);
+    // As in Kafka's ClientMetricsManager, a rejected push sets this too. After a terminating push, only the next push is
+    // therefore certain to be rejected. Clients send none, and a new instance id would avoid the rejection anyway.
     instance.terminating = push.terminating;
     if (instance.lastError !== KafkaError.NONE || push.metrics.length === 0) return instance.lastError;
     const taken = (): KafkaErrorCode => {
@@ -141,15 +144,15 @@ export class ClientMetrics {
   #judge(push: Push, instance: Instance, nowMs: number): KafkaErrorCode {
     if (instance.terminating) return KafkaError.INVALID_REQUEST;
     // The first push may come at any time: clients choose it randomly within the interval.
-    const due = instance.told || nowMs - instance.lastPushMs >= instance.wanted.intervalMs;
+    const due = instance.awaitsFirstPush || nowMs - instance.lastPushMs >= instance.subscription.intervalMs;
     if (due) {
       instance.lastPushMs = nowMs;
-      instance.told = false;
+      instance.awaitsFirstPush = false;
     } else if (!push.terminating) {
       this.counts.throttled++;
       return KafkaError.THROTTLING_QUOTA_EXCEEDED;
     }
-    if (push.subscriptionId !== instance.wanted.subscriptionId) {
+    if (push.subscriptionId !== instance.subscription.subscriptionId) {
       this.counts.unknownSubscription++;
       return KafkaError.UNKNOWN_SUBSCRIPTION_ID;
     }
@@ -166,11 +169,11 @@ export class ClientMetrics {
     let instance = this.#instances.get(id);
     if (instance?.version !== version) {
       instance = {
-        wanted: this.#subscriptions.subscriptionOf(id, { ...client.attributes, client_instance_id: id }),
+        subscription: this.#subscriptions.subscriptionOf(id, { ...client.attributes, client_instance_id: id }),
         version,
         lastGetMs: -Infinity,
         lastPushMs: -Infinity,
-        told: false,
+        awaitsFirstPush: false,
         lastHeardMs: nowMs,
         lastError: KafkaError.NONE,
         terminating: false,
@@ -190,8 +193,8 @@ export class ClientMetrics {
   #sweep(nowMs: number): void {
     if (nowMs - this.#sweptMs < SWEEP_MS) return;
     this.#sweptMs = nowMs;
-    for (const [id, { lastHeardMs, wanted }] of this.#instances) {
-      if (nowMs - lastHeardMs >= Math.max(EXPIRY_MS, 3 * wanted.intervalMs)) this.#instances.delete(id);
+    for (const [id, { lastHeardMs, subscription }] of this.#instances) {
+      if (nowMs - lastHeardMs >= Math.max(EXPIRY_MS, 3 * subscription.intervalMs)) this.#instances.delete(id);
     }
   }
 

@@ -12,7 +12,7 @@ export interface TokenKeysOptions {
   readonly refreshMs: number;
   readonly retryMs: number;
   readonly retryMsMax: number;
-  /** How long a login waits for keys. Java clients take a refusal as final. Default: 2 s. */
+  /** How long an authentication waits for keys before it is postponed. Default: 2 s. */
   readonly loginWaitMs?: number;
   readonly clock: Clock;
   readonly log: Pick<RateLimitedLog, "warn">;
@@ -20,21 +20,26 @@ export interface TokenKeysOptions {
 
 const FETCH_MS_MAX = 10_000;
 const BYTES_MAX = 1024 * 1024;
-/** Anybody can invent names of keys, so these cause no more requests than this. */
+/** Any client can invent key ids, so an unknown id causes a fetch only if the last one began at least this long ago. */
 const UNKNOWN_KEY_PAUSE_MS = 10_000;
 
 /**
  * The keys with which an identity provider signs tokens. They are fetched at the start, regularly, and when a token names a new one;
- * if that fails, the known ones stay in use. Source: RefreshingHttpsJwks.
+ * if that fails, the known ones stay in use.
+ *
+ * Java clients never retry a failed authentication. If a token's key is unknown while a fetch is pending or has failed,
+ * the authentication is therefore postponed: the gateway closes the connection, and the client connects again. If a
+ * fetch has succeeded within `UNKNOWN_KEY_PAUSE_MS`, such a token is rejected.
+ * Source: RefreshingHttpsJwks.
  */
 export class TokenKeys {
   private keys: readonly VerificationKey[] | undefined;
   private fetching: Promise<void> | undefined;
-  private hasKeys: () => void = () => undefined;
-  private readonly firstKeys = new Promise<void>((resolve) => (this.hasKeys = resolve));
+  private resolveFirstKeys: () => void = () => undefined;
+  private readonly firstKeys = new Promise<void>((resolve) => (this.resolveFirstKeys = resolve));
   private timer: NodeJS.Timeout | undefined;
   private failures = 0;
-  private fetchedMs = -Infinity;
+  private fetchStartedMs = -Infinity;
   private isStopped = false;
 
   constructor(private readonly options: TokenKeysOptions) {
@@ -50,7 +55,8 @@ export class TokenKeys {
     if (this.keys === undefined) await this.waitFor(this.firstKeys);
     let found = await this.check(token);
     const { clock } = this.options;
-    if (found === "unknown key" && clock.monotonicMs() - this.fetchedMs >= UNKNOWN_KEY_PAUSE_MS) void this.refresh();
+    if (found === "unknown key" && clock.monotonicMs() - this.fetchStartedMs >= UNKNOWN_KEY_PAUSE_MS)
+      void this.refresh();
     if (found === "unknown key" && this.fetching !== undefined) {
       await this.waitFor(this.fetching);
       found = await this.check(token);
@@ -81,14 +87,14 @@ export class TokenKeys {
   private async fetch(): Promise<void> {
     const { url, refreshMs, retryMs, retryMsMax, clock, log } = this.options;
     clearTimeout(this.timer);
-    this.fetchedMs = clock.monotonicMs();
+    this.fetchStartedMs = clock.monotonicMs();
     let nextMs = refreshMs;
     try {
       this.keys = readKeySet(await textAt(url));
       if (this.keys.length === 0)
         log.warn({ url: url.href }, "the key set has no signing key: all tokens are rejected");
       this.failures = 0;
-      this.hasKeys();
+      this.resolveFirstKeys();
     } catch (error) {
       nextMs = backoffMs({ firstMs: retryMs, maxMs: retryMsMax }, this.failures++, Math.random());
       const reason = (error as Error).message;
@@ -114,25 +120,25 @@ async function textAt(url: URL): Promise<string> {
   });
   if (status < 300) return text;
   // Redirects would lead to addresses that nobody has allowed.
-  const remedy = status < 400 ? `; redirects are not followed, so set ${KEY} to the final address` : "";
+  const remedy = status < 400 ? `; redirects are not followed, so set ${URL_SETTING} to the final address` : "";
   throw new Error(`the response has status ${status}${remedy}`);
 }
 
-const KEY = "sasl.oauthbearer.jwks.endpoint.url";
+const URL_SETTING = "sasl.oauthbearer.jwks.endpoint.url";
 
 /**
- * The address of the keys. Whoever answers there can make tokens for everybody, so it has to be encrypted or on this machine.
- * `allowed`: what the operator has restricted it to, as Kafka's system property does.
+ * The address of the keys. The server at that address can forge any user's token, so it must use TLS or be on this machine.
+ * `allowed` is the value of the system property `org.apache.kafka.sasl.oauthbearer.allowed.urls`, if that is set.
  * @throws ConfigError
  */
 export function keyUrl(text: string, allowed: readonly string[] | undefined): URL {
   if (allowed !== undefined && !allowed.includes(text)) {
-    throw new ConfigError(`${KEY}: ${text} is not among the allowed.urls in KAFKA_OPTS`);
+    throw new ConfigError(`${URL_SETTING}: ${text} is not among the allowed.urls in KAFKA_OPTS`);
   }
   const url = URL.canParse(text) ? new URL(text) : undefined;
   const isLocal = url !== undefined && /^(localhost|127(\.\d+){3}|\[::1\])$/.test(url.hostname);
   if (url?.protocol === "https:" || url?.protocol === "file:" || (url?.protocol === "http:" && isLocal)) return url;
   throw new ConfigError(
-    `${KEY}: ${text} must begin with https:// or file:///; http:// is allowed only for loopback addresses`,
+    `${URL_SETTING}: ${text} must begin with https:// or file:///; http:// is allowed only for loopback addresses`,
   );
 }

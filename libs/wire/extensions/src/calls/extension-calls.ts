@@ -3,6 +3,15 @@
  * Apache Kafka and earlier releases handle as if the field were absent. A response uses the same tag. `receiveCall` of
  * `@moldau/protocol` enforces the size limit, the schema and the permission of a row before the handler sees the request.
  *
+ * How to read a row:
+ * - `tag` is unique within each carrier. Calls with different carriers may have the same tag.
+ * - `encoding` is JSON by default. `...MARKER` declares a call without arguments, which is made by sending its tag.
+ * - `read` returns the request, a `problem` for an INVALID_REQUEST error, or undefined if the tag is to be ignored.
+ * - `permission` returns one of three things. With "carrier", only the ACLs of the Kafka request apply. With "filtered",
+ *   any client may call, and the handler omits what the client may not describe. Otherwise the caller needs one of the
+ *   ACLs in `anyOf`. A caller without them gets the error `denial`; if the row has no `denial`, the tag is ignored.
+ *   `quiet` only keeps the failed check out of the log.
+ *
  * Tags, encodings and limits never change, and the JSON only gains optional fields. Single fields that Moldau adds to Kafka's
  * messages are not calls: they have tags from 10,000 on in `libs/wire/protocol/schema`.
  */
@@ -42,7 +51,7 @@ const ALTER_CLUSTER: NeededAcls = {
   denial: "This needs the Alter permission on the cluster.",
 };
 
-/** Each consists of the name and settings of a topic in CreateTopics. */
+/** Each element has the name and the settings of a topic, in the form of a CreateTopics request. */
 type MissingTopics = readonly object[];
 
 export const extensionCalls = {
@@ -81,9 +90,12 @@ export const extensionCalls = {
     readResponse: (value) => (Array.isArray(value) ? value.filter(isRebalanceSummary) : undefined),
     ...MARKER,
   }),
-  /** Adds the former ids to each topic of the response that a mirror has replaced. */
+  /** A topic gets a new id when a mirror copies it again in full. This adds its former ids to the response. */
   formerTopicIds: call<true, string[]>({ carriers: ["Metadata"], tag: 77_024, permission: () => "carrier", ...MARKER }),
-  /** From a gateway in a cut-over: the coordinator returns the missing topics instead of creating them. */
+  /**
+   * The coordinator returns a streams group's missing internal topics instead of creating them. A gateway requests this
+   * during a cut-over, because the topics must also be created at the mirror's source, which only gateways can reach.
+   */
   missingTopics: call<true, MissingTopics>({
     carriers: ["StreamsGroupHeartbeat"],
     tag: 77_023,
@@ -157,7 +169,7 @@ export const extensionCalls = {
     read: (value) => (isWorkloadQuery(value) || isWorkloadChange(value) ? { request: value } : MALFORMED_REPORT),
     permission: workloadPermission,
   }),
-  /** Describes or changes mirrors. A request may contain key stores. */
+  /** Describes or changes mirrors. A request may contain key stores, which explains the size limit. */
   mirror: call<MirrorRequest, MirrorResponse>({
     carriers: ["DescribeCluster"],
     tag: 77_022,
@@ -166,7 +178,7 @@ export const extensionCalls = {
       const request = readMirrorRequest(value);
       return typeof request === "string" ? { problem: request } : { request };
     },
-    // A preview needs Alter too, because it makes the gateway connect to an address.
+    // All other actions need Alter. That includes "preview", which changes nothing but makes the gateway connect to an address.
     permission: ({ action }) =>
       action === "check" ? "filtered" : action === "describe" || action === "report" ? DESCRIBE_CLUSTER : ALTER_CLUSTER,
   }),
@@ -179,7 +191,9 @@ export const extensionCalls = {
     permission: ({ action }) => (action === "describe" || action === "own" ? "filtered" : ALTER_CLUSTER),
   }),
 
-  // The carriers of the remaining calls name no partitions, so Apache Kafka does nothing.
+  // Clients send the remaining calls in carriers with an empty list of topics, so Apache Kafka changes nothing.
+
+  /** What the balancer is doing, and what keeps it from doing more. */
   balancerStatus: call<true, BalancerStatus>({
     carriers: ["ListPartitionReassignments"],
     tag: 77_046,
@@ -187,7 +201,7 @@ export const extensionCalls = {
     read: (value) => (value === true ? { request: value } : undefined),
     permission: () => DESCRIBE_CLUSTER,
   }),
-  /** The request is a list of topic names. */
+  /** Compares the replicas of the topics that the request names. */
   compareReplicas: call<readonly string[], ReplicaComparison>({
     carriers: ["ListPartitionReassignments"],
     tag: 77_064,
@@ -198,7 +212,7 @@ export const extensionCalls = {
         : { problem: "The list of topics to compare is invalid or too long." },
     permission: () => DESCRIBE_CLUSTER,
   }),
-  /** Ends the incidents of lost records in these topics, or in all if the list is empty. The request names no partitions. */
+  /** Ends the incidents of lost records in these topics, or in all if the list is empty. */
   acknowledgeLosses: call<readonly string[], RecordLoss[]>({
     carriers: ["ElectLeaders"],
     tag: 77_065,
@@ -209,6 +223,7 @@ export const extensionCalls = {
         : { problem: "The list of topics is invalid or too long." },
     permission: () => "carrier",
   }),
+  /** Starts, checks or cancels the removal of all replicas from a broker. */
   decommission: call<DecommissionRequest, DecommissionResult>({
     carriers: ["AlterPartitionReassignments"],
     tag: 77_045,
@@ -222,7 +237,10 @@ export const extensionCalls = {
     },
     permission: () => ALTER_CLUSTER,
   }),
-  /** Describes or changes topic policies, or lists their violations. An error is the carrier's only result. */
+  /**
+   * Describes or changes topic policies, or lists their violations. CreatePartitions has no top-level error code, so the
+   * response reports an error as the result of one topic with an empty name.
+   */
   policies: call<PolicyRequest, PolicyResponse>({
     carriers: ["CreatePartitions"],
     tag: 77_120,
@@ -255,7 +273,7 @@ export type CallResponse<Name extends CallName> = {
   [Each in CallName]: NonNullable<ReturnType<Row<Each>["readResponse"]>>;
 }[Name];
 
-/** The changes that a workload may not make to its own record. */
+/** The changes that a workload may not make to its own record. `WorkloadChange` describes each. */
 export const ADMINISTRATOR_ACTIONS: readonly WorkloadChange["action"][] = ["retire", "remove", "end", "copy"];
 
 function workloadPermission(request: WorkloadQuery | WorkloadChange): CallPermission {
