@@ -86,6 +86,10 @@ async function run(session: Session, groupId: string, options: Options): Promise
   }
   const target = await targetOf(session, groupId, options);
   checkScope(options, target);
+  if (target.kind === "time" && target.timestampMs > session.terminal.wallMs()) {
+    const warning = "that time is in the future, so a partition without a later record is reset to its end";
+    await session.terminal.notes.write(`warning: ${warning}\n`);
+  }
   const execute = options.execute === true;
   const resets = await session.withAdmin(async (admin) => {
     const group = await offsetsOfGroup(admin, groupId, options.share === true);

@@ -64,7 +64,10 @@ export async function copy(
   const names = { source: source.name, sink: sink.name };
   const running = `The connectors ${source.name} and ${sink.name} keep the copy up to date.`;
   if (!options.wait) return session.print({ data: names, text: () => running });
-  await note(session, "Waiting for the snapshot, which starts when the source's open transactions have ended");
+  await note(
+    session,
+    "Waiting until all tables are read. A first snapshot starts when the source's open transactions have ended",
+  );
   const { tables: statuses, table_count: count } = await untilRead({ session, api }, source.name, [sink.name]);
   if (count > statuses.length) await note(session, `warning: only ${statuses.length} of ${count} tables are verified`);
   const tables = await verifyAll({ session, api, source, sink, repairs }, statuses);
