@@ -42,6 +42,12 @@ function absenceFinder(columns: readonly Field[]): (decoded: ConnectRow, values:
   };
 }
 
+/** A key with a further column would merge the rows that differ only in that column. */
+function addedColumnIn({ type, row }: ConnectRow, columns: readonly Field[]): string | undefined {
+  const fields = type?.fields ?? Object.keys(row!).map((name) => ({ name }));
+  return fields.length > columns.length ? fields.find(({ name }) => indexOfField(columns, name) < 0)?.name : undefined;
+}
+
 export function changeSerde(
   source: Source,
   role: "key" | "value",
@@ -59,6 +65,8 @@ export function changeSerde(
       const row = read(decoded);
       const [absent] = row?.includes(null) ? absentIn(decoded, row) : [];
       if (absent !== undefined) throw new ValueError(`the key lacks the column ${absent}`);
+      const added = row ? addedColumnIn(decoded, columns) : undefined;
+      if (added !== undefined) throw new ValueError(`the key has the additional column ${added.toUpperCase()}`);
       return row;
     } catch (error) {
       throw error instanceof ValueError ? new OtherKey(error.message, keySinceMs!) : error;
