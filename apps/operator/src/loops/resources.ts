@@ -1,5 +1,14 @@
 // Applies the custom resources of one namespace, and writes their status.
-import { applyDocuments, type LiveDocument, type LocalCluster } from "@moldau/apply";
+import {
+  type ApplyAsOwner,
+  applyDocuments,
+  applyNamespace,
+  type LiveDocument,
+  type LiveResult,
+  type LocalCluster,
+  TenantError,
+  type TenantMemory,
+} from "@moldau/apply";
 import { clientOptionsOf } from "../cluster-access";
 import { objectionTo, prefixOf, type Standing } from "../core/grants";
 import { ALLOW, CLUSTER_LABEL, type CustomResource } from "../core/objects";
@@ -8,7 +17,6 @@ import { changedStatus, foreignStatus, type Outcome, unapplied } from "../core/s
 import { unlessStatus } from "../kubernetes/api";
 import type { NamespaceWatch } from "../kubernetes/namespace-watch";
 import type { Context } from "./loop";
-import { type Apply, applyAsTenant, type Result, TenantError, type TenantMemory } from "./tenants";
 import { userSecrets } from "./user-secrets";
 
 /** What spares the next pass work. It is never needed for a correct result. */
@@ -71,7 +79,7 @@ const isOfRelease = ({ settings }: Context, { metadata }: CustomResource) =>
 async function applyResources(
   context: Context,
   pass: Pass & { grant: Grant; resources: readonly CustomResource[]; unlistedKinds: readonly string[] },
-): Promise<Result> {
+): Promise<LiveResult> {
   const { namespace, grant, resources, unlistedKinds, memory, watch } = pass;
   const { api, settings } = context;
   const log = context.log.child({ namespace });
@@ -90,7 +98,7 @@ async function applyResources(
   });
   // The prefix of a selected namespace is derived from its name, and can overlap the prefix of a tenant.
   const isDerived = settings.isSecured && !grant.tenant && !Object.hasOwn(settings.namespaces, namespace);
-  const apply: Apply = (some, cluster, { ownerSuffix = "", ...options } = {}) => {
+  const apply: ApplyAsOwner = (some, cluster, { ownerSuffix = "", ...options } = {}) => {
     const owner = `kubernetes-${namespace}${ownerSuffix}`;
     if (!memory.fingerprints.has(owner)) memory.fingerprints.set(owner, new Map());
     return applyDocuments(some, cluster, {
@@ -105,10 +113,10 @@ async function applyResources(
     });
   };
   const cluster = await clusterOf(context);
-  if (!grant.tenant) return apply(documents, cluster);
-  const spec = grant.tenant === true ? {} : grant.tenant;
+  if (!settings.isSecured) return apply(documents, cluster);
+  const spec = grant.tenant === true ? {} : grant.tenant || undefined;
   const isDeleted = pass.standing.state === "deleted";
-  return applyAsTenant({ name: namespace, spec, isDeleted, documents, unlistedKinds, cluster, memory, apply });
+  return applyNamespace({ name: namespace, spec, isDeleted, documents, unlistedKinds, cluster, memory, apply });
 }
 
 async function writeStatuses(

@@ -43,6 +43,7 @@ export async function checkTeams(task: Task, network: Network): Promise<void> {
     idle(release, { namespace: "shop", count }),
   );
   if (task.brief) return;
+  await step("a namespace becomes a tenant and ceases to be one, without keeping permissions", changeMode);
   await step("the Job of an abandoned upgrade never acts", abandonedUpgrade);
   await step("a volume that cannot grow fails the upgrade", volumeThatCannotGrow);
   await step("Strimzi's definitions outlast further upgrades", strimziKeepsItsDefinitions);
@@ -201,6 +202,26 @@ async function unlabelled(release: Release): Promise<void> {
       assert(!(await admin.describeUserScramCredentials()).some((each) => each.user === "gone.app")),
     ),
   );
+}
+
+async function changeMode(release: Release): Promise<void> {
+  async function expectPrincipal(grant: object, principal: string): Promise<void> {
+    await release.upgrade("--set-json", `operator.namespaces.moved=${JSON.stringify(grant)}`);
+    await expectStatus(release, user("moved/moved-app", "moved-"));
+    await release.withAdmin((admin) =>
+      eventually(async () => {
+        const principals = (await admin.describeAcls()).map((acl) => acl.principal);
+        assert.deepEqual(
+          principals.filter((each) => each.includes("moved")),
+          [principal],
+        );
+      }),
+    );
+  }
+  await release.plane.apply(namespaceOf("moved"));
+  await expectPrincipal({ prefixes: ["moved-"] }, "User:moved-app");
+  await expectPrincipal({ prefixes: null, tenant: true }, "User:moved.moved-app");
+  await expectPrincipal({ prefixes: ["moved-"], tenant: null }, "User:moved-app");
 }
 
 async function conflictingTenant(release: Release): Promise<void> {

@@ -32,6 +32,8 @@ export interface LiveOptions extends Pick<ResolveOptions, "fingerprints"> {
   readonly unlistedKinds?: readonly string[];
   /** Removes nothing. The result names what is no longer declared. */
   readonly retains?: boolean;
+  /** The consents of former documents are withdrawn, so that only access and connectors are removed. */
+  readonly withdrawsConsents?: boolean;
   /** No name is admitted while this prefix overlaps that of a tenant. */
   readonly exclusivePrefix?: string | undefined;
 }
@@ -114,8 +116,9 @@ export async function applyDocuments(
       if (entry.resources.some((each) => each.type === "user" && failures.linesOf(each).length > 0)) return;
       await entry.document.publishCredentials?.().catch((error: unknown) => fail(entry, error));
     });
+    const isKept = ({ type }: Ownership) => options.withdrawsConsents && !REVOKED_TYPES.includes(type);
     for (const record of ownerships.values())
-      if (!entries.has(record.document ?? "")) problems.push(...failures.linesOf(record));
+      if (!entries.has(record.document ?? "") && !isKept(record)) problems.push(...failures.linesOf(record));
 
     const removals = plan.changes.filter((change) => mayRemove(run, change, ownerships.get(keyOf(change))));
     for (const changes of independentGroups(removals)) {
@@ -202,7 +205,8 @@ function independentGroups(removals: readonly Change[]): Change[][] {
   });
 }
 
-function mayRemove({ entries, objectionTo }: Run, change: Change, record: Ownership | undefined): boolean {
+function mayRemove(run: Run, change: Change, record: Ownership | undefined): boolean {
+  const { entries, objectionTo, withdrawsConsents } = run;
   if (change.declared || !record) return false;
   if (change.action === "forget") return true;
   const entry = entries.get(record.document ?? "");
@@ -211,7 +215,7 @@ function mayRemove({ entries, objectionTo }: Run, change: Change, record: Owners
   if (REVOKED_TYPES.includes(change.type)) return true;
   // The name may have been granted to another owner since the consent was recorded.
   if (namesUsedBy({ ...record, fields: {} }).some(objectionTo)) return false;
-  if (!entry) return record.allowsDeletion === true;
+  if (!entry) return record.allowsDeletion === true && !withdrawsConsents;
   if (entry.allowsDeletion) return true;
   entry.warnings.push(`${keyOf(change)} is no longer declared, and is kept`);
   return false;
@@ -229,14 +233,14 @@ async function execute({ connection, warn, onChange }: Run, plan: Plan, failures
 
 /** The consent has to outlive its document. A document that is paused or has failed gives none. */
 async function recordConsents(
-  { connection: { ownerships }, entries, owner }: Run,
+  { connection: { ownerships }, entries, owner, withdrawsConsents }: Run,
   declared: readonly Resource[],
 ): Promise<void> {
   const keys = new Set(declared.map(keyOf));
   await forEachLimited([...(await ownerships.read())], REQUESTS_AT_ONCE, async ([key, record]) => {
-    const entry = record.owner === owner && entries.get(record.document ?? "");
-    if (!entry) return;
-    const isAllowed = keys.has(key) && isActive(entry) && entry.allowsDeletion;
+    const entry = entries.get(record.document ?? "");
+    if (record.owner !== owner || !(entry || withdrawsConsents)) return;
+    const isAllowed = entry !== undefined && keys.has(key) && isActive(entry) && entry.allowsDeletion;
     if (isAllowed !== (record.allowsDeletion ?? false))
       await ownerships.write(key, { ...record, allowsDeletion: isAllowed });
   });
