@@ -4,6 +4,7 @@ import { type Collector, startCollector } from "./collector";
 import { installClients, LIBRARIES } from "./application";
 import { checkConsole } from "./console";
 import { checkDoctor } from "./doctor";
+import { checkPowerLoss } from "./power-loss";
 import { checkEmptyPool, checkScaling, SCENARIOS } from "./scaling";
 import { type Node, Site } from "./site";
 import { checkDeliveryByNewLeader, checkTraces } from "./traces";
@@ -12,6 +13,7 @@ const USAGE = `npm run verify -- gateways [--brief] [--only=PATTERN,…] [--shot
 
   --only=traces        whole traces with OpenTelemetry's instrumentations
   --only=scaling       2, 6 and 1 gateways with 100 clients; or one of ${SCENARIOS.join(", ")}
+  --only=power         librdkafka leaves a gateway that stops responding, long before its timeout
   --only=doctor        the warning about the imbalance of moldau up --gateways 2, and its remedy
   --only=console       the console's pages; --shots saves screenshots in both themes`;
 
@@ -45,6 +47,14 @@ describeUnless(missingClients)("scaling", () => {
   check("an empty pool", () => checkEmptyPool(site));
   for (const scenario of isBrief ? SCENARIOS.slice(0, 1) : SCENARIOS)
     check(scenario, () => checkScaling(site, scenario));
+});
+
+describeUnless(missingClients)("power", () => {
+  const site = new Site();
+  beforeAll(() => site.open());
+  afterAll(() => site.close());
+
+  check("a gateway stops responding", () => checkPowerLoss(site));
 });
 
 describe("doctor", () => check("uneven gateways", checkDoctor));

@@ -1,17 +1,15 @@
 // npm run bench -- power-loss: how long librdkafka's producers wait for a server that stops responding and closes no connection.
 // Prints figures, asserts nothing.
-import { join } from "node:path";
-import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { createAdmin } from "@moldau/client";
 import { eventually } from "../../../support/cluster";
 import { python } from "../../../verify/conformance/python.mjs";
+import { waitsDuring } from "../../../verify/gateways/steady-producers";
 import { median } from "../figures/statistics";
 import { dir, placesFrom, runParts, say } from "../parts";
 import { whyNoLibrdkafka } from "../production/applications";
 import { ApacheKafka, whyNoApacheKafka } from "../systems/apache-kafka";
-import { start } from "../systems/children";
 import { Moldau } from "../systems/moldau";
 import { programOf } from "../systems/other-checkout";
 import type { System } from "../systems/system";
@@ -59,22 +57,14 @@ async function startWithTopic(system: System): Promise<void> {
 
 /** The longest wait of each producer for each partition. Unit: s. */
 async function waitsAfterLoss(system: System, lost: string): Promise<number[]> {
-  const args = [join(__dirname, "producers.py"), system.bootstrap, TOPIC, String(PRODUCERS), String(PARTITIONS)];
-  const producers = start(python, args, { stdio: ["pipe", "pipe", "inherit"] });
-  const lines = createInterface(producers.stdout!)[Symbol.asyncIterator]();
-  if ((await lines.next()).done) throw new Error("the producers have exited");
   const { pid } = system.processes().find(({ name }) => name === lost)!;
-  say(`${system.name}: suspending ${lost}`);
-  process.kill(pid, "SIGSTOP");
+  const settings = { "bootstrap.servers": system.bootstrap };
   try {
-    await sleep(SENDING_MS);
-    producers.stdin!.end();
-    const { seconds, failed } = JSON.parse(String((await lines.next()).value)) as {
-      seconds: number[];
-      failed: string[];
-    };
-    if (failed.length > 0) throw new Error(`${failed.length} records were not delivered: ${failed[0]}`);
-    return seconds;
+    return await waitsDuring({ python, topic: TOPIC, partitions: PARTITIONS, count: PRODUCERS, settings }, () => {
+      say(`${system.name}: suspending ${lost}`);
+      process.kill(pid, "SIGSTOP");
+      return sleep(SENDING_MS);
+    });
   } finally {
     process.kill(pid, "SIGCONT");
   }

@@ -100,16 +100,17 @@ export class ClientAddresses {
     return lost.flatMap((id) => earlier.#nodes.get(id) ?? []).filter((node) => !node.inControlledShutdown);
   }
 
-  /** Whether the client was given an address in `earlier` that no longer holds. */
+  /**
+   * Whether the client was given an address in `earlier` that no longer holds. Fenced brokers count, because a client that
+   * reached one through a gateway on the same machine has not learned of either loss.
+   */
   differFrom(earlier: ClientAddresses, origin: Origin): boolean {
-    const now = this.forClient(origin);
-    return earlier
-      .forClient(origin)
-      .all()
-      .some(({ nodeId, host, port }) => {
-        const given = now.of(nodeId);
-        return given !== undefined && (given.host !== host || given.port !== port);
-      });
+    const withFenced = (endpoints: AdvertisedEndpoints) => [...endpoints.all(), ...endpoints.fenced()];
+    const now = new Map(withFenced(this.forClient(origin)).map((each) => [each.nodeId, each]));
+    return withFenced(earlier.forClient(origin)).some(({ nodeId, host, port }) => {
+      const given = now.get(nodeId);
+      return given !== undefined && (given.host !== host || given.port !== port);
+    });
   }
 
   /** A client of a crowd stays at this gateway, unless it bootstraps or the gateway stops. */

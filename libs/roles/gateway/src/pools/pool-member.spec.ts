@@ -25,9 +25,9 @@ afterEach(async () => {
   if (other.listening) await once(other.close(), "close");
 });
 
-type State = { fenced?: boolean; inControlledShutdown?: boolean };
+type State = { fenced?: boolean; inControlledShutdown?: boolean; broker?: State };
 
-/** Two brokers, this gateway (301), and another one in the given state. */
+/** Two brokers, this gateway (301), and another one in the given state. `broker` is the state of broker 2. */
 function viewWith(state: State) {
   const node = (
     brokerId: number,
@@ -50,7 +50,7 @@ function viewWith(state: State) {
   const image = imageOf(
     [
       ...node(1, "broker", 1),
-      ...node(2, "broker", 2),
+      ...node(2, "broker", 2, state.broker),
       ...node(301, "gateway", policy.own.port),
       ...node(302, "gateway", otherPort, state),
     ],
@@ -76,8 +76,8 @@ function changeOther(from: State, to: State) {
   }));
   const usingOther = origins
     .filter((origin) =>
-      gateway.addresses
-        .forClient(origin)
+      viewWith({})
+        .addresses.forClient(origin)
         .all()
         .some(({ nodeId, port }) => port === otherPort + nodeId),
     )
@@ -89,8 +89,13 @@ function changeOther(from: State, to: State) {
   return { prompted, usingOther };
 }
 
-it("prompts exactly the clients of a gateway that has stopped responding to request metadata", async () => {
-  const { prompted, usingOther } = changeOther({}, { fenced: true });
+const fenced = { fenced: true };
+it.each([
+  ["alone", {}, fenced],
+  ["after a broker", { broker: fenced }, { ...fenced, broker: fenced }],
+  ["with a broker", {}, { ...fenced, broker: fenced }],
+])("prompts exactly the clients of a gateway that is lost %s to request metadata", async (_, from, to) => {
+  const { prompted, usingOther } = changeOther(from, to);
   await until("clients are prompted", () => prompted.length > 0);
   expect(prompted).toEqual(usingOther);
   expect(usingOther.length).toBeLessThan(HASHED_SHARES);
