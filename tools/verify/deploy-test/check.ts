@@ -1,5 +1,7 @@
 // How the parts of the suite report their steps from inside a sandbox.
 import { join } from "node:path";
+import { defaultTimeoutMs } from "@moldau/e2e-support";
+import { withinOrThrow } from "@moldau/timers";
 import { has, monotonicMs, sh } from "../chaos/cluster/machine";
 
 export const root = join(__dirname, "../../..");
@@ -23,6 +25,14 @@ export async function check(name: string, run: () => Promise<string | void>): Pr
     console.log(`FAILED  ${name}`);
     throw error;
   }
+}
+
+/** Prints every minute what it waits for, and fails with that text after the limit. */
+export function waitFor<T>(what: () => string, work: Promise<T>, limitMs = defaultTimeoutMs()): Promise<T> {
+  let minutes = 0;
+  const timer = setInterval(() => console.log(`        waiting for ${++minutes} min until ${what()}`), 60_000);
+  const late = () => new Error(`timed out waiting until ${what()}`);
+  return withinOrThrow(limitMs, work, late).finally(() => clearInterval(timer));
 }
 
 /** The reason to skip a check, if any of the programs is not on the PATH. */

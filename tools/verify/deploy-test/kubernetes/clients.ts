@@ -1,10 +1,11 @@
 // Three clients that log in, write with acks=all and read in a group. They retry as they do by default.
-import { spawn } from "node:child_process";
+import { fork, spawn } from "node:child_process";
 import { once } from "node:events";
-import { readFileSync } from "node:fs";
+import { closeSync, openSync } from "node:fs";
+import { homedir } from "node:os";
+import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { createConsumer, createProducer } from "@moldau/client";
-import { Kafka, logLevel, Partitioners } from "kafkajs";
 
 export interface Access {
   readonly bootstrap: string;
@@ -50,36 +51,38 @@ export async function ownClient(task: ClientTask): Promise<Client> {
   };
 }
 
-export async function kafkajs({ bootstrap, caFile, password, topic, onRecord, onError }: ClientTask): Promise<Client> {
-  const kafka = new Kafka({
-    brokers: [bootstrap],
-    ssl: { ca: readFileSync(caFile) },
-    sasl: { mechanism: "scram-sha-512", username: "admin", password },
-    logLevel: logLevel.NOTHING,
-    // Its defaults are too short for a handshake and a login while a dozen pods start on the same cores.
-    connectionTimeout: 30_000,
-    authenticationTimeout: 30_000,
+export interface KafkajsTask extends Access {
+  readonly topic: string;
+  readonly partitions: number;
+  readonly value: string;
+}
+
+/** `done` follows the start and each send. */
+export type KafkajsEvent = { type: "done" } | { type: "record" | "error"; text: string };
+
+export async function kafkajs({ onRecord, onError, ...access }: ClientTask): Promise<Client> {
+  const task: KafkajsTask = { ...access, partitions: PARTITIONS, value };
+  const log = openSync(join(homedir(), "logs", `${task.topic}.log`), "a");
+  const child = fork(join(__dirname, "kafkajs-process.ts"), [JSON.stringify(task)], {
+    stdio: ["ignore", log, "inherit", "ipc"],
   });
-  const producer = kafka.producer({ createPartitioner: Partitioners.DefaultPartitioner });
-  const consumer = kafka.consumer({ groupId: topic });
-  // A restart is how kafkajs's consumer retries.
-  consumer.on(consumer.events.CRASH, ({ payload }) => payload.restart || onError(payload.error));
-  await producer.connect();
-  await consumer.subscribe({ topic, fromBeginning: true });
-  consumer.run({ eachMessage: async ({ message }) => onRecord(String(message.key)) }).catch(onError);
+  closeSync(log);
+  const ended = once(child, "exit").then(([status]) => child.killed || onError(`its process has ended with ${status}`));
+  child.on("message", (event: KafkajsEvent) => {
+    if (event.type === "done") child.emit("done");
+    else (event.type === "record" ? onRecord : onError)(event.text);
+  });
+  await once(child, "done");
   return {
-    // A retry of kafkajs skips the brokers that have answered. If one of them has become the leader of a failed partition meanwhile, the
-    // send resolves without its records. Source: kafkajs 2.2, src/producer/sendMessages.js.
-    async send(keys) {
-      let messages = keys.map((key) => ({ key, value, partition: +key % PARTITIONS }));
-      while (messages.length > 0) {
-        const written = (await producer.send({ topic, messages })).map(({ partition }) => partition);
-        messages = messages.filter(({ partition }) => !written.includes(partition));
-        if (messages.length > 0) console.log(`        kafkajs has left out ${messages.length} records; sending again`);
-      }
+    send(keys) {
+      child.send(keys);
+      return once(child, "done");
     },
-    closeProducer: () => producer.disconnect(),
-    closeConsumer: () => consumer.disconnect(),
+    closeProducer: () => Promise.resolve(),
+    closeConsumer() {
+      child.kill("SIGKILL");
+      return ended;
+    },
   };
 }
 

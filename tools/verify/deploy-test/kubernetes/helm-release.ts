@@ -3,9 +3,11 @@ import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Admin, createAdmin } from "@moldau/client";
+import { defaultTimeoutMs } from "@moldau/e2e-support";
 import { eventually } from "../../../support/cluster";
 import { sh } from "../../chaos/cluster/machine";
 import { chart, NAMESPACE, RELEASE } from "../chart/render";
+import { waitFor } from "../check";
 import { moldauOf } from "../containers/build-image";
 import type { Task } from "../sandbox/sandbox";
 import { type Access, clientOptions } from "./clients";
@@ -15,6 +17,8 @@ import { ZONE } from "./routing";
 
 /** `external.host` of values.yaml. */
 export const OUTSIDE = "kafka.example";
+
+const HELM_LIMIT_MS = 15 * 60_000;
 
 export class HelmRelease {
   readonly certs: string;
@@ -38,7 +42,9 @@ export class HelmRelease {
 
   /** `helm upgrade --install` */
   async helm(...options: string[]): Promise<void> {
-    await sh("helm", "upgrade", "--install", "--reuse-values", "--timeout=15m", RELEASE, chart, ...options);
+    const helm = sh("helm", "upgrade", "--install", "--reuse-values", "--timeout=15m", RELEASE, chart, ...options);
+    // Helm's own timeout applies to each hook separately.
+    await waitFor(() => `helm upgrade ends; ${this.progress()}`, helm, HELM_LIMIT_MS);
   }
 
   /** Resolves when all pods are of the new revision and ready. */
@@ -55,7 +61,7 @@ export class HelmRelease {
   async settled(): Promise<void> {
     // Asked directly, because the watch may not have the latest change yet.
     const { items } = JSON.parse(await this.plane.call("/apis/apps/v1/statefulsets")) as { items: Of<"StatefulSet">[] };
-    await eventually(() => {
+    const settling = eventually(() => {
       assert.deepEqual(this.unreadyPods(), []);
       for (const { metadata, spec } of items) {
         const { status } = this.plane.objects.named("StatefulSet", metadata.name)!;
@@ -68,6 +74,14 @@ export class HelmRelease {
         );
       }
     });
+    await waitFor(() => `all pods are new and ready; ${this.progress()}`, settling, 2 * defaultTimeoutMs());
+  }
+
+  private progress(): string {
+    const jobs = this.plane.objects
+      .all("Pod")
+      .filter(({ spec, status }) => spec.restartPolicy === "Never" && !/Succeeded|Failed/.test(status.phase ?? ""));
+    return `unfinished: ${[...jobs.map(({ metadata }) => metadata.name), ...this.unreadyPods()].join(", ") || "no pod"}`;
   }
 
   secret(name: string, key: string): string {

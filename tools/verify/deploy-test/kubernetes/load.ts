@@ -1,10 +1,8 @@
 import assert from "node:assert/strict";
 import { createAdmin, createConsumer } from "@moldau/client";
-import { defaultTimeoutMs } from "@moldau/e2e-support";
-import { withinOrThrow } from "@moldau/timers";
 import { eventually } from "../../../support/cluster";
 import { delay, monotonicMs } from "../../chaos/cluster/machine";
-import { available } from "../check";
+import { available, waitFor } from "../check";
 import {
   type Access,
   type Client,
@@ -55,17 +53,16 @@ async function startStream(
   access: Access & { mayStall?: boolean },
 ) {
   const topic = `${name}-${runs}`;
+  const bounded = <T>(what: string, work: Promise<T>) => waitFor(() => `${name} ${what}`, work);
   const admin = createAdmin(clientOptions(access));
-  await admin.createTopic({ name: topic, partitions: PARTITIONS });
-  await admin.close();
+  const created = admin.createTopic({ name: topic, partitions: PARTITIONS }).finally(() => admin.close());
+  await bounded("has its topic", created);
   const sentMs: number[] = [];
   const delaysMs = new Map<number, number>();
   const onError = (error: unknown) => assert.fail(`${name} has seen an error: ${String(error)}`);
   const onRecord = (key: string) => {
     if (!delaysMs.has(+key)) delaysMs.set(+key, monotonicMs() - sentMs[+key]!);
   };
-  const bounded = <T>(what: string, work: Promise<T>) =>
-    withinOrThrow(defaultTimeoutMs(), work, () => new Error(`${name} hangs while it ${what}`));
   const client = await bounded("connects", open({ ...access, topic, onRecord, onError }));
   const nextKeys = () => Array.from({ length: BATCH }, () => String(sentMs.push(monotonicMs()) - 1));
   let isOver = false;
@@ -77,16 +74,22 @@ async function startStream(
       return send(keys);
     });
   const sending = (async () => {
-    while (!isOver) await Promise.all([send(nextKeys()), delay(PAUSE_MS)]);
+    while (!isOver) await Promise.all([bounded("has sent its records", send(nextKeys())), delay(PAUSE_MS)]);
   })().catch(onError);
   await eventually(() => assert(delaysMs.size > 0, `${name} reads nothing`));
   const startMs = monotonicMs();
 
   return async (): Promise<string> => {
     isOver = true;
-    await bounded("sends", sending);
+    await sending;
     await bounded("closes its producer", client.closeProducer());
-    await eventually(() => assert.equal(delaysMs.size, sentMs.length, `the group of ${name} lacks records`));
+    await eventually(() =>
+      assert.equal(
+        delaysMs.size,
+        sentMs.length,
+        `the group of ${name} has ${delaysMs.size} of ${sentMs.length} records`,
+      ),
+    );
     await bounded("closes its consumer", client.closeConsumer());
     written.set(topic, sentMs.length);
     const stored = await bounded("reads its topic again", countStored(access, topic, sentMs.length));

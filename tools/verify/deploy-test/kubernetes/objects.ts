@@ -73,6 +73,7 @@ interface Kinds {
   Pod: {
     spec: PodSpec;
     status: {
+      phase?: string;
       podIP?: string;
       conditions?: { type: string; status: string }[];
       containerStatuses?: { name: string; state: object; restartCount: number }[];
