@@ -204,6 +204,9 @@ gateway:
   connectionMaxAgeSeconds: 900
   # Services send each client to a gateway in its own zone, if there is one. Turn this off if most clients are in one zone.
   preferSameZone: true
+  # Gives each gateway an address of its own for clients inside Kubernetes. When a machine fails, they then move to the other
+  # gateways without waiting for their timeouts. Recommended for production; see docs/kubernetes.md#when-a-machine-fails.
+  servicePerPod: false
   autoscaling:
     # Scales the gateways between `replicas` and `maxReplicas`.
     enabled: false

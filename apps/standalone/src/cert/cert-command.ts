@@ -108,6 +108,7 @@ Examples:
     .option("--cluster-domain <name>", "DNS domain of the Kubernetes cluster", "cluster.local")
     .option("--host <names...>", "host names and addresses for clients outside Kubernetes")
     .option("--pool <names...>", "the names in the chart's gatewayPools")
+    .option("--service-per-pod", "add the certificate that the chart's gateway.servicePerPod needs")
     .addOption(dir())
     .addOption(days())
     .action((release: string, given: Issue & { namespace: string; clusterDomain: string; pool?: string[] }) => {

@@ -151,6 +151,10 @@ it("prints the Secrets of a release, which change only with a renewal or a new n
   await renew(directory, [join(directory, "shop-broker")]);
   const changed = Object.entries(await secrets("10.0.0.5")).filter(([name, pem]) => first[name] !== pem);
   expect(changed.map(([name]) => name)).toEqual(["shop-broker-tls", "shop-external-tls"]);
+  expect(first).not.toHaveProperty("shop-wildcard-tls");
+  await kubernetesSecrets({ ...request, hosts: [], servicePerPod: true });
+  const wildcard = new X509Certificate((await secrets())["shop-wildcard-tls"]!);
+  for (const host of ["shop", "shop-gateway-7.kafka.svc.cluster.local"]) expect(wildcard.checkHost(host)).toBeDefined();
   await expect(kubernetesSecrets({ ...request, hosts: [], release: "My Shop" })).rejects.toThrow(
     "not a valid Kubernetes name",
   );

@@ -16,6 +16,8 @@ export interface SecretsRequest {
   readonly hosts: readonly string[];
   /** The names in the chart's `gatewayPools`. */
   readonly pools?: readonly string[] | undefined;
+  /** The chart's `gateway.servicePerPod`. */
+  readonly servicePerPod?: boolean | undefined;
   readonly days: number;
 }
 
@@ -33,20 +35,23 @@ export async function kubernetesSecrets(request: SecretsRequest): Promise<string
   }
   const zone = `${namespace}.svc.${clusterDomain}`;
   const ofService = (name: string) => [name, `${name}.${namespace}`, `${name}.${namespace}.svc`, `${name}.${zone}`];
+  const internal = [release, ...pools.map((pool) => `${release}-pool-${pool}`)].flatMap(ofService);
+  const folderOf = (part: string) => join(dir, `${release}-${part}`);
   const wanted = new Map<string, CertificateRequest>([
     ...roleNames.map(
       (role) => [role, nodeRequest({ clusterId: undefined, roles: [role], nodeId: undefined }, [], days)] as const,
     ),
-    ["internal", serverRequest([release, ...pools.map((pool) => `${release}-pool-${pool}`)].flatMap(ofService), days)],
+    ["internal", serverRequest(internal, days)],
     ...["registry", "rest", "sql", "connect"].map((part) => {
       const name = `${release}-${part}`;
       return [part, serverRequest([...ofService(name), `*.${name}-pods.${zone}`], days)] as const;
     }),
   ]);
+  if (request.servicePerPod || existsSync(folderOf("wildcard")))
+    wanted.set("wildcard", serverRequest([...internal, `*.${zone}`], days));
   if (hosts.length > 0) wanted.set("external", { ...serverRequest(hosts, days), subject: `CN=${release}` });
 
   const authority = await openAuthority(dir);
-  const folderOf = (part: string) => join(dir, `${release}-${part}`);
   for (const [part, each] of wanted) {
     if (hasNames(folderOf(part), each)) continue;
     writeIssued(folderOf(part), await issueCertificate(authority, each), authority.certificate);

@@ -82,6 +82,20 @@ labels: {{- include "moldau.releaseLabels" $ | nindent 2 }}
 {{ regexReplaceAll "[0-9]+$" (include "moldau.bootstrap" .) (include "moldau.port" "mutual") }}
 {{- end }}
 
+{{/* The address that a gateway advertises for the listener with this port, from (list $ PORT). */}}
+{{- define "moldau.gatewayAddress" -}}
+{{- $ := first . }}
+{{- if $.Values.gateway.servicePerPod }}${env:POD_NAME}{{ else }}{{ $.Release.Name }}{{ with $.Pool }}-pool-{{ . }}{{ end }}{{ end -}}
+.{{ include "moldau.zone" $ }}:{{ include "moldau.port" (last .) }}
+{{- end }}
+
+{{/* "true" or empty: whether the gateways of any pool have `servicePerPod`. */}}
+{{- define "moldau.hasServicePerPod" -}}
+{{- $isSet := .Values.gateway.servicePerPod }}
+{{- range .Values.gatewayPools }}{{ $isSet = or $isSet .servicePerPod }}{{ end }}
+{{- if $isSet }}true{{ end }}
+{{- end }}
+
 {{/* A StatefulSet cannot gain or lose volumes, so SQL servers with volumes have a separate one. */}}
 {{- define "moldau.setSuffix" -}}
 {{ include "moldau.component" . }}{{ if and (eq (last .) "sql") (first .).Values.sql.storage }}-disk{{ end }}

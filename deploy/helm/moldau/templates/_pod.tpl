@@ -18,7 +18,8 @@ internal-tls: { secret: { secretName: {{ $name }}-internal-tls, items: [{ key: c
 {{- if eq $role "controller" }}
 users: { secret: { secretName: {{ include "moldau.adminSecret" $ }}, items: [{ key: password, path: admin }] } }
 {{- else if eq $role "gateway" }}
-internal-tls: { secret: { secretName: {{ $name }}-internal-tls } }
+{{- /* With a separate Secret, no pod can start before there is a certificate for the name that it advertises. */}}
+internal-tls: { secret: { secretName: {{ $name }}-{{ if $.Values.gateway.servicePerPod }}wildcard{{ else }}internal{{ end }}-tls } }
 {{- if $.Values.security.clientCertificates }}
 clients-ca: { secret: { secretName: {{ $name }}-clients-ca, items: [{ key: tls.crt, path: ca.crt }] } }
 {{- end }}
@@ -160,12 +161,24 @@ spec:
       whenUnsatisfiable: {{ eq $own.spreadOverZones "required" | ternary "DoNotSchedule" "ScheduleAnyway" }}
       labelSelector:
         matchLabels: {{- toYaml $labels | nindent 10 }}
-  {{- if or (eq $role "registry") $own.initContainers }}
+  {{- if or (eq $role "registry") $own.servicePerPod $own.initContainers }}
   initContainers:
   {{- end }}
   {{- /* These are first, because the next one may need a sidecar among them to reach the cluster. */}}
   {{- with $own.initContainers }}
     {{- toYaml . | nindent 4 }}
+  {{- end }}
+  {{- if $own.servicePerPod }}
+  {{- /* A gateway without a Service would be given clients that cannot reach it. */}}
+    - name: find-service
+      {{- include "moldau.container" (list $ $own) | nindent 6 }}
+      command: [node, --eval]
+      args:
+        - >-
+          dns.lookup(process.argv[1], (error) => { if (error) { process.exitCode = 1; console.error(error.message +
+          ": with servicePerPod, this pod needs a Service with its name; add gateways with the chart's values, not with kubectl scale"); } })
+        - $(POD_NAME).{{ include "moldau.zone" $ }}
+      env: [{ name: POD_NAME, valueFrom: { fieldRef: { fieldPath: metadata.name } } }]
   {{- end }}
   {{- if eq $role "registry" }}
   {{- /* The registry itself would make do with the brokers that are there, which at an installation may be one. */}}

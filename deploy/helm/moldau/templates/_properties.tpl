@@ -41,7 +41,7 @@ moldau.controller.initial.users.dir: /etc/moldau/users
 {{- end }}
 {{- if eq $role "gateway" }}
 {{- $listeners = append $listeners (print "INTERNAL://:" (include "moldau.port" "internal")) }}
-{{- $advertised = append $advertised (print "INTERNAL://" (include "moldau.bootstrap" $)) }}
+{{- $advertised = append $advertised (print "INTERNAL://" (include "moldau.gatewayAddress" (list $ "internal"))) }}
 moldau.advertise: ports
 {{- $modes := list }}
 {{- if $secure }}
@@ -49,7 +49,7 @@ listener.name.internal.ssl.keystore.location: /etc/moldau/internal-tls
 {{- end }}
 {{- if $.Values.security.clientCertificates }}
 {{- $listeners = append $listeners (print "MUTUAL://:" (include "moldau.port" "mutual")) }}
-{{- $advertised = append $advertised (print "MUTUAL://" (include "moldau.mutualTlsBootstrap" $)) }}
+{{- $advertised = append $advertised (print "MUTUAL://" (include "moldau.gatewayAddress" (list $ "mutual"))) }}
 {{- $modes = append $modes "MUTUAL:ports" }}
 listener.name.mutual.ssl.keystore.location: /etc/moldau/internal-tls
 listener.name.mutual.ssl.truststore.location: /etc/moldau/clients-ca/ca.crt

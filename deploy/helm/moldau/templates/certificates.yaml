@@ -19,6 +19,9 @@
 {{- end }}
 {{- $_ := set $wanted . (dict "commonName" $service "dnsNames" $names) }}
 {{- end }}
+{{- if include "moldau.hasServicePerPod" . }}
+{{- $_ := set $wanted "wildcard" (dict "commonName" $name "dnsNames" (append $wanted.internal.dnsNames (print "*." $zone))) }}
+{{- end }}
 {{- if and (ne $external.type "None") (not $external.tlsSecret) }}
 {{- $names := eq $external.type "TLSRoute" | ternary (list $external.host (print "*." $external.host)) (list $external.host) }}
 {{- $spec := dict (regexMatch "^[0-9.]+$" $external.host | ternary "ipAddresses" "dnsNames") $names }}

@@ -64,6 +64,11 @@
 {{- if and $external.pool (not (hasKey (.Values.gatewayPools | default dict) $external.pool)) }}
 {{- fail "external.pool is not one of gatewayPools" }}
 {{- end }}
+{{- if and $security.enabled (eq $security.certificates "secrets") (include "moldau.hasServicePerPod" .) }}
+{{- if and (lookup "v1" "Secret" .Release.Namespace (print .Release.Name "-internal-tls")) (not (lookup "v1" "Secret" .Release.Namespace (print .Release.Name "-wildcard-tls"))) }}
+{{- fail (printf "servicePerPod needs the Secret %s-wildcard-tls. Repeat `moldau cert kubernetes %s -n %s | kubectl apply -f -` with --service-per-pod" .Release.Name .Release.Name .Release.Namespace) }}
+{{- end }}
+{{- end }}
 {{- $sets := dict }}{{ include "moldau.findSets" (list $ $sets) }}
 {{- range $sets.all }}
 {{- $ := first . }}
@@ -76,6 +81,13 @@
 {{- end }}
 {{- if lt (sub $own.gracePeriodSeconds ($own.preStopSeconds | default 0)) 5 }}
 {{- fail (printf "%s.gracePeriodSeconds must be at least 5 more than preStopSeconds" $path) }}
+{{- end }}
+{{- if and $.Pool $own.servicePerPod }}
+{{- range $other, $_ := $.Values.gatewayPools }}
+{{- if regexMatch (printf "^%s-[0-9]+$" $.Pool) $other }}
+{{- fail (printf "%s.servicePerPod: the Service of a pod could have the name of the pool %s; rename that pool" $path $other) }}
+{{- end }}
+{{- end }}
 {{- end }}
 {{- if gt (len (print $.Release.Name "-" $component)) 52 }}
 {{- fail (printf "%s: the name of a StatefulSet has at most 52 characters; choose a shorter one" $path) }}

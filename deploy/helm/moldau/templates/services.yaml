@@ -18,7 +18,15 @@
 {{- end }}
 {{- end }}
 
+{{- define "moldau.internalPorts" -}}
 {{- $internal := include "moldau.port" "internal" }}
+{{- include "moldau.portPerNode" (dict "Values" .Values "port" $internal "target" $internal) }}
+{{- if .Values.security.clientCertificates }}
+{{- $mutual := include "moldau.port" "mutual" }}
+{{- include "moldau.portPerNode" (dict "Values" .Values "port" $mutual "target" $mutual "prefix" "mutual-") }}
+{{- end }}
+{{- end }}
+
 {{- $sets := dict }}{{ include "moldau.findSets" (list $ $sets) }}
 {{- range $sets.gateways }}
 {{- $ := . }}
@@ -29,11 +37,28 @@ metadata: {{- include "moldau.metadata" (list $ (include "moldau.component" (lis
 spec:
   selector: {{- include "moldau.roleLabels" (list $ "gateway") | nindent 4 }}
   {{- include "moldau.trafficDistribution" . }}
-  ports: {{- include "moldau.portPerNode" (dict "Values" .Values "port" $internal "target" $internal) | trim | nindent 4 }}
-    {{- if .Values.security.clientCertificates }}
-    {{- $mutual := include "moldau.port" "mutual" }}
-    {{- include "moldau.portPerNode" (dict "Values" .Values "port" $mutual "target" $mutual "prefix" "mutual-") | trim | nindent 4 }}
-    {{- end }}
+  ports: {{- include "moldau.internalPorts" . | trim | nindent 4 }}
+
+{{- /* The names of a headless Service would not do: after a restart, DNS caches would lead clients to the former pod. */}}
+{{- $own := .Values.gateway }}
+{{- $count := max $own.replicas (and $own.autoscaling.enabled $own.autoscaling.maxReplicas | default 0) }}
+{{- range until ($own.servicePerPod | default false | ternary $count 0 | int) }}
+{{- $suffix := print (include "moldau.component" (list $ "gateway")) "-" . }}
+---
+apiVersion: v1
+kind: Service
+metadata: {{- include "moldau.metadata" (list $ $suffix) | nindent 2 }}
+  {{- /* A pod advertises its Service until it stops, which is after the upgrade or rollback that would remove the Service. */}}
+  annotations:
+    helm.sh/resource-policy: keep
+    argocd.argoproj.io/sync-options: PruneLast=true
+spec:
+  {{- /* The cluster decides when a gateway gets clients, and a stopping gateway must be reachable to hand them over. */}}
+  publishNotReadyAddresses: true
+  selector: {{- include "moldau.roleLabels" (list $ "gateway") | nindent 4 }}
+    statefulset.kubernetes.io/pod-name: {{ $.Release.Name }}-{{ $suffix }}
+  ports: {{- include "moldau.internalPorts" $ | trim | nindent 4 }}
+{{- end }}
 {{- end }}
 
 {{- /* Each voter has an address that outlives its pod. With the pods' own names, a quick roll could outrun the caches of DNS. */}}

@@ -9,7 +9,7 @@ import { missing, root } from "../check";
 import type { Manifest, Objects } from "../kubernetes/objects";
 import { checkConsistency } from "./consistency";
 import { goldenOf } from "./golden";
-import { chart, render, supported, valuesOf } from "./render";
+import { chart, NAMESPACE, RELEASE, render, supported, valuesOf } from "./render";
 
 /** Values, and what their refusal has to say. */
 const refused: Record<string, RegExp> = {
@@ -26,6 +26,7 @@ const refused: Record<string, RegExp> = {
   "tieredStorage.restore=true": /bucket in tieredStorage.url/,
   "external.pool=batch": /not one of gatewayPools/,
   "gatewayPools.batch.preStopSeconds=60": /gatewayPools.batch.gracePeriodSeconds must be/,
+  "gatewayPools.a.servicePerPod=true,gatewayPools.a-1.cpu=1": /name of the pool a-1/,
   "security.certificates=operator": /needs operator.enabled/,
   "security.clientCertificates=true": /needs security.enabled and operator.enabled/,
   "operator.namespaces.a.prefixes={shop},operator.namespaces.b.prefixes={shop-eu}": /overlaps the prefix shop of a/,
@@ -77,6 +78,20 @@ export function checkChart(work: string, { update }: { update: boolean }): void 
         2,
       );
     }
+  });
+  check("with servicePerPod, each gateway that the autoscaler may add has a Service and a certificate", async () => {
+    const values = "gatewayPools.partners.servicePerPod=true,gatewayPools.partners.autoscaling.maxReplicas=5";
+    const objects = await render("pools", "--set", values);
+    const pods = objects
+      .all("Service")
+      .flatMap(({ metadata: { name } }) => /(gateway|partners)-\d+$/.exec(name)?.[0] ?? []);
+    assert.deepEqual(
+      pods,
+      [0, 1, 2, 3, 4].map((ordinal) => `partners-${ordinal}`),
+    );
+    assert(
+      objects.named("Certificate", `${RELEASE}-wildcard`)!.spec.dnsNames!.includes(`*.${NAMESPACE}.svc.cluster.local`),
+    );
   });
   check("the operator changes no pod template, and has its defaults with the values of an earlier chart", async () => {
     const adopted = await render("default", "--set", "operator.enabled=true");

@@ -61,7 +61,8 @@ function podsOf(objects: Objects): Pod[] {
       const env = Object.fromEntries(
         template.spec.containers[0].env.map((each) => [
           each.name,
-          each.value ?? (/KEY/.test(each.name) ? "a value from a Secret" : "192.0.2.9"),
+          each.value ??
+            (each.name === "POD_NAME" ? name : /KEY/.test(each.name) ? "a value from a Secret" : "192.0.2.9"),
         ]),
       );
       return {

@@ -2,9 +2,11 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import { eventually } from "../../../support/cluster";
-import { sh } from "../../chaos/cluster/machine";
+import { findLibrdkafka, sh } from "../../chaos/cluster/machine";
+import { expectPrompt } from "../../gateways/steady-producers";
 import { RELEASE } from "../chart/render";
 import { check, PREVIOUS, previousChart } from "../check";
+import { clientOptions } from "../kubernetes/clients";
 import { ControlPlane } from "../kubernetes/control-plane";
 import { HelmRelease } from "../kubernetes/helm-release";
 import { earlierRecordsRemain, underLoad } from "../kubernetes/load";
@@ -32,17 +34,20 @@ export async function checkKubelets(task: Task): Promise<void> {
   await step("a team declares a topic and a user", declare);
   await step("the load during these steps", () =>
     underLoad(release.access, async () => {
-      await step("it is upgraded, and gains CPU limits, a sidecar and a patch", upgrade);
+      await step("it is upgraded, and gains CPU limits, a sidecar, a patch and a Service for each gateway", upgrade);
       await step("4 and 3 brokers", scale);
       await step("a machine is drained", drain);
     }),
   );
+  await step("a gateway without a Service does not start", gatewayWithoutService);
   const lost = podOf(release, "gateway-1").spec.nodeName!;
   await step("a machine with a gateway loses power, and the slowest record shows how long each client stalled", () =>
     underLoad(
       release.access,
       async () => {
-        await machines.cutPower(lost);
+        await step("librdkafka leaves the gateway long before its timeout", () =>
+          prompted(release, () => machines.cutPower(lost)),
+        );
         await eventually(async () => assert(!(await machines.isReady(lost))), { intervalMs: 1_000 });
       },
       { mayStall: true },
@@ -97,7 +102,7 @@ async function upgrade(release: HelmRelease): Promise<void> {
   const send = await clientOf(release, "shop/shop-app");
   await release.upgrade(
     "--set",
-    "image.tag=current,pods.cpuLimit=2",
+    "image.tag=current,pods.cpuLimit=2,gateway.servicePerPod=true",
     "--set-json",
     `coordinator=${JSON.stringify(coordinator)}`,
   );
@@ -123,6 +128,25 @@ async function scale(release: HelmRelease): Promise<void> {
   });
   await release.upgrade("--set", "broker.replicas=3");
   await eventually(() => assert(!release.plane.objects.named("PersistentVolumeClaim", `data-${RELEASE}-broker-3`)));
+}
+
+async function gatewayWithoutService(release: HelmRelease): Promise<void> {
+  const scaleTo = (count: number) => sh("kubectl", "scale", "statefulset", `${RELEASE}-gateway`, `--replicas=${count}`);
+  await scaleTo(3);
+  await eventually(() =>
+    assert.match(JSON.stringify(podOf(release, "gateway-2").status), /needs a Service with its name/),
+  );
+  await scaleTo(2);
+  await release.settled();
+}
+
+/** Before version 2.10, librdkafka keeps its connection to a broker that is no longer listed, and the machine may have one. */
+async function prompted({ access: { inside } }: HelmRelease, cutPower: () => Promise<void>): Promise<string | void> {
+  const found = findLibrdkafka();
+  if (found && found.version.localeCompare("2.10", "en", { numeric: true }) >= 0)
+    return expectPrompt({ ...inside, python: found.python, client: clientOptions(inside) }, cutPower);
+  console.log("SKIPPED the prompt: it needs confluent-kafka 2.10 or newer for Python");
+  await cutPower();
 }
 
 async function drain(release: HelmRelease): Promise<void> {
