@@ -131,6 +131,8 @@ imagePullSecrets: {{- toYaml . | nindent 2 }}
 {{- $labels := include "moldau.roleLabels" . | fromYaml }}
 {{- $annotations := deepCopy $own.annotations }}
 {{- if include "moldau.hasFile" $role }}{{ $_ := set $annotations "checksum/config" (include "moldau.properties" . | sha256sum) }}{{ end }}
+{{- /* With an init container, kubectl would otherwise print its choice at each command. */}}
+{{- if $own.servicePerPod }}{{ $annotations = merge $annotations (dict "kubectl.kubernetes.io/default-container" $role) }}{{ end }}
 {{- /* The local state of queries, which is rebuilt from topics, and the temporary files of connectors. */}}
 {{- if has $role (list "sql" "connect") }}
 {{- $_ := set $own "volumes" (append $own.volumes (dict "name" "tmp" "emptyDir" dict)) }}
