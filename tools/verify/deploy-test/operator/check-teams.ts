@@ -1,6 +1,7 @@
 // A small release in a Kubernetes cluster that it shares with teams and with Strimzi.
 import assert from "node:assert/strict";
 import { X509Certificate } from "node:crypto";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { eventually } from "../../../support/cluster";
 import { sh } from "../../chaos/cluster/machine";
@@ -205,8 +206,17 @@ async function unlabelled(release: Release): Promise<void> {
 }
 
 async function changeMode(release: Release): Promise<void> {
+  // With --reuse-values, Helm would merge each grant into the former one.
+  const values = join(release.task.directory, "values.yaml");
+  writeFileSync(values, await sh("helm", "get", "values", RELEASE, "--output=yaml"));
   async function expectPrincipal(grant: object, principal: string): Promise<void> {
-    await release.upgrade("--set-json", `operator.namespaces.moved=${JSON.stringify(grant)}`);
+    await release.upgrade(
+      "--reset-values",
+      "--values",
+      values,
+      "--set-json",
+      `operator.namespaces.moved=${JSON.stringify(grant)}`,
+    );
     await expectStatus(release, user("moved/moved-app", "moved-"));
     await release.withAdmin((admin) =>
       eventually(async () => {
@@ -220,8 +230,8 @@ async function changeMode(release: Release): Promise<void> {
   }
   await release.plane.apply(namespaceOf("moved"));
   await expectPrincipal({ prefixes: ["moved-"] }, "User:moved-app");
-  await expectPrincipal({ prefixes: null, tenant: true }, "User:moved.moved-app");
-  await expectPrincipal({ prefixes: ["moved-"], tenant: null }, "User:moved-app");
+  await expectPrincipal({ tenant: true }, "User:moved.moved-app");
+  await expectPrincipal({ prefixes: ["moved-"] }, "User:moved-app");
 }
 
 async function conflictingTenant(release: Release): Promise<void> {
