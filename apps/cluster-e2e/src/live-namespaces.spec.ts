@@ -35,7 +35,8 @@ async function pass(name: string, spec: object | undefined, documents: LiveDocum
     cluster: { client: cluster.client, urls: {}, remedy: String },
     apply: (some, where, { ownerSuffix = "", ...options } = {}) =>
       applyDocuments(some, where, {
-        ...{ owner: name + ownerSuffix, objectionTo: () => undefined, consentRemedy: String, onChange: String },
+        ...{ owner: name + ownerSuffix, consentRemedy: String, onChange: String },
+        objectionTo: ({ type }) => (!spec && type === "cluster" ? "this namespace has only prefixes" : undefined),
         ...options,
       }),
   });

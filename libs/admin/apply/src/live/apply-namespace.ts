@@ -10,7 +10,9 @@ export type LiveResult = Awaited<ReturnType<typeof applyDocuments>>;
 export type ApplyAsOwner = (
   documents: readonly LiveDocument[],
   cluster: LocalCluster,
-  options?: { ownerSuffix?: string } & Pick<LiveOptions, "retains" | "withdrawsConsents" | "unlistedKinds">,
+  options?: { ownerSuffix?: string } & Partial<
+    Pick<LiveOptions, "retains" | "withdrawsConsents" | "unlistedKinds" | "objectionTo">
+  >,
 ) => Promise<LiveResult>;
 
 export interface TenantMemory {
@@ -45,8 +47,9 @@ export async function applyNamespace(pass: NamespacePass): Promise<LiveResult> {
   const { spec, documents, cluster, memory } = pass;
   if (!memory.hasLeftOtherMode) {
     // The documents still exist, so neither their consent to a deletion nor a missing definition applies.
+    // The present grant does not cover the former tenant and its administrator.
     const apply: ApplyAsOwner = (some, where, options) =>
-      pass.apply(some, where, { ...options, withdrawsConsents: true, unlistedKinds: [] });
+      pass.apply(some, where, { ...options, withdrawsConsents: true, unlistedKinds: [], objectionTo: () => undefined });
     const { problems } = await (spec ? apply([], cluster) : leaveTenant({ ...pass, apply }));
     const former = spec ? "outside its tenant" : "in its former tenant";
     if (problems.length > 0)
