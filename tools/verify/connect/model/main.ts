@@ -21,6 +21,21 @@ const servers: Readonly<Record<string, () => Promise<Dialect> | undefined>> = {
   mysql: () => findMysql("mysql") && startMysql("mysql"),
 };
 
+const usage = `Usage: npm run verify -- capture-model [${Object.keys(servers).join(" | ")}]... [options]
+
+Changes databases at random while their capture fails, and compares the events with a model.
+
+  --seeds N, --first N   how many seeds run on each server (default 200), and the first one (default 1)
+  --trace                print each seed's statements
+  --focus NAME           only seeds with this focus
+  --constraints          only check a target that has the source's constraints
+  --life                 a capture in a real cluster, with retention, removal and a standby
+  --exactly-once         with --life: the workers deliver exactly once
+  --mutants              each planted fault must be found; --only PATTERN selects some
+  --release DIRECTORY    continue from the offsets of an installed checkout
+
+Example: npm run verify -- capture-model mysql --first=17 --seeds=1 --trace`;
+
 const { values, positionals } = parseArgs({
   allowPositionals: true,
   options: {
@@ -34,8 +49,13 @@ const { values, positionals } = parseArgs({
     only: { type: "string", default: "" },
     release: { type: "string" },
     trace: { type: "boolean" },
+    help: { type: "boolean", short: "h" },
   },
 });
+if (values.help) {
+  console.log(usage);
+  process.exit(0);
+}
 const seeds = Array.from({ length: Number(values.seeds) }, (_, index) => Number(values.first) + index);
 
 /** Every ninth seed has a focus, so each focus gets both odd and even seeds. */
