@@ -165,6 +165,7 @@ class Runtime implements TaskRuntime {
   /** It can take hours, so it has a thread outside the pool's limits. */
   async verify(config: ResolvedConfig, { sink, signal, onProgress, ...request }: VerifyRequest): Promise<Verification> {
     const secrets = [...(await this.secretsOf(config)), ...(sink ? await this.secretsOf(sink) : [])];
+    const redact = redactor(secrets);
     const directory = await mkdtemp(join(tmpdir(), "moldau-verify-"));
     try {
       signal.throwIfAborted();
@@ -177,10 +178,16 @@ class Runtime implements TaskRuntime {
           secrets,
           input: { ...request, sink: sink?.properties, directory },
         },
-        { onEvent: (event) => (event.type === "progress" ? onProgress(event.text) : undefined) },
+        {
+          onEvent: (event) => {
+            if (event.type === "progress") onProgress(event.text);
+            else if (event.type === "log")
+              this.options.log(event.level, `connector ${config.properties.name}: ${redact(event.message)}`);
+          },
+        },
       );
       await thread.end();
-      if (outcome.type === "failed") throw errorOf(outcome.failure, redactor(secrets));
+      if (outcome.type === "failed") throw errorOf(outcome.failure, redact);
       return outcome.result;
     } finally {
       await rm(directory, { recursive: true, force: true });

@@ -1,5 +1,7 @@
 // The repair of a target: on request, and after it has rejected a row.
 import assert from "node:assert/strict";
+import { readFile } from "node:fs/promises";
+import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { createAdmin } from "@moldau/client";
 import { eventually, openIncidents, remedied, until } from "@moldau/e2e-support";
@@ -85,6 +87,75 @@ export function repairTests(site: Site): void {
     assert.match(await copy(0, to.url, (await database(site.postgres, "third")).url), /Equal: 1 of 1 table/);
     for (const name of ["racing-to-raced", "raced-to-third"])
       await moldau(0, "capture", "remove", name, "--url", site.url);
+  });
+
+  test("--repair keeps the rows of another copy, and of a table that inherits", async () => {
+    const [full, empty, to] = [
+      await database(site.postgres, "filled"),
+      await database(site.postgres, "vacant"),
+      await database(site.postgres, "merged"),
+    ];
+    await full.query("CREATE TABLE t (id int PRIMARY KEY); INSERT INTO t VALUES (1)");
+    await empty.query("CREATE TABLE t (id int PRIMARY KEY); CREATE TABLE base (id int PRIMARY KEY)");
+    await to.query(
+      "CREATE TABLE base (id int PRIMARY KEY); CREATE TABLE heir () INHERITS (base); INSERT INTO heir VALUES (7)",
+    );
+    await copy(0, full.url, to.url);
+    assert.match(
+      await copy(1, empty.url, to.url, "--repair"),
+      /because the table heir inherits.*because filled-to-merged-sink writes public.t/s,
+    );
+    assert.deepEqual(await to.select("SELECT id FROM t UNION SELECT id FROM heir ORDER BY 1"), [{ id: 1 }, { id: 7 }]);
+    for (const name of ["filled-to-merged", "vacant-to-merged"])
+      await moldau(0, "capture", "remove", name, "--url", site.url);
+  });
+
+  test("a copy does not own the tables of another with its name, and logs the deletions of a failed repair", async () => {
+    const [from, to] = [await database(site.mariadb, "again"), await database(site.mariadb, "reused")];
+    const name = "again-to-reused";
+    await to.query("CREATE TABLE t (id int PRIMARY KEY, n int CHECK (n < 9))");
+    await from.query("CREATE TABLE t (id int PRIMARY KEY, n int); INSERT INTO t VALUES (1, 1)");
+    const untilKept = async (): Promise<void> => {
+      await eventually(async () => assert.deepEqual(await incidentsOf(name), ["differing-copy:again.t"]), WAIT);
+      assert.deepEqual(await to.select("SELECT id FROM t WHERE id = 77"), [{ id: 77 }]);
+    };
+    await copy(0, from.url, to.url);
+    await moldau(0, "capture", "remove", name, "--url", site.url);
+    await to.query("INSERT INTO t VALUES (77, 7)");
+    await copy(1, from.url, to.url);
+    await from.query("INSERT INTO t VALUES (2, 9); UPDATE t SET n = 2 WHERE id = 2");
+    await untilKept();
+
+    await from.query("UPDATE t SET n = 9 WHERE id = 2");
+    assert.match(await copy(1, from.url, to.url, "--repair"), /rejects a row/);
+    const log = () => readFile(join(site.cluster.data, "log", "standalone-1.log"), "utf8");
+    await until(
+      "the log has the counts",
+      async () => (await log()).includes(`${name}-sink: written=0 deleted=1`),
+      WAIT,
+    );
+    await from.query("UPDATE t SET n = 2 WHERE id = 2");
+    await eventually(async () => assert.deepEqual(await incidentsOf(name), []), WAIT);
+
+    await to.query("INSERT INTO t VALUES (77, 7); UPDATE moldau_copies SET is_own = 1, writer = 'unrelated 0'");
+    await copy(1, from.url, to.url);
+    await untilKept();
+    await moldau(0, "capture", "remove", name, "--url", site.url);
+  });
+
+  test("adopting the source of a copy turns on the repairs of its sink", async () => {
+    const [from, to] = [await database(site.postgres, "former"), await database(site.postgres, "adopted")];
+    await from.query("CREATE TABLE t (id int PRIMARY KEY); INSERT INTO t VALUES (1)");
+    await copy(0, from.url, to.url);
+    const path = "/connectors/former-to-adopted-sink/config";
+    const config = await site.api.call<Record<string, string>>("GET", path);
+    await site.api.call("PUT", path, { ...config, "source.connector": undefined });
+    const adopt = () => moldau(0, "capture", "adopt", "former-to-adopted", "--url", site.url);
+    assert.match(await adopt(), /Set source.connector in former-to-adopted-sink/);
+    assert.deepEqual(await site.api.call("GET", path), config);
+    await site.api.call("PUT", path, { ...config, "source.connector": "" });
+    assert.doesNotMatch(await adopt(), /Set source.connector/);
+    await moldau(0, "capture", "remove", "former-to-adopted", "--url", site.url);
   });
 
   test.each(["postgresql", "mariadb"])("a row of MariaDB that %s rejects stops only its table", async (kind) => {

@@ -27,6 +27,8 @@ export class RepairRound {
   deleted = 0;
   /** Why a row could not be written, although another round may succeed. */
   obstacle: string | undefined;
+  /** Why it has kept the extra rows, although it was to delete them. */
+  isSharedBecause: string | undefined;
   private copy!: Copy;
   private topic = "";
   /** By partition, the offset up to which `changed` has the keys of the events. */
@@ -63,8 +65,11 @@ export class RepairRound {
   }
 
   private async deleteExtraRows(differences: readonly Difference[]): Promise<void> {
-    const { repair, deletes } = this.options;
+    const { repair, name } = this.options;
     const extra = differences.filter(({ kind }) => kind === "extra");
+    // Another sink lists itself before it writes, so this finds the writers of all rows that have been read.
+    if (extra.length > 0) this.isSharedBecause ??= await repair.isSharedBecause(this.copy.table!, name);
+    const deletes = this.options.deletes && this.isSharedBecause === undefined;
     for (const { kind, key } of differences) if (kind !== "extra") (this.outdated ??= new KeyFilter()).add(key);
     this.found += differences.length - (deletes ? 0 : extra.length);
     for (let at = 0; deletes && at < extra.length; at += BATCH_ROWS) {

@@ -80,7 +80,7 @@ async function openRepair({ name, plugin, context, scope }: Connector): Promise<
 }
 
 async function repairTable(source: Connector, options: RepairOptions) {
-  const { name, repair, isRequested } = options;
+  const { name, sink, repair, isRequested } = options;
   const repaired = { written: 0, deleted: 0 };
   const rounds: RepairRound[] = [];
   for (let count = 0; count < COMPARISONS_MAX; count++) {
@@ -92,7 +92,14 @@ async function repairTable(source: Connector, options: RepairOptions) {
       (isPending || isRequested) && makesProgress && rounds.length < REPAIRS_MAX
         ? new RepairRound(source, own)
         : undefined;
-    const found = await (round?.run() ?? compare(source, own)).finally(() => rm(directory, { recursive: true }));
+    const found = await (round?.run() ?? compare(source, own)).finally(() => {
+      // The changes remain, also if this round or a later one fails.
+      if (round && round.written + round.deleted > 0)
+        source.scope.log[round.deleted > 0 ? "warn" : "info"](
+          `A repair has changed the copy of ${name} in ${sink.name}: written=${round.written} deleted=${round.deleted}`,
+        );
+      return rm(directory, { recursive: true });
+    });
     if (round && round.found > 0) {
       rounds.push(round);
       repaired.written += round.written;
@@ -103,7 +110,8 @@ async function repairTable(source: Connector, options: RepairOptions) {
     if (obstacle && found.rows.missing + found.rows.different > 0) throw new Error(obstacle);
     if (!(await end({ hasExtraRows: found.rows.extra > 0 }))) continue;
     if (!isPending && !isRequested) return { result: found, wasPending: false };
-    const note = reason && found.rows.extra > 0 ? `The extra rows are kept, because ${reason}.` : undefined;
+    const cause = (round ?? rounds.at(-1))?.isSharedBecause ?? reason;
+    const note = cause && found.rows.extra > 0 ? `The extra rows are kept, because ${cause}.` : undefined;
     const result: Verification = { ...found, repaired, note };
     return { result, wasPending: isPending };
   }

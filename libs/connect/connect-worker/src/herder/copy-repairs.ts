@@ -136,15 +136,14 @@ export class CopyRepairs {
     const { services } = this;
     const { cancel } = (this.running = { copy, cancel: new AbortController() });
     try {
-      const { repaired } = await services.runtime.verify(services.resolve(copy.source.config), {
+      await services.runtime.verify(services.resolve(copy.source.config), {
         table,
         sink: services.resolve(copy.sink.config),
         repairs: "pending",
         signal: cancel.signal,
         onProgress() {},
       });
-      const counts = `written=${repaired?.written ?? 0} deleted=${repaired?.deleted ?? 0}`;
-      services.log("info", `connector ${copy.sink.name}: ${table} has been compared with its copy: ${counts}`);
+      services.log("info", `connector ${copy.sink.name}: ${table} has been compared with its copy`);
     } finally {
       this.running = undefined;
     }

@@ -74,6 +74,8 @@ export interface CopyRepair {
     /** The table is no longer pending. It returns false instead if the sink has left out changes meanwhile. */
     end(this: void, result: { readonly hasExtraRows: boolean }): Promise<boolean>;
   }>;
+  /** A clause, if `table`, the name of a `CopyReader`, also has the rows of others than this table of the source. */
+  isSharedBecause(table: string, source: string): Promise<string | undefined>;
   /** Creates or extends the table, as the sink would for this record. */
   adapt(example: SinkRecord): Promise<void>;
   /** Returns the cause if some rows were not written because other rows still have their unique values. */

@@ -1,10 +1,11 @@
 import { ConfigError, type ConfigOf, type Context, defineSink, type TopicPartition } from "@moldau/connect";
-import { keepsFormerDefault } from "@moldau/connectors-kit";
+import { COPIES_TABLE, keepsFormerDefault } from "@moldau/connectors-kit";
 import { type ConnectionContext, ignoredConnectionKeys, withDatabase } from "../database/connect";
 import { openCopy } from "../verify/copy-reader";
 import { openRepair } from "../verify/copy-repair";
 import { sinkKeys, type SinkSettings } from "./config";
 import { rewindProgress } from "./constraints/progress-table";
+import { disownTables } from "./copied-tables";
 import { PERMISSION_REMEDY } from "./reports";
 import { JdbcSinkTask } from "./sink-task";
 import { Target } from "./target";
@@ -64,6 +65,12 @@ export const debeziumSink = defineSink({
 async function alterOffsets(context: ConnectionContext, partitions?: readonly TopicPartition[]): Promise<void> {
   await withDatabase(context, (database) => rewindProgress(database, context, partitions)).catch(({ message }: Error) =>
     context.log.warn(`If the database has the table moldau_progress, delete this connector's rows from it. ${message}`),
+  );
+  if (partitions !== undefined || !context.properties["source.connector"]) return;
+  await withDatabase(context, (database) => disownTables(database, context.connectorName)).catch(({ message }: Error) =>
+    context.log.warn(
+      `Before you use this name for another copy, set is_own to 0 in its rows of ${COPIES_TABLE}. ${message}`,
+    ),
   );
 }
 

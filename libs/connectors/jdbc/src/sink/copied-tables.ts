@@ -17,11 +17,54 @@ export interface CopiedTable {
   readonly source: string;
   /** Qualified and quoted. */
   readonly target: string;
-  /** It has been found without rows of other writers. */
+  /** This copy has found it without rows of other writers. A copy with the same name on an unrelated cluster is another one. */
   readonly isOwn: boolean;
   readonly isPending: boolean;
   /** Changes whenever changes are left out. Empty after a repair. */
   readonly token: string;
+}
+
+interface Owner extends Readonly<Record<"connectorName" | "namespace" | "writer", string>> {
+  /** The ids of this cluster, and of those from which it has taken the copy over. */
+  readonly clusters: readonly string[];
+}
+
+/** A sink without offsets may be a new copy with the same name, and the tables may have had other writers in between. */
+export async function disownTables(database: Database, connectorName: string): Promise<void> {
+  if ((await database.describe({ name: COPIES_TABLE })).length === 0) return;
+  await database.execute(
+    `UPDATE ${COPIES_TABLE} SET is_own = 0 WHERE connector = ${database.literal(connectorName, TEXT)}`,
+  );
+}
+
+/**
+ * Another copy or source table whose rows are in the table. In PostgreSQL, that includes its partitions.
+ * The asking sink need not be listed itself, as when its source's table has never had a row.
+ */
+export async function otherWriterOf(
+  { database, name: { namespace, name } }: TargetTable,
+  own: Readonly<Record<"connector" | "source", string>>,
+): Promise<typeof own | undefined> {
+  if ((await database.describe({ name: COPIES_TABLE })).length === 0) return undefined;
+  const text = (value: string): string => database.literal(value, TEXT);
+  const target = text(quoteTable(database, { namespace: namespace ?? (await defaultNamespaceOf(database)), name }));
+  const isSame =
+    database.dialect === "mysql"
+      ? `target_table = ${target}`
+      : `target_table IN (
+          WITH RECURSIVE down (id) AS (
+            SELECT to_regclass(${target})::oid UNION SELECT inhrelid FROM down JOIN pg_inherits ON inhparent = id
+          ) SELECT '"' || replace(nspname, '"', '""') || '"."' || replace(relname, '"', '""') || '"'
+          FROM down JOIN pg_class c ON c.oid = id JOIN pg_namespace n ON n.oid = relnamespace)`;
+  const [row] = await database.rows(
+    `SELECT connector, source_table FROM ${COPIES_TABLE} WHERE ${isSame}
+      AND NOT (connector = ${text(own.connector)} AND source_table = ${text(own.source)}) LIMIT 1`,
+  );
+  return row && { connector: String(row[0]), source: String(row[1]) };
+}
+
+async function defaultNamespaceOf(database: Database): Promise<string> {
+  return String(database.dialect === "mysql" ? database.name : (await database.rows("SELECT current_schema()"))[0]![0]);
 }
 
 export class CopiedTables {
@@ -48,12 +91,11 @@ export class CopiedTables {
       );
       return undefined;
     }
-    const namespace =
-      database.dialect === "mysql" ? database.name : (await database.rows("SELECT current_schema()"))[0]![0];
     return new CopiedTables(database, {
       connectorName,
-      namespace: String(namespace),
+      namespace: await defaultNamespaceOf(database),
       writer: cluster ? `${cluster.clusterId} ${cluster.sinceMs}` : "",
+      clusters: cluster ? [cluster.clusterId, ...cluster.replaces] : [""],
     });
   }
 
@@ -61,7 +103,7 @@ export class CopiedTables {
 
   private constructor(
     private readonly database: Database,
-    private readonly own: Readonly<Record<"connectorName" | "namespace" | "writer", string>>,
+    private readonly own: Owner,
   ) {}
 
   /** Call it outside a transaction, before the table is written. */
@@ -104,30 +146,14 @@ export class CopiedTables {
     return (await this.database.execute(sql)) > 0;
   }
 
-  /** Another copy or source table whose rows are in the same table. In PostgreSQL, that includes its partitions. */
-  async otherWriterOf({ source, target }: CopiedTable): Promise<{ connector: string; source: string } | undefined> {
-    const isSame =
-      this.database.dialect === "mysql"
-        ? `target_table = ${this.text(target)}`
-        : `target_table IN (
-            WITH RECURSIVE down (id) AS (
-              SELECT to_regclass(${this.text(target)})::oid UNION SELECT inhrelid FROM down JOIN pg_inherits ON inhparent = id
-            ) SELECT '"' || replace(nspname, '"', '""') || '"."' || replace(relname, '"', '""') || '"'
-            FROM down JOIN pg_class c ON c.oid = id JOIN pg_namespace n ON n.oid = relnamespace)`;
-    const [row] = await this.database.rows(
-      `SELECT connector, source_table FROM ${COPIES_TABLE} WHERE ${isSame}
-        AND NOT (connector = ${this.text(this.own.connectorName)} AND source_table = ${this.text(source)}) LIMIT 1`,
-    );
-    return row && { connector: String(row[0]), source: String(row[1]) };
-  }
-
   private async select(condition: string): Promise<CopiedTable[]> {
     const rows = await this.database.rows(
       `SELECT source_table, target_table, is_own, writer, pending FROM ${COPIES_TABLE} WHERE connector = ${this.text(this.own.connectorName)} AND ${condition}`,
     );
     return rows.map((row) => {
-      const [source, target, isOwn, writer, token] = row.map(String) as [string, string, string, string, string];
-      return { source, target, isOwn: isOwn === "1", isPending: token !== "" || writer !== this.own.writer, token };
+      const [source, target, flag, writer, token] = row.map(String) as [string, string, string, string, string];
+      const isOwn = flag === "1" && this.own.clusters.includes(writer.split(" ")[0]!);
+      return { source, target, isOwn, isPending: token !== "" || writer !== this.own.writer, token };
     });
   }
 

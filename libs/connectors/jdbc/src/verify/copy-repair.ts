@@ -4,9 +4,10 @@ import { COPIES_TABLE } from "@moldau/connectors-kit";
 import type { ConnectionContext } from "../database/connect";
 import { type Change, changeOf } from "../sink/changes";
 import type { SinkSettings } from "../sink/config";
-import type { CopiedTable } from "../sink/copied-tables";
+import { type CopiedTable, otherWriterOf } from "../sink/copied-tables";
 import { JdbcSinkTask } from "../sink/sink-task";
 import { openTarget } from "../sink/target";
+import type { TargetTable } from "../sink/target-table";
 import { commit, lockForRepair } from "../sink/transaction";
 
 export async function openRepair(
@@ -18,11 +19,8 @@ export async function openRepair(
   const { database, copied } = target;
   const task = new JdbcSinkTask(context, settings);
 
-  async function reasonToKeepRows(entry: CopiedTable | undefined, isRequested: boolean): Promise<string | undefined> {
+  function reasonToKeepRows(entry: CopiedTable | undefined, isRequested: boolean): string | undefined {
     if (!settings["delete.enabled"]) return "delete.enabled is false";
-    const other = entry && (await copied!.otherWriterOf(entry));
-    if (other)
-      return `${other.connector} writes ${other.source} to the same table; if it no longer does, delete its row from ${COPIES_TABLE}`;
     if (isRequested) return undefined;
     if (context.properties.transforms?.trim()) return "the sink's transforms may keep rows on purpose";
     return entry?.isOwn ? undefined : "the table already had rows when the copy began";
@@ -40,9 +38,24 @@ export async function openRepair(
       const entry = await copied?.find(table);
       return {
         isPending: entry?.isPending ?? false,
-        keepsExtraRowsBecause: await reasonToKeepRows(entry, isRequested),
+        keepsExtraRowsBecause: reasonToKeepRows(entry, isRequested),
         end: async (result) => entry === undefined || copied!.markRepaired(entry, result),
       };
+    },
+    async isSharedBecause(name, source) {
+      const table = target.table(name);
+      const heir = await heirOf(table);
+      if (heir) return `the table ${heir} inherits from it`;
+      try {
+        const other = await otherWriterOf(table, { connector: context.connectorName, source });
+        return (
+          other &&
+          `${other.connector} writes ${other.source} to the same table; if it no longer does, delete its row from ${COPIES_TABLE}`
+        );
+      } catch (error) {
+        if (errorKindOf(error) !== "config") throw error;
+        return `the account cannot read ${COPIES_TABLE}, which may list another copy for the table`;
+      }
     },
     async adapt(example) {
       const change = changeOf(example, settings, { matches: () => false }) as Change;
@@ -67,4 +80,14 @@ export async function openRepair(
       database.close();
     },
   };
+}
+
+/** A capture reads a table without those that inherit from it, so their rows look like extra ones. */
+async function heirOf({ database, quoted }: TargetTable): Promise<string | undefined> {
+  if (database.dialect !== "postgresql") return undefined;
+  const [row] = await database.rows(
+    `SELECT relname FROM pg_inherits JOIN pg_class c ON c.oid = inhrelid
+      WHERE inhparent = to_regclass(${database.literal(quoted, { kind: "string" })}) AND NOT relispartition LIMIT 1`,
+  );
+  return row && String(row[0]);
 }
