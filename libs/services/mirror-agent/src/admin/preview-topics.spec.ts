@@ -38,7 +38,7 @@ test("names the topics that begin with an old message format, and the partitions
     },
   } as unknown as Source;
   expect(await formatNotes(source, Object.keys(logs).map(topic))).toMatchObject([
-    { level: "warning", message: expect.stringMatching(/will stop: v0(,| and) v1\./) },
+    { level: "warning", message: expect.stringMatching(/will stop copying their partitions: v0(,| and) v1\./) },
     { level: "info", message: "The message format of v2-2 was not checked." },
   ]);
   await remedied(
