@@ -12,7 +12,8 @@ function filesIn(folder: string): string[] {
   });
 }
 
-const files = ["libs", "apps", "tools/verify/problems", "tools/verify/connect/incidents", "tools/verify/connect/copy"]
+const connectSuites = ["incidents", "copy", "captures"].map((name) => `tools/verify/connect/${name}`);
+const files = ["libs", "apps", "tools/verify/problems", ...connectSuites]
   .flatMap(filesIn)
   .filter((path) => !path.startsWith("libs/cores/problems/") && !path.endsWith("problems/catalog.spec.ts"));
 const read = (path: string) => readFileSync(join(root, path), "utf8");
