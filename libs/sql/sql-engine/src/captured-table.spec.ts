@@ -349,13 +349,14 @@ it("skips the records from before a capture's new primary key, and names a key t
   expect(bench.log).toMatchObject([{ hasNewKey: true, message: expect.stringContaining("lacks the column CODE") }]);
 });
 
-it("does not merge the rows of a capture whose primary key has gained a column", async () => {
+it.each(["with", "without"])("reports a capture's key %s a schema that has gained a column", async (form) => {
   const [bench, topic, CODE] = [new Bench(), "shop.t", { field: "code", type: "string" }];
   await bench.ports.topics.create("shop-commits", {});
   await bench.send(event("c", { id: 1, code: "a" }, [ID, CODE]), { topic, timestampMs: 1 });
   await bench.run(`CREATE TABLE t WITH (kafka_topic='shop.t', change_format='debezium');
     CREATE VIEW v AS SELECT COUNT(*) FROM t;`);
   const row = { id: 1, code: "b" };
-  await bench.send(event("c", row, [ID, CODE]), { topic, timestampMs: 2, key: envelope([ID, CODE], row) });
+  const key = form === "with" ? envelope([ID, CODE], row) : row;
+  await bench.send(event("c", row, [ID, CODE]), { topic, timestampMs: 2, key });
   expect(bench.log).toMatchObject([{ hasNewKey: true, message: expect.stringContaining("additional column CODE") }]);
 });

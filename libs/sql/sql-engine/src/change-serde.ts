@@ -44,8 +44,9 @@ function absenceFinder(columns: readonly Field[]): (decoded: ConnectRow, values:
 
 /** A key with a further column would merge the rows that differ only in that column. */
 function addedColumnIn({ type, row }: ConnectRow, columns: readonly Field[]): string | undefined {
-  const fields = type?.fields ?? Object.keys(row!).map((name) => ({ name }));
-  return fields.length > columns.length ? fields.find(({ name }) => indexOfField(columns, name) < 0)?.name : undefined;
+  if ((type?.fields ?? Object.keys(row!)).length <= columns.length) return undefined;
+  const names = type?.fields.map(({ name }) => name) ?? Object.keys(row!);
+  return names.find((name) => indexOfField(columns, name) < 0);
 }
 
 export function changeSerde(
