@@ -115,7 +115,7 @@ export class ConnectionPool {
     });
   }
 
-  /** Closes a connection: its requests reject, and are sent to whoever is responsible now. */
+  /** Its pending requests fail with a retriable error, so that their retries go to the current leader or coordinator. */
   closeOne(key: string, reason: string): void {
     this.connections.get(key)?.connection?.close(new KafkaClientError(reason, KafkaError.NETWORK_EXCEPTION));
   }
