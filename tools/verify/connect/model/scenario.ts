@@ -203,6 +203,11 @@ export class Scenario {
     if (warning.startsWith(".*ghost.* in table.exclude.list matches no table")) return true;
     if (/generated columns? .*left out/.test(warning)) return !this.isCapture && hasRun("CREATE TABLE .* STORED");
     const incomplete = /^Some events of \w+\.([a-z\d]+)\w* have a placeholder/.exec(warning)?.[1];
+    if (incomplete && warning.includes("deferrable key"))
+      return (
+        hasRun(`CREATE TABLE ${incomplete} .* DEFERRABLE`) &&
+        hasRun(`ALTER TABLE ${incomplete}\\w* (DROP COLUMN|ALTER .* TYPE)`)
+      );
     if (incomplete) return hasRun(`UPDATE ${incomplete}`) && hasRun(".*generate_series");
     const migrated = /^(?:Changed rows|The key(?: or the query)?) of \w+\.([a-z\d]+)/.exec(warning)?.[1];
     if (migrated) return hasRun(`DROP TABLE ${migrated}(_p\\d+)?|ALTER TABLE ${migrated} RENAME`);

@@ -23,7 +23,7 @@ function translate(from: Offset, messages: WalMessage[] = recordedTransaction())
   );
   const items: SourceItem[] = [];
   for (const message of messages) translator.translate(items, message);
-  return { items, translator };
+  return { items, translator, warnings: scope.warnings };
 }
 
 function summary(item: SourceItem): unknown {
@@ -49,6 +49,18 @@ describe("ChangeTranslator", () => {
       ["t", null, 8],
       "END",
       "checkpoint",
+    ]);
+  });
+
+  it("names why an event lacks a value", () => {
+    expect(translate({ lsn: 1 }).warnings).toContainEqual(expect.stringContaining("a large value that an update"));
+    // Another row has taken the deleted key, and has lost a column before it is read.
+    const messages = recordedTransaction().flatMap((message): WalMessage[] => {
+      if (message.kind === "UPDATE") return [];
+      return [message.kind === "DELETE" ? { ...message, successor: ["1", undefined, "7"] } : message];
+    });
+    expect(translate({ lsn: 1 }, messages).warnings.filter((line) => line.includes("placeholder"))).toEqual([
+      expect.stringContaining("a column that was dropped or changed its type"),
     ]);
   });
 

@@ -15,6 +15,15 @@ type Transaction = Provenance & { readonly txId: number };
 
 const NO_TABLE = { namespace: "", name: "" };
 
+/** What an event can lack, and why. */
+const GAPS = {
+  large:
+    "a large value that an update did not change. If every event must be complete, set the table's REPLICA IDENTITY to FULL.",
+  generated: "a generated column that is read from the table, because their rows were gone by then.",
+  migrated:
+    "a column that was dropped or changed its type before their rows were read again, which an update of a deferrable key requires.",
+};
+
 export class ChangeTranslator {
   /** All transactions that committed before this position have been translated. */
   lsn: Lsn;
@@ -118,10 +127,10 @@ export class ChangeTranslator {
     } else if (change.kind === "INSERT") table.events.create(out, after, source, ownOffset);
     else table.events.update(out, before ?? null, after, source, ownOffset);
     if (out.length === start) return;
-    if (change.after?.includes(undefined)) this.markUnavailable(out, table, change);
+    if (change.after?.includes(undefined)) this.markUnavailable(out, table, change, causeOfGap(table, change.after));
     if (successor === undefined) return;
     table.events.create(out, successor, source, offset);
-    this.markUnavailable(out, table, { after: change.successor });
+    this.markUnavailable(out, table, { after: change.successor }, GAPS.migrated);
   }
 
   /** Adds headers to the last record. */
@@ -129,19 +138,13 @@ export class ChangeTranslator {
     out: SourceItem[],
     table: CapturedTable,
     { after, isSuperseded = false }: Pick<RowChange, "after" | "isSuperseded">,
+    cause: string,
   ): void {
     const fields = table.unavailableFields(after!);
     if (fields.length === 0) return;
     const record = out.pop() as SourceRecord;
     out.push({ ...record, headers: [...(record.headers ?? []), ...unavailableHeaders(fields, isSuperseded)] });
-    const { columns, current } = table.table;
-    const isLarge = (index: number) => !current.unsent.some(({ name }) => name === columns[index]!.name);
-    this.scope.warnOnce(
-      `Some events of ${qualifiedName(table.table)} have a placeholder or null for ` +
-        (after!.some((text, index) => text === undefined && isLarge(index))
-          ? "a large value that an update did not change. If every event must be complete, set the table's REPLICA IDENTITY to FULL."
-          : "a generated column that is read from the table, because their rows were gone by then."),
-    );
+    this.scope.warnOnce(`Some events of ${qualifiedName(table.table)} have a placeholder or null for ${cause}`);
   }
 
   private appendTruncation(out: SourceItem[], { relations, lsn }: Truncation, offset: Position): void {
@@ -175,6 +178,11 @@ export class ChangeTranslator {
     const metadata = this.scope.capture.transaction;
     if (metadata) metadata.id = `${this.transaction!.txId}:${lsn}`;
   }
+}
+
+function causeOfGap({ table: { columns, current } }: CapturedTable, after: Tuple): string {
+  const isLarge = (index: number) => !current.unsent.some(({ name }) => name === columns[index]!.name);
+  return after.some((text, index) => text === undefined && isLarge(index)) ? GAPS.large : GAPS.generated;
 }
 
 /**
