@@ -1,6 +1,5 @@
 // The application of a run: its instances, each in a simulated process of its own, and the clients that feed and watch it.
 import { setTimeout as delay } from "node:timers/promises";
-import { partitionOfKey } from "@moldau/base";
 import { type Admin, createAdmin, createPartitionReaders, createProducer, type Producer } from "@moldau/client";
 import { createRegistryClient, schemaSerde } from "@moldau/serdes";
 import type { ClientCluster, Owner } from "@moldau/simulation";
@@ -9,7 +8,7 @@ import type { ApplicationProcess } from "./application-process";
 import type { Written } from "./compare";
 import type { Library } from "./library";
 import type { Files } from "./memory-directory";
-import { INPUTS, type Plan, type Row } from "./plan";
+import { INPUTS, partitionOf, type Plan, type Row } from "./plan";
 import { COPY_BYTES_MAX, GLOBAL_INPUT, HOP, type Value } from "./topology";
 
 export const APPLICATION = "app";
@@ -106,8 +105,7 @@ export class Deployment {
       const count = topic === "a" ? this.spread : this.plan.partitions;
       // A partition that was added gets the most frequent key.
       const isMoved = count > this.plan.partitions && key === this.plan.keys[0];
-      const usual = topic === "a" && this.plan.isRoundRobin ? row.id % count : partitionOfKey(Buffer.from(key), count);
-      const partition = isMoved ? count - 1 : usual;
+      const partition = isMoved ? count - 1 : partitionOf(row, this.plan, count);
       records.push({
         topic,
         partition,
@@ -142,14 +140,21 @@ export class Deployment {
     const { plan, cluster } = this;
     const name = `instance ${++this.started}`;
     const files = structuredClone(from);
-    const { storage, waitsForClock, ...shared } = plan.options;
+    const { storage, waitsForClock, upstreamIdleMs, ...shared } = plan.options;
     const part = (applicationId: string, topology: Topology, deadLetterTopic?: string) => {
       const onStateChange = (state: StreamsState) => this.log(`${applicationId} of ${name} is ${state}`);
       const onError = ({ message }: Error) => this.log(`${applicationId} of ${name} has stopped: ${message}`);
       return {
         applicationId,
         topology,
-        options: { storage, ...(waitsForClock && { waitsForClock }), deadLetterTopic, onStateChange, onError },
+        options: {
+          storage,
+          ...(waitsForClock && { waitsForClock }),
+          upstreamIdleMs,
+          deadLetterTopic,
+          onStateChange,
+          onError,
+        },
       };
     };
     const hasDeadLetters = plan.pipelines.some(({ kind }) => kind === "copy");

@@ -1,5 +1,5 @@
 // Everything about a run of the model test that follows from its seed: the topology, the input, the options and the events.
-import { SeededRandom } from "@moldau/base";
+import { partitionOfKey, SeededRandom } from "@moldau/base";
 import { WALL_START_MS } from "@moldau/simulation";
 import type { KafkaStreamsOptions } from "@moldau/streams";
 
@@ -272,7 +272,7 @@ function drawAny(seed: number): Plan {
       seed: random.below(2 ** 30),
     };
   });
-  return {
+  const plan: Plan = {
     seed,
     partitions: random.pick([1, 2, 2, 3, 3, 4, 5, 8]),
     instances: random.pick([1, 2, 2, 3]),
@@ -288,4 +288,12 @@ function drawAny(seed: number): Plan {
     compression: random.pick(["none", "snappy", "lz4"] as const),
     isRoundRobin: !needsKeys && !hasWrongClock && random.chance(0.4),
   };
+  // A fixed idle time makes results due earlier than the pace of the partitions does.
+  const hasFixedIdleTime = isLive && Object.keys(options).length > 0 && random.chance(0.7);
+  return hasFixedIdleTime ? { ...plan, options: { ...plan.options, upstreamIdleMs: 1000 } } : plan;
+}
+
+/** The partition to which a row is written while its topic has the planned number of partitions, or `count` of them. */
+export function partitionOf({ topic, key, id }: Row, plan: Plan, count = plan.partitions): number {
+  return topic === "a" && plan.isRoundRobin ? id % count : partitionOfKey(Buffer.from(key), count);
 }

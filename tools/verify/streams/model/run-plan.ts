@@ -4,11 +4,12 @@ import { ClientCluster } from "@moldau/simulation";
 import { differenceOf } from "./compare";
 import { DEAD_LETTERS, Deployment, Verdict } from "./deployment";
 import { events } from "./events";
+import { hasPace, IDLE_MS_MAX, releaseMsOf } from "./idle";
 import { type Library, library } from "./library";
 import { type Plan, REPLAYING, type Row } from "./plan";
 
 const RUN_MS_MAX = 600_000;
-/** Without an event, a result must exist this long after the record that makes it due. */
+/** Without an event, a result must exist this long after the record that makes it due, or after the quiet partitions have become idle. */
 const DEADLINE_MS = 8000;
 const CLUSTER_CONFIG = {
   "auto.create.topics.enable": "false",
@@ -44,7 +45,9 @@ async function writeLive(app: Deployment, rows: readonly Row[], isUndisturbed: b
     if (row.kind !== "future") await delay(Math.max(0, row.timeMs - Date.now()));
     await app.write([row]);
   }
-  const written = app.plan.chunks.flat().filter(({ timeMs }) => isUndisturbed && timeMs < Date.now() - DEADLINE_MS);
+  const { plan, inputs } = app;
+  const hasHadTime = ({ timeMs }: Row) => releaseMsOf(timeMs, plan, inputs) < Date.now() - DEADLINE_MS;
+  const written = plan.chunks.flat().filter((row) => isUndisturbed && hasHadTime(row));
   const found = await difference(app, written);
   if (found !== undefined) throw new Verdict("overdue", found);
 }
@@ -83,11 +86,20 @@ async function play(app: Deployment): Promise<void> {
   }
 }
 
+/** Waits for the results while quiet partitions may still hold them back. An event can prolong any pause. */
+async function untilIdle(app: Deployment): Promise<void> {
+  const { plan, inputs } = app;
+  const times = plan.chunks.flat().flatMap(({ kind, timeMs }) => (kind === "future" ? [] : timeMs));
+  const endMs = plan.events.length > 0 ? Date.now() + IDLE_MS_MAX : releaseMsOf(Math.max(...times), plan, inputs);
+  while (Date.now() < endMs && (await difference(app)) !== undefined) await delay(1000);
+}
+
 async function check(app: Deployment): Promise<void> {
   const { plan, instances, mayRepeat } = app;
   // An instance that is still frozen has yet to do its harm.
   await delay(Math.max(...[...instances].map(({ owner }) => owner.pausedUntilMs)) - performance.now());
   await app.drained();
+  if (hasPace(plan)) await untilIdle(app);
   await app.waitUntil(() => difference(app), "wrong-result");
   await app.stopAll();
   for (const deliver of app.delayed) deliver();
