@@ -319,7 +319,7 @@ export class ActiveTask extends LocalTask {
     this.unfollowProgress = context.progress.follow({ subtopology, partition, task, wake: host.wake });
     this.task = task;
     this.counted = { ...task.counters };
-    this.writer = new TaskWriter(this.stores, context, (error, isCause) => {
+    this.writer = new TaskWriter(subtopology, this.stores, context, (error, isCause) => {
       if (isCause) this.failure = error;
       this.fail(error);
     });

@@ -1,6 +1,6 @@
 import { hasCode, KafkaError } from "@moldau/base";
 import type { DeliveryListener, KafkaClientError, RecordPlace } from "@moldau/client";
-import type { OutputRecord } from "@moldau/topology";
+import type { OutputRecord, SubtopologyPlan } from "@moldau/topology";
 import { isTransient, RestartNeeded, StreamsRuntimeError } from "../errors";
 import type { TaskContext } from "./task-context";
 import type { ChangelogWrites, TaskStores } from "./task-stores";
@@ -17,6 +17,7 @@ export class TaskWriter implements DeliveryListener {
   private readonly heldTopics: ReadonlySet<string> | undefined;
 
   constructor(
+    subtopology: SubtopologyPlan,
     private readonly stores: TaskStores,
     private readonly context: TaskContext,
     /** The cause of a failed transaction replaces the errors that have followed from it. */
@@ -24,7 +25,12 @@ export class TaskWriter implements DeliveryListener {
   ) {
     this.storesByTopic = new Map(stores.changelogs.map(({ topic }) => [topic, stores.writesTo(topic)]));
     const subtracting = context.plan.repartitionTopics.filter(({ subtracts }) => subtracts).map(({ name }) => name);
-    if (context.output.holdsState) this.heldTopics = new Set([...this.storesByTopic.keys(), ...subtracting]);
+    if (context.output.holdsState)
+      this.heldTopics = new Set([
+        ...this.storesByTopic.keys(),
+        ...subtracting,
+        ...(subtopology.topicsAfterTables ?? []),
+      ]);
   }
 
   get isComplete(): boolean {

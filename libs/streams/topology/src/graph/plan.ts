@@ -125,6 +125,8 @@ function subtopologyPlan(
   const isTimed = time.timed.has(nodes);
   const graceMsMax = isTimed ? time.graceMsMax : undefined;
   const lanes = lanesOf(nodes, time.leads);
+  const leadingTables = leadingTablesOf(nodes, lanes);
+  const cyclic = new Set([...time.cyclic].map(({ name }) => name));
   const eagerStores = stores.filter((store) => time.eagerStores.has(store));
   const template = {
     id,
@@ -161,7 +163,9 @@ function subtopologyPlan(
     hasWindows: nodes.some(({ time }) => time?.heldFromMs !== undefined),
     holdsResults: nodes.some(({ time }) => time?.holdsResults),
     lanes: lanes.feeds.map(laneOf),
-    leadingTables: leadingTablesOf(nodes, lanes),
+    leadingTables: leadingTables.filter(({ kind }) => kind !== "versioned").map(({ name }) => name),
+    topicsAfterTables:
+      leadingTables.length === 0 ? [] : sinksOf(nodes.filter(({ sink }) => sink?.topic && cyclic.has(sink.topic.name))),
     sourceTopics: namesOf(nodes.flatMap((node) => node.source?.topics ?? [])),
     sinkTopics: sinksOf(nodes),
     hasDynamicSinks: nodes.some(({ sink }) => sink !== undefined && sink.topic === undefined),

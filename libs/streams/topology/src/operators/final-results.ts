@@ -18,7 +18,7 @@ export class FinalResults {
     storeName: string,
     private readonly closesAfterMs: number,
   ) {
-    this.emitted = step.task.mark(storeName, -1);
+    this.emitted = step.task.mark(storeName, store.layout.closedMs);
     const [first] = store.current().idsByTime(this.openFromMs);
     if (first !== undefined) this.add(store.layout.timeOf(first));
   }
@@ -49,6 +49,7 @@ export class FinalResults {
       const result = store.peek(id) ?? this.expired(id);
       if (!result) continue;
       const { value, timestampMs } = result;
+      store.onEmitted(id, closeMs);
       this.step.forward(store.keyOf(id), change(value, null), store.forwardedTime(id, timestampMs), headers);
     }
   }

@@ -13,6 +13,7 @@ import type { WindowRecords } from "../stores/window-store";
 const KEPT_ENTRIES_MAX = 8192;
 
 interface Entry extends Timestamped<unknown> {
+  readonly id: StoreKey;
   readonly storeKey: StoreKey;
   readonly key: unknown;
 }
@@ -31,8 +32,8 @@ export function sliceAggregate(definition: StoreDefinition<WindowRecords>, slici
   return ({ task, label, forward, onWatermark }) => {
     const store = task.store(definition);
     const { layout } = store;
-    const streamTime = task.mark(`${definition.name}#time0`, -1);
-    const emitted = task.mark(definition.name, -1);
+    const streamTime = task.mark(`${definition.name}#time0`, store.closingTimeMs(graceMs));
+    const emitted = task.mark(definition.name, layout.closedMs);
 
     /** No window from `startMs` up to the result has a slice. */
     const nextStartOf = (startMs: number): number => {
@@ -51,7 +52,7 @@ export function sliceAggregate(definition: StoreDefinition<WindowRecords>, slici
       for (const storeKey of layout.keysAt(tail)) {
         const id = storeKey + tail;
         const { value, timestampMs } = store.peek(id) ?? store.decode(layout.getExpired(id)!);
-        const entry = { value, timestampMs, storeKey, key: store.keys.decodeKey(storeKey) };
+        const entry = { id, value, timestampMs, storeKey, key: store.keys.decodeKey(storeKey) };
         // Only small values are exact.
         isKept &&=
           keptCount + entries.length < KEPT_ENTRIES_MAX && store.values.isExact(value) && store.keys.isExact(entry.key);
@@ -95,6 +96,7 @@ export function sliceAggregate(definition: StoreDefinition<WindowRecords>, slici
           total = merged(slicing, total, cursor.head);
           cursor.head = cursor.entries.next().value;
         }
+        store.onEmitted(least.id, emitted.value);
         forward(
           windowed(least.key, startMs, startMs + sizeMs),
           change(total!.value, null),

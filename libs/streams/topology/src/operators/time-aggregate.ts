@@ -23,7 +23,7 @@ export function openWindows<S extends SegmentedRecords>(
   { closesAfterMs, graceMs }: { readonly closesAfterMs: number; readonly graceMs: number },
 ): { writer: TableWriter<S>; streamTime: Mark; finals: FinalResults | undefined } {
   const writer = new TableWriter(step, store, oldValues, emitsOnClose);
-  const streamTime = step.task.mark(`${store.name}#time${input}`, -1);
+  const streamTime = step.task.mark(`${store.name}#time${input}`, writer.store.closingTimeMs(graceMs));
   const finals = emitsOnClose ? new FinalResults(step, writer.store, store.name, closesAfterMs) : undefined;
   step.onWatermark({
     time: streamTime,

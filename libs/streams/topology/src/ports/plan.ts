@@ -44,9 +44,14 @@ export interface SubtopologyPlan {
   readonly lanes: readonly LanePlan[];
   /** The tables without versions in which a join after such a topic may find rows that are newer than its record. */
   readonly leadingTables: readonly string[];
-  /** The task's stores must be restored, because it reads its stream time and buffers from them. */
+  /**
+   * Its repartition topics whose records return to a join with one of its tables. That join relies on the table having every update
+   * that preceded the record, so these records must be committed together with the table.
+   */
+  readonly topicsAfterTables?: readonly string[];
   /** The longest grace period of the topology; undefined if no window depends on these tasks. */
   readonly graceMsMax?: number | undefined;
+  /** The task's stores must be restored, because it reads its stream time and buffers from them. */
   createTask(partition: number, host: TaskHost, options: TaskOptions): Task;
 }
 

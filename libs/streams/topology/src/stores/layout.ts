@@ -18,6 +18,8 @@ export interface Layout {
   /** Advances the time by which entries expire. Returns false if the entry's time is after the horizon. */
   observe(id: StoreKey, scope?: Horizon): boolean;
   isLive(id: StoreKey): boolean;
+  /** Notes that the final results up to this close time were emitted. */
+  close?(closeMs: number): void;
   /** Saves that time, and deletes expired entries. */
   checkpoint(): void;
 }
@@ -25,12 +27,22 @@ export interface Layout {
 /** Marks the changelog record of a write that was ahead of time, so that it makes nothing expire when it is restored either. */
 export const AHEAD: Header = { name: "moldau.ahead", value: null };
 
+const CLOSED = "moldau.closed";
+
+function timeHeader(name: string, timeMs: number): Header {
+  const value = new Uint8Array(8);
+  writeInt64(value, 0, timeMs);
+  return { name, value };
+}
+
+/** Marks the repeated changelog record of a window whose final result was emitted. It has the close time. */
+export function closedAt(closeMs: number): Header {
+  return timeHeader(CLOSED, closeMs);
+}
+
 /** As `AHEAD`, with the watermark, by which a restored store expires its entries although all of its records may be ahead. */
 export function aheadOf({ horizonMs, usesWatermarks }: Horizon): Header {
-  if (!usesWatermarks) return AHEAD;
-  const value = new Uint8Array(8);
-  writeInt64(value, 0, horizonMs);
-  return { name: AHEAD.name, value };
+  return usesWatermarks ? timeHeader(AHEAD.name, horizonMs) : AHEAD;
 }
 
 /** The horizon at the time of a write that was ahead of it. */
@@ -90,6 +102,8 @@ export function restoreInto(layout: Layout, records: readonly InputRecord[]): vo
     const id = toStoreKey(key);
     layout.observe(id, horizonIn(headers));
     layout.write(id, stamp(timestampMs, value));
+    const [first] = headers;
+    if (first?.name === CLOSED && first.value?.length === 8) layout.close?.(readInt64(first.value, 0));
   }
   layout.checkpoint();
 }

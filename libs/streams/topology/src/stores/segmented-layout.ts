@@ -1,7 +1,7 @@
 // Windows and sessions. An id is the key, a time (the start of a window, the end of a session) and a suffix (a sequence number, the
 // start of a session). Entries are grouped into segments of time, so that the expired ones are the first of the store:
 //
-//   0                                    -> observed time, segment length, latest time (optional)
+//   0                                    -> observed time, segment length, latest time (optional), close time (optional)
 //   1, segment, delimited key, time, suffix -> stored value
 //   2, time, suffix, key                 -> nothing; only in stores that emit final results, which need the order of time
 import { afterPrefix, ByteReader, ByteWriter, delimited, int64Key, int64OfKey, undelimited } from "../bytes/binary";
@@ -43,7 +43,10 @@ export class SegmentedLayout implements Layout {
   private readonly segmentMs: number;
   private readonly tailLength: number;
   observedMs = -1;
+  /** The close time of the last final results; -1 if none is known. */
+  closedMs = -1;
   private savedMs = -1;
+  private savedClosedMs: number;
   private savedLatestMs: number;
   /** Ahead of `observedMs` while a cache has written entries that it has not flushed, and after a record that was ahead of time. */
   private latestMs = -1;
@@ -65,7 +68,9 @@ export class SegmentedLayout implements Layout {
     if (reader) this.observedMs = this.savedMs = this.latestMs = reader.int64();
     this.segmentMs = reader?.int64() ?? Math.max(Math.ceil(options.retentionMs / 2), SEGMENT_MS_MIN);
     if (reader?.remaining) this.latestMs = reader.int64();
+    if (reader?.remaining) this.closedMs = reader.int64();
     this.savedLatestMs = this.latestMs;
+    this.savedClosedMs = this.closedMs;
   }
 
   /** Reads do not return entries with an earlier time. */
@@ -150,6 +155,10 @@ export class SegmentedLayout implements Layout {
     return true;
   }
 
+  close(closeMs: number): void {
+    this.closedMs = Math.max(this.closedMs, closeMs);
+  }
+
   /** The entries of a key in the order of time, including expired ones that have not been deleted. */
   fetch(key: StoreKey, fromMs: number, toMs: number, countMax = Infinity): StoredEntry[] {
     const found: StoredEntry[] = [];
@@ -225,10 +234,16 @@ export class SegmentedLayout implements Layout {
 
   checkpoint(): void {
     this.recent.clear();
-    if (this.observedMs !== this.savedMs || this.latestMs !== this.savedLatestMs) {
+    if (
+      this.observedMs !== this.savedMs ||
+      this.latestMs !== this.savedLatestMs ||
+      this.closedMs !== this.savedClosedMs
+    ) {
       this.savedLatestMs = this.latestMs;
       this.savedMs = this.observedMs;
-      this.bytes.put(META, new ByteWriter().int64(this.observedMs).int64(this.segmentMs).int64(this.latestMs).finish());
+      this.savedClosedMs = this.closedMs;
+      const meta = new ByteWriter().int64(this.observedMs).int64(this.segmentMs).int64(this.latestMs);
+      this.bytes.put(META, (this.closedMs < 0 ? meta : meta.int64(this.closedMs)).finish());
     }
     const count = DELETES_MIN + 2 * this.writes;
     this.writes = 0;

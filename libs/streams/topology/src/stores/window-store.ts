@@ -5,7 +5,7 @@ import type { Window, Windowed } from "../serdes/windowed";
 import type { SessionStore, WindowStore } from "./api";
 import { DeferredWrites } from "./deferred-writes";
 import { type Mark, NO_HEADERS, type StoreContext } from "./definition";
-import { aheadOf, type StoredEntry } from "./layout";
+import { aheadOf, closedAt, type StoredEntry, timestampOf, valueOf } from "./layout";
 import { RecordStore } from "./record-store";
 import { SegmentedLayout } from "./segmented-layout";
 import { ValueSlabs } from "./value-slabs";
@@ -19,6 +19,9 @@ function checkedTime(timeMs: number): number {
 
 /** What window and session stores share. The keys of their tables are `Windowed`. */
 export abstract class SegmentedRecords extends RecordStore<SegmentedLayout> {
+  /** The last entry that has been part of a final result since the checkpoint. */
+  private lastEmitted: StoreKey | undefined;
+
   abstract windowOf(id: StoreKey): Window;
   abstract windowId(key: StoreKey, window: Window): StoreKey;
 
@@ -42,6 +45,30 @@ export abstract class SegmentedRecords extends RecordStore<SegmentedLayout> {
     const layout = this.currentFor(key, fromMs);
     if (!this.isCached) return layout.search(key, Math.max(fromMs, layout.firstLiveMs), toMs);
     return layout.search(key, fromMs, toMs).filter(([id]) => layout.isLive(id) || this.isInCache(id));
+  }
+
+  /**
+   * Notes that the final results up to `closeMs` are being emitted, of which this entry is a part. The task commits that time with its
+   * offsets, but those are deleted with their topic, while the store remains. So the store keeps it too, unless the task has Java's time.
+   */
+  onEmitted(id: StoreKey, closeMs: number): void {
+    if (!this.scope.usesWatermarks) return;
+    this.layout.close(closeMs);
+    this.lastEmitted = id;
+  }
+
+  /** The stream time that has closed the last emitted windows; -1 if none is known. */
+  closingTimeMs(graceMs: number): number {
+    return this.layout.closedMs < 0 ? -1 : this.layout.closedMs + graceMs;
+  }
+
+  /** Repeats the changelog record of an emitted entry with the close time. No later record has its key, so compaction keeps it. */
+  override checkpoint(): void {
+    const id = this.lastEmitted;
+    this.lastEmitted = undefined;
+    const stored = id === undefined ? undefined : this.current().getExpired(id);
+    if (stored) this.log(id!, valueOf(stored), timestampOf(stored), [closedAt(this.layout.closedMs)]);
+    super.checkpoint();
   }
 
   /** The layout with the updates that a search of this key needs. */

@@ -32,7 +32,7 @@ export class Steps {
     private readonly task: TaskScope,
     private readonly stages: ReadonlyMap<Node, number>,
     private readonly lanes: Lanes,
-    sources: Pick<Wiring, "inputsOf" | "isLooped">,
+    sources: Pick<Wiring, "inputsOf" | "processedUntilMs" | "isLooped">,
   ) {
     const afterStage: Wiring["afterStage"] = (stage, receiver) => this.queueAfter(stage).behind("watermark", receiver);
     if (task.usesWatermarks)

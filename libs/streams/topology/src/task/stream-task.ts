@@ -109,12 +109,16 @@ export class StreamTask implements Task {
       template.isSingleTask && options.writers === undefined && source!.writer !== undefined;
     const sources = byLane.map((lane) => lane.filter(({ queues }) => !isLooped(queues[0]!.source.node)));
     if (usesWatermarks) this.inputWatermarks = new InputWatermarks(sources, rules);
-    const inputsOf = (node: Node, child: Node) =>
-      this.partitions.flatMap(({ queues, watermark }) => {
-        const { source } = queues[0]!;
-        return source.node === node && source.children.includes(child) ? watermark : [];
-      });
-    this.steps = new Steps(scope, template.stages, layout, { inputsOf, isLooped });
+    const feeding = (node: Node, child: Node) =>
+      this.partitions.filter(
+        ({ queues: [first] }) => first!.source.node === node && first!.source.children.includes(child),
+      );
+    this.steps = new Steps(scope, template.stages, layout, {
+      inputsOf: (node, child) => feeding(node, child).map(({ watermark }) => watermark),
+      processedUntilMs: (node, child) =>
+        Math.min(...feeding(node, child).map((each) => this.inputWatermarks!.processedUntilMs(each))),
+      isLooped,
+    });
     this.stores = template.stores.map((store) => scope.store(store));
     const users = usersOfStores(template.nodes);
     this.flushes = template.stores.map((store, index) =>
@@ -178,7 +182,8 @@ export class StreamTask implements Task {
       this.partitions.flatMap(({ watermark, reachedMs }) => [watermark.timeMs, watermark.limitMs, reachedMs]);
     const before = values();
     this.inputWatermarks?.update(nowMs);
-    return (this.hasNewWatermark ||= values().some((value, index) => value > before[index]!));
+    this.hasNewWatermark ||= values().some((value, index) => value > before[index]!);
+    return (this.hasNewWatermark ||= this.steps.watermarks?.hasDueLookup === true);
   }
 
   passWatermarks(): boolean {

@@ -81,12 +81,14 @@ export class Harness {
     while (this.task.process(Infinity, this.nowMs) > 0);
   }
 
-  /** Continues with a new task whose stores are restored from the changelogs. */
-  restart(): void {
-    this.stores.clear();
-    for (const { name, changelog, restore } of this.plan.stores)
-      restore(this.store(name), this.topics.get(changelog!.name) ?? []);
-    this.task = this.createTask(this.task.positions());
+  /** Continues with a new task. By default, it has the committed offsets, and its stores are restored from the changelogs. */
+  restart({ keepsOffsets = true, keepsStores = false } = {}): void {
+    if (!keepsStores) {
+      this.stores.clear();
+      for (const { name, changelog, restore } of this.plan.stores)
+        restore(this.store(name), this.topics.get(changelog!.name) ?? []);
+    }
+    this.task = this.createTask(keepsOffsets ? this.task.positions() : []);
   }
 
   /** As `key=value@timestamp`. */

@@ -44,6 +44,24 @@ export class InputWatermarks {
     return highestMs;
   }
 
+  /**
+   * The time up to which the task has processed the partition's existing records, and those that are on their way to it. Unlike the
+   * watermark, it does not wait for a quiet writer to become idle: like the merge of records, it only waits for unprocessed input.
+   */
+  processedUntilMs(partition: InputPartition): number {
+    const others = this.others[this.lanes.findIndex((lane) => lane.includes(partition))];
+    if (others === undefined) return Infinity;
+    const isRead = !this.rules.waits || partition.awaitsWriters || partition.isAtConfirmedEnd;
+    const untilMsOf = (queue: InputQueue): number => {
+      if (queue.hasHead) return queue.headWatermarkMs;
+      if (!queue.isEmpty || partition.hasSkipped(queue)) return -1;
+      if (!queue.hasKnownWriter) return isRead ? Infinity : -1;
+      return Math.max(...others.map((other) => this.timeAt(queue.progress?.passed, other)));
+    };
+    const times = partition.queues.map((queue) => Math.max(queue.watermarkMs, untilMsOf(queue)));
+    return Math.max(partition.timeMs, Math.min(...times));
+  }
+
   private limitOfSource(partition: InputPartition, highestMs: number): number {
     const { queues } = partition;
     if (queues.length === 1 && queues[0]!.hasHead) return queues[0]!.headWatermarkMs;

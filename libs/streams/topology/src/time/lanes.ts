@@ -4,6 +4,7 @@
 import type { Node } from "../graph/graph";
 import { usersOfStores } from "../graph/subtopologies";
 import type { TopicRef } from "../serdes/codec";
+import type { StoreDefinition } from "../stores/definition";
 
 /** The steps to which a lane passes the records of a source. */
 export interface Feed {
@@ -76,10 +77,10 @@ export function lanesOf(part: readonly Node[], leads?: ReadonlyMap<Node, number>
   return { feeds, ofStep };
 }
 
-/** The tables without versions that a join looks up from a lane that follows their updates. */
-export function leadingTablesOf(part: readonly Node[], { ofStep }: Lanes): string[] {
-  return [...usersOfStores(part)].flatMap(([{ name, kind }, [writer, ...others]]) => {
+/** The tables that a join looks up from a lane that follows their updates. */
+export function leadingTablesOf(part: readonly Node[], { ofStep }: Lanes): StoreDefinition[] {
+  return [...usersOfStores(part)].flatMap(([store, [writer, ...others]]) => {
     const isAhead = others.some((node) => node.time?.looksUp && ofStep.get(node)![0]! < ofStep.get(writer!)![0]!);
-    return isAhead && kind !== "versioned" ? name : [];
+    return isAhead ? store : [];
   });
 }

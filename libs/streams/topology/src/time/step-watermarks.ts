@@ -16,10 +16,22 @@ export interface Wiring {
   readonly stages: ReadonlyMap<Node, number>;
   /** Those of the partitions from which a source feeds this step. */
   inputsOf(source: Node, child: Node): Watermark[];
+  /** The time up to which those partitions have no unprocessed records. */
+  processedUntilMs(source: Node, child: Node): number;
   /** Whether this task is the only writer of the source's repartition topic. */
   isLooped(source: Node): boolean;
   /** A receiver that does not overtake the records which wait after this stage. */
   afterStage(stage: number, receiver: Receiver): Receiver;
+}
+
+/** A step that depends on time, and how far `fireNext` has advanced it. */
+interface Firing {
+  readonly node: Node;
+  firedMs: number;
+  /** Whether a held result depends on it. */
+  readonly closes: boolean;
+  /** For a lookup with a grace period, the sources of its table, each with the step that it feeds. */
+  readonly tableFeeds: readonly (readonly [source: Node, child: Node])[];
 }
 
 /** In the mark of a processor. A higher value is the highest timestamp that it has chosen. */
@@ -39,7 +51,7 @@ export class StepWatermarks {
   private readonly updates: (() => void)[][];
   private readonly timers = new Map<Node, Timer>();
   /** Parents first. */
-  private readonly firings: { node: Node; firedMs: number; closes: boolean }[] = [];
+  private readonly firings: Firing[] = [];
   private readonly processors = new Map<Node, Mark>();
   /** The steps whose cache has an update that was ahead of the watermark. It would carry a later watermark past the other updates. */
   private readonly unflushed = new Set<Node>();
@@ -60,7 +72,8 @@ export class StepWatermarks {
       const topic = node.sink?.topic;
       if (node.time) {
         const after = descendantsOf([node]);
-        this.firings.push({ node, firedMs: -1, closes: holders.some((holder) => after.has(holder)) });
+        const closes = holders.some((holder) => after.has(holder));
+        this.firings.push({ node, firedMs: -1, closes, tableFeeds: this.tableFeedsOf(node) });
       }
       if (node.time || node.stores.length > 0 || node.isProcessor || node.usesCache) this.ownOf(node);
       if (topic === undefined || task.writerHeaders(topic) === undefined) continue;
@@ -90,6 +103,16 @@ export class StepWatermarks {
 
   get holdsResults(): boolean {
     return [...this.timers.values()].some((timer) => timer.holdsResults());
+  }
+
+  /** Whether a lookup that has waited for its table can continue. No watermark shows that. */
+  get hasDueLookup(): boolean {
+    return this.firings.some(
+      (firing) =>
+        firing.tableFeeds.length > 0 &&
+        this.timers.get(firing.node)?.holdsResults() &&
+        this.dueMsOf(firing) > firing.firedMs,
+    );
   }
 
   /** By label, for the steps that depend on time. */
@@ -136,9 +159,9 @@ export class StepWatermarks {
    */
   fireNext(): boolean {
     for (const stage of this.updates.keys()) this.update(stage);
-    const due = this.firings.find(({ node, firedMs }) => this.ownOf(node).timeMs > firedMs);
+    const due = this.firings.find((firing) => this.dueMsOf(firing) > firing.firedMs);
     if (due === undefined) return false;
-    due.firedMs = this.ownOf(due.node).timeMs;
+    due.firedMs = this.dueMsOf(due);
     this.timers.get(due.node)?.advance(due.closes ? due.firedMs : -1);
     return true;
   }
@@ -149,6 +172,20 @@ export class StepWatermarks {
       time.value = Math.max(time.value, watermark.timeMs);
       holds.value = holders.some((node) => this.timers.get(node)!.holdsResults()) ? 1 : -1;
     }
+  }
+
+  /** The watermark of a stream can overtake updates of a table, which the stream's records cannot. A lookup must wait for them. */
+  private dueMsOf({ node, tableFeeds }: Firing): number {
+    return Math.min(this.ownOf(node).timeMs, ...tableFeeds.map((feed) => this.wiring.processedUntilMs(...feed)));
+  }
+
+  private tableFeedsOf(node: Node): Firing["tableFeeds"] {
+    if (!node.time?.looksUp || !node.time.holdsResults) return [];
+    const before = new Set(node.stores.map((store) => this.users.get(store)![0]!).filter((writer) => writer !== node));
+    for (const { parents } of before) for (const parent of parents) before.add(parent);
+    return [...before].flatMap((child) =>
+      child.parents.filter(({ source }) => source).map((source) => [source, child] as const),
+    );
   }
 
   private inputOf(node: Node): Watermark {
