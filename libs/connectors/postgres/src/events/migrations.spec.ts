@@ -1,6 +1,6 @@
 import { testDefinition, testScope, testTypes } from "../testing/test-scope";
 import { CapturedTable } from "./captured-table";
-import { noteVersion } from "./migrations";
+import { noteUncaptured, noteVersion } from "./migrations";
 
 const dropped = { name: "", isDropped: true };
 const kept = { name: "b", isDropped: false };
@@ -18,4 +18,16 @@ test.each([
   expect([scope.capture.states.suspicionOf("public.t")?.cause ?? []].flat()).toEqual(
     Array(count).fill(expect.stringContaining("b of public.t may have been replaced")),
   );
+});
+
+test.each([
+  ["is repeated after a crash", 10, 0],
+  ["is new", 30, 1],
+])("a change under a name that the filters leave out, which %s", (_, commitLsn, warnings) => {
+  const scope = testScope();
+  const current = testDefinition({ name: "id" });
+  const version = { oid: 1, namespace: "public", name: "t", key: ["id"], columns: current.columns, current };
+  noteVersion(scope, new CapturedTable(scope, version, testTypes({ 23: { name: "int4" } })), { commitLsn: 20 });
+  noteUncaptured(scope, { oid: 1, namespace: "public", name: "ghost" }, commitLsn);
+  expect(scope.warnings).toEqual(Array(warnings).fill(expect.stringContaining("public.t was renamed to public.ghost")));
 });

@@ -37,8 +37,7 @@ export function noteVersion(
   const { table } = captured;
   const name = qualifiedName(table);
   const known = knownTable(context, table.oid);
-  // After a crash, the server repeats older versions, which would look like migrations in reverse.
-  if (commitLsn !== undefined && commitLsn < (known?.commitLsn ?? 0)) return;
+  if (isRepeated(known, commitLsn)) return;
   const columns = captured.columns.map(({ name, index }): KnownColumn => {
     const { typeOid, typeModifier } = table.columns[index]!;
     const number = table.current.columns.find((each) => each.name === name)?.number;
@@ -67,16 +66,21 @@ export function noteVersion(
 }
 
 /** Call it for the changes of a table that the filters leave out. */
-export function noteUncaptured(scope: TableScope, table: TableId & { readonly oid: number }): void {
+export function noteUncaptured(scope: TableScope, table: TableId & { readonly oid: number }, commitLsn: Lsn): void {
   const { context } = scope;
   const known = knownTable(context, table.oid);
   const name = qualifiedName(table);
   if (known === undefined) return noteSkipped(scope, table);
-  if (known.name === name) return;
+  if (known.name === name || isRepeated(known, commitLsn)) return;
   context.log.warn(
     `${known.name} was renamed to ${name}, which the filters leave out, so its changes are no longer captured.`,
   );
-  context.state?.set(`table:${table.oid}`, JSON.stringify({ ...known, name }));
+  context.state?.set(`table:${table.oid}`, JSON.stringify({ ...known, name, commitLsn }));
+}
+
+/** After a crash, the server repeats older versions, which would look like migrations in reverse. */
+function isRepeated(known: KnownTable | undefined, commitLsn: Lsn | undefined): boolean {
+  return commitLsn !== undefined && commitLsn < (known?.commitLsn ?? 0);
 }
 
 function knownTable({ state }: TableScope["context"], oid: number): KnownTable | undefined {

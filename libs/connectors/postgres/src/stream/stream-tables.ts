@@ -125,7 +125,7 @@ export class StreamTables {
         commitLsn,
         altered: await columnsAlteredSince(connection, { oid: relation.oid, txId }),
       });
-    } else noteUncaptured(scope, relation);
+    } else noteUncaptured(scope, relation, this.transaction.commitLsn);
     this.tables.set(relation, table);
     return table;
   }
