@@ -48,6 +48,8 @@ describe("the real roles keep their guarantees in virtual time, and a seed deter
 
   it("the procedures of recovery keep all acknowledged records", async () => {
     for (let seed = 1; seed <= 3 * SEEDS_PER_PROFILE; seed++) await expectKept(seed, "recovery");
+    // All brokers stop at once, before the followers know the last high watermark.
+    await expectKept(37, "recovery");
   });
 
   it("a broker on older disks waits while the controller repairs the owner of the bucket", () =>

@@ -140,6 +140,8 @@ export class Tiering {
       config.boolean("controlled.shutdown.enable") && isActive(observer.image.brokers.get(nodeId));
     for (let ms = 0; ms < HANDOVER_WAIT_MS && awaitsHandover(); ms += HANDOVER_POLL_MS) await sleep(HANDOVER_POLL_MS);
     const imageOf = ({ topicId, partition }: HostedPartition) => observer.image.partition(topicId, partition);
+    // A replica may not have given up its role yet, although the metadata name its successor.
+    for (const hosted of [...this.#tasks.keys()]) if (imageOf(hosted)?.leader !== nodeId) void this.#end(hosted);
     const isAhead = (hosted: HostedPartition) =>
       this.#handedOver?.has(hosted) === true && hosted.replica.highWatermark > this.#uploadedEnds.get(hosted)!;
     const all = [...this.#partitions.all()];
