@@ -76,7 +76,7 @@ it("applies a snapshot only when its last part has arrived", async () => {
 
 it("continues at its offset when a stream ends, and gets each change once", async () => {
   const { observer, requests } = scripted([
-    [update(7, [topic("orders", ORDERS)], whole)],
+    [update(6, [], whole), update(7, [topic("orders", ORDERS)])],
     [new Error("connection reset")],
     [update(9, [topic("bills", BILLS)])],
   ]);
@@ -85,7 +85,21 @@ it("continues at its offset when a stream ends, and gets each change once", asyn
   observer.resume();
   await observer.waitFor(9, 1000);
   expect(requests.map((each) => each.fromOffset)).toEqual([0, 8, 8]);
-  expect(offsets).toEqual([7, 9]);
+  expect(offsets).toEqual([6, 7, 9]);
+  await observer.stop();
+});
+
+it("does not continue a snapshot on another stream, whose log may be a different one", async () => {
+  const { observer, requests, logged } = scripted([
+    [update(7, [topic("orders", ORDERS)], whole)],
+    [update(7, []), update(8, [topic("bills", BILLS)])],
+    [update(8, [topic("bills", BILLS)], whole)],
+  ]);
+  observer.resume();
+  await observer.waitFor(8, 1000);
+  expect(requests.map((each) => each.fromOffset)).toEqual([0, 8, 0]);
+  expect([...observer.image.topicsById.keys()]).toEqual([BILLS]);
+  expect(logged).toEqual([]);
   await observer.stop();
 });
 

@@ -31,6 +31,12 @@ export interface MetadataObserverOptions {
  */
 const SILENCE_PARTS = [0.8, 0.2];
 
+/**
+ * Whether a stream has sent an update. It is "unverified" if it would continue a snapshot of an earlier stream. A snapshot has no
+ * checksum, so the controller cannot tell whether it belongs to its own log, or to one that was replaced by other disks.
+ */
+type StreamEnd = "silent" | "heard" | "unverified";
+
 interface Waiter {
   offset: number;
   resolve(): void;
@@ -105,9 +111,9 @@ class Observer implements RunningMetadataObserver {
     let startOver = false;
     while (!this.stopping.signal.aborted) {
       try {
-        const heard = await this.watch(startOver);
-        startOver = false;
-        if (heard) retries = 0;
+        const end = await this.watch(startOver);
+        startOver = end === "unverified";
+        if (end !== "silent") retries = 0;
         log.debug({ offset: this.image.offset }, "metadata stream ended");
       } catch (error) {
         if (this.stopping.signal.aborted) return;
@@ -124,15 +130,16 @@ class Observer implements RunningMetadataObserver {
   /** Whether the last failure occurred while applying an update, not while receiving one. */
   private applying = false;
 
-  /** Follows one stream until it ends. Returns whether an update arrived. */
-  private async watch(startOver: boolean): Promise<boolean> {
+  /** Follows one stream until it ends. */
+  private async watch(startOver: boolean): Promise<StreamEnd> {
     const { peers, nodeId, silenceMs = 1_500 } = this.options;
     this.applying = false;
     const aborter = new AbortController();
     const abort = () => aborter.abort();
     this.stopping.signal.addEventListener("abort", abort);
     const reader = new UpdateReader(this.image);
-    let heard = false;
+    let end: StreamEnd = "silent";
+    let needsSnapshot = this.image.offset >= 0 && this.lastChecksum === undefined;
     let iterator: AsyncIterator<MetadataUpdate> | undefined;
     try {
       const stream = peers.controller().watchMetadata(
@@ -153,11 +160,13 @@ class Observer implements RunningMetadataObserver {
       iterator = stream[Symbol.asyncIterator]();
       for (;;) {
         const next = await this.nextWithin(iterator, silenceMs, aborter.signal);
-        if (next === undefined || next.done === true) return heard;
+        if (next === undefined || next.done === true) return end;
         // The snapshot of a controller that lags would look like the deletion of the newest topics.
-        const { snapshotBegin, lastOffset, isRollback } = next.value;
-        if (snapshotBegin && lastOffset < this.image.offset && !isRollback) return heard;
-        heard = true;
+        const { snapshotBegin, lastOffset, isRollback, records } = next.value;
+        if (snapshotBegin && lastOffset < this.image.offset && !isRollback) return end;
+        needsSnapshot &&= !snapshotBegin;
+        if (needsSnapshot && records.length > 0 && !startOver) return "unverified";
+        end = "heard";
         this.applying = true;
         await this.take(reader, next.value);
         this.applying = false;
