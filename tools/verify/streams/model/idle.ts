@@ -3,11 +3,12 @@ import { WALL_START_MS } from "@moldau/simulation";
 import { INPUTS, partitionOf, type Plan } from "./plan";
 
 const OBSERVATION_MS = 15_000;
-export const IDLE_MS_MAX = 60_000;
+const IDLE_MS_MAX = 60_000;
 
-/** Whether the application judges the partitions of a run by their pace. */
-export const hasPace = ({ traffic, options }: Plan): boolean =>
-  traffic === "live" && options.upstreamIdleMs === undefined;
+/** The longest idle time that the pauses of a run can cause until `nowMs`. */
+export function idleMsAfterEvents({ options }: Plan, nowMs: number): number {
+  return options.upstreamIdleMs === undefined ? Math.min(IDLE_MS_MAX, 2 * (nowMs - WALL_START_MS)) : 0;
+}
 
 /** When a partition that has had records at these times is idle, unless it gets another one. */
 function idleFromMs(times: readonly number[]): number {
@@ -19,7 +20,7 @@ function idleFromMs(times: readonly number[]): number {
 
 /** When no partition holds back the event time `timeMs` any more, because each has reached it or is idle. */
 export function releaseMsOf(timeMs: number, plan: Plan, inputs: readonly string[]): number {
-  if (!hasPace(plan)) return timeMs;
+  if (plan.traffic !== "live" || plan.options.upstreamIdleMs !== undefined) return timeMs;
   const rows = plan.chunks.flat().filter(({ kind }) => kind !== "future");
   const releases = INPUTS.filter((topic) => inputs.includes(topic)).flatMap((topic) =>
     Array.from({ length: plan.partitions }, (_, partition) => {

@@ -4,7 +4,7 @@ import { ClientCluster } from "@moldau/simulation";
 import { differenceOf } from "./compare";
 import { DEAD_LETTERS, Deployment, Verdict } from "./deployment";
 import { events } from "./events";
-import { hasPace, IDLE_MS_MAX, releaseMsOf } from "./idle";
+import { idleMsAfterEvents, releaseMsOf } from "./idle";
 import { type Library, library } from "./library";
 import { type Plan, REPLAYING, type Row } from "./plan";
 
@@ -86,11 +86,14 @@ async function play(app: Deployment): Promise<void> {
   }
 }
 
-/** Waits for the results while quiet partitions may still hold them back. An event can prolong any pause. */
+/** Waits for the results while quiet partitions may still hold them back. After an event, a pause can be as long as the run. */
 async function untilIdle(app: Deployment): Promise<void> {
   const { plan, inputs } = app;
   const times = plan.chunks.flat().flatMap(({ kind, timeMs }) => (kind === "future" ? [] : timeMs));
-  const endMs = plan.events.length > 0 ? Date.now() + IDLE_MS_MAX : releaseMsOf(Math.max(...times), plan, inputs);
+  const endMs =
+    plan.events.length > 0
+      ? Date.now() + idleMsAfterEvents(plan, Date.now())
+      : releaseMsOf(Math.max(...times), plan, inputs);
   while (Date.now() < endMs && (await difference(app)) !== undefined) await delay(1000);
 }
 
@@ -99,7 +102,7 @@ async function check(app: Deployment): Promise<void> {
   // An instance that is still frozen has yet to do its harm.
   await delay(Math.max(...[...instances].map(({ owner }) => owner.pausedUntilMs)) - performance.now());
   await app.drained();
-  if (hasPace(plan)) await untilIdle(app);
+  await untilIdle(app);
   await app.waitUntil(() => difference(app), "wrong-result");
   await app.stopAll();
   for (const deliver of app.delayed) deliver();

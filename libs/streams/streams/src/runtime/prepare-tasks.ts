@@ -66,7 +66,7 @@ export async function prepareTasks(topology: HostedTopology, services: PrepareSe
   await directory?.relocate(plan.subtopologies);
   await upstreamPrepared;
   links.add({ plan, options, partitionCounts: partitionCountsOf(topics) });
-  const progress = new ProgressWatch(links.orderOf(plan.applicationId), { ...context, samples });
+  const progress = new ProgressWatch(links.orderOf(plan.applicationId), { ...context, samples, signal });
   const time = {
     progress,
     untimely: new UntimelyRecords(options, warn, (topic) => progress.order.beyondLimit.has(topic)),

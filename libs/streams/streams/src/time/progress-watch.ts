@@ -37,6 +37,8 @@ export interface ProgressReader {
 interface ProgressServices {
   readonly clusterId: string;
   readonly samples: SharedSamples;
+  /** Aborted when the runtime begins to stop, which fails the requests of a sample. */
+  readonly signal: AbortSignal;
   readonly plan: TopologyPlan;
   readonly options: TopologyOptions;
   warn(code: StreamsWarning["code"], message: string): void;
@@ -140,7 +142,7 @@ export class ProgressWatch {
       const sample = await this.sample();
       if (sample !== undefined) this.report(sample);
     } catch (error) {
-      if (!isTransient(error))
+      if (!isTransient(error) && !this.services.signal.aborted)
         this.warn("RETRY", `The progress of upstream tasks is unknown: ${asError(error).message}`);
     }
     this.pace.count((this.sampledMs = performance.now()));
