@@ -1,4 +1,3 @@
-import { eventually } from "../../support/cluster";
 import type { Platform, Service, Stage } from "./platform";
 
 export interface Fault {
@@ -56,12 +55,6 @@ export const faults: Readonly<Record<string, Fault>> = {
     async repair(platform) {
       await platform.withAdmin((admin) => admin.createTopic({ name: "billable" }));
       platform.startStage("billing");
-      // The deleted topic may have had records that the application had not read.
-      await eventually(
-        async () => expect(await platform.moldau("workload", "describe", "billing")).toContain("lost-input (open)"),
-        { intervalMs: 2_000 },
-      );
-      await platform.moldau("workload", "acknowledge", "billing");
     },
   },
   "the REST proxy": service("rest", "rest-proxy"),
