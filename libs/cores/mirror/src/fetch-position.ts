@@ -7,7 +7,7 @@ import {
   type BatchHeader,
   buildControlBatch,
   CorruptBatchError,
-  emptiedBatch,
+  emptyBatchAt,
   HEADER_BYTES,
   lastOffset,
   Layout,
@@ -104,7 +104,7 @@ export function afterOutOfRange(
     return { kind: "expired", message };
   }
   if (start < end) return unchanged({ ...position, firstOffset: start });
-  const pieces = [{ expectedEndOffset: 0, records: emptyBatchAt(start - 1), highestEpoch: 0 }];
+  const pieces = [{ expectedEndOffset: 0, records: emptyBatchAt(start - 1, 0), highestEpoch: 0 }];
   return { position: positionAt(start, undefined), pieces, hasGaps: false };
 }
 
@@ -124,16 +124,9 @@ export function afterPurge(
       timestamp: nowMs,
     }),
   );
-  if (endOffset + batches.length < start) batches.push(emptyBatchAt(start - 1));
+  if (endOffset + batches.length < start) batches.push(emptyBatchAt(start - 1, 0));
   const pieces = batches.map((records, i) => ({ expectedEndOffset: endOffset + i, records, highestEpoch: 0 }));
   return { position: positionAt(start, undefined), pieces, hasGaps: false };
-}
-
-/** Moves the end of a log to the start of the source's. */
-function emptyBatchAt(baseOffset: number): Uint8Array {
-  const withoutProducer = { producerId: -1, producerEpoch: -1, baseSequence: -1 };
-  const header = { baseOffset, partitionLeaderEpoch: 0, attributes: 0, lastOffsetDelta: 0, maxTimestamp: -1 };
-  return emptiedBatch({ ...header, ...withoutProducer } as BatchHeader);
 }
 
 function unchanged(position: FetchPosition): Progress {

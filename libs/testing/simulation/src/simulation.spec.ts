@@ -48,9 +48,12 @@ describe("the real roles keep their guarantees in virtual time, and a seed deter
 
   it("the procedures of recovery keep all acknowledged records", async () => {
     for (let seed = 1; seed <= 3 * SEEDS_PER_PROFILE; seed++) await expectKept(seed, "recovery");
-    // All brokers stop at once, before the followers know the last high watermark.
-    await expectKept(37, "recovery");
   });
+
+  it("brokers that stop at once upload what their followers do not know to be committed", () =>
+    expectKept(37, "recovery"));
+
+  it("consumers reach the end of a log whose last segment was given up", () => expectKept(103, "recovery"));
 
   it("a broker on older disks waits while the controller repairs the owner of the bucket", () =>
     expectKept(71, "recovery"));

@@ -94,6 +94,13 @@ export function emptiedBatch(header: BatchHeader): Uint8Array {
   return batch;
 }
 
+/** A batch without records or a producer, which moves a reader or the end of a log past this offset. */
+export function emptyBatchAt(baseOffset: number, partitionLeaderEpoch: number): Uint8Array {
+  const withoutProducer = { producerId: -1, producerEpoch: -1, baseSequence: -1 };
+  const header = { baseOffset, partitionLeaderEpoch, attributes: 0, lastOffsetDelta: 0, maxTimestamp: NO_TIMESTAMP };
+  return emptiedBatch({ ...header, ...withoutProducer } as BatchHeader);
+}
+
 function writeHeader(
   batch: Uint8Array,
   from: BatchHeader,

@@ -1,10 +1,18 @@
 import { KafkaError } from "@moldau/base";
 import { within } from "@moldau/host";
-import { type AbortedTransaction, type PartitionLog, type ReadRequest, StorageError } from "@moldau/segment-store";
+import { emptyBatchAt } from "@moldau/record-batch";
+import {
+  type AbortedTransaction,
+  emptyRead,
+  type PartitionLog,
+  type ReadRequest,
+  StorageError,
+} from "@moldau/segment-store";
 import type { HostedPartition } from "./hosted-partition";
 import type { LogRead, LogReadRequest } from "./log-read";
 
 const DOWNLOAD_WAIT_MS = 1_000;
+const UNKNOWN_EPOCH = -1;
 
 /** Reads batches from the local log, or from remote storage if they are below its start. Throws StorageError. */
 export async function readLog(hosted: HostedPartition, wanted: LogReadRequest, isCommitted: boolean): Promise<LogRead> {
@@ -22,7 +30,21 @@ export async function readLog(hosted: HostedPartition, wanted: LogReadRequest, i
   if (!hosted.remote)
     throw new StorageError(KafkaError.NOT_LEADER_OR_FOLLOWER, hosted.name, "only the leader reads remote segments");
   const remote = hosted.remote.read(wanted, isCommitted);
-  return "read" in remote ? remote : readLog(hosted, { ...wanted, fetchOffset: remote.continuesAt }, isCommitted);
+  if ("read" in remote) return remote;
+  if (remote.continuesAt >= wanted.upToOffset) return skipToEnd(wanted);
+  return readLog(hosted, { ...wanted, fetchOffset: remote.continuesAt }, isCommitted);
+}
+
+/** Only a batch moves a consumer's position, so the offsets without records at the end of a log need an empty one. */
+function skipToEnd({ fetchOffset, upToOffset }: ReadRequest): LogRead {
+  const nothing = emptyRead(fetchOffset, true);
+  if (fetchOffset >= upToOffset) return { read: nothing, skipped: [] };
+  const baseOffset = upToOffset - 1;
+  const batch = emptyBatchAt(baseOffset, UNKNOWN_EPOCH);
+  return {
+    read: { ...nothing, chunks: [batch], sizeBytes: batch.length, baseOffset, nextOffset: upToOffset },
+    skipped: [],
+  };
 }
 
 /** Like `readLog`, for a reader of a single partition: it waits a moment for a download before it returns nothing. */
