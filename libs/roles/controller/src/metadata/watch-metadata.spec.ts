@@ -111,6 +111,17 @@ it("rolls a watcher back that has another entry at its offset", async () => {
   expect(await first(entryChecksum(metadata.next(1)!))).toMatchObject({ snapshotBegin: true, isRollback: true });
 });
 
+it("sends a snapshot to a watcher whose last entry it cannot compare, although it has all later ones", async () => {
+  const short = new MetadataLog({ tailEntriesMax: 1 });
+  short.follow(quorum);
+  for (const name of ["a", "b"]) quorum.commitOthers(feature(name));
+  expect([short.hasEntriesAfter(1), short.next(0)?.offset]).toEqual([true, 2]);
+  const source = { metadata: short, quorum, stopping: stopping.signal };
+  const { value } = await watchMetadata(source, { fromOffset: 2, lastChecksum: 7 }).next();
+  expect(value).toMatchObject({ snapshotBegin: true, lastOffset: 2 });
+  expect(value).not.toHaveProperty("isRollback");
+});
+
 it("sends heartbeats, and an update when the leader changes", async () => {
   quorum.commitOthers(feature("a"));
   const often = watch(2, undefined, 1);

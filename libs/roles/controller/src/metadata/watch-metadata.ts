@@ -25,7 +25,7 @@ export interface WatchSource {
 
 /**
  * Streams the committed metadata from the watcher's offset on. Any controller can do this, active or not. There are four cases:
- * - The watcher has no metadata, or the entries after its offset are no longer in memory: it gets a snapshot, in several updates.
+ * - The watcher has no metadata, or its last entry is no longer in memory to be compared: it gets a snapshot, in several updates.
  * - The watcher follows the log: it gets one entry per update, as fast as it reads them. A slow one needs a snapshot in the end.
  * - The watcher is ahead of this controller: the stream waits for the entries.
  * - The watcher has entries that the quorum has lost: it gets a snapshot that is marked as a rollback.
@@ -43,13 +43,16 @@ export async function* watchMetadata(
   let isCompared = position < 0;
   while (!ended()) {
     let isRollback = false;
+    let isUnproven = false;
     const hasAll = position > metadata.image.offset && (await hasAllCommitted(source));
     if (!isCompared && (hasAll || position <= metadata.image.offset)) {
       isCompared = true;
-      isRollback = !metadata.includes({ offset: position, checksum: request.lastChecksum });
+      const last = { offset: position, checksum: request.lastChecksum };
+      isRollback = !metadata.includes(last);
+      isUnproven = last.checksum !== undefined && !metadata.provablyIncludes(last);
     }
     const { image } = metadata;
-    if (position < 0 || !metadata.hasEntriesAfter(position) || isRollback) {
+    if (position < 0 || !metadata.hasEntriesAfter(position) || isRollback || isUnproven) {
       if (image.offset >= 0) {
         for (const update of snapshotUpdates(source, image)) {
           if (ended()) return;
