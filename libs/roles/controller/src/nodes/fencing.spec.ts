@@ -86,6 +86,22 @@ it("gives all nodes a full session timeout after the controller itself was pause
   expect(fenced()).toEqual([1, 2]);
 });
 
+it.each([
+  ["fences the next node at once after a slow fencing", 0, [1, 2]],
+  ["notices a pause during a fencing", 5_000, [1]],
+])("%s", async (_, pauseMs, expected) => {
+  await pass(100);
+  sessions.touch(2, metadata.image.brokers.get(2)!.epoch, nowMs());
+  fencing.watch();
+  // The quorum does not commit meanwhile.
+  await jest.advanceTimersByTimeAsync(8_950);
+  aheadMs = pauseMs;
+  await pass(4_000);
+  await pass(10);
+  expect(fenced()).toEqual(expected);
+  expect(logged.filter((line) => line.includes("was paused"))).toHaveLength(Number(pauseMs > 0));
+});
+
 it("does nothing while another controller is active, and repeats failed attempts", async () => {
   quorum.isActive = false;
   fencing.watch();

@@ -41,6 +41,8 @@ const STALL_SHARE = 0.25;
 export class Fencing {
   private timer: NodeJS.Timeout | undefined;
   private dueMs = 0;
+  /** When the timer should fire. That is after `dueMs` if a session has ended while others were being fenced. */
+  private firesMs = 0;
   private stopped = false;
   private fencing = false;
 
@@ -65,12 +67,11 @@ export class Fencing {
 
   private set(dueMs: number): void {
     this.clear();
+    const nowMs = this.options.clock.monotonicMs();
     this.dueMs = dueMs;
+    this.firesMs = Math.max(dueMs, nowMs);
     // Timers may fire slightly early. Then the sessions are checked once more.
-    this.timer = setTimeout(
-      () => void this.check(),
-      timerMs(Math.max(1, Math.ceil(dueMs - this.options.clock.monotonicMs()))),
-    );
+    this.timer = setTimeout(() => void this.check(), timerMs(Math.max(1, Math.ceil(dueMs - nowMs))));
     this.timer.unref();
   }
 
@@ -81,28 +82,51 @@ export class Fencing {
 
   private async check(): Promise<void> {
     this.timer = undefined;
-    const { sessions, image, isActive, clock, settings, log } = this.options;
+    const { sessions, image, isActive, clock } = this.options;
     if (this.stopped || !isActive()) return;
     const nowMs = clock.monotonicMs();
-    const lateMs = nowMs - this.dueMs;
-    if (lateMs > settings.sessionTimeoutMs * STALL_SHARE) {
-      // There may be heartbeats that this process has received, but not read yet.
-      log.warn(
-        { lateMs: Math.round(lateMs) },
-        "this controller was paused; all nodes get a full session timeout again",
-      );
-      sessions.reset(image(), nowMs);
-      this.options.onStall?.();
-      return this.watch();
-    }
-    this.fencing = true;
+    if (this.forgivePause(nowMs - this.firesMs)) return this.watch();
     const expired = sessions.expired(image(), nowMs);
-    if (expired.length > 0) await this.options.rollCall?.after(expired);
+    if (expired.length === 0) return this.watch();
+    this.fencing = true;
+    const longestGapMs = this.measureGaps();
+    await this.options.rollCall?.after(expired);
     const fenced = await Promise.all(expired.map((nodeId) => this.fence(nodeId)));
     this.fencing = false;
+    const gapMs = longestGapMs();
     if (this.stopped) return;
+    this.forgivePause(gapMs);
     if (fenced.includes(false)) this.set(clock.monotonicMs() + RETRY_MS);
     else this.watch();
+  }
+
+  /** Starts all sessions again if this process has not run for long. It may then have received heartbeats that it has not read yet. */
+  private forgivePause(lateMs: number): boolean {
+    const { sessions, image, isActive, clock, settings, log } = this.options;
+    if (lateMs <= settings.sessionTimeoutMs * STALL_SHARE || !isActive()) return false;
+    log.warn({ lateMs: Math.round(lateMs) }, "this controller was paused; all nodes get a full session timeout again");
+    sessions.reset(image(), clock.monotonicMs());
+    this.options.onStall?.();
+    return true;
+  }
+
+  /** Fencing waits for brokers and for the quorum, which is no pause. The returned function ends the measurement, and returns how late a timer was. */
+  private measureGaps(): () => number {
+    const { clock, settings } = this.options;
+    const intervalMs = timerMs((settings.sessionTimeoutMs * STALL_SHARE) / 2);
+    let lastMs = clock.monotonicMs();
+    let lateMs = 0;
+    const tick = (): void => {
+      const nowMs = clock.monotonicMs();
+      lateMs = Math.max(lateMs, nowMs - lastMs - intervalMs);
+      lastMs = nowMs;
+    };
+    const timer = setInterval(tick, intervalMs).unref();
+    return () => {
+      clearInterval(timer);
+      tick();
+      return lateMs;
+    };
   }
 
   private async fence(nodeId: NodeId): Promise<boolean> {
