@@ -1,5 +1,6 @@
 import { KafkaError, kafkaErrorName, type NodeId } from "@moldau/base";
 import { type RoleContext, within } from "@moldau/host";
+import { emptyBatchAt } from "@moldau/record-batch";
 import { type OffsetRange, type PartitionLog, type RepairPiece, StorageError } from "@moldau/segment-store";
 import type { HostedPartition } from "../partitions/hosted-partition";
 import { lastResort, type OfferedPiece, offeredPiece } from "./choose-piece";
@@ -25,6 +26,15 @@ export class RepairAttempt {
   }
 
   async pieceOf(range: OffsetRange): Promise<RepairPiece> {
+    const piece = await this.#find(range);
+    const { logEndOffset, leaderEpochs } = this.#log;
+    if (piece.records?.length !== 0 || piece.to < logEndOffset) return piece;
+    // Followers and consumers reach the end of a log only through a batch.
+    const last = logEndOffset - 1;
+    return { ...piece, records: emptyBatchAt(last, leaderEpochs.epochForOffset(last) ?? -1) };
+  }
+
+  async #find(range: OffsetRange): Promise<RepairPiece> {
     const offers: RepairPiece[] = [];
     for (const peerId of this.peers) {
       const offer = await this.#ask(peerId, range);
