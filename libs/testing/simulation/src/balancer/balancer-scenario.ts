@@ -1,4 +1,4 @@
-import type { NodeId } from "@moldau/base";
+import { NO_NODE, type NodeId } from "@moldau/base";
 import type { DecommissionRequest } from "@moldau/extensions";
 import { cordonedBrokers, isActive, ownMovesOf } from "@moldau/metadata";
 import type { SimulatedNode } from "../node/simulated-node";
@@ -72,7 +72,7 @@ export class BalancerScenario {
     ];
   }
 
-  /** The operator stops drained brokers, and cancels their own reassignments that wait for a lost broker. */
+  /** The operator stops drained brokers, and ends the waits of offline partitions and of their own reassignments for a lost broker. */
   private tidyUp(): void {
     const { image } = this.checks;
     const partitions = partitionsOf(image);
@@ -81,6 +81,12 @@ export class BalancerScenario {
       this.world.nodes.get(id)?.stop(() => undefined);
       this.world.nodes.delete(id);
     }
+    const hasReturned = (id: NodeId) => this.lost.has(id) || isActive(image.brokers.get(id));
+    const waiting = partitions.filter(
+      ({ state: { leader, replicas } }) =>
+        leader === NO_NODE && replicas.some((id) => this.lost.has(id)) && replicas.every(hasReturned),
+    );
+    for (const { topic, state } of waiting) this.operate(() => this.world.admin.electUncleanly(topic, state.partition));
     for (const { topic, state, key } of partitions) {
       if (!this.checks.operated.has(key) || state.adding.length === 0 || ownMovesOf(image).has(key)) continue;
       if (!targetsOf(state).some((id) => this.lost.has(id))) continue;

@@ -104,10 +104,9 @@ export class Admin {
     if (answer !== undefined) readElectLeadersResponse(new Reader(answer.body), 2);
   }
 
-  /** Of the topic's first partition. */
-  async electUncleanly(topic: string): Promise<void> {
+  async electUncleanly(topic: string, partition = 0): Promise<void> {
     const writer = new Writer();
-    const topicPartitions = [{ topic, partitions: [0] }];
+    const topicPartitions = [{ topic, partitions: [partition] }];
     writeElectLeadersRequest(writer, { electionType: 1, topicPartitions, timeoutMs: 3_000 }, 2);
     await this.ask(kafkaCall(ApiKey.ElectLeaders, 2, writer.toBytes()));
   }
