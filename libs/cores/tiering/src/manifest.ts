@@ -123,7 +123,7 @@ function nothingAt(offset: number) {
   return { logStartOffset: offset, endOffset: offset, epochs: [], pages: [], segments: [] };
 }
 
-/** Appends a segment. `epochs` are those of its batches. */
+/** Appends a segment. `epochs` are those of its offsets. */
 export function withSegment(
   manifest: Manifest,
   { segment, epochs }: { segment: RemoteSegment; epochs: readonly EpochStart[] },

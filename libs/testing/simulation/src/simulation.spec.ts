@@ -53,6 +53,10 @@ describe("the real roles keep their guarantees in virtual time, and a seed deter
   it("brokers that stop at once upload what their followers do not know to be committed", () =>
     expectKept(37, "recovery"));
 
+  it("a compacted log on a reverted disk continues from the bucket", () => expectKept(125, "recovery"));
+
+  it("followers reach the end of a log whose last records were given up", () => expectKept(325, "damage"));
+
   it("consumers reach the end of a log whose last segment was given up", () => expectKept(103, "recovery"));
 
   it("a broker on older disks waits while the controller repairs the owner of the bucket", () =>

@@ -38,7 +38,8 @@ export interface SegmentUpload {
 export async function uploadSegment(shared: SharedTiering, upload: SegmentUpload): Promise<IndexedSegment> {
   const { hosted, objects, before, from } = upload;
   const name = upload.name ?? nameFor(shared, before, from);
-  const indexed = await uploadBatches(shared, upload, { name, kind: "log" });
+  const uploaded = await uploadBatches(shared, upload, { name, kind: "log" });
+  const indexed = { ...uploaded, epochs: epochsOf(upload) ?? uploaded.epochs };
   const index = withoutExpired(indexed.index, (producerId) => !hosted.replica.producers.has(producerId));
   await objects.putDocument(name, "index", encodeIndex(withOrigin({ ...indexed, index }, before)));
   return { ...indexed, index };
@@ -47,6 +48,14 @@ export async function uploadSegment(shared: SharedTiering, upload: SegmentUpload
 /** Uploads the batches in [from, to) as a tail, which has no index. See `latestTail`. */
 export async function uploadTail(shared: SharedTiering, upload: SegmentUpload): Promise<IndexedSegment> {
   return uploadBatches(shared, upload, { name: nameFor(shared, upload.before, upload.to), kind: "log-tail" });
+}
+
+/** Compaction can remove the first batches of an epoch. The bucket would then seem to have an earlier one at their offsets. */
+function epochsOf({ hosted: { log }, from, to }: SegmentUpload): IndexedSegment["epochs"] | undefined {
+  const first = log.epochForOffset(from);
+  if (!log.config.compact || first === undefined) return undefined;
+  const later = log.leaderEpochs.entries.filter(({ startOffset }) => from < startOffset && startOffset < to);
+  return [{ epoch: first, startOffset: from }, ...later];
 }
 
 function nameFor({ context }: SharedTiering, { claim }: Manifest, offset: number): string {
