@@ -27,11 +27,11 @@ export class RepairAttempt {
 
   async pieceOf(range: OffsetRange): Promise<RepairPiece> {
     const piece = await this.#find(range);
-    const { logEndOffset, leaderEpochs } = this.#log;
+    const { logEndOffset } = this.#log;
     if (piece.records?.length !== 0 || piece.to < logEndOffset) return piece;
     // Followers and consumers reach the end of a log only through a batch.
     const last = logEndOffset - 1;
-    return { ...piece, records: emptyBatchAt(last, leaderEpochs.epochForOffset(last) ?? -1) };
+    return { ...piece, records: emptyBatchAt(last, this.#log.epochForOffset(last) ?? -1) };
   }
 
   async #find(range: OffsetRange): Promise<RepairPiece> {
