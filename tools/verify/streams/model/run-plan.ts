@@ -27,7 +27,7 @@ const CLUSTER_CONFIG = {
 export interface Outcome {
   /** Empty if the outcome is right. */
   readonly violations: readonly { readonly invariant: string; readonly message: string }[];
-  /** The code of a justified error with which the application has stopped. */
+  /** The code of a justified error with which the application has stopped, or of a justified incident. */
   readonly reported?: string;
 }
 
@@ -103,6 +103,9 @@ async function check(app: Deployment): Promise<void> {
   await delay(Math.max(...[...instances].map(({ owner }) => owner.pausedUntilMs)) - performance.now());
   await app.drained();
   await untilIdle(app);
+  // An application that starts after its input was extended cannot stop in time. It opens an incident, whose remedy is a reset.
+  if (app.spread > plan.partitions && app.warnings.has("MISPLACED_KEYS"))
+    throw new Verdict("reported", "MISPLACED_KEYS");
   await app.waitUntil(() => difference(app), "wrong-result");
   await app.stopAll();
   for (const deliver of app.delayed) deliver();
