@@ -20,7 +20,7 @@ export interface Layout {
   isLive(id: StoreKey): boolean;
   /** Notes that the final results up to this close time were emitted. */
   close?(closeMs: number): void;
-  /** Saves that time, and deletes expired entries. */
+  /** Saves both times, and deletes expired entries. */
   checkpoint(): void;
 }
 
