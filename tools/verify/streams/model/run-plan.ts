@@ -6,7 +6,7 @@ import { DEAD_LETTERS, Deployment, Verdict } from "./deployment";
 import { events } from "./events";
 import { idleMsAfterEvents, releaseMsOf } from "./idle";
 import { type Library, library } from "./library";
-import { type Plan, REPLAYING, type Row } from "./plan";
+import { type Pipeline, type Plan, REPLAYING, type Row } from "./plan";
 
 const RUN_MS_MAX = 600_000;
 /** Without an event, a result must exist this long after the record that makes it due, or after the quiet partitions have become idle. */
@@ -31,10 +31,14 @@ export interface Outcome {
   readonly reported?: string;
 }
 
-async function difference(app: Deployment, written?: readonly Row[]): Promise<string | undefined> {
+async function difference(
+  app: Deployment,
+  written?: readonly Row[],
+  pipelines = app.plan.pipelines,
+): Promise<string | undefined> {
   const { plan, mayRepeat } = app;
-  const outputs = await Promise.all(plan.pipelines.map(({ name }) => app.read(name)));
-  return plan.pipelines
+  const outputs = await Promise.all(pipelines.map(({ name }) => app.read(name)));
+  return pipelines
     .map((pipeline, index) => differenceOf(outputs[index]!, pipeline, plan, { mayRepeat, written }))
     .find(Boolean);
 }
@@ -97,6 +101,11 @@ async function untilIdle(app: Deployment): Promise<void> {
   while (Date.now() < endMs && (await difference(app)) !== undefined) await delay(1000);
 }
 
+/** Whether the results are right wherever the keys of stream "a" are. The incident about misplaced keys does not excuse them. */
+function ignoresPlacement({ kind, route }: Pipeline): boolean {
+  return kind === "copy" || (route !== "direct" && (kind === "aggregate" || kind === "processor"));
+}
+
 async function check(app: Deployment): Promise<void> {
   const { plan, instances, mayRepeat } = app;
   // An instance that is still frozen has yet to do its harm.
@@ -104,8 +113,10 @@ async function check(app: Deployment): Promise<void> {
   await app.drained();
   await untilIdle(app);
   // An application that starts after its input was extended cannot stop in time. It opens an incident, whose remedy is a reset.
-  if (app.spread > plan.partitions && app.warnings.has("MISPLACED_KEYS"))
+  if (app.spread > plan.partitions && app.warnings.has("MISPLACED_KEYS")) {
+    await app.waitUntil(() => difference(app, undefined, plan.pipelines.filter(ignoresPlacement)), "wrong-result");
     throw new Verdict("reported", "MISPLACED_KEYS");
+  }
   await app.waitUntil(() => difference(app), "wrong-result");
   await app.stopAll();
   for (const deliver of app.delayed) deliver();

@@ -25,3 +25,7 @@ it("with at-least-once, two lookups in one table find their rows after a rollbac
   expect(drawPlan(seed)).toMatchObject({ pipelines: [{ kind: "twoLookups" }], events: [{ kind: "rejectWrites" }] });
   expect(run(seed, 1)).toMatch(/^1 seeds: 1 equal, 0 failed/);
 }, 180_000);
+
+it("a stop during a sample of progress causes no warning", () => {
+  expect(run(904, 1)).toMatch(/^1 seeds: 1 equal, 0 failed/);
+}, 180_000);
