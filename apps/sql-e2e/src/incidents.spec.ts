@@ -68,6 +68,11 @@ it("a column of a captured table that was renamed", async () => {
   await write({ id: 1, category: "tea" });
   await remedied("missing_column", incidentsOf("KINDS"), async () => {
     expect(await sql.warningOf("SELECT * FROM kinds;")).toContain("PRODUCTS no longer have the column CAT");
+    // An incident stays with the topics that its query has declared.
+    await eventually(async () => {
+      const { workloads } = (await fixture.admin.describeWorkloads())!;
+      expect(workloads.find(({ name }) => name.includes("KINDS"))?.outputs).toEqual(["KINDS"]);
+    });
     await sql.run(declare("category", ", category STRING"));
   });
   await eventually(async () => expect(await sql.rows("SELECT * FROM kinds;")).toEqual([["tea", 1]]));

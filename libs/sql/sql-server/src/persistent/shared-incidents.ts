@@ -1,5 +1,6 @@
 // The command topic has the incidents of queries, also with Apache Kafka. The leader copies them to the queries' workload
-// records, and deletes those that were acknowledged there. Every server learns which topics other incidents affect.
+// records, deletes those that were acknowledged there, and resolves those of replaced views. Every server learns which topics
+// other incidents affect.
 import { timerMs } from "@moldau/base";
 import { SERVICE_REPORT_INTERVAL_MS } from "@moldau/extensions";
 import { type Admin, createAdmin, type Incident, type WorkloadRecord } from "@moldau/client";
@@ -10,6 +11,7 @@ import { INCIDENT_KINDS, incidentKey, type IncidentRecord } from "../commands/re
 import type { StoredQuery } from "../commands/service-state";
 import type { NodeSettings } from "../options";
 import type { Incidents } from "./incidents";
+import { replacedIncidents } from "./replaced-incidents";
 
 export class SharedIncidents {
   affectedTopics: ReadonlySet<string> = new Set();
@@ -48,8 +50,10 @@ export class SharedIncidents {
     const records = new Map(
       described.workloads.filter((each) => each.service === service).map((each) => [each.name, each]),
     );
-    for (const query of [...this.store.state.queries.values()])
-      await this.reconcile(query, service, records.get(query.id));
+    const queries = [...this.store.state.queries.values()];
+    for (const query of queries) await this.reconcile(query, service, records.get(query.id));
+    for (const { name, key } of replacedIncidents([...records.values()], queries))
+      await this.admin.changeWorkload({ action: "resolve", workload: { kind: "query", name, service }, key });
   }
 
   private async reconcile(query: StoredQuery, service: string, record: WorkloadRecord | undefined): Promise<void> {
