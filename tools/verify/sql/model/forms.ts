@@ -12,6 +12,14 @@ interface Item {
   readonly errorMessage?: { message: string };
 }
 
+interface TransientOptions {
+  readonly upserts?: boolean;
+  /** The queries that write its sources are paused, so a warning about that has a cause. */
+  readonly startsInPause?: boolean;
+}
+
+const PAUSE_WARNING = /\w+ may be out of date: the query (\w+) is paused\. Run RESUME \1; to continue\. ?/g;
+
 const isCompared = (column: string): boolean => /^C\d+$/.test(column);
 
 function post(url: string, ksql: string, signal?: AbortSignal): Promise<Response> {
@@ -28,8 +36,8 @@ export class TransientQuery {
   private readonly abort = new AbortController();
   private error: string | undefined;
 
-  constructor(url: string, text: string, { upserts = false } = {}) {
-    this.ended = this.read(url, text, upserts).catch((error: Error) => void (this.error = error.message));
+  constructor(url: string, text: string, options: TransientOptions = {}) {
+    this.ended = this.read(url, text, options).catch((error: Error) => void (this.error = error.message));
   }
 
   observed(): Observed {
@@ -40,10 +48,12 @@ export class TransientQuery {
     this.abort.abort();
   }
 
-  private async read(url: string, text: string, upserts: boolean): Promise<void> {
+  private async read(url: string, text: string, { upserts, startsInPause }: TransientOptions): Promise<void> {
     const response = await post(`${url}/query`, `${text};`, this.abort.signal);
     if (!response.ok) throw new Error(((await response.json()) as { message: string }).message);
-    if (response.headers.has("moldau-warning")) this.reports.push(response.headers.get("moldau-warning")!);
+    const warnings = response.headers.get("moldau-warning") ?? "";
+    const unexpected = startsInPause ? warnings.replace(PAUSE_WARNING, "") : warnings;
+    if (unexpected !== "") this.reports.push(unexpected);
     const keyColumns = upserts
       ? (JSON.parse(response.headers.get("moldau-key-columns") ?? "null") as number[] | null)
       : null;

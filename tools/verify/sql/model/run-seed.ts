@@ -121,6 +121,8 @@ export async function runSeed(seed: number, cluster: LocalCluster, options: Seed
 const hasFailed = ({ verdict }: Check): boolean => verdict?.outcome === "failed";
 
 class Run {
+  private isPaused = false;
+
   constructor(
     private readonly checks: readonly Check[],
     private readonly writers: readonly SourceWriter[],
@@ -245,7 +247,11 @@ class Run {
         };
       case "pause":
         await this.server.run("PAUSE ALL;");
-        return () => this.server.run("RESUME ALL;");
+        this.isPaused = true;
+        return async () => {
+          await this.server.run("RESUME ALL;");
+          this.isPaused = false;
+        };
       case "replace":
         for (const { persistent } of this.checks) await persistent?.create(this.server.url, { replaces: true });
         return;
@@ -271,7 +277,8 @@ class Run {
 
   private openPush(check: Check): void {
     const { text, emit = "CHANGES", isTable } = check.query;
-    check.push = new TransientQuery(this.server.url, `${text("push")} EMIT ${emit}`, { upserts: isTable });
+    const options = { upserts: isTable, startsInPause: this.isPaused };
+    check.push = new TransientQuery(this.server.url, `${text("push")} EMIT ${emit}`, options);
   }
 
   private writerOf(name: string): SourceWriter {

@@ -95,14 +95,15 @@ export async function verdictOf(
   }
 
   const isReported = (departure: Departure) => reports.some((report) => DEPARTURES[departure].test(report));
+  // Different departures can give the same result, for example if WHERE removes the row whose key is NULL.
+  let silent: Departure[] | undefined;
   for (const followed of subsetsOf(departures)) {
     if ((await differenceWith(followed)) !== undefined) continue;
     if (followed.length === 0) return { outcome: "equal" };
-    const silent = followed.filter((departure) => !isReported(departure));
-    return silent.length === 0
-      ? { outcome: "reported", cause: followed[0]! }
-      : { outcome: "failed", why: `no report of ${silent.join(" and ")}` };
+    if (followed.every(isReported)) return { outcome: "reported", cause: followed[0]! };
+    silent ??= followed.filter((departure) => !isReported(departure));
   }
+  if (silent) return { outcome: "failed", why: `no report of ${silent.join(" and ")}` };
   const why = await differenceWith(departures.filter(isReported));
   return { outcome: "failed", why: [why, ...[...new Set(reports)].slice(0, 3)].join("\n    ") };
 }
