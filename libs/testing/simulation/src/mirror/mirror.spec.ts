@@ -21,3 +21,7 @@ it.each(["cutover", "failover", "failback"])("a %s keeps every acknowledged writ
 it("a failback copies a topic again if a power failure has left a gap in it", async () => {
   expect((await runSeed(22, { only: [], ...options })).violations).toEqual([]);
 });
+
+it("a failback continues after a power failure has taken all records of a partition", async () => {
+  expect((await runSeed(264, { only: [], ...options })).violations).toEqual([]);
+});

@@ -399,8 +399,12 @@ export class Procedures {
     site.isDead = false;
     for (const node of site.nodes) node.start();
     mend();
-    await stage.until(`the start of ${site.name}`, () => site.isWhole);
-    if (logs !== undefined && !site.plan.fsync) {
+    const hasLostRecords = logs !== undefined && !site.plan.fsync;
+    await stage.until(`the start of ${site.name}`, async () => {
+      if (hasLostRecords) await site.stopWaitingForEmptyLogs();
+      return site.isWhole;
+    });
+    if (hasLostRecords) {
       // Without fsync, a power cut loses acknowledged records. A failback must save those that are left.
       const left = await logsOf(site, stage.partitions);
       for (const write of stage.writes) {

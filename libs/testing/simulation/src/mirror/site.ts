@@ -83,6 +83,14 @@ export class Site {
     );
   }
 
+  /** A partition stays offline if a power failure has taken all of its records, until an operator accepts that. */
+  async stopWaitingForEmptyLogs(): Promise<void> {
+    if (this.isWhole || !this.nodesOf("broker").every(({ isReady }) => isReady)) return;
+    const { partitions } = (await this.admin.compareReplicas([]))!;
+    const empty = partitions.flatMap(({ topic, partition, emptied }) => (emptied ? { topic, partition } : []));
+    if (empty.length > 0) await this.admin.electLeaders("unclean", empty);
+  }
+
   /** A broker's process counts as a gateway if it has one. */
   nodesOf(role: NodeRole): SimulatedNode[] {
     return this.nodes.filter((node) =>
