@@ -167,6 +167,12 @@ class Run {
       async () => (await readCommitted(this.admin, "COPIED_ORDERS")).length >= written.length,
       { intervalMs: POLL_MS, timeoutMs: 2 * QUIET_MS },
     );
+    // Another server may have written the copy. This one warns until it has started the copy's query too.
+    await until(
+      "the copy of the orders has no warning",
+      async () => (await runFinite(this.server.url, "SELECT 1 FROM copied_orders LIMIT 1")).reports.length === 0,
+      { intervalMs: POLL_MS, timeoutMs: 2 * QUIET_MS },
+    );
   }
 
   /**
