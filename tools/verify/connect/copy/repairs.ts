@@ -144,18 +144,18 @@ export function repairTests(site: Site): void {
   });
 
   test("adopting the source of a copy turns on the repairs of its sink", async () => {
-    const [from, to] = [await database(site.postgres, "former"), await database(site.postgres, "adopted")];
+    const [from, to] = [await database(site.postgres, "earlier"), await database(site.postgres, "adopted")];
     await from.query("CREATE TABLE t (id int PRIMARY KEY); INSERT INTO t VALUES (1)");
     await copy(0, from.url, to.url);
-    const path = "/connectors/former-to-adopted-sink/config";
+    const path = "/connectors/earlier-to-adopted-sink/config";
     const config = await site.api.call<Record<string, string>>("GET", path);
     await site.api.call("PUT", path, { ...config, "source.connector": undefined });
-    const adopt = () => moldau(0, "capture", "adopt", "former-to-adopted", "--url", site.url);
-    assert.match(await adopt(), /Set source.connector in former-to-adopted-sink/);
+    const adopt = () => moldau(0, "capture", "adopt", "earlier-to-adopted", "--url", site.url);
+    assert.match(await adopt(), /Set source.connector in earlier-to-adopted-sink/);
     assert.deepEqual(await site.api.call("GET", path), config);
     await site.api.call("PUT", path, { ...config, "source.connector": "" });
     assert.doesNotMatch(await adopt(), /Set source.connector/);
-    await moldau(0, "capture", "remove", "former-to-adopted", "--url", site.url);
+    await moldau(0, "capture", "remove", "earlier-to-adopted", "--url", site.url);
   });
 
   test.each(["postgresql", "mariadb"])("a row of MariaDB that %s rejects stops only its table", async (kind) => {
