@@ -11,6 +11,9 @@ import { snapshotChecks } from "./snapshot-checks";
 import { streamChecks } from "./stream-checks";
 import { validationChecks } from "./validation-checks";
 
+/** Each check leaves its slots behind, and the server's number of slots is limited. */
+const DROP_SLOTS = "SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots WHERE NOT active";
+
 describeUnless(!findPostgres() && "the server is not installed")("PostgreSQL", () => {
   let server: PostgresServer;
   beforeAll(async () => {
@@ -19,6 +22,7 @@ describeUnless(!findPostgres() && "the server is not installed")("PostgreSQL", (
       `PostgreSQL ${(await server.query<{ server_version: string }>("SHOW server_version"))[0]!.server_version}`,
     );
   });
+  afterEach(() => server.query(DROP_SLOTS));
   afterAll(() => server.stop());
 
   checkEach(
