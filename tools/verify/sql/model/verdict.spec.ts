@@ -64,3 +64,14 @@ it("accepts only the error for a field that no record has", async () => {
   );
   expect(await outcomeOf("finite", [], { reports: ["The field bonus is left out."] })).toBe("failed");
 });
+
+it("accepts either of two departures that give the same result, but only with its report", async () => {
+  const text: Query["text"] = (followed) =>
+    followed.includes("aggregateOfNothing") || followed.includes("nullKey") ? "imitation" : "standard";
+  const reference = { rows: async (statement: string) => (statement === "imitation" ? [TEA] : [TEA, RICE]) };
+  const outcomeWith = async (...reports: string[]) =>
+    (await verdictOf({ ...query, text }, "push", { results: { rows: [TEA] }, reports }, reference)).outcome;
+  expect(await outcomeWith(ZERO_SUM)).toBe("reported");
+  expect(await outcomeWith("A row was skipped, because a GROUP BY expression is NULL.")).toBe("reported");
+  expect(await outcomeWith(EMPTY_GROUP)).toBe("failed");
+});
