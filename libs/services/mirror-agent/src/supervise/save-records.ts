@@ -112,12 +112,17 @@ function feedsLocalState({ local, mirror }: Session, { name }: TopicImage): bool
   );
 }
 
-/** A service that has not noticed the freeze would start the connectors or queries that it finds in the copy. */
+/**
+ * A service that has not noticed the freeze would start the connectors or queries that it finds in the copy. Its running
+ * queries would report the truncation or replacement of their topics as a loss.
+ */
 function mayHaveRunningService(session: Session, topic: TopicImage): boolean {
   return (
     frozenForMs(session, topic) < SERVICE_STOP_MS &&
-    workloadsOf(session.local.image).some(
-      ({ kind, stateTopics }) => (kind === "sql" || kind === "connect") && stateTopics.includes(topic.name),
+    workloadsOf(session.local.image).some(({ kind, inputs, outputs, stateTopics }) =>
+      kind === "query"
+        ? [...inputs, ...outputs, ...stateTopics].includes(topic.name)
+        : (kind === "sql" || kind === "connect") && stateTopics.includes(topic.name),
     )
   );
 }

@@ -49,6 +49,7 @@ export async function prepareTasks(topology: HostedTopology, services: PrepareSe
   const inputs = new InputStarts(topology.history, {
     ...context,
     admin,
+    signal,
     withRecords: (partitions) => withRecords(partitions, { offsets, createReaders, signal }),
   });
   await inputs.check();

@@ -1,4 +1,5 @@
 // Finds where the tasks of a topology start to read, so that input is neither skipped nor applied twice.
+import { setTimeout as delay } from "node:timers/promises";
 import type { Admin, CommittedOffset, TopicPartitionName } from "@moldau/client";
 import type { StateDirectory } from "@moldau/state-store";
 import type { OffsetReset, TaskPosition, TopologyPlan } from "@moldau/topology";
@@ -9,6 +10,7 @@ import { StreamsRuntimeError } from "../errors";
 import type { OffsetLookup } from "../reading/offset-lookup";
 import { type InputHistory, presenceIn, type Suspect } from "../topics/input-history";
 import type { Topics } from "../topics/prepare-topics";
+import { idsOf } from "../topics/topic-ids";
 import { inputStart } from "./start-offsets";
 
 export interface InputServices {
@@ -23,6 +25,7 @@ export interface InputServices {
     details?: Pick<StreamsWarning, "isLossless" | "damagedPartition">,
   ) => void;
   readonly admin: Admin;
+  readonly signal: AbortSignal;
   /** The partitions that have a committed record. */
   withRecords(partitions: readonly TopicPartitionName[]): Promise<TopicPartitionName[]>;
 }
@@ -31,6 +34,10 @@ export interface InputPosition extends TaskPosition {
   /** Of the record before `offset`; -1 if it is unknown. */
   readonly leaderEpoch: number;
 }
+
+/** Many times the default of `moldau.mirror.sync.interval.ms`. */
+const COPIED_WITHIN_MS = 30_000;
+const POLL_MS = 200;
 
 export class InputStarts {
   private checking: Promise<void> | undefined;
@@ -52,7 +59,10 @@ export class InputStarts {
     const last = (await offsets.committed(input)) ?? known;
     const range = await offsets.range(input);
     await offsets.confirmTopic(input, topics.get(topic)!.topicId);
-    if (last === undefined) await this.check();
+    if (last === undefined) {
+      await this.check();
+      if (this.isReplaced(input) && (await offsets.committed(input))) return this.startOf(input, known);
+    }
     const isRecreated = last !== undefined && this.history.isOfDeletedTopic(last);
     const isNew = isRecreated || (last === undefined && this.history.isNew(input));
     const isInternal = plan.repartitionTopics.some(({ name }) => name === topic);
@@ -99,6 +109,7 @@ export class InputStarts {
     const hasState = await this.stateOf(suspects);
     const doubtful = suspects.filter((at) => hasState(at) || history.wasCommitted(at));
     if (doubtful.length > 0) {
+      await this.untilCopied(doubtful.filter((at) => this.isReplaced(at)));
       // A commit may have been completed since the offsets were read, or may be visible in the changelog first.
       await Promise.all(doubtful.map((at) => this.services.offsets.committed(at)));
       suspects = history.suspects(await this.groupOffsets()).filter(presenceIn(suspects));
@@ -114,6 +125,20 @@ export class InputStarts {
       });
     }
     this.save();
+  }
+
+  private isReplaced({ topic }: TopicPartitionName): boolean {
+    return idsOf(this.services.topics.get(topic)!).length > 1;
+  }
+
+  /** A failback deletes the offsets together with the topic that it replaces, and copies them from its source afterwards. */
+  private async untilCopied(inputs: readonly TopicPartitionName[]): Promise<void> {
+    const { offsets, signal } = this.services;
+    const deadlineMs = performance.now() + COPIED_WITHIN_MS;
+    while (performance.now() < deadlineMs) {
+      if (!(await Promise.all(inputs.map(offsets.lastCommitted))).includes(undefined)) return;
+      await delay(POLL_MS, undefined, { signal });
+    }
   }
 
   private offsetResetOf(topic: string): OffsetReset {
