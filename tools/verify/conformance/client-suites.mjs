@@ -13,7 +13,7 @@ import { quotaCases } from "./cases/quotas.mjs";
 import { recordCases } from "./cases/records.mjs";
 import { rollingGroupCases } from "./cases/rolling-groups.mjs";
 import { runStreamsGroup, streamsGroupBounds, streamsGroupCase } from "./cases/streams-group.ts";
-import { shareGroupCases } from "./cases/share-groups.mjs";
+import { shareGroupBounds, shareGroupCases } from "./cases/share-groups.mjs";
 import { telemetryCases } from "./cases/telemetry.mjs";
 import { transactionCases } from "./cases/transactions.mjs";
 import { oldVersionCases } from "./cases/old-versions.mjs";
@@ -57,6 +57,8 @@ const portsAt = (distance) => ({
   adminPort: Number(options.port) + distance + 500,
 });
 
+const argumentsFor = (settings) => Object.entries(settings).flatMap(([key, value]) => ["-o", `${key}=${value}`]);
+
 const contextsOf = ({ present, base, collector }, cluster, letter) =>
   present.map((client, i) =>
     contextOf({
@@ -83,7 +85,7 @@ export function describeShape(shapeName, run) {
     new LocalCluster(shapes[shapeName], {
       dir: join(base, shapeName, "data"),
       ...portsAt(0),
-      options: ["-o", `moldau.otlp.endpoint=${collector.endpoint}`],
+      options: argumentsFor({ "moldau.otlp.endpoint": collector.endpoint, ...shareGroupBounds }),
     });
   const contexts = contextsOf(run, cluster, "c");
   const cases = selected(contexts, casesOf);
@@ -173,7 +175,7 @@ export function describeGatewayStops(run) {
 /** It kills every process, and with `--brief` only coordinators and gateways. */
 export function describeKafkaStreams(shapeName, { base, running }) {
   const dir = join(base, `${shapeName}-streams`);
-  const settings = Object.entries(streamsGroupBounds).flatMap(([key, value]) => ["-o", `${key}=${value}`]);
+  const settings = argumentsFor(streamsGroupBounds);
   const cluster =
     running ?? new LocalCluster(shapes[shapeName], { dir: join(dir, "data"), ...portsAt(0), options: settings });
   const disturb = async () => {

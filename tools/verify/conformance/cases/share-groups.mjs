@@ -2,16 +2,29 @@
 // "retry-…" on their first delivery, and accepts the others. It prints "received" for each delivery, and "accepted"
 // with the jobs whose acceptance the cluster has confirmed.
 import { createAdmin, createConsumer, createProducer } from "@moldau/client";
-import { until } from "@moldau/e2e-support";
+import { holdsWithin } from "@moldau/e2e-support";
 import { assert, runTask, Skip } from "../harness.mjs";
 
 const PARTITIONS = 3;
 const MEMBERS = 2;
 /** The lowest value that brokers allow by default. Records of a lost session return after it at the latest. */
 const LOCK_MS = 15_000;
+/** The partition of a killed member has no consumer for this long. A new coordinator starts the timeout again. */
+const SESSION_MS = 15_000;
+/**
+ * The undelivered jobs that a partition may have during the kills. With `record_limit`, Java's consumer fetches from one
+ * broker at a time, and waits 500 ms at an idle one, so a backlog in a single partition shrinks by about 30 jobs a second.
+ */
+const BACKLOG_MAX = 200;
 const PATIENCE_MS = 120_000;
 
+/** The bounds of a cluster for these cases. With Kafka's defaults, replacing a killed member takes 45 s. */
+export const shareGroupBounds = { "group.share.min.session.timeout.ms": String(SESSION_MS) };
+
 const delay = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
+const secondsSince = (atMs) => Math.round((performance.now() - atMs) / 1000);
+const jobOf = (number) => `${number % 50 === 7 ? "bad" : number % 10 === 3 ? "retry" : "good"}-${number}`;
+const partitionOf = (job) => Number(job.split("-")[1]) % PARTITIONS;
 
 export function shareGroupCases(context) {
   if (context.client.shareMember === undefined) return [];
@@ -39,20 +52,21 @@ async function calm(queue) {
 /** Jobs arrive while a member and then each process of the cluster is killed. */
 async function underKills(queue, { cluster, options }) {
   if (options.bootstrap) throw new Skip("a cluster given with --bootstrap is not killed");
+  await queue.admin.alterConfigs({ type: "group", name: queue.name }, { "share.session.timeout.ms": `${SESSION_MS}` });
   const [victim] = Array.from({ length: MEMBERS + 1 }, () => queue.startMember());
   await queue.untilMembers(MEMBERS + 1);
   let isSending = true;
   const sending = (async () => {
-    while (isSending) await Promise.all([queue.send(10), delay(50)]);
+    while (isSending) await Promise.all([queue.send(10, { backlogMax: BACKLOG_MAX }), delay(50)]);
   })();
   sending.catch(() => undefined);
   const roles = cluster.shape.args.includes("--split") ? cluster.roles() : [undefined];
   try {
-    await queue.untilProgress();
+    await queue.untilProgress("the start");
     victim.crash();
     for (const role of roles) {
       await (role === undefined ? cluster.crash() : cluster.kill(role));
-      await queue.untilProgress(role);
+      await queue.untilProgress(`kill -9 of ${role ?? "the cluster"}`);
     }
   } finally {
     isSending = false;
@@ -73,12 +87,24 @@ async function withQueue(context, name, run) {
   }
 }
 
+function describePartition({ partition, startOffset, lag, waiting, running, deadLettersPending, error }, members) {
+  const assigned = members.filter(({ assignment }) =>
+    assignment.some(({ partitions }) => partitions.includes(partition)),
+  );
+  const figures = { startOffset, lag, waiting, running, deadLettersPending, members: assigned.length };
+  return `partition ${partition}: ${error?.message ?? JSON.stringify(figures)}`;
+}
+
 /** A topic, a share group of the same name, its dead-letter topic, and what the members have reported. */
 class Queue {
   jobs = [];
   /** Delivery counts by job. */
   deliveries = new Map();
   accepted = new Set();
+  #nextNumber = 0;
+  /** By partition: the jobs that no member has received yet. */
+  #undelivered = Array.from({ length: PARTITIONS }, () => new Set());
+  #lastDeliveryMs = performance.now();
   #acceptedTwice = [];
   #problems = [];
   #members = new Set();
@@ -112,28 +138,33 @@ class Queue {
     const { client, cluster, name } = this;
     const command = () => client.shareMember([cluster.bootstrap, name, name]);
     const task = runTask({ command }, { op: "share member", timeoutMs: 900_000 }, (event) => this.#note(event));
-    task.finished.catch((error) => this.#members.has(task) && this.#problems.push(error.message));
+    task.finished.catch((error) => this.#members.has(task) && this.#note({ error: error.message }));
     this.#members.add(task);
     return { crash: () => this.#members.delete(task) && task.crash() };
   }
 
   #note({ event, job, deliveryCount, jobs, error }) {
-    if (event === "received") this.deliveries.set(job, [...(this.deliveries.get(job) ?? []), deliveryCount]);
-    if (error !== undefined) this.#problems.push(error);
+    if (event === "received") {
+      this.deliveries.set(job, [...(this.deliveries.get(job) ?? []), deliveryCount]);
+      this.#undelivered[partitionOf(job)].delete(job);
+      this.#lastDeliveryMs = performance.now();
+    }
+    if (error !== undefined) this.#problems.push({ text: error, atMs: performance.now() });
     for (const each of event === "accepted" ? jobs : []) {
       if (this.accepted.has(each)) this.#acceptedTwice.push(each);
       this.accepted.add(each);
     }
   }
 
-  async send(count) {
-    const records = Array.from({ length: count }, (_, i) => {
-      const number = this.jobs.length + i;
-      const value = `${number % 50 === 7 ? "bad" : number % 10 === 3 ? "retry" : "good"}-${number}`;
-      return { topic: this.name, partition: number % PARTITIONS, value };
-    });
-    await Promise.all(records.map((record) => this.producer.send(record)));
-    this.jobs.push(...records.map(({ value }) => value));
+  /** Sends the next jobs, except those whose partition has `backlogMax` undelivered ones. */
+  async send(count, { backlogMax = Infinity } = {}) {
+    const next = Array.from({ length: count }, () => jobOf(this.#nextNumber++));
+    const jobs = next.filter((job) => this.#undelivered[partitionOf(job)].size < backlogMax);
+    for (const job of jobs) this.#undelivered[partitionOf(job)].add(job);
+    await Promise.all(
+      jobs.map((job) => this.producer.send({ topic: this.name, partition: partitionOf(job), value: job })),
+    );
+    this.jobs.push(...jobs);
   }
 
   untilMembers(count) {
@@ -143,16 +174,32 @@ class Queue {
     });
   }
 
-  /** Waits until a job that is sent from now on has been accepted. */
-  untilProgress(after = "the start") {
+  /** Waits until each partition has an accepted job that was sent from now on. */
+  untilProgress(after) {
     const from = this.jobs.length;
-    const isAccepted = () => this.jobs.slice(from).some((job) => this.accepted.has(job));
-    return until(() => `a job is accepted after ${after} (${this.#state()})`, isAccepted, { timeoutMs: PATIENCE_MS });
+    return this.#poll(`a job of each partition is accepted after ${after}`, () => {
+      const accepted = this.jobs.slice(from).filter((job) => this.accepted.has(job));
+      return new Set(accepted.map(partitionOf)).size === PARTITIONS;
+    });
   }
 
-  #state() {
+  /** Distinguishes slow progress from a stalled partition, and from a partition without a member. */
+  async #describe() {
+    const { admin, name } = this;
     const counts = `${this.jobs.length} sent, ${this.deliveries.size} delivered, ${this.accepted.size} accepted`;
-    return [counts, ...this.#problems.slice(-2)].join("; ");
+    const partitions = await Promise.all([
+      admin.describeShareGroupOffsets(name),
+      admin.describeShareGroups([name]),
+    ]).then(
+      ([offsets, [{ members }]]) => offsets.map((each) => describePartition(each, members)),
+      (error) => [`the group cannot be described: ${error.message}`],
+    );
+    return [
+      `${counts}; the last delivery was ${secondsSince(this.#lastDeliveryMs)} s ago`,
+      `undelivered by partition: ${this.#undelivered.map(({ size }) => size).join(", ")}`,
+      ...partitions,
+      ...this.#problems.slice(-2).map(({ text, atMs }) => `a member reported ${secondsSince(atMs)} s ago: ${text}`),
+    ].join("\n");
   }
 
   /** Waits for a lag of 0, stops the members, and checks what must hold under any fault. Returns the dead letters. */
@@ -195,7 +242,8 @@ class Queue {
   }
 
   async #poll(what, isDone) {
-    await until(() => `${what} (${this.#state()})`, isDone, { timeoutMs: PATIENCE_MS, intervalMs: 200 });
+    if (await holdsWithin(isDone, PATIENCE_MS, 200)) return;
+    throw new Error(`timed out waiting until ${what}\n${await this.#describe()}`);
   }
 
   async close() {
