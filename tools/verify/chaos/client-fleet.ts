@@ -24,6 +24,7 @@ export interface FleetOptions {
   /** How often members of groups commit; by default once a second. */
   commitEveryMs?: number;
   librdkafkaSettings?: ClientTask["librdkafkaSettings"];
+  flushesBeforeOffsets?: ClientTask["flushesBeforeOffsets"];
   transactions: boolean;
   say(line: string): void;
 }
@@ -238,6 +239,7 @@ export class ClientFleet {
       group: client.kind === "next-group-consumer" ? `${options.group}-next` : options.group,
       commitEveryMs: options.commitEveryMs ?? 1_000,
       librdkafkaSettings: options.librdkafkaSettings ?? {},
+      flushesBeforeOffsets: options.flushesBeforeOffsets ?? false,
       transactions: options.transactions,
       fencesDirectory: this.fencesDirectory,
     };

@@ -45,6 +45,11 @@ export interface ClientTask {
   commitEveryMs: number;
   /** Settings for clients of librdkafka, beside those of their kind. */
   librdkafkaSettings: Readonly<Record<string, number>>;
+  /**
+   * librdkafka fails a transaction, and discards its queued records, if the group's coordinator leaves the metadata while
+   * it sends the offsets. A run that expects every record to be acknowledged has them flushed before.
+   */
+  flushesBeforeOffsets: boolean;
   /** Some records belong to transactions: the final reader also reads with read_committed. */
   transactions: boolean;
   /** Transactional producers register here once initialised, so that the next one with the same id knows which it fenced. */

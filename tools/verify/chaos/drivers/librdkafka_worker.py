@@ -399,6 +399,8 @@ def transformer():
             record_polls(messages, reading, positions, invoke_ms, transaction=transactions.transaction)
             for _ in messages:
                 transactions.send(target["name"], random.randrange(target["partitions"]))
+            if task["flushesBeforeOffsets"]:
+                transactions.client.flush(15)
             metadata = client.consumer_group_metadata()
             ends = {(message.topic(), message.partition()): message.offset() + 1 for message in messages}
             commits = [

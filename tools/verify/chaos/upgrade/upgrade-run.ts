@@ -116,6 +116,7 @@ function startClients(run: Run, from: string, originMs: number): ClientFleet {
     rate: options.rate,
     group: "upgrade",
     librdkafkaSettings: reorderingRelease.test(from) ? { "max.in.flight": 1 } : {},
+    flushesBeforeOffsets: true,
     transactions,
     say,
   });
