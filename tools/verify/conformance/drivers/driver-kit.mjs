@@ -129,6 +129,8 @@ export class MemberLog {
     writeFileSync(task.out, "");
     // Records are written in batches, other events at once.
     setInterval(() => this.#flush(), 100).unref();
+    // A client may deliver and commit records while it closes, so no other member reads them.
+    process.on("exit", () => this.#flush());
   }
 
   #flush() {
