@@ -1,3 +1,4 @@
+import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -13,11 +14,13 @@ import {
   type RunningHost,
   startHost,
 } from "@moldau/host";
+import { ApiKey } from "@moldau/protocol";
 import { brokerRole } from "@moldau/roles-broker";
 import { controllerRole } from "@moldau/roles-controller";
 import { coordinatorRole } from "@moldau/roles-coordinator";
 import { createGatewayRole } from "@moldau/roles-gateway";
 import { createTestTelemetry } from "@moldau/telemetry";
+import { RawConnection } from "./testing/raw-connection";
 
 const roles = [controllerRole, brokerRole, coordinatorRole, createGatewayRole()];
 const dataDir = mkdtempSync(join(tmpdir(), "moldau-gateways-"));
@@ -122,6 +125,38 @@ it("clients see only brokers, administrators all nodes, and an idle producer out
   const ofCoordinator = await admin.describeConfigs({ type: "broker", name: "101" });
   expect(ofCoordinator.find(({ name }) => name === "process.roles")?.value).toBe("coordinator");
   await Promise.all([admin.close(), producer.close()]);
+}, 60_000);
+
+it("a gateway that stops delays the handshake of librdkafka at a listener with SASL too", async () => {
+  const sasl = Object.entries({
+    "listener.security.protocol.map": "PLAINTEXT:SASL_PLAINTEXT",
+    "sasl.enabled.mechanisms": "PLAIN",
+    "listener.name.plaintext.plain.sasl.jaas.config":
+      'org.apache.kafka.common.security.plain.PlainLoginModule required user_alice="secret";',
+  });
+  const plans = (await plan({ brokers: 1, gateways: 2 })).map((each) =>
+    each.roles.includes("gateway") ? { ...each, config: new Map([...each.config, ...sasl]) } : each,
+  );
+  await start(plans.filter(({ nodeId }) => nodeId !== 301));
+  const { host } = await start(plans.filter(({ nodeId }) => nodeId === 301));
+  const { hostname, port } = new URL(`kafka://${host.kafkaAddresses()[0]}`);
+  const software = { clientSoftwareName: "librdkafka", clientSoftwareVersion: "2.12.0" };
+  const first = new RawConnection(hostname, Number(port));
+  await first.send(ApiKey.ApiVersions, 3, software);
+  await first.send(ApiKey.SaslHandshake, 1, { mechanism: "PLAIN" });
+  const authenticated = await first.send(ApiKey.SaslAuthenticate, 1, { authBytes: Buffer.from("\0alice\0secret") });
+  expect(authenticated).toMatchObject({ errorCode: 0 });
+
+  hosts.delete(host);
+  const stopping = host.stop();
+  await once(first.socket, "close");
+  const second = new RawConnection(hostname, Number(port));
+  const sentMs = performance.now();
+  await second.send(ApiKey.ApiVersions, 3, software);
+  // The client opens a further connection after a second without one.
+  expect(performance.now() - sentMs).toBeGreaterThan(1_000);
+  second.socket.destroy();
+  await stopping;
 }, 60_000);
 
 it("a gateway that joins takes clients over, and gives them back when it stops, without an error for them", async () => {

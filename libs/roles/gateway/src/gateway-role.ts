@@ -160,7 +160,7 @@ async function startGateway(context: RoleContext, options: GatewayOptions): Prom
   async function admit(frame: Uint8Array, connection: Connection<Session>, memory: ExchangeMemory) {
     try {
       if (!gate.isOpen) await gate.wait(connection.signal);
-      if (!authenticator.admits(connection.data, frame)) return await authenticator.receive(frame, connection);
+      if (!authenticator.admits(connection.data, frame)) return await authenticate(frame, connection);
       const decided = tenants.admit(connection);
       if (decided !== undefined) await decided;
     } catch (error) {
@@ -168,6 +168,15 @@ async function startGateway(context: RoleContext, options: GatewayOptions): Prom
       throw error;
     }
     return serve(frame, connection, memory);
+  }
+
+  /** With SASL, the authenticator responds to ApiVersions, so `Redirects.serve` does not see the handshake. */
+  async function authenticate(frame: Uint8Array, connection: Connection<Session>): Promise<ResponseFrame> {
+    const { client, listener } = connection.data;
+    const wasNamed = client.softwareName !== undefined;
+    const response = await authenticator.receive(frame, connection);
+    if (!wasNamed) await gateway.redirects?.holdHandshake({ client, clientId: null, listener, channel: connection });
+    return response;
   }
 
   function serve(frame: Uint8Array, connection: Connection<Session>, memory: ExchangeMemory): Promise<ResponseFrame> {

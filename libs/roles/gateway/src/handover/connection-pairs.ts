@@ -1,41 +1,60 @@
+import { timerMs } from "@moldau/base";
 import type { Call } from "../requests/call";
 
-/** librdkafka tries a further address every second while it has no connection. */
+/**
+ * Longer than the second between librdkafka's checks. A check tries a further address if the client has no connection. It
+ * also requests metadata if the client has dropped its brokers and returned to the bootstrap address (seen with 2.16).
+ */
 const HOLD_MS = 1_200;
-/** Time for the client to finish both handshakes, or to send a request. */
+/** Time for the client to finish a handshake, or to request metadata. */
 const REACTION_MS = 200;
+
+export type Handshake = Pick<Call, "clientId" | "client" | "channel">;
 
 /**
  * An idle librdkafka requests metadata when it loses a connection, but only if it has another one at that moment; it
- * does not when it connects. So a stopping gateway delays the handshake of a new connection until the same client opens
- * a second one, completes both, and closes the first. Source: rd_kafka_broker_fail, rd_kafka_connect_any.
+ * does not when it connects. So a stopping gateway delays the handshake of a new connection until the client has opened
+ * a second one, and closes the first when both are complete. Source: rd_kafka_broker_fail, rd_kafka_connect_any.
+ *
+ * A gateway cannot tell which connections belong to one client, since the processes of a host often share a client id.
+ * It therefore treats each connection by itself: the handshake waits until a second connection must have been opened, and
+ * the connection stays open until the second handshake, which waits as long, must be complete. A client that has the new
+ * addresses closes its other connections. Any other client connects again, which starts a further attempt.
  */
 export class ConnectionPairs {
   private readonly held = new Map<string, () => void>();
-  private closing = 0;
 
-  /** Whether a client has yet to lose the first of its two connections, and to react. */
-  get isBusy(): boolean {
-    return this.held.size + this.closing > 0;
+  /** Resolves when the response to this ApiVersions request may be sent. Closes the connection later. */
+  async hold({ channel }: Handshake): Promise<void> {
+    await new Promise((resolve) => setTimeout(resolve, HOLD_MS));
+    closeAfter(channel, HOLD_MS + REACTION_MS);
   }
 
-  /** Resolves when the response to this ApiVersions request may be sent. */
-  async hold({ clientId, client, channel }: Pick<Call, "clientId" | "client" | "channel">): Promise<void> {
+  /**
+   * Like `hold`, but assumes that two handshakes with the same address and client id are a pair, and completes them at
+   * once. A busy client reopens its connections together, so it does not wait. A wrong guess wastes the attempt.
+   */
+  async holdUntilSecond({ clientId, client, channel }: Handshake): Promise<void> {
     const key = `${client.address} ${clientId}`;
     const releaseFirst = this.held.get(key);
-    if (releaseFirst !== undefined) return releaseFirst();
-    const isPaired = await new Promise<boolean>((resolve) => {
-      const end = (paired: boolean) => {
+    releaseFirst?.();
+    const isFirstOfPair = releaseFirst === undefined && (await this.findsSecond(key));
+    closeAfter(channel, isFirstOfPair ? HOLD_MS : HOLD_MS + REACTION_MS);
+  }
+
+  private findsSecond(key: string): Promise<boolean> {
+    return new Promise((resolve) => {
+      const end = (isFound: boolean) => {
         clearTimeout(timer);
         this.held.delete(key);
-        resolve(paired);
+        resolve(isFound);
       };
       const timer = setTimeout(() => end(false), HOLD_MS);
       this.held.set(key, () => end(true));
     });
-    if (!isPaired) return;
-    this.closing++;
-    setTimeout(() => channel.leave?.("the gateway is stopping"), REACTION_MS).unref();
-    setTimeout(() => this.closing--, 2 * REACTION_MS).unref();
   }
+}
+
+function closeAfter(channel: Handshake["channel"], delayMs: number): void {
+  setTimeout(() => channel.leave?.("the gateway is stopping"), timerMs(delayMs)).unref();
 }

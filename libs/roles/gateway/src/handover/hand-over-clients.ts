@@ -1,7 +1,7 @@
 import type { Clock } from "@moldau/base";
 import type { Connection } from "@moldau/net";
 import type { ClientInformation } from "../requests/call";
-import { keepsAddresses } from "./client-families";
+import { isLibrdkafka, keepsAddresses } from "./client-families";
 import { dismissClients } from "./dismiss-clients";
 import type { Redirects } from "./redirects";
 
@@ -25,7 +25,8 @@ export interface HandoverOptions {
  *
  * 1. Connections are closed between two requests. Most clients then request metadata, also idle ones. Clients that keep
  *    addresses get errors instead.
- * 2. All clients that are still here get errors, and their connections are closed once more.
+ * 2. All clients that are still here get errors, and their connections are closed once more. Those of librdkafka
+ *    are closed by `ConnectionPairs`, until the client stops coming back.
  * 3. Group members that keep addresses stay connected until a heartbeat has sent them to another gateway. A client
  *    that got an error has time for its next attempt, which may come after a backoff of a second.
  *
@@ -57,13 +58,14 @@ async function redirectClients(options: HandoverOptions): Promise<void> {
   };
   const expectsMembers = () =>
     redirects.expectsLostMember || connections((client) => redirects.isOfMember(client)).length > 0;
+  const isPairing = () => connections(isLibrdkafka).length > 0;
 
   if (connections(() => true).length === 0 && !expectsMembers()) return;
   const startMs = clock.monotonicMs();
   redirects.enter("some", listeners);
   await dismiss((client) => !keepsAddresses(client));
-  await waitWhile(() => redirects.isPairing && clock.monotonicMs() < startMs + clientsMs);
+  await waitWhile(() => isPairing() && clock.monotonicMs() < startMs + clientsMs / 2);
   redirects.enter("all", listeners);
-  await dismiss((client) => !redirects.isOfMember(client));
-  await waitWhile(() => expectsMembers() || clock.monotonicMs() < redirects.rejectedMs + clientsMs / 2);
+  await dismiss((client) => !redirects.isOfMember(client) && !isLibrdkafka(client));
+  await waitWhile(() => expectsMembers() || isPairing() || clock.monotonicMs() < redirects.rejectedMs + clientsMs / 2);
 }

@@ -2,7 +2,7 @@ import { type Clock } from "@moldau/base";
 import { ApiKey } from "@moldau/protocol";
 import type { ResponseFrame, Call, ClientInformation } from "../requests/call";
 import { isLibrdkafka, keepsAddresses } from "./client-families";
-import { ConnectionPairs } from "./connection-pairs";
+import { ConnectionPairs, type Handshake } from "./connection-pairs";
 import { redirectFetch, redirectHeartbeat, redirectJoinGroup, redirectProduce } from "./redirect-responses";
 
 /** By default kafkajs sends a heartbeat after the first fetch (5 s) that ends 3 s or more after the last heartbeat. */
@@ -35,7 +35,7 @@ export class Redirects {
   private readonly members = new Set<ClientInformation>();
   private readonly pairs = new ConnectionPairs();
   private lostMemberMs = -Infinity;
-  /** When a request was last rejected or delayed. */
+  /** When a client was last given a reason to connect again, or to repeat a request. */
   rejectedMs = -Infinity;
 
   constructor(private readonly clock: Pick<Clock, "monotonicMs">) {}
@@ -97,6 +97,8 @@ export class Redirects {
    */
   disconnected(client: ClientInformation): void {
     this.fetches.delete(client);
+    // An idle librdkafka connects again at its next check, up to a second later.
+    if (this.stage !== "none" && isLibrdkafka(client)) this.rejectedMs = this.clock.monotonicMs();
     if (this.members.delete(client) && this.stage === "none") this.lostMemberMs = this.clock.monotonicMs();
   }
 
@@ -105,9 +107,10 @@ export class Redirects {
     return this.clock.monotonicMs() < this.lostMemberMs + HEARTBEAT_GAP_MS;
   }
 
-  /** Whether the handshake of a connection is being delayed; see `ConnectionPairs`. */
-  get isPairing(): boolean {
-    return this.pairs.isBusy;
+  /** Resolves when the response to ApiVersions may be sent; see `ConnectionPairs`. The client's name must have been read. */
+  async holdHandshake(handshake: Handshake & Pick<Call, "listener">): Promise<void> {
+    if (!this.listeners.has(handshake.listener) || !isLibrdkafka(handshake.client)) return;
+    await (this.stage === "some" ? this.pairs.holdUntilSecond(handshake) : this.pairs.hold(handshake));
   }
 
   private rejectsRecords({ listener, client, startedMs }: Call): boolean {
@@ -124,9 +127,7 @@ export class Redirects {
   /** The client's name is known only after the handler has run. */
   private async inPairs(call: Call, handled: Promise<ResponseFrame> | ResponseFrame): Promise<ResponseFrame> {
     const response = await handled;
-    if (!isLibrdkafka(call.client)) return response;
-    this.rejectedMs = this.clock.monotonicMs();
-    await this.pairs.hold(call);
+    await this.holdHandshake(call);
     return response;
   }
 
