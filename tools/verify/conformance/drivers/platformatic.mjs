@@ -12,6 +12,7 @@ import {
   inRequests,
   login,
   records,
+  stopped,
   streamRecords,
   task,
 } from "./driver-kit.mjs";
@@ -71,40 +72,66 @@ async function consumeWith(group, commit) {
   return { count: collected.count, why };
 }
 
+/**
+ * Commits processed records, one request at a time. With the classic protocol, the client joins the group again for each commit
+ * that fails in a rebalance. Its automatic commits overlap, so they can keep causing each other's next rebalance.
+ */
+async function commitUntilStopped(uncommitted) {
+  while (!stopped()) {
+    await new Promise((resolve) => setTimeout(resolve, 200));
+    for (const [partition, message] of uncommitted) {
+      uncommitted.delete(partition);
+      await message.commit().catch((error) => emit({ event: "retry", error: String(error.message) }));
+    }
+  }
+}
+
 async function member() {
   const log = new MemberLog();
+  const isClassic = task.protocol !== "consumer";
+  /** The last processed record of each partition. A commit during a rebalance would carry the old generation, so none is kept then. */
+  const uncommitted = new Map();
+  let isJoining = false;
   const classic = { sessionTimeout: 10_000, rebalanceTimeout: 10_000, heartbeatInterval: 500 };
   const consumer = new Consumer({
     ...shared,
     groupId: task.group,
     maxWaitTime: 500,
-    ...(task.protocol === "consumer" ? { groupProtocol: "consumer" } : classic),
+    ...(isClassic ? classic : { groupProtocol: "consumer" }),
     ...(task.instanceId ? { groupInstanceId: task.instanceId } : {}),
   });
   const mine = () => (consumer.assignments ?? []).find(({ topic }) => topic === task.topic)?.partitions ?? [];
-  if (task.protocol === "consumer") {
-    // It has no event for assignment changes with this protocol.
-    consumer.on("consumer:heartbeat:end", () => log.now(mine()));
-  } else {
-    consumer.on("consumer:group:rebalance", () => log.revoked());
+  if (isClassic) {
+    const revoke = () => {
+      isJoining = true;
+      uncommitted.clear();
+      log.revoked();
+    };
+    consumer.on("consumer:group:rebalance", revoke);
     // After a commit with an old generation, it joins again without that event.
-    consumer.on("client:performWithRetry", (operation) => operation === "joinGroup" && log.revoked());
+    consumer.on("client:performWithRetry", (operation) => operation === "joinGroup" && revoke());
     consumer.on("consumer:group:join", () => {
+      isJoining = false;
       log.revoked();
       log.assigned(mine());
     });
+  } else {
+    // It has no event for assignment changes with this protocol.
+    consumer.on("consumer:heartbeat:end", () => log.now(mine()));
   }
   const stream = await consumer.consume({
     topics: [task.topic],
     mode: MessagesStreamModes.COMMITTED,
     fallbackMode: "earliest",
-    autocommit: 200,
+    autocommit: isClassic ? false : 200,
   });
-  stream.on("data", ({ partition, offset, value }) => log.record(partition, offset, value));
+  stream.on("data", (message) => {
+    log.record(message.partition, message.offset, message.value);
+    if (isClassic && !isJoining) uncommitted.set(message.partition, message);
+  });
   stream.on("error", (error) => emit({ event: "retry", error: String(error.message) }));
-  await log.untilStopped();
-  await new Promise((resolve) => setTimeout(resolve, 600));
   // A commit that meets a rebalance has to join the group again, which a closing consumer rejects with "Client is closed".
+  await Promise.all([log.untilStopped(), isClassic && commitUntilStopped(uncommitted)]);
   await stream.close();
   await consumer.close();
   return {};
