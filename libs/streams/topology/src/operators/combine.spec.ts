@@ -63,6 +63,13 @@ it("changes neither a result, nor its timestamp, nor which records are late", ()
   );
 });
 
+it("keeps a record at the end of its grace period apart from a session that has left the store", () => {
+  const windows = SessionWindows.of({ inactivityGapMs: 2, graceMs: 1 });
+  const inputs = [30, 33, 32].map((timestampMs) => ({ key: "a", timestampMs, commits: false }));
+  for (const combines of [false, true])
+    expect(finalCounts(windows, inputs, combines).results).toEqual(["a 30-30=1@30", "a 32-33=2@33"]);
+});
+
 it("sends one record for each key and window", () => {
   const inputs = Array.from({ length: 200 }, (_, timestampMs) => ({ key: "a", timestampMs, commits: false }));
   expect(finalCounts(TimeWindows.of({ sizeMs: 100, graceMs: 0 }), inputs, true)).toEqual({

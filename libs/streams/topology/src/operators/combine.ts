@@ -43,7 +43,11 @@ function greatestCommonDivisor(a: number, b: number): number {
 function slicingOf(windows: TimeWindows | SessionWindows | undefined): Slicing {
   if (!windows) return { sliceMs: Infinity, deadlineOf: () => Infinity };
   const { graceMs } = windows;
-  if (windows.kind === "session") return { sliceMs: windows.inactivityGapMs, deadlineOf: (timeMs) => timeMs + graceMs };
+  if (windows.kind === "session") {
+    // As in Kafka, a session leaves the store one millisecond before the last record that could extend it is late.
+    const waitMs = Math.max(0, graceMs - 1);
+    return { sliceMs: windows.inactivityGapMs, deadlineOf: (timeMs) => timeMs + waitMs };
+  }
   const { sizeMs, advanceMs } = windows;
   return {
     sliceMs: greatestCommonDivisor(sizeMs, advanceMs),
