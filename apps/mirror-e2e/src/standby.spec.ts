@@ -214,3 +214,20 @@ test("a revoked permission and a removed setting return neither with the mirror 
     expect.objectContaining({ name: "segment.jitter.ms", value: "0" }),
   );
 });
+
+test("a topic that was created after a takeover follows the source once that has taken it over", async () => {
+  await mirrored("back");
+  await target.failOver("back");
+  await target.cluster.createTopics({ "back-new": { records: ["first"] } });
+  await source.mirror("back", target, { isFailback: true });
+  await source.untilCopied("back", target, 2);
+  await source.failOver("back");
+  await send(target, "back-new", "stranded");
+  await send(source, "back-new", "second");
+  for (const site of [source, target]) await site.cluster.createTopics({ "back-own": { records: ["own"] } });
+
+  await target.admin.mirror({ action: "standby", name: "back" });
+  await eventually(async () => expect(await target.read("back-new")).toEqual(await source.read("back-new")));
+  expect(await target.read("back-new.unmirrored-1")).toEqual(["1:stranded"]);
+  await target.untilStatus("back", ({ notes }) => notes.some(({ message }) => message.includes("its own: back-own.")));
+});

@@ -48,7 +48,7 @@ export type MirrorTopicChange =
   | { readonly kind: "add-topic"; readonly topic: SourceTopic; readonly replaces?: Uuid }
   /** Adds partitions, and applies the settings that have changed at the source. */
   | { readonly kind: "follow-topic"; readonly topicId: Uuid; readonly topic: SourceTopic }
-  /** A local topic rejects writes from now on. `isUnrelated`: the source's topic has only the same name. */
+  /** A local topic rejects writes from now on. `isUnrelated`: outside a failback; the two topics may share no record. */
   | {
       readonly kind: "freeze-topic";
       readonly topicId: Uuid;

@@ -131,11 +131,7 @@ export class TopicFollower {
       await this.#save(topic, atSource, await handovers());
     } else if (topic.name === mirror.options.schemaTopic && (await mayReplaceSchemaTopic(local, topic.name))) {
       await local.change(name, { kind: "add-topic", topic: atSource, replaces: topic.id });
-    } else if (
-      mirrored === undefined &&
-      copiesServices(mirror.options) &&
-      idleServiceTopics(local.image).has(topic.name)
-    ) {
+    } else if (mirrored === undefined && (await this.#givesWay(topic, handovers))) {
       await local.change(name, {
         kind: "freeze-topic",
         topicId: topic.id,
@@ -144,6 +140,14 @@ export class TopicFollower {
       });
     } else return false;
     return true;
+  }
+
+  /** Whether a topic that no mirror has created becomes a copy of the source's topic of the same name. */
+  async #givesWay({ id, name }: TopicImage, handovers: Outcome["handovers"]): Promise<boolean> {
+    const { local, mirror } = this.session;
+    if (copiesServices(mirror.options) && idleServiceTopics(local.image).has(name)) return true;
+    // It was created here after a takeover, and the source has taken it over in its failback.
+    return mirror.returnedMs !== undefined && (await handovers().catch(unlessDenied))?.has(id) === true;
   }
 
   async #save(topic: TopicImage, atSource: SourceTopic, all: ReadonlyMap<Uuid, MirrorHandover[]>): Promise<void> {
