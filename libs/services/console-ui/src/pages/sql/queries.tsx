@@ -10,7 +10,7 @@ import { count, perSecond } from "../../text/units";
 import { Sql } from "./editor";
 
 /** In pixels. */
-const BOX = { width: 180, height: 62 };
+const BOX = { width: 160, height: 62 };
 
 const columns: Column<QueryRow>[] = [
   {
