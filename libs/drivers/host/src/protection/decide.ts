@@ -50,7 +50,8 @@ export function decideProtection(config: ConfigReader, { hasEarlierData }: { has
   if (exposed.length === 0 || !roles.some((role) => role === "controller" || role === "broker")) {
     return open("without a certificate this process follows the cluster that it connects to");
   }
-  if (hasEarlierData()) return open("this node's data comes from a release without node certificates");
+  if (hasEarlierData())
+    return open("this node's data comes from a release without node certificates, or was formatted or imported");
   throw new ConfigError(refusal(config, exposed, roles));
 }
 

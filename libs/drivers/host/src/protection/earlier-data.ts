@@ -6,6 +6,8 @@
 //
 // - A new node is marked before it writes any data, so a start that is interrupted cannot make it exempt.
 // - A node with earlier data is marked once it has started with certificates. Until then, it stays exempt.
+// - `moldau kafka-storage format` and `moldau import` write no marker, so their directories count as earlier data too.
+//   Released versions start such a node, and a script may rely on that.
 // - A marker is never removed. One suffices, but each directory gets one, so that the loss of a disk changes nothing.
 import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
