@@ -155,15 +155,25 @@ export function describeSecured(shapeName, run) {
   });
 }
 
-/** With one broker, a client has a single address; with three, it may lose only some of them. */
+/**
+ * With one broker, a client has a single address; with three, it may lose only some of them. A gateway that shares its
+ * process has less time to move its clients.
+ */
+const gatewayStopClusters = [
+  { title: "1 broker", brokers: 1 },
+  { title: "3 brokers", brokers: 3 },
+  { title: "a coordinator in each gateway's process", brokers: 1, isCombined: true },
+];
+
 export function describeGatewayStops(run) {
   const present = run.present.filter(
     ({ name, onlyOwnCases }) => !onlyOwnCases && (!options.brief || briefGatewayStops.has(name)),
   );
   if (present.length === 0 || !isWanted(gatewayStopCase)) return;
-  for (const brokers of options.brief ? [1] : [1, 3]) {
-    const cluster = new SeparateNodes({ dir: join(run.base, `gateway-stop-${brokers}`), ...portsAt(600), brokers });
-    describe(brokers === 1 ? "1 broker" : `${brokers} brokers`, () => {
+  const clusters = options.brief ? gatewayStopClusters.slice(0, 1) : gatewayStopClusters;
+  for (const [i, { title, ...nodes }] of clusters.entries()) {
+    const cluster = new SeparateNodes({ dir: join(run.base, `gateway-stop-${i}`), ...portsAt(600), ...nodes });
+    describe(title, () => {
       beforeAll(() => cluster.start());
       afterAll(() => cluster.kill());
       for (const context of contextsOf({ ...run, present }, cluster, "g"))

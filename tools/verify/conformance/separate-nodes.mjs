@@ -10,8 +10,9 @@ const COORDINATOR_ID = 4;
 export class SeparateNodes {
   #programs = new Map();
 
-  constructor({ dir, port, brokers }) {
-    Object.assign(this, { dir, port, brokers, shape: { replicationFactor: brokers } });
+  /** With `isCombined`, each gateway shares its process with a further coordinator. */
+  constructor({ dir, port, brokers, isCombined = false }) {
+    Object.assign(this, { dir, port, brokers, isCombined, shape: { replicationFactor: brokers } });
   }
 
   async start() {
@@ -37,11 +38,18 @@ export class SeparateNodes {
   }
 
   startGateway(id) {
-    return this.#start(id, "gateway", {
+    const keys = {
       listeners: `PLAINTEXT://${this.addressOf(id)}`,
       "moldau.advertise": "ports",
       "offsets.topic.replication.factor": this.brokers,
       "offsets.topic.num.partitions": 2,
+    };
+    if (!this.isCombined) return this.#start(id, "gateway", keys);
+    return this.#start(id, "coordinator,gateway", {
+      ...keys,
+      listeners: `${keys.listeners},RPC://${this.addressOf(id + 9)}`,
+      // The default, the node id, would put the coordinator's port into the range of the other gateway.
+      "moldau.node.port.offset": COORDINATOR_ID + id / 10,
     });
   }
 
