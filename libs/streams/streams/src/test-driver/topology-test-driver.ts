@@ -36,8 +36,8 @@ export interface TestDriverOptions {
   /** As the option of an application. There is no limit by default, so that a test can close windows with any timestamp. */
   readonly futureMsMax?: number;
   /**
-   * For comparisons with Java's driver. It keeps two of its faults: the aggregate of a suppressed table subtracts values that it never
-   * received, and an expired session that a late record extends is not deleted.
+   * For comparisons with Java's driver. It keeps three of its faults: the aggregate of a suppressed table subtracts values that it never
+   * received, an expired session that a late record extends is not deleted, and a late record extends a session after its final result.
    */
   readonly retractsAsJava?: boolean;
   /** Receives the records that are too late. */

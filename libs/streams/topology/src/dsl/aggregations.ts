@@ -56,6 +56,7 @@ interface Shape {
   readonly store: StoreDefinition<TableStore>;
   readonly key: AnySerde;
   readonly graceMs: number | undefined;
+  readonly makeFinal?: () => void;
   operator(aggregator: Aggregator, input: number): Operator;
 }
 
@@ -88,12 +89,14 @@ function shapeOf(
   if (windows.kind === "session") {
     const graceMs = windows.inactivityGapMs + windows.graceMs;
     const store = sessionStore(typed, { retentionMs: retentionOf(options, graceMs), isIndexed: emitsOnClose });
+    const results = { areFinal: emitsOnClose };
     return {
       store,
       key: sessionWindowedSerde(serdes.key),
       graceMs,
+      makeFinal: () => (results.areFinal = true),
       operator: (aggregator, input) =>
-        sessionAggregate({ aggregator, input, store, ...shared }, windows, aggregation.merger!),
+        sessionAggregate({ aggregator, input, store, results, ...shared }, windows, aggregation.merger!),
     };
   }
   const sizeMs = windows.kind === "time" ? windows.sizeMs : windows.timeDifferenceMs;
@@ -136,7 +139,7 @@ export function aggregateStreams(aggregation: StreamAggregation, options: AnyMat
   const { stepName } = options;
   const serdes = requireSerdes(storeName, options, { key: first.key, value: aggregation.value });
   const oldValues = { areSent: false };
-  const { store, key, graceMs, operator } = shapeOf(aggregation, options, serdes, oldValues);
+  const { store, key, graceMs, makeFinal, operator } = shapeOf(aggregation, options, serdes, oldValues);
   const isCogroup = kind === "COGROUPKSTREAM-AGGREGATE";
   const singleName = isCogroup ? undefined : graph.name(kind, stepName);
   const flows = inputs.map(({ grouping: { flow }, grouping }) =>
@@ -156,6 +159,7 @@ export function aggregateStreams(aggregation: StreamAggregation, options: AnyMat
         holdsResults: windowing.emitsOnClose,
         heldFromMs: (timeMs) => openFromMs(windowing, timeMs),
         includesEnd: windowing.windows.kind !== "time",
+        makeFinal,
       },
     }),
   );

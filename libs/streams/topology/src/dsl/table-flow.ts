@@ -150,6 +150,7 @@ export function suppressTable(parent: TableFlow, options: UntilWindowCloses | Un
   parent.sendOldValues(true);
   const waitMs = isFinal ? parent.graceMs! : integerAtLeast(0, "timeLimitMs", options.timeLimitMs);
   const windows = isFinal ? windowsAt(parent.node) : [];
+  for (const { makeFinal } of windows) makeFinal?.();
   const heldFromMs = (timeMs: number): number =>
     windows.reduce(
       (lowestMs, each) => Math.min(lowestMs, each.heldFromMs!(timeMs - waitMs + each.graceMs!)),

@@ -31,6 +31,8 @@ export interface StepTime {
   readonly heldFromMs?: ((timeMs: number) => number) | undefined;
   /** Whether the end of one of its windows is part of that window. */
   readonly includesEnd?: boolean;
+  /** Declares that a later step emits the results of its closed windows as final, so that these must not change. */
+  readonly makeFinal?: (() => void) | undefined;
   readonly looksUp?: boolean;
   readonly joinsStreams?: boolean;
 }

@@ -7,8 +7,13 @@ import type { Aggregator } from "./aggregate";
 import { openWindows, type WindowedAggregation } from "./time-aggregate";
 import type { SessionWindows } from "./windows";
 
+interface SessionAggregation extends WindowedAggregation<SessionRecords> {
+  /** Whether this step or a later `suppress` emits final results. It is known once the whole topology is built. */
+  readonly results: { readonly areFinal: boolean };
+}
+
 export function sessionAggregate(
-  aggregation: WindowedAggregation<SessionRecords>,
+  aggregation: SessionAggregation,
   { inactivityGapMs, graceMs }: SessionWindows,
   merger: Aggregator,
 ): Operator {
@@ -18,12 +23,16 @@ export function sessionAggregate(
     const { writer, streamTime, finals } = openWindows(step, aggregation, closing);
     const { store } = writer;
     const { task, label } = step;
+    // A closed session stays in the store for its retention. A final result cannot be retracted, so a session that absorbed
+    // the closed one would emit its records a second time.
+    const reopens = !aggregation.results.areFinal || task.retractsAsJava;
     return (key, input, recordMs, headers) => {
       if (key === null) return task.dropNull(label, "key");
       const storeKey = store.keys.storeKey(key);
       const closeMs = advanceTime(streamTime, recordMs, task) - closing.graceMs;
       try {
-        const sessions = store.overlapping(storeKey, recordMs - inactivityGapMs, recordMs + inactivityGapMs);
+        const earliestEndMs = reopens ? recordMs - inactivityGapMs : Math.max(recordMs - inactivityGapMs, closeMs);
+        const sessions = store.overlapping(storeKey, earliestEndMs, recordMs + inactivityGapMs);
         const window = { startMs: recordMs, endMs: recordMs };
         let value = synchronous(initializer());
         for (const [id, stored] of sessions) {

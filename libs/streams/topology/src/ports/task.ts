@@ -141,7 +141,10 @@ export interface TaskOptions {
   readonly usesWatermarks?: boolean | undefined;
   /** The name of `usesWatermarks` in release 0.4. */
   readonly forwardsEagerly?: boolean | undefined;
-  /** Keeps two faults of Java: `suppress` retracts values that it never forwarded, and a cache does not retract an expired window. */
+  /**
+   * Keeps three faults of Java: `suppress` retracts values that it never forwarded, a cache does not retract an expired window, and a
+   * session grows after its final result, which is not retracted.
+   */
   readonly retractsAsJava?: boolean | undefined;
   readonly onLate?: ((late: UntimelyRecord) => void) | undefined;
   readonly onSkipped?: ((skipped: SkippedRecord) => void) | undefined;
