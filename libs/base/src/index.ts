@@ -14,6 +14,7 @@ export * from "./lent";
 export * from "./clock";
 export * from "./ids";
 export * from "./in-flight";
+export * from "./is-true";
 export * from "./java-hash";
 export * from "./java-options";
 export * from "./java-regex/java-pattern";

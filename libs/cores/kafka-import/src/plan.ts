@@ -1,4 +1,4 @@
-import type { NodeId, Uuid } from "@moldau/base";
+import { isTrue, type NodeId, type Uuid } from "@moldau/base";
 import type { MetadataImage, PartitionImage, TopicImage } from "@moldau/metadata";
 import type { FoundPartition, KafkaDirectory } from "./kafka-node";
 
@@ -145,8 +145,8 @@ function refuseUnclean(directories: readonly KafkaDirectory[], { unclean }: Plan
 }
 
 function refuseTiered(image: MetadataImage): void {
-  const tiered = [...image.topicsById.values()].filter(
-    ({ name }) => image.configs(2, name).get("remote.storage.enable") === "true",
+  const tiered = [...image.topicsById.values()].filter(({ name }) =>
+    isTrue(image.configs(2, name).get("remote.storage.enable")),
   );
   if (tiered.length === 0) return;
   throw new PlanError(

@@ -1,3 +1,4 @@
+import { isTrue } from "@moldau/base";
 import type { Config } from "../config";
 import { groupConfigDefinitions } from "../definitions/definitions";
 import { boundsProblem, type GroupBounds } from "./group-bounds";
@@ -40,7 +41,7 @@ export function shareGroupProblem(
   const pauseMs = (key: string): number => Number(values.get(key) ?? groupConfigDefinitions.get(key)!.default);
   if (pauseMs(first) > pauseMs(longest)) return `${first} must not be greater than ${longest} (${pauseMs(longest)})`;
   const [limit, single] = ["share.delivery.count.limit", "moldau.share.single.attempt"];
-  if (changed.has(limit) && !changed.has(single) && values.get(single)?.trim().toLowerCase() === "true") {
+  if (changed.has(limit) && !changed.has(single) && isTrue(values.get(single))) {
     return `${limit} has no effect while ${single} is true; set that to false too`;
   }
   const topicKey = "errors.deadletterqueue.topic.name";

@@ -1,3 +1,4 @@
+import { isTrue } from "@moldau/base";
 import type { Config, StringKey } from "../config";
 import { splitList } from "../definitions/definition";
 
@@ -6,7 +7,7 @@ type Values = ReadonlyMap<string, string>;
 const SYSTEM = "remote.log.storage.system.enable";
 const ENABLE = "remote.storage.enable";
 
-const isOn = (values: Values | undefined, key: string) => values?.get(key)?.trim().toLowerCase() === "true";
+const isOn = (values: Values | undefined, key: string) => isTrue(values?.get(key));
 
 /** What is wrong with a node's keys for remote storage, taken together. */
 export function remoteStorageProblems(config: Pick<Config, "string" | "boolean">): string[] {

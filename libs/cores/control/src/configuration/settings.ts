@@ -1,4 +1,4 @@
-import type { Uuid } from "@moldau/base";
+import { isTrue, type Uuid } from "@moldau/base";
 import { ConfigResourceType, type MetadataImage } from "@moldau/metadata";
 import type { ApiError } from "../decision";
 
@@ -75,7 +75,7 @@ export function uncleanElectionEnabled(
   topic: string,
 ): boolean {
   // The value is stored as the client sent it: it may contain capital letters and spaces.
-  return topicConfig(image, settings, topic, "unclean.leader.election.enable")?.trim().toLowerCase() === "true";
+  return isTrue(topicConfig(image, settings, topic, "unclean.leader.election.enable"));
 }
 
 /** How many witnesses end the wait for the other replicas of a partition. Infinite unless an operator has accepted the risk. */

@@ -1,4 +1,4 @@
-import { KafkaError } from "@moldau/base";
+import { isTrue, KafkaError } from "@moldau/base";
 import {
   bucketClaimOf,
   type MetadataImage,
@@ -12,7 +12,7 @@ import { type ControlSettings, topicConfig } from "./settings";
 
 /** A broker of an older release would delete a tiered topic's segments without uploading them. */
 export function tieringUnavailable(image: MetadataImage, values: ReadonlyMap<string, string>): ApiError | undefined {
-  const isTiered = values.get("remote.storage.enable")?.trim().toLowerCase() === "true";
+  const isTiered = isTrue(values.get("remote.storage.enable"));
   if (!isTiered || (image.features.get(TIERING_FEATURE) ?? 0) > 0) return undefined;
   return apiError(
     KafkaError.INVALID_CONFIG,
@@ -27,7 +27,7 @@ export function usesBucket(
   topic: string,
 ): boolean {
   if (bucketClaimOf(image) === undefined) return false;
-  const isOn = (key: string) => topicConfig(image, settings, topic, key)?.trim().toLowerCase() === "true";
+  const isOn = (key: string) => isTrue(topicConfig(image, settings, topic, key));
   if (isOn("remote.storage.enable")) return true;
   if (topic === TRANSACTION_STATE_TOPIC || (isOn("remote.log.copy.disable") && isOn("remote.log.delete.on.disable")))
     return false;

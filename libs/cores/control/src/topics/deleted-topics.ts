@@ -1,5 +1,5 @@
 /** The grace period of a deleted topic in tiered storage. Its start, its end and an undeletion are decisions, so they cannot race. */
-import { KafkaError, type Random } from "@moldau/base";
+import { isTrue, KafkaError, type Random } from "@moldau/base";
 import {
   bucketClaimOf,
   ConfigResourceType,
@@ -41,7 +41,7 @@ export function retainDeletedTopics(
     if (removal.name !== "RemoveTopicRecord") return [];
     const { id, name, partitions, internal } = image.topicsById.get(removal.value.topicId)!;
     const configs = image.configs(ConfigResourceType.TOPIC, name);
-    const isTiered = configs.get("remote.storage.enable")?.toLowerCase() === "true";
+    const isTiered = isTrue(configs.get("remote.storage.enable"));
     if (internal || !(isTiered || (configs.get("cleanup.policy") ?? defaultPolicy)?.includes("compact"))) return [];
     return retainTopicRecords({
       id,

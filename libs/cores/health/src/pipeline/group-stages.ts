@@ -1,5 +1,5 @@
 // Consumer groups, streams applications and job queues as stages.
-import { countText } from "@moldau/base";
+import { countText, isTrue } from "@moldau/base";
 import { isRepartitionTopic, type WorkloadId, type WorkloadRecord } from "@moldau/extensions";
 import { finding, incidentIdOf } from "@moldau/problems";
 import type { GroupFacts } from "./pipeline-facts";
@@ -85,7 +85,7 @@ function judgeQueue(stage: Stage, group: GroupFacts, around: GroupSurroundings, 
   const hasIncident = around.recordOf(stage.workload!)?.incidents.some(({ key }) => incidentIdOf(key) === "lost-jobs");
   const lost = hasIncident ? 0 : (around.lostJobs.get(groupId) ?? 0);
   const seconds = (group.lagSeconds ?? 0) - Number(config.get("moldau.share.delivery.delay.ms") ?? 0) / 1000;
-  const isPaused = config.get("moldau.share.paused") === "true";
+  const isPaused = isTrue(config.get("moldau.share.paused"));
   const waitedSeconds = group.lag && !isPaused ? seconds : 0;
   const backlog = { title, jobs: group.lag ?? 0, seconds };
   if (members === 0 && waitedSeconds > UNATTENDED_SECONDS)

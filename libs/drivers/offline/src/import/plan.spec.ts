@@ -149,7 +149,7 @@ describe("refuses", () => {
       /no partitions/,
     ],
     [
-      "tiered storage",
+      "tiered storage, in any spelling that Kafka accepts",
       () =>
         planImport(
           [foundDirectory(1, at(0))],
@@ -159,7 +159,7 @@ describe("refuses", () => {
               resourceType: 2,
               resourceName: "t",
               name: "remote.storage.enable",
-              value: "true",
+              value: "True ",
             }),
           ]),
           usual,

@@ -1,5 +1,5 @@
 // The dead-letter topic has a fixed name: if a topic's configuration chose it, the right to alter one topic would be a right to write to all.
-import { isRetriable, KafkaError, kafkaErrorName, type Uuid } from "@moldau/base";
+import { isRetriable, isTrue, KafkaError, kafkaErrorName, type Uuid } from "@moldau/base";
 import { newAppendResult } from "@moldau/contracts";
 import type { RoleContext } from "@moldau/host";
 import type { MetadataImage } from "@moldau/metadata";
@@ -48,7 +48,7 @@ export async function appendDeadLetters(
 /** Whether share groups may write their dead letters to the topic (KIP-1191). */
 export function acceptsShareDeadLetters(image: MetadataImage, topic: string): boolean {
   const value = image.configs(TOPIC_RESOURCE, topic).get("errors.deadletterqueue.group.enable");
-  return value?.trim().toLowerCase() === "true" && !topic.startsWith("__");
+  return isTrue(value) && !topic.startsWith("__");
 }
 
 /** The receiving side. Brokers may append to no other topics of each other. */

@@ -201,6 +201,7 @@ it.each<[string, Scene, string[]]>([
     [],
   ],
   ["a paused queue", { groups: idleQueue, config: { "moldau.share.paused": "true" } }, []],
+  ["a queue paused with True", { groups: idleQueue, config: { "moldau.share.paused": "True" } }, []],
   ["a delayed queue", { groups: idleQueue, config: { "moldau.share.delivery.delay.ms": "35000" } }, []],
   [
     "a queue whose worker has crashed",

@@ -2,7 +2,7 @@
  * The part of a failback, or a return to standby, that compares a frozen topic with the source. Every step follows from
  * the logs and the metadata, so any gateway can continue it.
  */
-import { KafkaError } from "@moldau/base";
+import { isTrue, KafkaError } from "@moldau/base";
 import { hasStateTopicName, type MirrorHandover } from "@moldau/extensions";
 import {
   ConfigResourceType,
@@ -89,8 +89,7 @@ function truncationOffsets(
   if (ranges.length > TRUNCATED_PARTITIONS_MAX) return [];
   const own = image.configs(ConfigResourceType.TOPIC, topic.name);
   const isCompacted = [own.get("cleanup.policy"), atSource.configs["cleanup.policy"]].join().includes("compact");
-  if (!isCompacted && own.get("remote.storage.enable")?.toLowerCase() !== "true")
-    return ranges.map((range) => range?.commonEnd ?? -1);
+  if (!isCompacted && !isTrue(own.get("remote.storage.enable"))) return ranges.map((range) => range?.commonEnd ?? -1);
   // A replica knows only its own compactions, and not those of a replica from which it was rebuilt.
   const hasSameReplicas = mirroredTopicOf(image, topic.id)!.partitionChanges === partitionChangesOf(topic);
   if (isCompacted && (!hasSameReplicas || feedsLocalState(session, topic))) return [];
