@@ -149,7 +149,10 @@ step("a failback gives way to an application, and then ends with the standby fol
   await untilWritten("forwarded");
 
   await application.close();
-  expect(await failback()).toMatchObject({ status: 0, text: expect.stringContaining("orders.unmirrored-1") });
+  expect(await failback()).toMatchObject({
+    status: 0,
+    text: expect.stringContaining("are in orders.unmirrored-1. Produce"),
+  });
   expect(await failback()).toMatchObject({ status: 0, text: expect.stringContaining("nothing to take back") });
   expect((await a.admin.mirror({ action: "describe" })).mirrors).toEqual([]);
   await produce(a, "third");

@@ -15,13 +15,14 @@ import {
   type Session,
   usageError,
 } from "@moldau/admin-kit";
-import { hasCode, isSetAsideTopic, KafkaError } from "@moldau/base";
+import { hasCode, KafkaError } from "@moldau/base";
 import type { Admin } from "@moldau/client";
 import type { MirrorSource, MirrorStatus } from "@moldau/extensions";
 import { hasEnded } from "@moldau/inspect";
 import type { Command } from "commander";
 import { sourceOf } from "../mirrors/mirror-options";
 import { confirm, describeMirror, requestMirror, withMirrorAdmin } from "../mirrors/requests";
+import { isSetAsideHere, setAsideText } from "../mirrors/set-aside-text";
 import { namesText, paragraphs } from "../mirrors/words";
 import { untilCaughtUp } from "./mirror-status";
 import { assertOwned, runPromotion, untilOwned, warnAboutDifferences } from "./mirror-takeover";
@@ -100,15 +101,16 @@ async function failBack(run: Failback, wanted: string | undefined): Promise<void
   }
   const mirror = await untilCaughtUp(session, standby, { name: former.name, interrupted });
   if (mirror === undefined) return reportInterruption(session);
-  const setAside = (await describeMirror(here, name)).topics.map((topic) => topic.name).filter(isSetAsideTopic);
+  const { topics } = await describeMirror(here, name);
+  const setAside = topics.filter(isSetAsideHere).map((topic) => topic.name);
+  const workloads = (await here.describeWorkloads())?.workloads ?? [];
   await here.mirror({ action: "delete", name, deletesTopics: false });
   await session.print({
     data: { mirror, setAside },
     text: () =>
       paragraphs(
         `this cluster has taken its topics back, and mirror ${former.name} of the standby follows it again`,
-        setAside.length > 0 &&
-          `Records that were set aside are in ${namesText(setAside)}. Produce those that you need again, and delete these topics.`,
+        setAsideText(topics, workloads),
       ),
   });
 }

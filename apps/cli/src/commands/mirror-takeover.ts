@@ -181,7 +181,7 @@ async function failOver(session: Session, admin: Admin, name: string, flags: Fai
     text: async () =>
       paragraphs(
         `this cluster has taken over ${plural(topics.length, "topic")} of mirror ${name}`,
-        await handoverText(topics),
+        await handoverText(topics, mirror.options),
         reviewText(mirror),
         `Next: ${nextStep(mirror)}`,
       ),

@@ -391,6 +391,23 @@ describe("failover", () => {
     `);
   });
 
+  it.each(["keep", "stop"] as const)(
+    "reports a deleted topic as a loss unless it was kept (%s)",
+    async (deletedTopics) => {
+      const ends = { endOffset: 30, sourceEndOffset: 30, stableOffset: 30 };
+      const stop = { kind: "deleted", message: "" } as const;
+      const handover = { ...ends, stop, lastEpoch: 0, abortedProducerIds: [], lagSeconds: 0 };
+      const ended = old({
+        phase: "failed-over",
+        options: { ...old().options, deletedTopics },
+        topics: [orders({ state: "owned", partitions: [partition({ handover })] })],
+      });
+      const { out } = await moldau("mirror failover old --yes", [behind(0), ended]);
+      expect(out.includes("their copies were kept: orders.")).toBe(deletedTopics === "keep");
+      expect(out.includes("all later records are missing")).toBe(deletedTopics === "stop");
+    },
+  );
+
   it("rejects a topic that the mirror does not have", async () => {
     const { status, err, changes } = await moldau("mirror failover old --yes --topic order");
     expect([status, changes, err]).toEqual([1, [], expect.stringContaining("has no topic order;")]);

@@ -1,13 +1,24 @@
 // What a failover has left at the source, by partition.
 import { plural, table } from "@moldau/admin-kit";
-import type { MirrorHandover, MirroredTopicStatus } from "@moldau/extensions";
+import type { MirrorHandover, MirroredTopicStatus, MirrorOptions } from "@moldau/extensions";
 import { namesText, paragraphs, secondsCell } from "./words";
 
-export async function handoverText(topics: readonly MirroredTopicStatus[]): Promise<string> {
-  const all = topics.flatMap(({ name, partitions }) =>
-    partitions.flatMap(({ partition, handover }) => (handover ? [{ name, partition, ...handover }] : [])),
-  );
-  if (all.length === 0) return "";
+export async function handoverText(
+  topics: readonly MirroredTopicStatus[],
+  { deletedTopics }: MirrorOptions,
+): Promise<string> {
+  // The mirror took such a topic over when the source deleted it, so this failover has left none of its records behind.
+  const isKept = ({ partitions }: MirroredTopicStatus) =>
+    deletedTopics === "keep" && partitions.some(({ handover }) => handover?.stop?.kind === "deleted");
+  const kept = topics.filter(isKept).map(({ name }) => name);
+  const keptText =
+    kept.length > 0 && `The source had deleted these topics, and their copies were kept: ${namesText(kept)}.`;
+  const all = topics
+    .filter((topic) => !isKept(topic))
+    .flatMap(({ name, partitions }) =>
+      partitions.flatMap(({ partition, handover }) => (handover ? [{ name, partition, ...handover }] : [])),
+    );
+  if (all.length === 0) return keptText || "";
   const rows = all.map((each) => [
     each.name,
     each.partition,
@@ -30,6 +41,7 @@ export async function handoverText(topics: readonly MirroredTopicStatus[]): Prom
     ]
       .filter(Boolean)
       .join("\n"),
+    keptText,
   );
 }
 
