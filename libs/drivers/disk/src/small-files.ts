@@ -1,5 +1,6 @@
 import { dirname } from "node:path";
 import type { Disk } from "./disk";
+import { errnoOf } from "./errno";
 
 /**
  * Replaces a small file so that after a crash either the old or the new content is there: temporary file, fdatasync, rename,
@@ -36,7 +37,7 @@ export async function syncName(disk: Disk, path: string): Promise<void> {
   }
 }
 
-/** Writes a small file in place; with `sync` it is durable when this resolves. */
+/** Writes a small file in place. With `sync`, its content is durable when this resolves; a new file also needs `syncName`. */
 export async function writeFile(disk: Disk, path: string, bytes: Uint8Array, sync: boolean): Promise<void> {
   const descriptor = await disk.open(path, { create: true });
   try {
@@ -65,5 +66,8 @@ export async function makeDurableDirectory(disk: Disk, path: string): Promise<vo
   const parent = dirname(path);
   if (parent !== path) await makeDurableDirectory(disk, parent);
   await disk.makeDirectory(path);
-  if (parent !== path) await disk.syncDirectory(parent).catch(() => undefined);
+  if (parent === path) return;
+  await disk.syncDirectory(parent).catch((error: unknown) => {
+    if (errnoOf(error) !== "EACCES" && errnoOf(error) !== "EPERM") throw error;
+  });
 }
