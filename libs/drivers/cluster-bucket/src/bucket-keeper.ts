@@ -72,6 +72,7 @@ export class BucketKeeper {
   isHeld = false;
   private term: AbortController | undefined;
   private uploads: StateUploads | undefined;
+  /** The store's latest error in this term. Only the first one is logged. */
   private trouble: string | undefined;
 
   constructor(private readonly options: BucketKeeperOptions) {
@@ -100,6 +101,7 @@ export class BucketKeeper {
     this.term?.abort();
     this.uploads?.stop();
     this.uploads = undefined;
+    this.trouble = undefined;
     this.term = isActive ? new AbortController() : undefined;
     this.isHeld = isActive && this.seemsOutdated();
     if (this.term) void this.runTerm(this.term.signal);
@@ -180,7 +182,7 @@ export class BucketKeeper {
     );
   }
 
-  /** The store was unavailable at the start, so the cluster is already serving. */
+  /** The store was unavailable at the start, so the cluster is already serving. The term begins again, as held. */
   private async hold(signal: AbortSignal): Promise<void> {
     await this.noteOutdated(signal);
     this.onLeadership(true);
@@ -263,7 +265,7 @@ export class BucketKeeper {
     if (settings.hasOverlay)
       throw new BucketError(`${OVERLAY_KEY} applies only to a restore on empty disks; see ${RESTORE_KEY}`);
     const { owner, version } = await findOwner(store, { signal });
-    // A new cluster would delete the topics of a bucket that has only lost its owner.
+    // The owner object may be unreadable or lost. A new cluster would then delete the bucket's topics.
     let isUsed = owner !== undefined || version !== null;
     for await (const _ of isUsed ? [] : store.list(MANIFESTS_PREFIX, { signal })) isUsed = true;
     if (!isUsed) return;

@@ -398,7 +398,9 @@ export class Sender {
     const request = { transactionalId: null, transactionTimeoutMs: 60_000 };
     return this.cluster.retry(async () => {
       const { errorCode, producerId, producerEpoch } = await this.cluster.callAny(calls.initProducerId, request);
-      check("a producer id", errorCode);
+      // The error names the cluster, although Write on any topic is enough (KIP-679).
+      const isDenied = errorCode === KafkaError.CLUSTER_AUTHORIZATION_FAILED;
+      check(`a producer id${isDenied ? ", which needs Write on a topic" : ""}`, errorCode);
       return { producerId, producerEpoch };
     });
   }
