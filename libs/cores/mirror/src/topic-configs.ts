@@ -23,7 +23,7 @@ const INHERITED = new Set([
 /** These and the inherited ones decide which writes are accepted and kept, so they are copied if the defaults differ. */
 const COMPARED = /^(flush\.|max\.decompressed\.|message\.timestamp\.(before|after)\.|min\.insync\.|unclean\.leader\.)/;
 const TIERING = /^(remote\.storage\.enable$|remote\.copy\.lag\.|local\.retention\.|moldau\.remote\.)/;
-/** They describe the source's brokers and storage. */
+/** Never copied, since they describe the source's brokers and storage. Confluent's keys for schema validation do apply here. */
 const OF_CLUSTER =
   /^((leader|follower)\.replication\.throttled\.|remote\.log\.|moldau\.accept\.|redpanda\.|confluent\.(?!.*schema|.*subject))/;
 const TIMESTAMP_DIFFERENCE = "message.timestamp.difference.max.ms";
@@ -47,6 +47,7 @@ export function selectConfigs(
   for (const config of withTimestampLimits(configs).sort((a, b) => (a.name < b.name ? -1 : 1))) {
     const { name, value } = config;
     const isOfTiering = TIERING.test(name);
+    // A tiering key is copied only if the topic is tiered, and the source has set the key.
     if (isOfTiering ? !isTiered || config.configSource === KAFKA_DEFAULT : !isNeeded(config, target)) continue;
     const applies = isOfTiering ? target.hasTiering : !OF_CLUSTER.test(name);
     if (value !== null && applies && target.accepts(name, value)) copied[name] = value;
@@ -63,6 +64,7 @@ function isNeeded({ name, value, configSource }: SourceConfig, { defaults }: Con
   // A default of this cluster stays if it is the safer or the more permissive one.
   if (name.startsWith("flush.")) return Number(value) < Number(here);
   if (name.startsWith("unclean.")) return value === "false";
+  // A higher `min.insync.replicas` is safer, and a higher limit accepts more records.
   return COMPARED.test(name) || name === "max.message.bytes" ? Number(value) > Number(here) : true;
 }
 

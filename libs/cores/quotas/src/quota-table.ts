@@ -59,6 +59,7 @@ export class QuotaTable {
     const { anyUser } = this;
     if (anyUser.byClientId.has(clientId) || anyUser.anyClientId !== undefined) return this.ofBoth(user, clientId);
     if (anyUser.own !== undefined) return this.ofUser(user);
+    // No user quota applies. If all quotas are at one level, Kafka counts the traffic at that level, and otherwise by client id.
     const { levels } = this;
     if (!levels.clientId && levels.user !== levels.both) {
       return levels.user ? this.ofUser(user) : this.ofBoth(user, clientId);
@@ -85,6 +86,7 @@ export class QuotaTable {
     return { user: "", clientId, limit };
   }
 
+  /** In `entity`, null stands for the default, and a missing key for a quota that ignores this name. */
   private add(entity: ReadonlyMap<string, string | null>, limit: number): void {
     const user = entity.get(USER);
     const clientId = entity.get(CLIENT_ID);

@@ -13,10 +13,12 @@ export type StateSummary = Pick<ShareSnapshot, "stateEpoch" | "leaderEpoch" | "s
 /** Requests to a shard of share state, and their replies. An epoch of -1 skips the check of that epoch. */
 export interface ShareStateCalls {
   /**
-   * Replaces the state by an empty one at `startOffset`. With `stateEpoch` -1 the shard chooses a new epoch. With
-   * `keepExisting` nothing is replaced, so that a repeated or late request is harmless. With `keepFinished`, a start
-   * offset that does not move back keeps the state of the records from there on. So does a reset by `stateEpoch` -1
-   * that skips only the first unfinished record.
+   * Replaces the state by an empty one at `startOffset`. With `stateEpoch` -1, the shard chooses a new epoch.
+   *
+   * - With `keepExisting`, existing state is left alone, so that a repeated or late request is harmless.
+   * - With `keepFinished`, the records from `startOffset` on keep their state, unless the start offset moves back.
+   * - They also keep it in a reset with `stateEpoch` -1 that skips only the first unfinished record. An operator can
+   *   thus skip one bad record without a second delivery of the finished ones after it.
    */
   initialize: {
     ask: {
@@ -28,7 +30,10 @@ export interface ShareStateCalls {
     };
     reply: StateResult;
   };
-  /** Stores a newer leader epoch, which fences the writes of former leaders. With `pageOffset`, returns one page of ranges. */
+  /**
+   * Stores a newer leader epoch, which fences the writes of former leaders. With `pageOffset`, returns one page of the ranges
+   * from that record offset on. `isPage` confirms it, because an earlier release ignores the field and returns all ranges.
+   */
   read: {
     ask: { key: SharePartitionKey; leaderEpoch: number; pageOffset?: number };
     reply: StateResult &

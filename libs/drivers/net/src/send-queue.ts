@@ -14,8 +14,8 @@ const TURN_BYTES = 4 * 1024 * 1024;
 
 interface Item {
   readonly piece: Piece;
-  /** Called when the system has taken the whole answer. */
-  readonly left: (() => void) | undefined;
+  /** Called when the system has taken the whole response. */
+  readonly onSent: (() => void) | undefined;
 }
 
 export interface SendQueueOptions {
@@ -32,7 +32,7 @@ export interface SendQueueOptions {
 }
 
 /**
- * Sends answers that contain ranges of files, and the answers behind them, in order. The kernel copies from the file to the
+ * Sends responses that contain ranges of files, and the responses after them, in order. The kernel copies from the file to the
  * socket's descriptor (sendfile), which libuv does not notice, so this happens only while the socket itself has nothing to send.
  * If sendfile fails, the file is read instead, and that reports what is wrong. Bytes in kernel pipes go the same way, by splice.
  */
@@ -54,11 +54,11 @@ export class SendQueue {
     return this.queue.length > 0;
   }
 
-  /** Appends pieces; `left` is called when all of them are sent. The first one must not be a range of a file. */
-  push(pieces: readonly Piece[], left: () => void): void {
+  /** Appends pieces; `onSent` is called when all of them are sent. The first one must not be a range of a file. */
+  push(pieces: readonly Piece[], onSent: () => void): void {
     const last = pieces.length - 1;
     for (const [i, piece] of pieces.entries()) {
-      this.queue.push({ piece, left: i === last ? left : undefined });
+      this.queue.push({ piece, onSent: i === last ? onSent : undefined });
       this.bytes += piece.length;
       if (!(piece instanceof FileRange)) this.bytesInMemory += piece.length;
     }
@@ -110,21 +110,22 @@ export class SendQueue {
   private taken(count: number): void {
     this.bytes -= count;
     this.sent += count;
-    const { piece, left } = this.queue[0]!;
+    const { piece, onSent } = this.queue[0]!;
     if (!(piece instanceof FileRange)) this.bytesInMemory -= count;
     if (this.sent < piece.length) return;
     this.queue.shift();
     this.sent = 0;
     // For bytes in memory, the callback of the socket's write reports the end.
-    if (piece instanceof FileRange) left?.();
+    if (piece instanceof FileRange) onSent?.();
   }
 
-  /** Lets a header leave in one packet with the range behind it. Returns how much the socket took; undefined if nothing. */
+  /** Lets a header leave in one packet with the range after it. Returns how much the socket took; undefined if nothing. */
   private sendAhead(piece: Uint8Array): number | undefined {
     const { queue } = this;
     const { socket } = this.options;
+    // A header may consist of two pieces.
     const isHeader = queue[1]?.piece instanceof FileRange || queue[2]?.piece instanceof FileRange;
-    if (!isHeader || queue[0]!.left !== undefined || this.sent > 0 || socket.writableLength > 0) return undefined;
+    if (!isHeader || queue[0]!.onSent !== undefined || this.sent > 0 || socket.writableLength > 0) return undefined;
     const descriptor = descriptorOf(socket);
     try {
       const took = descriptor === undefined ? undefined : systemCalls()?.sendAhead(descriptor, piece);
@@ -136,11 +137,11 @@ export class SendQueue {
   }
 
   private write(piece: Uint8Array): number {
-    const { left } = this.queue[0]!;
+    const { onSent } = this.queue[0]!;
     const rest = this.sent === 0 ? piece : piece.subarray(this.sent);
     this.options.socket.write(rest, (error) => {
       if (error) return;
-      left?.();
+      onSent?.();
       this.resume();
     });
     return rest.length;
@@ -150,6 +151,7 @@ export class SendQueue {
   private send(range: FileRange, length: number): number | undefined {
     const { socket, sendFile } = this.options;
     const descriptor = descriptorOf(socket);
+    // A `PipeRange` is a `FileRange` in a kernel pipe, which has no positions.
     const position = range instanceof PipeRange ? null : range.position + this.sent;
     let took: number | "full" | undefined;
     try {

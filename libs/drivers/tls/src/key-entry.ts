@@ -71,6 +71,7 @@ export function preferredEntry(
       chain.some((each) => each.raw.equals(ca.raw) || isIssuedBy(each, ca)),
     );
     const merits = [key.asymmetricKeyType !== "dsa", isValidAt(own, nowMs), isTrusted, client && !isIssuedBy(own, own)];
+    // As binary digits, each merit outweighs all later ones.
     return merits.reduce((sum, merit) => sum * 2 + (merit ? 1 : 0), 0);
   };
   return entries.length === 1 ? entries[0]! : entries.toSorted((a, b) => rank(b) - rank(a))[0]!;

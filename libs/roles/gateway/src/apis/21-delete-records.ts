@@ -1,6 +1,6 @@
 /**
- * DeleteRecords, versions 0–2: moves the log start of partitions; each leader answers for its own. A node deletes only where it
- * leads, as in Kafka: a client with old metadata may mean a partition that was made anew. KIP-107.
+ * DeleteRecords, versions 0–2: moves the log start of partitions; each leader responds for its own. A node deletes only where it
+ * leads, as in Kafka: a client with old metadata may mean a partition that was recreated. KIP-107.
  */
 import { KafkaError } from "@moldau/base";
 import { readDeleteRecordsRequest, writeDeleteRecordsResponse } from "@moldau/protocol";

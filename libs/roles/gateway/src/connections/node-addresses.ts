@@ -35,7 +35,7 @@ export function nodeAddresses(
 ): NodeAddresses {
   const advertised = advertisedEndpoints(context).find(({ name }) => name === listener.name)!;
   const first = (kind === "ports" && firstPort) || bound;
-  // Clients may be given other ports than this gateway listens at, but with the same distances.
+  // The advertised port to which the nodes' offsets are added. A port mapping may shift all ports by the same amount.
   const own = { host: advertised.host, port: (advertised.port || bound) + first - bound };
   const endpoint = { ...advertised, ...own };
   const pool = context.config.string("moldau.gateway.pool");
@@ -44,6 +44,7 @@ export function nodeAddresses(
     const policy = { kind, listener: listener.name, own, pool, hostPattern };
     return { policy, endpoint, ports: undefined, targetOf: ({ serverName }) => nodeOfName(policy, serverName) };
   }
+  // If a node's port cannot be opened, this entry in the gateway's registration reports that to the other gateways.
   const markerOf = (nodeId: NodeId): Endpoint => {
     return { ...advertised, name: closedPortMarker(listener.name, nodeId), port: advertised.port || bound };
   };

@@ -11,7 +11,7 @@ const REUSE_MS = 500;
 const READINGS_KEEP_MS = 300_000;
 /** If every gateway examined the cluster at each scrape, the calls would grow with the square of its size. */
 const EXPORTING_GATEWAYS = 2;
-/** Workloads repeat a rejected change sooner. */
+/** How long a workload's rejected change is reported. The workload retries sooner, which renews the finding. */
 const UNSTORED_KEEP_MS = 60_000;
 
 /** What a gateway knows about the pipeline. It examines the cluster only for a request or a scrape. */
@@ -63,6 +63,7 @@ export class PipelineMonitor {
     this.current ??= facts
       ?.gather()
       .then((gathered) => {
+        // A service may have reported to another gateway, so the latest reports of all gateways are merged.
         this.services.adopt(gathered.services, askedMs);
         gathered.services = this.services.sightings(askedMs);
         const times = { uptimeMs: askedMs - this.startedMs, nowMs: clock.nowMs() };

@@ -45,6 +45,7 @@ export function visiblePipeline(pipeline: Pipeline, image: MetadataImage, caller
   };
 }
 
+/** The findings whose subject is a topic. Any finding that is not listed is shown to all who may describe the cluster. */
 const ABOUT_TOPICS = new Set<string | undefined>(["transaction-hanging", "transaction-aborted", "records-lost"]);
 
 function withoutHiddenTopic(found: HealthFinding, permissions: Permissions): HealthFinding {
@@ -103,6 +104,7 @@ class Permissions {
       case "connector":
         return this.isAdministrator || this.describesTopic(guard.name);
       case "cluster":
+        // A client may see its own stage without Describe on the cluster.
         if (!this.describesCluster && guard.orPrincipal !== this.caller.requester.principal) return false;
         return view.kind === "service" || [...view.reads, ...view.writes].some(this.describesTopic);
     }
@@ -120,6 +122,7 @@ class Permissions {
     });
   }
 
+  /** The cause of a failure may quote records, so it needs Read on all of the stage's topics, which must all be known. */
   private maySeeRecords({ guard, view, isPartial }: Stage): boolean {
     if (this.isAdministrator) return true;
     if (isPartial) return false;
