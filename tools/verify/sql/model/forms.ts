@@ -16,6 +16,8 @@ interface TransientOptions {
   readonly upserts?: boolean;
   /** The queries that write its sources are paused, so a warning about that has a cause. */
   readonly startsInPause?: boolean;
+  /** Whether a warning that arrives while the query runs has a cause at that moment. */
+  readonly isExplained?: (warning: string) => boolean;
 }
 
 const PAUSE_WARNING = /\w+ may be out of date: the query (\w+) is paused\. Run RESUME \1; to continue\. ?/g;
@@ -48,7 +50,11 @@ export class TransientQuery {
     this.abort.abort();
   }
 
-  private async read(url: string, text: string, { upserts, startsInPause }: TransientOptions): Promise<void> {
+  private async read(
+    url: string,
+    text: string,
+    { upserts, startsInPause, isExplained }: TransientOptions,
+  ): Promise<void> {
     const response = await post(`${url}/query`, `${text};`, this.abort.signal);
     if (!response.ok) throw new Error(((await response.json()) as { message: string }).message);
     const warnings = response.headers.get("moldau-warning") ?? "";
@@ -66,7 +72,7 @@ export class TransientQuery {
         .filter(Boolean)
         .map((line) => JSON.parse(line) as Item)) {
         if (errorMessage) throw new Error(errorMessage.message);
-        if (warning) this.reports.push(warning);
+        if (warning && !isExplained?.(warning)) this.reports.push(warning);
         if (header) names = header.schema.replace(/<.*?>/g, "").match(/(?<=`)\w+(?=`)/g)!;
         if (row === undefined) continue;
         const key = keyColumns ? JSON.stringify(keyColumns.map((index) => row.columns[index])) : this.rows.size;

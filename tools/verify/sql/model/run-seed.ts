@@ -8,6 +8,7 @@ import { type Admin, createAdmin, createProducer, createTransactionalProducer } 
 import { bundleOf, type LocalCluster, until } from "../../../support/cluster";
 import { readCommitted } from "../deployment/read-committed";
 import { ServerProcess } from "../deployment/server-process";
+import { CopyBacklog } from "./copy-backlog";
 import { PersistentQuery, runFinite, TransientQuery } from "./forms";
 import { SourceWriter } from "./producers";
 import { COPIES, Queries, type Query } from "./queries";
@@ -99,7 +100,14 @@ export async function runSeed(seed: number, cluster: LocalCluster, options: Seed
   try {
     await addServer();
     const writers = workload.sources.map((source) => new SourceWriter(source, clients));
-    const run = new Run(checks, writers, servers[0]!, clients.admin, addServer);
+    const run = new Run(
+      checks,
+      writers,
+      servers[0]!,
+      clients.admin,
+      addServer,
+      new CopyBacklog(clients.admin, serviceId),
+    );
     await run.declare();
     await run.start(0);
     for (let phase = 0; phase <= PHASES && !(options.mutant && checks.some(hasFailed)); phase++) {
@@ -129,6 +137,7 @@ class Run {
     private readonly server: ServerProcess,
     private readonly admin: Admin,
     private readonly addServer: () => Promise<void>,
+    private readonly backlog: CopyBacklog,
   ) {}
 
   async declare(): Promise<void> {
@@ -156,6 +165,8 @@ class Run {
     for (const isTable of [true, false]) {
       for (const writer of this.writers) if (writer.source.isTable === isTable) await writer.write(phase);
     }
+    // It fails if the seed ends first. Any other failure leaves a warning unexplained, which fails the seed.
+    if (endings.some(Boolean)) this.backlog.follow().catch(() => undefined);
     for (const end of endings) await end?.();
     // The next event then meets queries that have state, and some that are still at work.
     const written = this.writerOf("orders")
@@ -283,7 +294,8 @@ class Run {
 
   private openPush(check: Check): void {
     const { text, emit = "CHANGES", isTable } = check.query;
-    const options = { upserts: isTable, startsInPause: this.isPaused };
+    const isExplained = (warning: string) => this.backlog.explains(warning);
+    const options = { upserts: isTable, startsInPause: this.isPaused, isExplained };
     check.push = new TransientQuery(this.server.url, `${text("push")} EMIT ${emit}`, options);
   }
 
