@@ -101,9 +101,10 @@ class WorkerGlobals {
 
 function Environment(config, context) {
   AsyncLocalStorage.prototype.run = runTracked;
-  // Jest counts coverage, and notices changed files, only in modules that its own loader has loaded.
-  const { collectCoverage, watch, watchAll, rootDir } = config.globalConfig;
-  const needsSandbox = collectCoverage || watch || watchAll || isIsolated(context.testPath, rootDir);
+  // Jest counts Babel's coverage, and notices changed files, only in modules that its own loader has loaded.
+  const { collectCoverage, coverageProvider, watch, watchAll, rootDir } = config.globalConfig;
+  const isInstrumented = collectCoverage && coverageProvider !== "v8";
+  const needsSandbox = isInstrumented || watch || watchAll || isIsolated(context.testPath, rootDir);
   return needsSandbox ? new Sandbox(config, context) : new WorkerGlobals(config);
 }
 

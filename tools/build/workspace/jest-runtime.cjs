@@ -2,7 +2,9 @@
 const { isBuiltin } = require("node:module");
 const { dirname, relative } = require("node:path");
 const { compileFunction } = require("node:vm");
-const { default: JestRuntime } = require("jest-runtime");
+const { withWorkerCoverage } = require("./jest-coverage.cjs");
+
+const JestRuntime = withWorkerCoverage(require("jest-runtime").default);
 
 /** Specs and their helpers may register hooks when they load, so each spec loads them again. */
 const testCode = /^tools|\.spec\.|[\\/]src[\\/](.+[\\/])?testing[\\/]|-e2e[\\/]/;
