@@ -3,23 +3,25 @@ import { CopyBacklog } from "./copy-backlog";
 
 const waitFor = (topic: string) => `The query holds records back, because earlier ones may still arrive in ${topic}.`;
 
-/** The input ends at offset 9. Each request returns the next of the committed offsets. */
-async function afterOffsets(...offsets: number[]): Promise<CopyBacklog> {
+/** The input ends at offset 9. */
+async function committedAt(offset: number): Promise<CopyBacklog> {
   const admin = {
     listGroups: () => Promise.resolve([{ groupId: "seed1-query_CTAS_COPIED_ITEMS_1" }]),
-    committedOffsets: () => Promise.resolve([{ topic: "items", partition: 0, offset: offsets.shift() }]),
+    listTopics: () => Promise.resolve([]),
+    describeTopics: () => Promise.resolve([{ name: "items", partitions: [{ partition: 0 }] }]),
+    committedOffsets: () => Promise.resolve([{ topic: "items", partition: 0, offset }]),
     listOffsets: () => Promise.resolve(new Map([["items-0", 9]])),
   };
   const backlog = new CopyBacklog(admin as unknown as Admin, "seed1");
-  await backlog.follow();
+  await backlog.sample();
   return backlog;
 }
 
 afterEach(() => jest.restoreAllMocks());
 
-it("explains only a wait for the copy that is behind, and only until that has caught up", async () => {
+it("explains only a wait for the copy that is behind, and only shortly after the sample", async () => {
   const now = jest.spyOn(performance, "now").mockReturnValue(0);
-  const backlog = await afterOffsets(4, 9);
+  const backlog = await committedAt(4);
   expect(backlog.explains(waitFor("COPIED_ITEMS"))).toBe(true);
   expect(backlog.explains(waitFor("COPIED_ORDERS"))).toBe(false);
   expect(backlog.explains("COPIED_ITEMS may be out of date.")).toBe(false);
@@ -28,5 +30,5 @@ it("explains only a wait for the copy that is behind, and only until that has ca
 });
 
 it("explains nothing without a backlog", async () => {
-  expect((await afterOffsets(9)).explains(waitFor("COPIED_ITEMS"))).toBe(false);
+  expect((await committedAt(9)).explains(waitFor("COPIED_ITEMS"))).toBe(false);
 });

@@ -1,34 +1,33 @@
-// Tells whether a push query has a cause for its warning about a long wait. After a restart or a pause, a slow machine needs
-// longer than that warning's 30 seconds to work off the backlog of the copies, which the push query reads.
-import { setTimeout as delay } from "node:timers/promises";
+// Tells whether a push query has a cause for its warning about a long wait. While dozens of queries start, a slow machine needs
+// longer than that warning's 30 seconds for the backlog of the copies, which the push query reads. A copy that never
+// catches up still fails the seed, by its missing results.
 import type { Admin } from "@moldau/client";
+import { COPIES } from "./queries";
 
 const WAIT_WARNING = /^The query holds records back, because earlier ones may still arrive in (\w+)\./;
-const POLL_MS = 700;
-/** A push query needs two samples of the offsets to notice the end of a backlog, and pauses for up to 2 seconds before each. */
-const NOTICE_MS = 10_000;
+export const BACKLOG_SAMPLE_MS = 3_000;
+/** A push query needs two samples of its own to notice the end of a backlog, and pauses for up to 2 seconds before each. */
+const NOTICE_MS = BACKLOG_SAMPLE_MS + 7_000;
 
 export class CopyBacklog {
   /** By the topic of a copy: when its query was last seen with unprocessed input. */
   private readonly behindMs = new Map<string, number>();
 
   constructor(
-    private readonly admin: Pick<Admin, "listGroups" | "committedOffsets" | "listOffsets">,
+    private readonly admin: Admin,
     private readonly serviceId: string,
   ) {}
 
-  /** Follows the copies' committed offsets until they have caught up. Call it after an event that has interrupted them. */
-  async follow(): Promise<void> {
-    const groups = (await this.admin.listGroups()).filter(({ groupId }) => groupId.includes(this.serviceId));
-    await Promise.all(
-      groups.map(async ({ groupId }) => {
-        const topic = /COPIED_[A-Z]+/.exec(groupId)?.[0];
-        while (topic !== undefined && (await this.isBehind(groupId))) {
-          this.behindMs.set(topic, performance.now());
-          await delay(POLL_MS);
-        }
-      }),
-    );
+  /** Compares the committed offsets of each copy with the ends of its source and its repartition topics. */
+  async sample(): Promise<void> {
+    const [groups, topics] = await Promise.all([this.admin.listGroups(), this.admin.listTopics()]);
+    for (const [copy, original] of Object.entries(COPIES)) {
+      const topic = copy.toUpperCase();
+      const id = groups.find(({ groupId }) => groupId.includes(this.serviceId) && groupId.includes(topic))?.groupId;
+      if (id === undefined) continue;
+      const own = topics.map(({ name }) => name).filter((name) => name.startsWith(id) && name.endsWith("-repartition"));
+      if (await this.isBehind(id, [`${original}-topic`, ...own])) this.behindMs.set(topic, performance.now());
+    }
   }
 
   /** Call it when the warning arrives. */
@@ -37,9 +36,13 @@ export class CopyBacklog {
     return performance.now() - (this.behindMs.get(topic) ?? -Infinity) < NOTICE_MS;
   }
 
-  private async isBehind(groupId: string): Promise<boolean> {
+  private async isBehind(groupId: string, inputs: string[]): Promise<boolean> {
+    const all = (await this.admin.describeTopics(inputs)).flatMap(({ name, partitions }) =>
+      partitions.map(({ partition }) => ({ topic: name, partition })),
+    );
+    const ends = await this.admin.listOffsets(all, "latest");
     const committed = await this.admin.committedOffsets(groupId);
-    const ends = await this.admin.listOffsets(committed, "latest");
-    return committed.some(({ topic, partition, offset }) => offset < ends.get(`${topic}-${partition}`)!);
+    const offsets = new Map(committed.map(({ topic, partition, offset }) => [`${topic}-${partition}`, offset]));
+    return [...ends].some(([name, end]) => (offsets.get(name) ?? 0) < end);
   }
 }

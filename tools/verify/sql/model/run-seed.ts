@@ -8,7 +8,7 @@ import { type Admin, createAdmin, createProducer, createTransactionalProducer } 
 import { bundleOf, type LocalCluster, until } from "../../../support/cluster";
 import { readCommitted } from "../deployment/read-committed";
 import { ServerProcess } from "../deployment/server-process";
-import { CopyBacklog } from "./copy-backlog";
+import { BACKLOG_SAMPLE_MS, CopyBacklog } from "./copy-backlog";
 import { PersistentQuery, runFinite, TransientQuery } from "./forms";
 import { SourceWriter } from "./producers";
 import { COPIES, Queries, type Query } from "./queries";
@@ -97,17 +97,13 @@ export async function runSeed(seed: number, cluster: LocalCluster, options: Seed
       ]),
     );
   };
+  const backlog = new CopyBacklog(clients.admin, serviceId);
+  // A sample that fails explains no warning.
+  const sampling = setInterval(() => void backlog.sample().catch(() => undefined), BACKLOG_SAMPLE_MS);
   try {
     await addServer();
     const writers = workload.sources.map((source) => new SourceWriter(source, clients));
-    const run = new Run(
-      checks,
-      writers,
-      servers[0]!,
-      clients.admin,
-      addServer,
-      new CopyBacklog(clients.admin, serviceId),
-    );
+    const run = new Run(checks, writers, servers[0]!, clients.admin, addServer, backlog);
     await run.declare();
     await run.start(0);
     for (let phase = 0; phase <= PHASES && !(options.mutant && checks.some(hasFailed)); phase++) {
@@ -118,6 +114,7 @@ export async function runSeed(seed: number, cluster: LocalCluster, options: Seed
     }
     return checks.flatMap(({ number, query, form, verdict }) => (verdict ? { number, query, form, verdict } : []));
   } finally {
+    clearInterval(sampling);
     if (options.printsLog) for (const { program } of servers) console.log(program.output);
     for (const { push } of checks) push?.close();
     await Promise.all([clients.admin.close(), clients.producer.close(), clients.transactional.close()]);
@@ -165,8 +162,6 @@ class Run {
     for (const isTable of [true, false]) {
       for (const writer of this.writers) if (writer.source.isTable === isTable) await writer.write(phase);
     }
-    // It fails if the seed ends first. Any other failure leaves a warning unexplained, which fails the seed.
-    if (endings.some(Boolean)) this.backlog.follow().catch(() => undefined);
     for (const end of endings) await end?.();
     // The next event then meets queries that have state, and some that are still at work.
     const written = this.writerOf("orders")
