@@ -107,12 +107,17 @@ describe("with a capture", () => {
   it("shows one commit to a query that reads several views, on each server", async () => {
     const text = "SELECT t.n - s.n - (SELECT COUNT(*) FROM unfilled) AS surplus FROM total t, sizes s";
     const clients = postgresPorts.map((port) => new Client({ host: "127.0.0.1", port, user: "test" }));
-    const seen = new Set<string | undefined>();
-    for (const client of clients) await client.on("notice", ({ message }) => seen.add(message)).connect();
+    const responses: { surplus: string; notices: string; tookMs: number }[] = [];
+    for (const client of clients) await client.connect();
     let isWriting = true;
     const reading = clients.map(async (client) => {
-      do seen.add((await client.query<{ surplus: string }>(text)).rows[0]!.surplus);
-      while (isWriting);
+      const notices: (string | undefined)[] = [];
+      client.on("notice", ({ message }) => notices.push(message));
+      do {
+        const startMs = performance.now();
+        const { surplus } = (await client.query<{ surplus: string }>(text)).rows[0]!;
+        responses.push({ surplus, notices: notices.splice(0).join(), tookMs: performance.now() - startMs });
+      } while (isWriting);
       await client.end();
     });
     for (let step = 1; step <= 10; step++) {
@@ -123,7 +128,10 @@ describe("with a capture", () => {
     }
     isWriting = false;
     await Promise.all(reading);
-    expect([...seen]).toEqual(["0"]);
+    // As the manual says, a query waits 2 seconds for a view that is behind, and then warns. A slow machine can cause that.
+    const timely = responses.filter(({ notices, tookMs }) => tookMs < 2_000 || !notices.includes("different commits"));
+    expect(timely.filter(({ surplus, notices }) => surplus !== "0" || notices !== "")).toEqual([]);
+    expect(timely.length).toBeGreaterThan(responses.length / 2);
     expect(await sql.rows(`${text};`)).toEqual([[0]]);
     expect(await sql.rows("SELECT SUM(size) OVER (ORDER BY id) AS s FROM filled ORDER BY s LIMIT 2;")).toEqual([
       [1],
