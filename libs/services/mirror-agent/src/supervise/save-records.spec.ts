@@ -25,7 +25,7 @@ async function changesAfter(frozenForMs: number, [kind, list, name]: Usage): Pro
     groups: [],
     [list]: [name],
   };
-  const source = { mirror: "m", sourceClusterId: "c", sourceTopicId: ZERO_UUID };
+  const source = { mirror: "m", sourceClusterId: "c", sourceTopicId: ZERO_UUID, completeAtMs: 0 };
   const records = [
     mirroredTopicRecord(topic.id, { ...source, state: "saving", frozenMs: NOW_MS - frozenForMs }),
     ...storeWorkload(emptyImage(), workload, workload),
