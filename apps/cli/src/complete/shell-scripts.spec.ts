@@ -57,7 +57,10 @@ printf '%s\\n' "\${COMPREPLY[@]}"`;
 
 for (const shell of ["bash", "zsh", "fish"] as const) {
   (has(shell) ? it : it.skip)(`${shell} can read its script`, () => {
-    const result = spawnSync(shell, ["-n"], { input: completionScript(shell), encoding: "utf8" });
+    // Node connects a child's input to a socket, from which fish cannot read a script.
+    const file = join(directory, `completion.${shell}`);
+    writeFileSync(file, completionScript(shell));
+    const result = spawnSync(shell, ["-n", file], { encoding: "utf8" });
     expect(result).toMatchObject({ status: 0, stderr: "" });
   });
 }
