@@ -391,10 +391,14 @@ describe("failover", () => {
     `);
   });
 
-  it.each(["keep", "stop"] as const)(
-    "reports a deleted topic as a loss unless it was kept (%s)",
-    async (deletedTopics) => {
-      const ends = { endOffset: 30, sourceEndOffset: 30, stableOffset: 30 };
+  it.each([
+    ["keep", 30, false],
+    ["keep", 40, true],
+    ["stop", 30, true],
+  ] as const)(
+    "reports a deleted topic as a loss unless it was kept whole (%s, %i)",
+    async (deletedTopics, sourceEndOffset, isLoss) => {
+      const ends = { endOffset: 30, sourceEndOffset, stableOffset: 30 };
       const stop = { kind: "deleted", message: "" } as const;
       const handover = { ...ends, stop, lastEpoch: 0, abortedProducerIds: [], lagSeconds: 0 };
       const ended = old({
@@ -403,8 +407,8 @@ describe("failover", () => {
         topics: [orders({ state: "owned", partitions: [partition({ handover })] })],
       });
       const { out } = await moldau("mirror failover old --yes", [behind(0), ended]);
-      expect(out.includes("their copies were kept: orders.")).toBe(deletedTopics === "keep");
-      expect(out.includes("all later records are missing")).toBe(deletedTopics === "stop");
+      expect(out.includes("their copies were kept: orders.")).toBe(!isLoss);
+      expect(out.includes("all later records are missing")).toBe(isLoss);
     },
   );
 

@@ -7,9 +7,11 @@ export async function handoverText(
   topics: readonly MirroredTopicStatus[],
   { deletedTopics }: MirrorOptions,
 ): Promise<string> {
-  // The mirror took such a topic over when the source deleted it, so this failover has left none of its records behind.
+  // The mirror took such a topic over when the source deleted it, so it is a loss only if the copy was behind then.
   const isKept = ({ partitions }: MirroredTopicStatus) =>
-    deletedTopics === "keep" && partitions.some(({ handover }) => handover?.stop?.kind === "deleted");
+    deletedTopics === "keep" &&
+    partitions.some(({ handover }) => handover?.stop?.kind === "deleted") &&
+    !partitions.some(({ handover }) => handover && missingRecords(handover));
   const kept = topics.filter(isKept).map(({ name }) => name);
   const keptText =
     kept.length > 0 && `The source had deleted these topics, and their copies were kept: ${namesText(kept)}.`;
