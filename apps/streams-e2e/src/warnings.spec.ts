@@ -1,7 +1,7 @@
 // A warning is an event, so each remedy is followed by more work, which must not cause the warning again.
 import { createTransactionalProducer } from "@moldau/client";
 import { openIncidents, quietPeriod, remedied, until } from "@moldau/e2e-support";
-import { type KafkaStreamsOptions, TimeWindows, type Topology } from "@moldau/streams";
+import { type KafkaStreamsOptions, SessionWindows, TimeWindows, type Topology } from "@moldau/streams";
 import { counting, Fixture, text, topologyOf } from "./testing/fixture";
 
 const fixture = new Fixture();
@@ -36,6 +36,22 @@ test("a misspelled option, a late record and a wrong clock", async () => {
   );
   await run("timed", corrected, {}, [2 * Date.now()]);
   await remedied("FUTURE_TIMESTAMP", warnings, () => run("timed", corrected));
+});
+
+test("sessions whose updates and final results are both read", async () => {
+  await fixture.createTopics(1, "visits.in");
+  const visits = (options: { closesSessions?: boolean }) =>
+    topologyOf((builder) => {
+      const counts = builder
+        .stream("visits.in", text)
+        .groupByKey()
+        .windowedBy(SessionWindows.of({ inactivityGapMs: 100 }))
+        .count({ name: "counts" });
+      counts.toStream().foreach(() => {});
+      counts.suppress({ name: "final", untilWindowCloses: true, ...options });
+    });
+  await run("visits", visits({}));
+  await remedied("SHARED_SESSIONS", warnings, () => run("visits", visits({ closesSessions: true })));
 });
 
 test("a listener that throws, and a service that is down", async () => {

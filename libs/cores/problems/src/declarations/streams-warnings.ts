@@ -55,6 +55,11 @@ export const STREAMS_WARNINGS = {
     cause: "An option of a step, window or store has no effect.",
     remedy: "Correct or remove the option.",
   },
+  SHARED_SESSIONS: {
+    cause:
+      "The final results of sessions can repeat records, because another step reads the updates of those sessions.",
+    remedy: "Set closesSessions in the step suppress.",
+  },
   LATE_RECORD: {
     cause: "A record has come after its grace period.",
     remedy: "Lengthen the grace period, or keep such records with `lateRecordTopic`.",

@@ -28,6 +28,7 @@ export interface StreamsWarning {
     | "BLOCKED"
     | "NO_TRANSACTIONS"
     | "UNKNOWN_OPTION"
+    | "SHARED_SESSIONS"
     | "LATE_RECORD"
     | "UNMERGED_INPUT"
     | "FUTURE_TIMESTAMP"

@@ -1,5 +1,6 @@
 // The steps of aggregations. Source: GroupedStreamAggregateBuilder, CogroupedStreamAggregateBuilder, KGroupedTableImpl.
 import { TopologyError } from "../errors";
+import type { Sessions } from "../graph/graph";
 import type { Operator } from "../graph/step";
 import { type Aggregator, streamAggregate, tableAggregate } from "../operators/aggregate";
 import { sessionAggregate } from "../operators/session-aggregate";
@@ -56,7 +57,7 @@ interface Shape {
   readonly store: StoreDefinition<TableStore>;
   readonly key: AnySerde;
   readonly graceMs: number | undefined;
-  readonly makeFinal?: () => void;
+  readonly sessions?: Sessions | undefined;
   operator(aggregator: Aggregator, input: number): Operator;
 }
 
@@ -89,12 +90,12 @@ function shapeOf(
   if (windows.kind === "session") {
     const graceMs = windows.inactivityGapMs + windows.graceMs;
     const store = sessionStore(typed, { retentionMs: retentionOf(options, graceMs), isIndexed: emitsOnClose });
-    const results = { areFinal: emitsOnClose };
+    const results: Sessions = { store, suppressions: [], areFinal: emitsOnClose };
     return {
       store,
       key: sessionWindowedSerde(serdes.key),
       graceMs,
-      makeFinal: () => (results.areFinal = true),
+      sessions: emitsOnClose ? undefined : results,
       operator: (aggregator, input) =>
         sessionAggregate({ aggregator, input, store, results, ...shared }, windows, aggregation.merger!),
     };
@@ -139,7 +140,7 @@ export function aggregateStreams(aggregation: StreamAggregation, options: AnyMat
   const { stepName } = options;
   const serdes = requireSerdes(storeName, options, { key: first.key, value: aggregation.value });
   const oldValues = { areSent: false };
-  const { store, key, graceMs, makeFinal, operator } = shapeOf(aggregation, options, serdes, oldValues);
+  const { store, key, graceMs, sessions, operator } = shapeOf(aggregation, options, serdes, oldValues);
   const isCogroup = kind === "COGROUPKSTREAM-AGGREGATE";
   const singleName = isCogroup ? undefined : graph.name(kind, stepName);
   const flows = inputs.map(({ grouping: { flow }, grouping }) =>
@@ -159,7 +160,7 @@ export function aggregateStreams(aggregation: StreamAggregation, options: AnyMat
         holdsResults: windowing.emitsOnClose,
         heldFromMs: (timeMs) => openFromMs(windowing, timeMs),
         includesEnd: windowing.windows.kind !== "time",
-        makeFinal,
+        sessions,
       },
     }),
   );

@@ -161,6 +161,11 @@ export interface BufferOptions extends Pick<StoreOptions, "logging" | "storage">
 /** Emits only the final result of each window. A full buffer stops the application, because an early result would not be final. */
 export interface UntilWindowCloses extends BufferOptions {
   readonly untilWindowCloses: true;
+  /**
+   * Whether a late record begins a new session, instead of extending a closed one whose records would then be emitted twice. It
+   * applies to all readers of the aggregation. The default is true, unless another step reads the aggregation's updates.
+   */
+  readonly closesSessions?: boolean;
 }
 
 /** Emits at most one update of a key within a period of stream time. */

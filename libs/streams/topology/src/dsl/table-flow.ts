@@ -150,7 +150,8 @@ export function suppressTable(parent: TableFlow, options: UntilWindowCloses | Un
   parent.sendOldValues(true);
   const waitMs = isFinal ? parent.graceMs! : integerAtLeast(0, "timeLimitMs", options.timeLimitMs);
   const windows = isFinal ? windowsAt(parent.node) : [];
-  for (const { makeFinal } of windows) makeFinal?.();
+  const closesSessions = isFinal ? options.closesSessions : undefined;
+  for (const { sessions } of windows) sessions?.suppressions.push({ step: name, buffer: store, closesSessions });
   const heldFromMs = (timeMs: number): number =>
     windows.reduce(
       (lowestMs, each) => Math.min(lowestMs, each.heldFromMs!(timeMs - waitMs + each.graceMs!)),

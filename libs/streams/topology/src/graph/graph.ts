@@ -23,6 +23,15 @@ export interface Source {
   readonly writer?: Node | undefined;
 }
 
+/** An aggregation that forwards each update of its sessions. The steps of a cogroup share one. */
+export interface Sessions {
+  readonly store: StoreDefinition;
+  /** The later steps that emit only its final results. */
+  readonly suppressions: { step: string; buffer: StoreDefinition; closesSessions: boolean | undefined }[];
+  /** Whether a closed session must not change. `decideFinalSessions` sets it. */
+  areFinal: boolean;
+}
+
 export interface StepTime {
   readonly graceMs?: number | undefined;
   /** Whether it forwards some results only when its time has advanced. */
@@ -31,8 +40,7 @@ export interface StepTime {
   readonly heldFromMs?: ((timeMs: number) => number) | undefined;
   /** Whether the end of one of its windows is part of that window. */
   readonly includesEnd?: boolean;
-  /** Declares that a later step emits the results of its closed windows as final, so that these must not change. */
-  readonly makeFinal?: (() => void) | undefined;
+  readonly sessions?: Sessions | undefined;
   readonly looksUp?: boolean;
   readonly joinsStreams?: boolean;
 }
