@@ -29,7 +29,7 @@ export function setAsideText(topics: readonly Topic[], workloads: readonly Workl
     originals.length > 0 &&
       `Records that were set aside are in ${namesText(originals)}. Produce those that you need again.`,
     derived.length > 0 &&
-      `State and results that were set aside are in ${namesText(derived)}. Do not produce those: repeat the statement or request, or produce the input from which they were computed.`,
+      `State and results that were set aside are in ${namesText(derived)}. Do not produce those: repeat the statement or request, or produce the input from which they were computed. If another producer also wrote to one of these topics, produce only its records again.`,
     earlier.length > 0 &&
       `The standby still had ${namesText(earlier)} from before this failback. Their records may have been produced again already.`,
     originals.length + derived.length + earlier.length > 0 &&
