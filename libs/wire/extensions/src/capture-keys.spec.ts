@@ -27,6 +27,7 @@ test("only a PostgreSQL connector that streams leaves a slot", () => {
   const postgres = { "connector.class": "PostgresConnector" };
   expect(remainingSlotWarning(postgres)).toContain("pg_drop_replication_slot('debezium')");
   expect(remainingSlotWarning({ ...postgres, "snapshot.mode": "initial_only" })).toBeUndefined();
+  expect(remainingSlotWarning({ ...postgres, "slot.drop.on.stop": "True" })).toBeUndefined();
   expect(remainingSlotWarning({ "connector.class": "MySqlConnector" })).toBeUndefined();
 });
 

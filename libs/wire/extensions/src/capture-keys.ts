@@ -1,5 +1,6 @@
 // What turns the configuration of a change capture connector into that of a capture. The worker enforces it, and the commands
 // use it to create and adopt captures.
+import { isTrue } from "@moldau/base";
 
 type Keys = Readonly<Record<string, string>>;
 
@@ -26,7 +27,7 @@ const REJECTED = [
 export const SOURCE_CONNECTOR_KEY = "source.connector";
 
 export function isCapture(config: Keys): boolean {
-  return config.capture?.trim().toLowerCase() === "true";
+  return isTrue(config.capture);
 }
 
 /** Replaces the keys that a capture fixes. */
@@ -75,7 +76,7 @@ export function isConverterKey(key: string): boolean {
 
 /** For a connector that is deleted. Undefined if it has no replication slot. */
 export function remainingSlotWarning(config: Keys): string | undefined {
-  const keepsSlot = config["snapshot.mode"] !== "initial_only" && config["slot.drop.on.stop"] !== "true";
+  const keepsSlot = config["snapshot.mode"] !== "initial_only" && !isTrue(config["slot.drop.on.stop"]);
   if (!/PostgresConnector$/.test(config["connector.class"]?.trim() ?? "") || !keepsSlot) return undefined;
   const slot = config["slot.name"]?.trim() || "debezium";
   return `its replication slot ${slot} remains, and keeps the database's log until the disk is full; unless a connector will continue from it, run SELECT pg_drop_replication_slot('${slot}')`;
