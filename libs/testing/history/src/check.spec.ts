@@ -1,135 +1,22 @@
 import { check, violationsOf } from "./check";
-import type {
-  CommitEvent,
-  HistoryEvent,
-  PollEvent,
-  RequestEvent,
-  SendEvent,
-  TransactionEvent,
-  WatermarkReadEvent,
-} from "./events";
+import type { HistoryEvent, SendEvent } from "./events";
 import { invariants, type Invariant } from "./findings";
-
-let sequence = 0;
-
-/** Acknowledged at `offset`, or without an answer. */
-function send(value: string, offset?: number, rest: Partial<SendEvent> = {}): SendEvent {
-  const invokeMs = rest.invokeMs ?? sequence * 10;
-  return {
-    type: "send",
-    process: "p",
-    producer: "p",
-    sequence: sequence++,
-    partition: "t-0",
-    value,
-    idempotent: true,
-    invokeMs,
-    outcome: offset === undefined ? { kind: "unknown" } : { kind: "acked", offset, endMs: invokeMs + 5 },
-    ...rest,
-  };
-}
-
-function poll(position: number, records: [number, string][], rest: Partial<PollEvent> = {}): PollEvent {
-  return {
-    type: "poll",
-    process: "c",
-    consumer: "c",
-    mode: "assign",
-    isolation: "read_uncommitted",
-    partition: "t-0",
-    position,
-    records,
-    invokeMs: 1000,
-    endMs: 1001,
-    ...rest,
-  };
-}
-
-const committedPoll = (position: number, records: [number, string][], rest: Partial<PollEvent> = {}): PollEvent =>
-  poll(position, records, { isolation: "read_committed", consumer: "rc", ...rest });
-
-function transaction(kind: "committed" | "aborted", rest: Partial<TransactionEvent> = {}): TransactionEvent {
-  return {
-    type: "transaction",
-    process: "p",
-    producer: "p",
-    transaction: "x",
-    beginMs: 0,
-    endInvokeMs: 500,
-    outcome: { kind, endMs: 510 },
-    ...rest,
-  };
-}
-
-function commit(offset: number, invokeMs: number, rest: Partial<CommitEvent> = {}): CommitEvent {
-  const outcome = { kind: "acked" as const, endMs: invokeMs + 5 };
-  return { type: "commit", process: "c", group: "g", partition: "t-0", offset, invokeMs, outcome, ...rest };
-}
-
-const request = (kind: RequestEvent["outcome"]["kind"]): HistoryEvent => ({
-  type: "request",
-  process: "c",
-  node: 101,
-  request: "JoinGroup of group g",
-  invokeMs: 0,
-  outcome: { kind, endMs: 25_000 },
-});
-
-const committedRead = (offset: number, invokeMs: number): HistoryEvent => ({
-  type: "committed-read",
-  process: "c",
-  group: "g",
-  partition: "t-0",
-  offset,
-  invokeMs,
-  endMs: invokeMs + 5,
-});
-
-const log = (node: number, highWatermark: number, ids: string[], epochs = ids.map(() => 1)): HistoryEvent => ({
-  type: "log",
-  node,
-  partition: "t-0",
-  highWatermark,
-  batches: ids.map((id, i) => ({ baseOffset: i, lastOffset: i, leaderEpoch: epochs[i]!, id })),
-  atMs: 0,
-});
-
-const watermark = (type: "high-watermark" | "last-stable-offset", offset: number, leaderEpoch = 1): HistoryEvent => ({
-  type,
-  node: 1,
-  partition: "t-0",
-  leaderEpoch,
-  offset,
-  atMs: 0,
-});
-
-const watermarkRead = (highWatermark: number, rest: Partial<WatermarkReadEvent> = {}): HistoryEvent => ({
-  type: "watermark-read",
-  request: "Fetch",
-  node: 1,
-  partition: "t-0",
-  leaderEpoch: 1,
-  highWatermark,
-  invokeMs: 1000,
-  ...rest,
-});
-
-const inEpoch = (leaderEpoch: number, atMs = 0) => ({ partition: "t-0", leaderEpoch, atMs });
-
-const rebalance = (
-  consumer: string,
-  generation: number,
-  endMs: number,
-  assigned = ["t-0"],
-  process = consumer,
-): HistoryEvent => ({ type: "rebalance", process, consumer, group: "g", generation, assigned, endMs });
-
-const finalReads = (completed = true): HistoryEvent => ({
-  type: "final-reads",
-  completed,
-  detail: completed ? undefined : "t-0 at 3 of 5",
-  atMs: 2000,
-});
+import {
+  beginHistory,
+  commit,
+  committedPoll,
+  committedRead,
+  finalReads,
+  inEpoch,
+  log,
+  poll,
+  rebalance,
+  request,
+  send,
+  transaction,
+  watermark,
+  watermarkRead,
+} from "./testing/example-events";
 
 const inTransaction = { transaction: "x" };
 
@@ -578,8 +465,9 @@ const cases: [name: string, events: () => HistoryEvent[], expected: Invariant[]]
   ["a request without an answer", () => [request("unanswered")], ["request-unanswered"]],
 ];
 
+beforeEach(beginHistory);
+
 it.each(cases)("%s", (_name, events, expected) => {
-  sequence = 0;
   const found = violationsOf(events());
   expect([...new Set(found.map(({ invariant }) => invariant))].sort()).toEqual([...expected].sort());
   for (const { message, events: proof } of found) {
@@ -595,7 +483,6 @@ it("covers every invariant", () => {
 });
 
 it("uses an outcome that was recorded later", () => {
-  sequence = 0;
   const first = send("a");
   const known: SendEvent = { ...first, outcome: { kind: "acked", offset: 0, endMs: 9 } };
   expect(violationsOf([first, known, first, send("b", 1), poll(0, [[1, "b"]])]).map((each) => each.invariant)).toEqual([
@@ -605,7 +492,6 @@ it("uses an outcome that was recorded later", () => {
 });
 
 it("counts all violations and checks, and keeps some violations", () => {
-  sequence = 0;
   const events = Array.from({ length: 50 }, (_, i) => send(`v${i}`, i));
   const verdict = check([...events, poll(0, [[60, "w"]])], { limit: 3 }).find(
     ({ invariant }) => invariant === "lost-write",
