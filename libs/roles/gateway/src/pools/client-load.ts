@@ -26,7 +26,12 @@ export function countLoad(
   client.carriesRecords ||= apiKey === ApiKey.Produce || apiKey === ApiKey.Fetch || apiKey === ApiKey.ShareFetch;
 }
 
-/** Returns the load of the last `seconds`, and resets the counts. `balanced` are the listeners behind a load balancer. */
+/**
+ * Returns the load of the last `seconds`, and resets the counts. `balanced` are the listeners behind a load balancer.
+ *
+ * Only connections with records are sent away, but a client such as kafkajs then moves all of its connections to that broker.
+ * A route's load includes those, because a plan that underestimated it would move it back and forth.
+ */
 export function takeLoad(
   origins: Iterable<Origin>,
   { addresses, balanced, seconds }: { addresses: ClientAddresses; balanced: readonly string[]; seconds: number },
@@ -38,16 +43,17 @@ export function takeLoad(
     const load = (client.load ?? 0) / seconds;
     client.load = 0;
     sums.total += load;
-    if (!client.carriesRecords) continue;
-    sums.connections++;
-    if (balanced.includes(listener)) sums.shared += load;
+    const { carriesRecords = false } = client;
+    if (carriesRecords) sums.connections++;
+    else if (load === 0) continue;
+    if (balanced.includes(listener)) sums.shared += carriesRecords ? load : 0;
     else if (brokerId !== undefined && !addresses.isElsewhere(origin)) {
       const route = { share: client.share!, brokerId, load: 0, connections: 0 };
       const sum = routes.get(routeKey(route)) ?? route;
       routes.set(routeKey(route), sum);
       sum.load += load;
-      sum.connections++;
+      if (carriesRecords) sum.connections++;
     }
   }
-  return { routes: [...routes.values()], ...sums };
+  return { routes: [...routes.values()].filter(({ connections }) => connections > 0), ...sums };
 }
