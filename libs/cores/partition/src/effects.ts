@@ -13,7 +13,9 @@ export interface Effects {
   /** Bytes that became readable to replicas and roles (below the log end), and to consumers (below the high watermark). */
   writtenBytes: number;
   committedBytes: number;
-  /** The last stable offset has moved: read_committed consumers should read again. The number of bytes is not counted. */
+  /** Bytes that became readable to read_committed consumers. An unknown number counts as more than any reader waits for. */
+  stableBytes: number;
+  /** The last stable offset has moved. */
   stableMoved: boolean;
   /** All waiting readers should read again: the role, the epoch or the log's start has changed, or the high watermark has fallen. */
   wakeReaders: boolean;
@@ -32,6 +34,7 @@ function noEffects(): Effects {
     completed: [],
     writtenBytes: 0,
     committedBytes: 0,
+    stableBytes: 0,
     stableMoved: false,
     wakeReaders: false,
     highWatermarkMoved: false,

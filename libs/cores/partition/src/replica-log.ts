@@ -6,6 +6,9 @@ import type { ProducerState } from "./producer-state";
 import type { PartitionStart, ReadBounds, ReaderKind } from "./steps";
 import { UncommittedBytes } from "./uncommitted-bytes";
 
+/** It exceeds any `min_bytes`, which is an int32. */
+const UNKNOWN_BYTES = 2 ** 31;
+
 /**
  * How far the log of a replica has come, and which appends wait for that. It does not know the replica's role, which decides when
  * the high watermark moves. Only its own methods change the offsets.
@@ -32,6 +35,7 @@ export class ReplicaLog {
   readonly #producerState: ProducerState;
   readonly #effects: EffectCollector;
   readonly #uncommitted = new UncommittedBytes();
+  readonly #unstable = new UncommittedBytes();
   readonly #writtenWaits = new AppendWaits();
   readonly #committedWaits = new AppendWaits();
   #lastWaitId = 0;
@@ -69,6 +73,7 @@ export class ReplicaLog {
     assert(header.baseOffset >= this.assignedEnd, "a batch must not overlap the log");
     this.assignedEnd = lastOffset(header) + 1;
     this.#uncommitted.add(header.baseOffset, header.sizeBytes);
+    this.#unstable.add(header.baseOffset, header.sizeBytes);
   }
 
   /** See PartitionReplica.onReadable. */
@@ -103,8 +108,11 @@ export class ReplicaLog {
   #moveLastStableOffset(): void {
     const stable = Math.min(this.#producerState.firstUnstableOffset(), this.highWatermark);
     if (stable <= this.lastStableOffset) return;
+    const effects = this.#effects.current;
+    if (!this.#unstable.hasSizesFrom(this.lastStableOffset)) effects.stableBytes += UNKNOWN_BYTES;
+    effects.stableBytes += this.#unstable.takeBelow(stable);
+    effects.stableMoved = true;
     this.lastStableOffset = stable;
-    this.#effects.current.stableMoved = true;
   }
 
   /** The producers' state was loaded: the last stable offset follows from it, and may be lower than before. */
@@ -123,6 +131,7 @@ export class ReplicaLog {
       this.#effects.current.wakeReaders = true;
     }
     this.#uncommitted.clear();
+    this.#unstable.clear();
     this.#fail(this.#writtenWaits, KafkaError.NOT_LEADER_OR_FOLLOWER);
     this.lastStableOffset = Math.min(this.lastStableOffset, this.highWatermark);
   }

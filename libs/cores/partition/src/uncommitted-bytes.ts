@@ -5,8 +5,8 @@
 const PIECES_MAX = 4096;
 
 /**
- * The sizes of the batches between high watermark and log end. They tell how many bytes become readable, for readers that wait
- * for a number of bytes. An estimate: a piece counts as soon as its first offset is readable.
+ * The sizes of the batches from the high watermark, or the last stable offset, to the log end. They tell how many bytes become
+ * readable, for readers that wait for a number of bytes. An estimate: a piece counts as soon as its first offset is readable.
  */
 export class UncommittedBytes {
   #startOffsets: number[] = [];
@@ -19,6 +19,11 @@ export class UncommittedBytes {
       this.#startOffsets.push(startOffset);
       this.#bytes.push(bytes);
     }
+  }
+
+  /** False for batches from before the log was opened or truncated, and within a piece that was taken already. */
+  hasSizesFrom(offset: number): boolean {
+    return this.#head < this.#bytes.length && this.#startOffsets[this.#head]! <= offset;
   }
 
   /** Removes everything below `offset` and returns its size. */

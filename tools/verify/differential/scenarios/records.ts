@@ -397,6 +397,19 @@ export const recordScenarios = [
     await ask("nothing", [], { topics: [] });
     await ask("no partitions", []);
   }),
+  scenario("a fetch waits for its minimum", async (stage) => {
+    for (const isolationLevel of [0, 1]) {
+      const topic = `minimum-${isolationLevel}`;
+      await stage.topic(topic);
+      const topicData = [{ name: topic, partitionData: [{ index: 0, records: batch() }] }];
+      const append = () => stage.meanwhile(ApiKey.Produce, 9, { acks: -1, timeoutMs: 5_000, topicData });
+      const appends = append().then(append);
+      const topics = [{ topic, partitions: [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 1_000 }] }];
+      const request = { maxWaitMs: 8_000, minBytes: batch().length + 1, isolationLevel, sessionEpoch: -1, topics };
+      await stage.ask(ApiKey.Fetch, 12, `isolation level ${isolationLevel}`, request, { waitMs: 15_000 });
+      await appends;
+    }
+  }),
   scenario("a topic is deleted while a fetch waits for it", async (stage) => {
     for (const version of [11, 12]) {
       const topic = `gone-${version}`;

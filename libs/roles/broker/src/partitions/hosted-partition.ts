@@ -245,10 +245,9 @@ export class HostedPartition {
       this.changes++;
       for (const wait of readWaits.all()) wait.end();
     } else {
-      if (effects.writtenBytes > 0) for (const wait of readWaits.on("written")) wait.onBytes(effects.writtenBytes);
-      if (effects.committedBytes > 0)
-        for (const wait of readWaits.on("committed")) wait.onBytes(effects.committedBytes);
-      if (effects.stableMoved) for (const wait of readWaits.on("stable")) wait.end();
+      readWaits.onBytes("written", effects.writtenBytes);
+      readWaits.onBytes("committed", effects.committedBytes);
+      readWaits.onBytes("stable", effects.stableBytes);
       if (effects.highWatermarkMoved)
         for (const wait of readWaits.on("written")) if (wait.wantsHighWatermark) wait.end();
     }

@@ -18,6 +18,14 @@ export class WaitLists {
     stable: undefined,
     changes: undefined,
   };
+  /** The running totals of `onBytes`, from which a read learns what has arrived before its wait began. */
+  readonly totalBytes: Record<ReadEvents, number> = { written: 0, committed: 0, stable: 0 };
+
+  onBytes(events: ReadEvents, bytes: number): void {
+    if (bytes === 0) return;
+    this.totalBytes[events] += bytes;
+    for (const wait of this.on(events)) wait.onBytes(bytes);
+  }
 
   on(events: ReadEvents | "changes"): readonly ReadWait[] {
     return this.#waits[events]?.values() ?? NO_WAITS;

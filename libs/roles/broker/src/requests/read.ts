@@ -48,6 +48,8 @@ interface ReadPass {
   bounds: number[];
   /** By the index of `hosted`: its `changes` at that time. */
   changes: number[];
+  /** By the index of `hosted`: the total of its readable bytes at that time. */
+  totalBytes: number[];
   /** Downloads from remote storage. The read may wait for them, but only while it has too few other records. */
   loading: Promise<void>[];
   call: Pick<CallContext, "lend" | "acceptsFileRanges">;
@@ -123,10 +125,13 @@ function untilReadable(core: BrokerCore, request: ReadRequest, pass: ReadPass, c
     onAbort(call.signal, giveUp);
     for (const loading of pass.loading) void loading.then(giveUp);
     // The log read is asynchronous: a partition may have changed between the read and this wait.
-    const { kind } = readerOf(request);
-    const hasChanged = ({ replica, changes }: HostedPartition, i: number) =>
-      replica.readable(kind) > pass.bounds[i]! || changes !== pass.changes[i];
-    if (pass.hosted.some(hasChanged)) wait.end();
+    const { kind, events } = readerOf(request);
+    pass.hosted.forEach(({ replica, changes, readWaits }, i) => {
+      const newBytes = readWaits.totalBytes[events] - pass.totalBytes[i]!;
+      const hasUncountedRecords = newBytes === 0 && replica.readable(kind) > pass.bounds[i]!;
+      if (hasUncountedRecords || changes !== pass.changes[i]) wait.end();
+      else if (newBytes > 0) wait.onBytes(newBytes);
+    });
   });
 }
 
@@ -142,6 +147,7 @@ function readAll(core: BrokerCore, request: ReadRequest, call: ReadPass["call"])
     hosted: [],
     bounds: [],
     changes: [],
+    totalBytes: [],
     loading: [],
     call,
     startedMs: core.clock.monotonicMs(),
@@ -338,10 +344,12 @@ function noteFollower(one: PartitionRead): StepResult {
 
 function readIfAny(one: PartitionRead): LocalReadResult | Promise<LocalReadResult> {
   const { request, asked, pass, result, hosted } = one;
-  const upToOffset = hosted.replica.readable(readerOf(request).kind);
+  const { kind, events } = readerOf(request);
+  const upToOffset = hosted.replica.readable(kind);
   pass.hosted.push(hosted);
   pass.bounds.push(upToOffset);
   pass.changes.push(hosted.changes);
+  pass.totalBytes.push(hosted.readWaits.totalBytes[events]);
   if (asked.fetchOffset < upToOffset) return readRecords(one, upToOffset);
   hosted.log.noteReaderAt(asked.fetchOffset);
   if (request.replicaId === -1 && asked.fetchOffset === upToOffset) result.isAtEnd = true;
