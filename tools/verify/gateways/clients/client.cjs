@@ -18,7 +18,8 @@ let next = 0;
 let isStopping = false;
 
 const fail = (error) => console.log(`error ${error}`);
-const clientOf = (bootstrap, clientId) =>
+/** `failures` receives what the client logs. */
+const clientOf = (bootstrap, clientId, failures = []) =>
   new Kafka({
     clientId,
     brokers: bootstrap.split(","),
@@ -29,12 +30,15 @@ const clientOf = (bootstrap, clientId) =>
     logLevel: logLevel.ERROR,
     logCreator:
       () =>
-      ({ log }) =>
-        console.error(clientId, log.message, log.error ?? ""),
+      ({ log }) => {
+        console.error(clientId, log.message, log.error ?? "");
+        failures.push([log.timestamp, log.broker, log.message, log.error].filter(Boolean).join(" "));
+      },
   });
 
 async function produce([bootstrap, codec, rate], clientId) {
-  const producer = clientOf(bootstrap, clientId).producer();
+  const failures = [];
+  const producer = clientOf(bootstrap, clientId, failures).producer();
   const compression = codec === "gzip" ? CompressionTypes.GZIP : CompressionTypes.None;
   await producer.connect();
   const beganMs = performance.now();
@@ -47,7 +51,10 @@ async function produce([bootstrap, codec, rate], clientId) {
       partition: sent++ % PARTITIONS,
     }));
     const report = () => console.log(messages.map(({ key }) => `acknowledged ${key}`).join("\n"));
-    await producer.send({ topic, compression, messages }).then(report, fail);
+    failures.length = 0;
+    await producer
+      .send({ topic, compression, messages })
+      .then(report, (error) => fail(`${error}, after ${failures.join("; ")}`));
   }
   await producer.disconnect();
 }
