@@ -1,5 +1,6 @@
 // A pool is a set of standalone gateways that send clients only to each other. Its clients are divided into shares, by client id
 // and host. A route is the traffic of one share with one broker, and belongs to one gateway: by a hash, or by the pool's plan.
+import type { NodeId } from "@moldau/base";
 import type { MetadataImage, NodeRegistration } from "./image";
 import { EPHEMERAL_MARKER, poolMarker, poolOf, SELF_MARKER } from "./markers";
 import type { MetadataRecord } from "./records";
@@ -51,6 +52,31 @@ export function closestGateways<G extends { readonly rack: string | null }>(
 ): readonly G[] {
   const near = rack === null ? [] : gateways.filter((gateway) => gateway.rack === rack);
   return near.length > 0 ? near : gateways;
+}
+
+/**
+ * The gateway at which a client of a crowd reaches one broker. The other brokers follow at equal distances in the list of gateways.
+ * Each connection of the client therefore implies the same addresses, although no gateway knows which client it belongs to.
+ */
+export interface Anchor {
+  readonly brokerId: NodeId;
+  readonly gatewayId: NodeId;
+}
+
+/** The gateway that an anchor implies for a broker. The gateways and the brokers must be in the order of their ids. */
+export function anchoredGateway<G extends { readonly nodeId: NodeId; readonly rack: string | null }>(
+  pool: { gateways: readonly G[]; brokerIds: readonly NodeId[]; rackOf: (brokerId: NodeId) => string | null },
+  anchor: Anchor,
+  brokerId: NodeId,
+  available: readonly G[] = pool.gateways,
+): G | undefined {
+  const { gateways, brokerIds, rackOf } = pool;
+  const startOf = (id: NodeId, { length }: readonly G[]) =>
+    Math.floor((brokerIds.indexOf(id) * length) / brokerIds.length);
+  const ofAnchor = closestGateways(gateways, rackOf(anchor.brokerId));
+  const turn = ofAnchor.findIndex(({ nodeId }) => nodeId === anchor.gatewayId) - startOf(anchor.brokerId, ofAnchor);
+  const closest = closestGateways(available, rackOf(brokerId));
+  return closest.at((startOf(brokerId, closest) + turn) % closest.length);
 }
 
 export function isEphemeral({ endpoints }: { readonly endpoints: ReadonlyMap<string, unknown> }): boolean {

@@ -1,5 +1,7 @@
 import { type NodeId, shardOf } from "@moldau/base";
 import {
+  type Anchor,
+  anchoredGateway,
   BROKERS_ONLY_MARKER,
   type ClientPlan,
   closedPortMarker,
@@ -26,15 +28,6 @@ export type GatewayPolicy = {
   pins?: ClientPlan["pins"];
   anchor?: Anchor | undefined;
 } & (ByPort | ByName);
-
-/**
- * The gateway at which a client of a crowd reaches one broker. The other brokers follow at equal distances in the list of gateways.
- * Each connection of the client therefore implies the same addresses, although no gateway knows which client it belongs to.
- */
-export interface Anchor {
-  readonly brokerId: NodeId;
-  readonly gatewayId: NodeId;
-}
 
 /** A node is at the bootstrap port + its offset, which is its id by default. */
 interface ByPort {
@@ -195,21 +188,14 @@ function gatewayAddresses(
   policy: GatewayPolicy,
 ) {
   const serving = gateways.filter(isServing);
-  const anchored = (available: readonly AdvertisedNode[], { nodeId, rack }: Place, { brokerId, gatewayId }: Anchor) => {
-    const startOf = (id: NodeId, { length }: readonly unknown[]) =>
-      Math.floor((brokerIds.indexOf(id) * length) / brokerIds.length);
-    const ofAnchor = closestGateways(serving, placeOf(brokerId).rack);
-    const turn = ofAnchor.findIndex((each) => each.nodeId === gatewayId) - startOf(brokerId, ofAnchor);
-    const closest = closestGateways(available, rack);
-    return closest.at((startOf(nodeId, closest) + turn) % closest.length);
-  };
+  const pool = { gateways: serving, brokerIds, rackOf: (brokerId: NodeId) => placeOf(brokerId).rack };
   return ({ nodeId }: AdvertisedNode): Address => {
     const place = placeOf(nodeId);
     const closed = closedPortMarker(policy.listener, nodeId);
     const open = serving.filter(({ endpoints }) => !endpoints.has(closed));
     const available = open.length > 0 ? open : serving;
     const gateway = policy.anchor
-      ? anchored(available, place, policy.anchor)
+      ? anchoredGateway(pool, policy.anchor, nodeId, available)
       : preferredGateway(available, place, policy);
     // If no gateway has the node's port, a bootstrap port stands in: it routes records to every leader.
     return (

@@ -3,40 +3,10 @@
 // 2. A route that is too heavy for that, but has many connections, becomes a crowd, of which a part moves. Existing crowds move first.
 // 3. Behind a load balancer, the heavier gateways close a part of their connections.
 import type { NodeId } from "@moldau/base";
-import { type ClientPlan, closestGateways, type Route, routeKey } from "@moldau/metadata";
+import { type ClientPlan, closestGateways, routeKey } from "@moldau/metadata";
+import { GAIN_MIN, lightestOf, type LoadedGateway, meanOf, type Pool, sumOf } from "./pool-load";
+import { splitCrowd } from "./split-crowd";
 
-/** Loads are in requests per second, and 64 KB count as one more request. */
-export interface GatewayLoad {
-  readonly total: number;
-  /** The connections that carry records. */
-  readonly connections: number;
-  /** The address of its load balancer, if any, and the load that has come through it. */
-  readonly sharedAddress: string;
-  readonly shared: number;
-  /** The routes that belong to it. */
-  readonly routes: readonly RouteLoad[];
-}
-
-export interface RouteLoad extends Route {
-  readonly load: number;
-  readonly connections: number;
-}
-
-export interface LoadedGateway extends GatewayLoad {
-  readonly nodeId: NodeId;
-  readonly rack: string | null;
-}
-
-interface Pool {
-  readonly gateways: readonly LoadedGateway[];
-  readonly plan: ClientPlan;
-  readonly rackOf: (brokerId: NodeId) => string | null;
-  /** Whether to even out one of the sets that `peersIn` returns. */
-  readonly isUneven: (peers: readonly LoadedGateway[]) => boolean;
-}
-
-/** The least that a plan must move, as a fraction of the mean load. */
-const GAIN_MIN = 0.04;
 /** Every move costs a client a reconnection, which a few clients with little traffic are spared. */
 const WORTHWHILE = { connections: 32, excess: 100 };
 const CROWD_CONNECTIONS_MIN = 4;
@@ -94,42 +64,6 @@ function pinRoutes({ gateways, plan, rackOf, isUneven }: Pool): Pick<ClientPlan,
   return moved < GAIN_MIN ? undefined : { pins: Object.fromEntries(pins) };
 }
 
-/** A plan has only one target, because the clients of a crowd cannot be told apart when they request their new addresses. */
-function splitCrowd(
-  { gateways, plan, rackOf, isUneven }: Pool,
-  isSplittable: (route: RouteLoad) => boolean,
-): Pick<ClientPlan, "crowds" | "sheds" | "crowdMove"> | undefined {
-  const routes = new Map(
-    gateways.flatMap(({ routes }) => routes.filter(isSplittable)).map((each) => [routeKey(each), each]),
-  );
-  const moves = [...routes.values()].flatMap(({ share, brokerId }) => {
-    const peers = closestGateways(gateways, rackOf(brokerId));
-    if (!isUneven(peers)) return [];
-    const [to, mean] = [lightestOf(peers), meanOf(peers)];
-    const sheds: Record<NodeId, number> = {};
-    let moved = 0;
-    for (const from of peers.toSorted((a, b) => b.total - a.total)) {
-      const route = from.routes.find((each) => each.share === share && each.brokerId === brokerId);
-      if (route === undefined || route.load === 0) continue;
-      const each = route.load / route.connections;
-      if (from.total - to.total - moved < 1.5 * each) continue;
-      const count = Math.round(Math.min(route.load, Math.max(each, from.total - mean), mean - to.total - moved) / each);
-      if (count < 1) continue;
-      sheds[from.nodeId] = count / route.connections;
-      moved += count * each;
-    }
-    return moved < GAIN_MIN * mean ? [] : { moved, sheds, crowdMove: { share, brokerId, gatewayId: to.nodeId } };
-  });
-  const [best] = moves.sort((a, b) => b.moved - a.moved);
-  return (
-    best && {
-      sheds: best.sheds,
-      crowdMove: best.crowdMove,
-      crowds: [...new Set([...plan.crowds, best.crowdMove.share])],
-    }
-  );
-}
-
 function shedBehindLoadBalancers({ gateways, isUneven }: Pool): Pick<ClientPlan, "sheds"> | undefined {
   const sheds = gateways.flatMap((gateway): [NodeId, number][] => {
     const { nodeId, shared, total, connections } = gateway;
@@ -148,16 +82,4 @@ function behindSameAddress(
   { sharedAddress, rack }: LoadedGateway,
 ): LoadedGateway[] {
   return gateways.filter((other) => other.sharedAddress === sharedAddress && other.rack === rack);
-}
-
-function lightestOf<G extends GatewayLoad>(gateways: readonly G[]): G {
-  return gateways.reduce((a, b) => (b.total < a.total ? b : a));
-}
-
-function meanOf(gateways: readonly GatewayLoad[]): number {
-  return sumOf(gateways, ({ total }) => total) / gateways.length;
-}
-
-function sumOf<T>(items: readonly T[], valueOf: (item: T) => number): number {
-  return items.reduce((sum, item) => sum + valueOf(item), 0);
 }

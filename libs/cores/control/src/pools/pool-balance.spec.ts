@@ -1,8 +1,9 @@
 import { SeededRandom } from "@moldau/base";
-import { LOAD_REPORT_INTERVAL_MS, NO_CLIENT_PLAN, poolMarker, routeKey } from "@moldau/metadata";
+import { anchoredGateway, LOAD_REPORT_INTERVAL_MS, NO_CLIENT_PLAN, poolMarker, routeKey } from "@moldau/metadata";
 import { imageWith } from "../testing/gateways";
-import { type LoadedGateway, planClients, type RouteLoad } from "./plan-clients";
+import { planClients } from "./plan-clients";
 import { PoolBalance } from "./pool-balance";
+import { type LoadedGateway, meanOf, type RouteLoad } from "./pool-load";
 
 function gateway(nodeId: number, routes: RouteLoad[], rest: Partial<LoadedGateway> = {}): LoadedGateway {
   const sum = (field: "load" | "connections") => routes.reduce((all, route) => all + route[field], 0);
@@ -21,7 +22,7 @@ function gateway(nodeId: number, routes: RouteLoad[], rest: Partial<LoadedGatewa
 const clients = (length: number, load = () => 1) =>
   Array.from({ length }, (_, share) => ({ share, brokerId: 1, load: load(), connections: 1 }));
 const planFor = (...gateways: LoadedGateway[]) =>
-  planClients({ gateways, plan: NO_CLIENT_PLAN, rackOf: () => "a", isUneven: () => true });
+  planClients({ gateways, brokerIds: [1], plan: NO_CLIENT_PLAN, rackOf: () => "a", isUneven: () => true });
 
 it("evens out 100 unequal clients of one broker with one plan", () => {
   for (let seed = 1; seed <= 200; seed++) {
@@ -60,6 +61,51 @@ it("moves a part of the clients that cannot be told apart", () => {
     crowds: [7],
     sheds: { 0: 0.5 },
     crowdMove: { share: 7, brokerId: 1, gatewayId: 1 },
+  });
+});
+
+/** Adds gateways to the two that 96 clients of one share use, and carries out plans until the pool is even. Returns their number. */
+function plansForCrowd(seed: number, sizes: { gateways: number; brokers: number; following: number }): number {
+  const random = new SeededRandom(seed);
+  const brokerIds = Array.from({ length: sizes.brokers }, (_, id) => id);
+  const empty = Array.from({ length: sizes.gateways }, (_, id) => gateway(id, []));
+  const otherLoads = empty.map(() => (random.next() * 15 * sizes.brokers) / sizes.gateways);
+  const pool = { brokerIds, rackOf: () => null, isUneven: () => true, plan: { ...NO_CLIENT_PLAN, crowds: [7] } };
+  const addresses = (gateways: LoadedGateway[], anchor: { brokerId: number; gatewayId: number }) =>
+    brokerIds.map((id) => anchoredGateway({ ...pool, gateways }, anchor, id)!.nodeId);
+  const crowd = Array.from({ length: 96 }, (_, i) => ({
+    follows: i < sizes.following,
+    at: addresses(empty.slice(0, 2), { brokerId: 0, gatewayId: Math.floor(2 * random.next()) }),
+  }));
+  const clientsAt = (nodeId: number, brokerId: number) => crowd.filter(({ at }) => at[brokerId] === nodeId);
+  const reportOf = ({ nodeId }: LoadedGateway) => {
+    const routes = brokerIds.flatMap((brokerId) => {
+      const here = clientsAt(nodeId, brokerId);
+      const following = here.filter(({ follows }) => follows).length;
+      return here.length === 0 ? [] : { share: 7, brokerId, load: here.length, connections: here.length, following };
+    });
+    return gateway(nodeId, routes, { total: gateway(nodeId, routes).total + otherLoads[nodeId]! });
+  };
+  for (let plans = 0; plans < 20; plans++) {
+    const gateways = empty.map(reportOf);
+    if (gateways.every(({ total }) => Math.abs(total / meanOf(gateways) - 1) < 0.18)) return plans;
+    const { sheds = {}, crowdMove } = planClients({ ...pool, gateways }) ?? {};
+    for (const [nodeId, fraction] of Object.entries(sheds)) {
+      const leaves = (_: unknown, i: number) => Math.round(i * fraction) !== Math.round((i + 1) * fraction);
+      for (const client of clientsAt(Number(nodeId), crowdMove!.brokerId).filter(leaves)) {
+        if (client.follows) client.at = addresses(gateways, crowdMove!);
+        else client.at[crowdMove!.brokerId] = crowdMove!.gatewayId;
+      }
+    }
+  }
+  return Infinity;
+}
+
+describe.each([0, 32, 64, 96])("a crowd in which %i clients reconnect to all brokers after a move", (following) => {
+  it.each([3, 4, 5, 6, 8])("is even on %i gateways after as many plans at most", (gateways) => {
+    for (const brokers of [1, 2, 3, 5, 6])
+      for (let seed = 1; seed <= 10; seed++)
+        expect(plansForCrowd(seed, { gateways, brokers, following })).toBeLessThanOrEqual(gateways);
   });
 });
 

@@ -8,7 +8,8 @@ import {
   runningGateways,
 } from "@moldau/metadata";
 import { Imbalances } from "./imbalances";
-import { type GatewayLoad, type LoadedGateway, peersIn, planClients, type RouteLoad } from "./plan-clients";
+import { peersIn, planClients } from "./plan-clients";
+import type { GatewayLoad, LoadedGateway, RouteLoad } from "./pool-load";
 
 /** Reports count once the moved clients have reconnected. */
 const SETTLE_MS = 2 * LOAD_REPORT_INTERVAL_MS;
@@ -50,7 +51,7 @@ export class PoolBalance {
 
   /** Returns an action, if one is due. There is none while some gateway does not report, as those of earlier releases do not. */
   report(image: MetadataImage, nodeId: NodeId, load: Report, nowMs: number): Action | undefined {
-    const running = runningGateways(image, this.pool);
+    const running = runningGateways(image, this.pool).sort((a, b) => a.nodeId - b.nodeId);
     const members = running.map(({ epoch }) => epoch).join();
     if (members !== this.#members) {
       [this.#members, this.#allowedMs, this.#settledMs] = [members, -Infinity, nowMs + SETTLE_MS];
@@ -83,7 +84,9 @@ export class PoolBalance {
     const groups = peersIn({ gateways, rackOf });
     this.#imbalances.observe(groups);
     this.#uncorrected = undefined;
-    const plan = planClients({ gateways, rackOf, isUneven, plan: clientPlanOf(image, this.pool) });
+    const brokers = [...image.brokers.values()].filter(({ roles }) => roles.includes("broker"));
+    const brokerIds = brokers.map(({ nodeId }) => nodeId).sort((a, b) => a - b);
+    const plan = planClients({ gateways, brokerIds, rackOf, isUneven, plan: clientPlanOf(image, this.pool) });
     if (plan === undefined) return undefined;
     if (this.#keeping.size > 0) {
       const ranked = groups.find(isUneven)!.map(({ nodeId, total }) => ({ nodeId, load: total }));

@@ -15,3 +15,8 @@ export function keepsAddresses({ softwareName }: Named): boolean {
 export function isLibrdkafka({ softwareName = "" }: Named): boolean {
   return /rdkafka|confluent-kafka/i.test(softwareName);
 }
+
+/** Whether a client closes a working connection when the metadata has a new address for its broker. Java's client does not. */
+export function followsMetadata(client: Named): boolean {
+  return keepsAddresses(client) || isLibrdkafka(client);
+}

@@ -1,5 +1,6 @@
 import { type NodeId, shardOf } from "@moldau/base";
 import {
+  type Anchor,
   type ClientPlan,
   clientPlanOf,
   type MetadataImage,
@@ -12,7 +13,6 @@ import {
   type AdvertisedEndpoints,
   type AdvertisedNode,
   type AdvertisePolicy,
-  type Anchor,
   HASHED_SHARES,
   placement,
 } from "../advertise";

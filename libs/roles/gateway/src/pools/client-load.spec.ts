@@ -22,6 +22,6 @@ it("counts a group's connection for the route that it would move with", () => {
     total: 45,
     shared: 0,
     connections: 1,
-    routes: [{ share: 7, brokerId: 1, load: 40, connections: 1 }],
+    routes: [{ share: 7, brokerId: 1, load: 40, connections: 1, following: 1 }],
   });
 });

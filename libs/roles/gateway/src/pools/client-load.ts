@@ -1,6 +1,7 @@
 import type { ClientLoadRequest, RouteLoad } from "@moldau/contracts";
 import { routeKey } from "@moldau/metadata";
 import { ApiKey } from "@moldau/protocol";
+import { followsMetadata } from "../handover/client-families";
 import type { Call, ResponseFrame } from "../requests/call";
 import type { ClientAddresses, Origin } from "./client-addresses";
 
@@ -37,7 +38,7 @@ export function takeLoad(
   { addresses, balanced, seconds }: { addresses: ClientAddresses; balanced: readonly string[]; seconds: number },
 ): Omit<ClientLoadRequest, "nodeId" | "sharedAddress" | "keepsClients"> {
   const sums = { total: 0, shared: 0, connections: 0 };
-  const routes = new Map<string, RouteLoad>();
+  const routes = new Map<string, RouteLoad & { following: number }>();
   for (const origin of origins) {
     const { client, listener, targetNode: brokerId } = origin;
     const load = (client.load ?? 0) / seconds;
@@ -48,11 +49,13 @@ export function takeLoad(
     else if (load === 0) continue;
     if (balanced.includes(listener)) sums.shared += carriesRecords ? load : 0;
     else if (brokerId !== undefined && !addresses.isElsewhere(origin)) {
-      const route = { share: client.share!, brokerId, load: 0, connections: 0 };
+      const route = { share: client.share!, brokerId, load: 0, connections: 0, following: 0 };
       const sum = routes.get(routeKey(route)) ?? route;
       routes.set(routeKey(route), sum);
       sum.load += load;
-      if (carriesRecords) sum.connections++;
+      if (!carriesRecords) continue;
+      sum.connections++;
+      if (followsMetadata(client)) sum.following++;
     }
   }
   return { routes: [...routes.values()].filter(({ connections }) => connections > 0), ...sums };

@@ -378,6 +378,8 @@ export interface RouteLoad {
   brokerId: number;
   load: number;
   connections: number;
+  /** Those of the connections whose clients reconnect to every broker that gets a new address. */
+  following?: number | undefined;
 }
 
 export interface ClientLoadReply {
@@ -3644,7 +3646,7 @@ export const ClientLoadRequest: MessageFns<ClientLoadRequest> = {
 };
 
 function createBaseRouteLoad(): RouteLoad {
-  return { share: 0, brokerId: 0, load: 0, connections: 0 };
+  return { share: 0, brokerId: 0, load: 0, connections: 0, following: undefined };
 }
 
 export const RouteLoad: MessageFns<RouteLoad> = {
@@ -3660,6 +3662,9 @@ export const RouteLoad: MessageFns<RouteLoad> = {
     }
     if (message.connections !== 0) {
       writer.uint32(32).int32(message.connections);
+    }
+    if (message.following !== undefined) {
+      writer.uint32(40).int32(message.following);
     }
     return writer;
   },
@@ -3707,6 +3712,14 @@ export const RouteLoad: MessageFns<RouteLoad> = {
             }
 
             message.connections = reader.int32();
+            continue;
+          }
+          case 5: {
+            if (tag !== 40) {
+              break;
+            }
+
+            message.following = reader.int32();
             continue;
           }
         }
