@@ -58,7 +58,7 @@ export const STREAMS_WARNINGS = {
   SHARED_SESSIONS: {
     cause:
       "The final results of sessions can repeat records, because another step reads the updates of those sessions.",
-    remedy: "Set closesSessions in the step suppress.",
+    remedy: "Set `closesSessions: true` in the step `suppress`.",
   },
   LATE_RECORD: {
     cause: "A record has come after its grace period.",

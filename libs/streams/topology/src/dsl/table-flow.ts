@@ -1,5 +1,5 @@
 // What the DSL knows about a table while the topology is built, and the tables that need no second one.
-import type { Node, StepTime } from "../graph/graph";
+import type { Node, Sessions, StepTime } from "../graph/graph";
 import { integerAtLeast, synchronous, TopologyError } from "../errors";
 import type { KeyValueFunction, ValueFunction } from "../operators/stateless";
 import { suppress, suppressedView, VERSION_3 } from "../operators/suppress";
@@ -131,6 +131,19 @@ function windowsAt({ time, parents, source }: Node): StepTime[] {
   return time?.includesEnd === undefined ? (source?.writer ? [source.writer] : parents).flatMap(windowsAt) : [time];
 }
 
+/** Records a suppression in the session aggregations among `windows`, for `decideFinalSessions`. */
+function addToSessions({ graph }: Flow, windows: StepTime[], suppression: Sessions["suppressions"][number]): void {
+  const { step, closesSessions } = suppression;
+  const all = windows.flatMap(({ sessions }) => sessions ?? []);
+  if (closesSessions !== undefined) {
+    const option = `The option closesSessions of step ${step}`;
+    if (typeof closesSessions !== "boolean") throw new TopologyError(`${option} must be true or false.`);
+    if (all.length === 0)
+      graph.report([`${option} has no effect. It needs untilWindowCloses, and updates of sessions.`]);
+  }
+  for (const { suppressions } of all) suppressions.push(suppression);
+}
+
 export function suppressTable(parent: TableFlow, options: UntilWindowCloses | UntilTimeLimit): TableFlow {
   const name = checkedName(options?.name, "The step suppress");
   const isFinal = "untilWindowCloses" in options;
@@ -150,8 +163,8 @@ export function suppressTable(parent: TableFlow, options: UntilWindowCloses | Un
   parent.sendOldValues(true);
   const waitMs = isFinal ? parent.graceMs! : integerAtLeast(0, "timeLimitMs", options.timeLimitMs);
   const windows = isFinal ? windowsAt(parent.node) : [];
-  const closesSessions = isFinal ? options.closesSessions : undefined;
-  for (const { sessions } of windows) sessions?.suppressions.push({ step: name, buffer: store, closesSessions });
+  const { closesSessions } = options as UntilWindowCloses;
+  addToSessions(parent, windows, { step: name, buffer: store, closesSessions });
   const heldFromMs = (timeMs: number): number =>
     windows.reduce(
       (lowestMs, each) => Math.min(lowestMs, each.heldFromMs!(timeMs - waitMs + each.graceMs!)),

@@ -75,3 +75,25 @@ it.each([
     .foreach(() => {});
   expect(topology.warnings()).toHaveLength(count);
 });
+
+it("counts updates that are joined with the final results", () => {
+  const { table, suppressed, warnings } = suppressedSessions();
+  table.toStream().leftJoin(suppressed, (update) => update);
+  expect(warnings()).toHaveLength(1);
+});
+
+it.each([null, 0, "false"])("rejects closesSessions: %j", (value) => {
+  expect(() => suppressedSessions({ closesSessions: value as never })).toThrow("must be true or false");
+});
+
+it("rejects two steps that contradict each other", () => {
+  const { table, warnings } = suppressedSessions({ closesSessions: true });
+  table.suppress({ name: "other", untilWindowCloses: true, closesSessions: false });
+  expect(warnings).toThrow("differ in closesSessions");
+});
+
+it("reports the option of a step that does not wait for sessions", () => {
+  const { builder, table } = suppressedSessions();
+  table.suppress({ name: "limited", timeLimitMs: 1, closesSessions: true } as never);
+  expect(builder.build().plan("test").unknownOptions).toEqual([expect.stringContaining("limited has no effect")]);
+});
