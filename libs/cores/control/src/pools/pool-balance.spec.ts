@@ -64,6 +64,22 @@ it("moves a part of the clients that cannot be told apart", () => {
   });
 });
 
+it("splits a light crowd if the moves of heavier ones would only swap their loads", () => {
+  const swapping = (brokerId: number) =>
+    Array.from({ length: 20 }, (_, share) => ({ share, brokerId, load: 200, connections: 10, following: 10 }));
+  const light = { share: 99, brokerId: 1, load: 190, connections: 10 };
+  const gateways = [gateway(0, [...swapping(1), light], { total: 5_000 }), gateway(1, swapping(2))];
+  const plan = { ...NO_CLIENT_PLAN, crowds: gateways[0]!.routes.map(({ share }) => share) };
+  const pool = { gateways, plan, brokerIds: [1, 2], rackOf: () => null, isUneven: () => true };
+  expect(planClients(pool)?.crowdMove).toEqual({ share: 99, brokerId: 1, gatewayId: 1 });
+});
+
+it("moves a crowd only among the gateways of its broker's rack", () => {
+  const crowd = (load: number) => [{ share: 7, brokerId: 1, load, connections: load }];
+  const gateways = [gateway(0, crowd(100), { rack: "a" }), gateway(1, [], { rack: "a" }), gateway(2, crowd(300))];
+  expect(planFor(...gateways)?.sheds).toEqual({ 0: 0.5 });
+});
+
 /** Adds gateways to the two that 96 clients of one share use, and carries out plans until the pool is even. Returns their number. */
 function plansForCrowd(seed: number, sizes: { gateways: number; brokers: number; following: number }): number {
   const random = new SeededRandom(seed);

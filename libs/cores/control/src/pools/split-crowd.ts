@@ -3,11 +3,13 @@
 // effect on all gateways. Otherwise one plan would undo the preceding one.
 import type { NodeId } from "@moldau/base";
 import { anchoredGateway, type ClientPlan, closestGateways, type Route, routeKey } from "@moldau/metadata";
-import { GAIN_MIN, meanOf, type Pool, type RouteLoad, sumOf } from "./pool-load";
+import { GAIN_MIN, type LoadedGateway, meanOf, type Pool, type RouteLoad, sumOf } from "./pool-load";
 
-/** These bound the controller's work: the routes and targets that it tries, and about in how many steps it divides a route. */
-const CANDIDATES_MAX = 8;
+/** These bound the controller's work. It tries routes, each with a few targets, until it has enough moves to choose from. */
+const ROUTES_MAX = 256;
 const TARGETS_MAX = 3;
+const MOVES_ENOUGH = 16;
+/** The connections of a route move in about so many steps. */
 const STEPS = 100;
 
 /** A number for each gateway, in the order of `Pool.gateways`. */
@@ -27,11 +29,13 @@ export function splitCrowd(
   pool: Pool,
   isSplittable: (route: RouteLoad) => boolean,
 ): Pick<ClientPlan, "crowds" | "sheds" | "crowdMove"> | undefined {
-  const moves = candidatesIn(pool, isSplittable).flatMap((route) => {
+  const moves: Move[] = [];
+  for (const route of candidatesIn(pool, isSplittable)) {
     const peers = closestGateways(pool.gateways, pool.rackOf(route.brokerId));
     const lightest = peers.toSorted((a, b) => a.total - b.total).slice(0, TARGETS_MAX);
-    return lightest.flatMap((target) => moveOf(pool, route, pool.gateways.indexOf(target), meanOf(peers)) ?? []);
-  });
+    moves.push(...lightest.flatMap((target) => moveOf(pool, route, target, peers) ?? []));
+    if (moves.length >= MOVES_ENOUGH) break;
+  }
   const [best] = moves.sort((a, b) => a.squares - b.squares);
   if (best === undefined) return undefined;
   const { sheds, crowdMove } = best;
@@ -47,15 +51,21 @@ function candidatesIn({ gateways, rackOf, isUneven }: Pool, isSplittable: (route
     }),
   );
   const distinct = new Map(routes.sort((a, b) => b.load - a.load).map((route) => [routeKey(route), route]));
-  return [...distinct.values()].slice(0, CANDIDATES_MAX);
+  return [...distinct.values()].slice(0, ROUTES_MAX);
 }
 
-/** Fills the gateway with the index `to` up to the mean, in steps. Each step takes its connections from where that helps most. */
-function moveOf(pool: Pool, { share, brokerId }: Route, to: number, mean: number): Move | undefined {
+/** Fills the target up to the mean of its peers, in steps. Each step takes its connections from where that helps most. */
+function moveOf(
+  pool: Pool,
+  { share, brokerId }: Route,
+  target: LoadedGateway,
+  peers: readonly LoadedGateway[],
+): Move | undefined {
   const { gateways } = pool;
+  const [to, mean] = [gateways.indexOf(target), meanOf(peers)];
   const crowd = crowdOf(pool, share);
   const sources = crowd.get(brokerId)!.flatMap((route, from) => {
-    if (route === undefined || route.load === 0 || from === to) return [];
+    if (route === undefined || route.load === 0 || from === to || !peers.includes(gateways[from]!)) return [];
     return { from, connections: route.connections, taken: 0, effect: effectOf(pool, crowd, { route, from, to }) };
   });
   const step = Math.ceil(sumOf(sources, ({ connections }) => connections) / STEPS);
@@ -63,10 +73,13 @@ function moveOf(pool: Pool, { share, brokerId }: Route, to: number, mean: number
   for (;;) {
     const helpful = sources.flatMap((source) => {
       const count = Math.min(step, source.connections - source.taken);
+      if (count === 0) return [];
       const after = (times: number) => loads.map((load, i) => load + times * count * source.effect[i]!);
-      // The margin of a half keeps connections from moving between gateways that are almost even.
-      const helps = squaresOf(after(1.5)) < squaresOf(loads) && after(0.5)[to]! <= mean;
-      return helps ? { source, count, loads: after(1), squares: squaresOf(after(1)) } : [];
+      // A step must help even if it is half as heavy again, so that no connection moves between almost even gateways.
+      if (squaresOf(after(1.5)) >= squaresOf(loads)) return [];
+      // The target ends at the step that is nearest to the mean.
+      if (after(0.5)[to]! > mean) return [];
+      return { source, count, loads: after(1), squares: squaresOf(after(1)) };
     });
     const [best] = helpful.sort((a, b) => a.squares - b.squares);
     if (best === undefined) break;
@@ -78,10 +91,13 @@ function moveOf(pool: Pool, { share, brokerId }: Route, to: number, mean: number
   const sheds: Record<NodeId, number> = {};
   for (const { from, taken, connections } of sources)
     if (taken > 0) sheds[gateways[from]!.nodeId] = taken / connections;
-  return { sheds, squares: squaresOf(loads), crowdMove: { share, brokerId, gatewayId: gateways[to]!.nodeId } };
+  return { sheds, squares: squaresOf(loads), crowdMove: { share, brokerId, gatewayId: target.nodeId } };
 }
 
-/** The expected change of each gateway's load if one connection of the route moves. `from` and `to` are indexes of gateways. */
+/**
+ * The expected change of each gateway's load if one connection of the route moves. `from` and `to` are indexes of gateways.
+ * With three brokers and six gateways, a move from 0 to 1 takes the client's other connections from 2 to 3, and from 4 to 5.
+ */
 function effectOf(
   pool: Pool,
   crowd: Crowd,
@@ -95,25 +111,26 @@ function effectOf(
   };
   shift(route.load / route.connections, from, to);
   if (!route.following) return effect;
-  const followingIn = (routes: readonly (RouteLoad | undefined)[]) => sumOf(routes, (each) => each?.following ?? 0);
-  const clients = followingIn(crowd.get(route.brokerId)!);
-  for (const [brokerId, routes] of crowd) {
-    const following = followingIn(routes);
-    if (brokerId === route.brokerId || following === 0) continue;
-    const impliedBy = (index: number) =>
-      gateways.indexOf(
-        anchoredGateway(pool, { brokerId: route.brokerId, gatewayId: gateways[index]!.nodeId }, brokerId)!,
-      );
-    const [source, target] = [impliedBy(from), impliedBy(to)];
-    // The client must follow the metadata, and also use this broker.
-    const probability = (route.following / route.connections) * Math.min(1, following / clients);
-    const load =
-      (probability * sumOf(routes, (each) => each?.load ?? 0)) / sumOf(routes, (each) => each?.connections ?? 0);
-    // The others have older addresses, such as from before a gateway was added, and may be wherever the broker has clients.
-    const fractionAtSource = Math.min(1, (routes[source]?.following ?? 0) / route.following);
-    shift(load * fractionAtSource, source, target);
-    for (const [i, each] of routes.entries())
-      shift((load * (1 - fractionAtSource) * (each?.following ?? 0)) / following, i, target);
+  const totalOf = (brokerId: NodeId, field: "load" | "connections" | "following") =>
+    sumOf(crowd.get(brokerId)!, (each) => each?.[field] ?? 0);
+  for (const [otherId, otherRoutes] of crowd) {
+    const followingAtOther = totalOf(otherId, "following");
+    if (otherId === route.brokerId || followingAtOther === 0) continue;
+    const impliedBy = (index: number) => {
+      const anchor = { brokerId: route.brokerId, gatewayId: gateways[index]!.nodeId };
+      return gateways.indexOf(anchoredGateway(pool, anchor, otherId)!);
+    };
+    const [otherFrom, otherTo] = [impliedBy(from), impliedBy(to)];
+    // The probabilities that the moved client follows the metadata, and that it uses the other broker.
+    const follows = route.following / route.connections;
+    const usesOther = Math.min(1, followingAtOther / totalOf(route.brokerId, "following"));
+    const load = (follows * usesOther * totalOf(otherId, "load")) / totalOf(otherId, "connections");
+    // A client with current addresses is at `otherFrom`. If too few are there, the rest have addresses from before a change of
+    // the gateways, and are assumed to be spread like all clients of the other broker.
+    const current = Math.min(1, (otherRoutes[otherFrom]?.following ?? 0) / route.following);
+    shift(load * current, otherFrom, otherTo);
+    for (const [i, each] of otherRoutes.entries())
+      shift((load * (1 - current) * (each?.following ?? 0)) / followingAtOther, i, otherTo);
   }
   return effect;
 }

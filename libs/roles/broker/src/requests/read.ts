@@ -128,6 +128,7 @@ function untilReadable(core: BrokerCore, request: ReadRequest, pass: ReadPass, c
     const { kind, events } = readerOf(request);
     pass.hosted.forEach(({ replica, changes, readWaits }, i) => {
       const newBytes = readWaits.totalBytes[events] - pass.totalBytes[i]!;
+      // The sizes of batches from before the log was opened are not known.
       const hasUncountedRecords = newBytes === 0 && replica.readable(kind) > pass.bounds[i]!;
       if (hasUncountedRecords || changes !== pass.changes[i]) wait.end();
       else if (newBytes > 0) wait.onBytes(newBytes);

@@ -16,7 +16,10 @@ export function isLibrdkafka({ softwareName = "" }: Named): boolean {
   return /rdkafka|confluent-kafka/i.test(softwareName);
 }
 
-/** Whether a client closes a working connection when the metadata has a new address for its broker. Java's client does not. */
+/**
+ * Whether a client closes a working connection when the metadata has a new address for its broker. librdkafka and kafkajs,
+ * which reports no name, do. Java's client does not. A wrong guess only makes a plan for the pool less exact.
+ */
 export function followsMetadata(client: Named): boolean {
-  return keepsAddresses(client) || isLibrdkafka(client);
+  return client.softwareName === undefined || isLibrdkafka(client);
 }

@@ -30,8 +30,8 @@ export function countLoad(
 /**
  * Returns the load of the last `seconds`, and resets the counts. `balanced` are the listeners behind a load balancer.
  *
- * Only connections with records are sent away, but a client such as kafkajs then moves all of its connections to that broker.
- * A route's load includes those, because a plan that underestimated it would move it back and forth.
+ * Only connections with records are sent away. But kafkajs then replaces all connections that it has with that broker, also the
+ * one for its group. The route's load includes all of them, because a plan that underestimated it would move it back and forth.
  */
 export function takeLoad(
   origins: Iterable<Origin>,
