@@ -6,12 +6,13 @@
 //
 // It prints `done` after each command, `acknowledged NUMBER`, `consumed GROUP NUMBER TRACEPARENT` and `error TEXT`.
 import { spawn, spawnSync } from "node:child_process";
+import { randomUUID } from "node:crypto";
 import { delimiter, join } from "node:path";
 import { createInterface } from "node:readline";
 import { fetchJars } from "../../support/apache-kafka/maven.mjs";
 import { Program, until } from "../../support/cluster";
 import { work } from "../conformance/python.mjs";
-import { PASSWORD, PATIENCE, type Site } from "./site";
+import { bootstrapOf, PASSWORD, PATIENCE, type Site } from "./site";
 
 export const LIBRARIES = ["java", "confluent-kafka", "kafkajs"] as const;
 export type Library = (typeof LIBRARIES)[number];
@@ -41,6 +42,7 @@ export class Application {
   readonly sampled = new Set<string>();
   readonly program: Program;
   private readonly consumed = new Map<string, Set<string>>();
+  private readonly site: Site;
   private unfinished = 0;
 
   /** With a collector, OpenTelemetry's instrumentation samples 1 % of the records. */
@@ -48,6 +50,7 @@ export class Application {
     readonly library: Library,
     { site, topic, collectorUrl }: { site: Site; topic: string; collectorUrl?: string },
   ) {
+    this.site = site;
     const agent = collectorUrl ? [`-javaagent:${AGENT}`] : [];
     const [command, ...args] = {
       java: ["java", ...JVM_FLAGS, ...agent, "-cp", [jars, join(jars, "*")].join(delimiter), "Client"],
@@ -83,13 +86,31 @@ export class Application {
   /** Stops the producers, and waits until every group has every acknowledged record. */
   async finish(): Promise<void> {
     await this.run("stop");
-    const isComplete = (seen: Set<string>) => [...this.acknowledged].every((number) => seen.has(number));
-    await this.until("has consumed all records", () => [...this.consumed.values()].every(isComplete));
+    const isComplete = (group: string) => this.missingIn(group).length === 0;
+    try {
+      await this.until("has consumed all records", () => [...this.consumed.keys()].every(isComplete));
+    } catch (cause) {
+      if (this.program.exit !== undefined) throw cause;
+      // A new group shows whether the log lacks the records, or a consumer has skipped them.
+      const control = `control-${randomUUID()}`;
+      await this.consume(bootstrapOf([this.site.gateway]), control);
+      await this.until("has read the topic again", () => isComplete(control)).catch(() => undefined);
+      const lines = [...this.consumed.keys()].map((group) => {
+        const missing = this.missingIn(group);
+        return `group ${group} lacks ${missing.length} acknowledged records: ${missing.slice(0, 20).join(", ")}`;
+      });
+      throw new Error(lines.join("\n"), { cause });
+    }
   }
 
   async acknowledges(records: number): Promise<void> {
     const wanted = this.acknowledged.size + records;
     await this.until(`has sent ${records} records`, () => this.acknowledged.size >= wanted);
+  }
+
+  private missingIn(group: string): string[] {
+    const seen = this.consumed.get(group)!;
+    return [...this.acknowledged].filter((number) => !seen.has(number));
   }
 
   private async run(...words: (string | number)[]): Promise<void> {

@@ -50,11 +50,18 @@ async function produce([bootstrap, codec, rate], clientId) {
       value: "tea ".repeat(50),
       partition: sent++ % PARTITIONS,
     }));
-    const report = () => console.log(messages.map(({ key }) => `acknowledged ${key}`).join("\n"));
+    // kafkajs forgets a broker whose request fails while a retry connects to another one, and resolves without its records.
+    // Source: producer/sendMessages.js, responsePerBroker.
+    const report = (responses) => {
+      const omitted = messages.find(({ partition }) => !responses.some((each) => each?.partition === partition));
+      if (omitted) throw new Error(`send() resolved without a response for record ${omitted.key}`);
+      console.log(messages.map(({ key }) => `acknowledged ${key}`).join("\n"));
+    };
     failures.length = 0;
     await producer
       .send({ topic, compression, messages })
-      .then(report, (error) => fail(`${error}, after ${failures.join("; ")}`));
+      .then(report)
+      .catch((error) => fail(`${error}, after ${failures.join("; ")}`));
   }
   await producer.disconnect();
 }
