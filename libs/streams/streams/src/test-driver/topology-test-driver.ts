@@ -116,7 +116,7 @@ export class TopologyTestDriver {
     ]) {
       process.emitWarning(message, { type: "StreamsWarning", code: "UNKNOWN_OPTION" });
     }
-    for (const message of this.plan.sharedSessions) {
+    for (const message of this.plan.sharedSessions ?? []) {
       process.emitWarning(message, { type: "StreamsWarning", code: "SHARED_SESSIONS" });
     }
     const { streamTime = "java", closeWindowsAfterIdleMs } = options;

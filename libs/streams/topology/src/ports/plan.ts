@@ -20,7 +20,7 @@ export interface TopologyPlan {
   /** A message for each option of a step that has no effect. */
   readonly unknownOptions: readonly string[];
   /** A message for each session aggregation that has readers of both its updates and its final results. */
-  readonly sharedSessions: readonly string[];
+  readonly sharedSessions?: readonly string[];
   /** Makes serdes that depend on a schema registry synchronous. The runtime awaits all results before it processes records. */
   prepareSerdes(): readonly PromiseLike<unknown>[];
 }
