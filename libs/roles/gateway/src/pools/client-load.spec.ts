@@ -10,11 +10,15 @@ it("counts the records of a client that has just moved, but not its reconnection
   expect(client).toMatchObject({ load: 1.5, carriesRecords: true });
 });
 
-it("counts a group's connection for the route that it would move with", () => {
+it.each([
+  [undefined, { load: 40, following: 1 }],
+  ["librdkafka", { load: 40, following: 1 }],
+  ["apache-kafka-java", { load: 10, following: 0 }],
+])("counts a group's connection only for a route that it would move with (%s)", (softwareName, expected) => {
   const origin = (targetNode: number, load: number, carriesRecords: boolean) => ({
     listener: "CLIENT",
     targetNode,
-    client: { port: 1, share: 7, load, carriesRecords },
+    client: { port: 1, share: 7, load, carriesRecords, ...(softwareName && { softwareName }) },
   });
   const addresses = { isElsewhere: () => false } as unknown as ClientAddresses;
   const origins = [origin(1, 30, false), origin(1, 10, true), origin(2, 5, false)];
@@ -22,6 +26,6 @@ it("counts a group's connection for the route that it would move with", () => {
     total: 45,
     shared: 0,
     connections: 1,
-    routes: [{ share: 7, brokerId: 1, load: 40, connections: 1, following: 1 }],
+    routes: [{ share: 7, brokerId: 1, connections: 1, ...expected }],
   });
 });

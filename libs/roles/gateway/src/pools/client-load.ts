@@ -46,7 +46,7 @@ export function takeLoad(
     sums.total += load;
     const { carriesRecords = false } = client;
     if (carriesRecords) sums.connections++;
-    else if (load === 0) continue;
+    else if (load === 0 || !followsMetadata(client)) continue;
     if (balanced.includes(listener)) sums.shared += carriesRecords ? load : 0;
     else if (brokerId !== undefined && !addresses.isElsewhere(origin)) {
       const route = { share: client.share!, brokerId, load: 0, connections: 0, following: 0 };
