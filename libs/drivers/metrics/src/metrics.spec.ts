@@ -1,3 +1,4 @@
+import { leavesTurns } from "@moldau/e2e-support";
 import { createMetrics } from "./index";
 
 it("counters are plain numbers until a scrape", async () => {
@@ -46,20 +47,8 @@ it("lets other work run while it formats many series", async () => {
   metrics.gauge("lag", "Lag", ["group", "partition"], function* () {
     for (let i = 0; i < 50_000; i++) yield [["a", String(i)], i] as const;
   });
-  const cpuMs = () => process.cpuUsage().user / 1_000;
-  const startMs = cpuMs();
-  let [longestMs, lastMs, going] = [0, startMs, true];
-  const look = (): void => {
-    longestMs = Math.max(longestMs, cpuMs() - lastMs);
-    lastMs = cpuMs();
-    if (going) setImmediate(look);
-  };
-  setImmediate(look);
-  const text = await metrics.render();
-  look();
-  going = false;
-  expect(text.split("\n")).toHaveLength(50_003);
-  expect(longestMs).toBeLessThan((cpuMs() - startMs) / 4);
+  expect((await metrics.render()).split("\n")).toHaveLength(50_003);
+  expect(await leavesTurns(1 / 4, () => metrics.render())).toBe(true);
 });
 
 it("limits the series whose labels clients choose, and adds up the others", async () => {

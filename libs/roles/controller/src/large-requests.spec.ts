@@ -2,10 +2,10 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { KafkaError } from "@moldau/base";
+import { leavesTurns, turnsOf } from "@moldau/e2e-support";
 import { noContext } from "@moldau/rpc";
 import { ApiKey } from "@moldau/protocol";
 import { ask, type ControllerNode, join as register, RoleCluster } from "./testing/role-cluster";
-import { turnsOf } from "./testing/stopwatch";
 
 // Large requests take longer, but must not block the event loop for longer.
 
@@ -25,15 +25,6 @@ afterAll(async () => {
   await cluster.stopAll();
   rmSync(directory, { recursive: true, force: true });
 });
-
-/** Whether `work` leaves turns to other work. Tries up to four times, since the compiler and garbage collection also take time. */
-async function leavesTurns(work: (round: number) => Promise<unknown>): Promise<boolean> {
-  for (let round = 0; round < 4; round++) {
-    const { longestMs, totalMs } = await turnsOf(() => work(round));
-    if (longestMs < totalMs / 3) return true;
-  }
-  return false;
-}
 
 const heartbeat = (wantFence: boolean) =>
   node.service.heartbeat(
@@ -130,7 +121,7 @@ const requests: [string, (round: number) => Promise<unknown>][] = [
 ];
 
 it.each(requests)("other work can run while %s", async (_, request) => {
-  expect(await leavesTurns(request)).toBe(true);
+  expect(await leavesTurns(1 / 3, request)).toBe(true);
 });
 
 it("refuses too many partitions before it places their replicas", async () => {

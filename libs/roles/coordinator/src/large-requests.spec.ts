@@ -1,4 +1,5 @@
 import { KafkaError } from "@moldau/base";
+import { leavesTurns } from "@moldau/e2e-support";
 import {
   ApiKey,
   readDeleteGroupsResponse,
@@ -7,7 +8,6 @@ import {
   writeOffsetDeleteRequest,
 } from "@moldau/protocol";
 import { FakeCluster, type FakeCoordinator, ORDERS_ID, partitionRecord } from "./testing/fake-cluster";
-import { shareOfLongestTurn } from "./testing/share-of-longest-turn";
 import { apis } from "./testing/group-client";
 
 const { NONE, UNKNOWN_TOPIC_OR_PARTITION, GROUP_ID_NOT_FOUND } = KafkaError;
@@ -92,7 +92,7 @@ describe("requests about thousands of partitions", () => {
     const partitionIndexes = Array.from({ length: 200_000 }, (_, partitionIndex) => partitionIndex);
     const ask = () => one.call(apis.fetch, { groups: [{ groupId: "g", topics: [{ name: "t", partitionIndexes }] }] });
     await ask();
-    expect(await shareOfLongestTurn(ask)).toBeLessThan(0.5);
+    expect(await leavesTurns(1 / 2, ask)).toBe(true);
   });
 
   it("filters groups by the known names of a long filter", async () => {

@@ -1,6 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 
 const SCHEDULE = "/proc/thread-self/schedstat";
+const ROUNDS_MAX = 4;
 
 /** CPU time of this thread, or of the whole process if the system does not provide that. Unit: ms. */
 function cpuMs(): number {
@@ -25,4 +26,16 @@ export async function turnsOf(work: () => Promise<unknown>): Promise<{ longestMs
   done = true;
   look();
   return { longestMs, totalMs: lastMs - begunMs };
+}
+
+/**
+ * Whether the longest turn of the event loop takes less than `shareMax` of the CPU time of `work`. A garbage collection or the
+ * compiler can lengthen any one turn, so the work is repeated. Work that blocks the event loop does so in every round.
+ */
+export async function leavesTurns(shareMax: number, work: (round: number) => Promise<unknown>): Promise<boolean> {
+  for (let round = 0; round < ROUNDS_MAX; round++) {
+    const { longestMs, totalMs } = await turnsOf(() => work(round));
+    if (longestMs < shareMax * totalMs) return true;
+  }
+  return false;
 }
