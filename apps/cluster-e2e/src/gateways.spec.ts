@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { quietPeriod, simulateDelay, until } from "@moldau/e2e-support";
+import { eventually, quietPeriod, simulateDelay, until } from "@moldau/e2e-support";
 import { Kafka, logLevel, Partitioners } from "kafkajs";
 import { createAdmin, createConsumer, createProducer } from "@moldau/client";
 import { loadConfig } from "@moldau/config";
@@ -74,6 +74,45 @@ it("a standalone gateway that advertises the brokers' own listeners names the se
     /no live broker has the listener/,
   );
   expect(host.notReady().join()).toContain("set moldau.advertise=ports");
+});
+
+it("kafkajs loses no record if a bootstrap port stands in for several brokers", async () => {
+  // Among four brokers, the second one stands in for the coordinator.
+  const plans = await plan({ brokers: 4, gateways: 1 });
+  const beyondAllPorts = (each: NodePlan): NodePlan => ({
+    ...each,
+    config: new Map([...each.config, ["moldau.node.port.offset", String(65_000 + each.nodeId)]]),
+  });
+  const { host } = await start(
+    plans.map((each) => (each.roles.includes("broker") ? beyondAllPorts(each) : each)),
+    /(port \d+ of node \d is not open.*){4}/,
+  );
+  const brokers = [...host.kafkaAddresses()];
+  const admin = createAdmin({ bootstrap: brokers });
+  await eventually(async () => {
+    const addresses = (await admin.describeCluster()).nodes.map(({ host, port }) => `${host}:${port}`);
+    expect(addresses).toEqual(Array(4).fill(brokers[0]));
+  });
+  await admin.createTopic({ name: "orders", assignments: [[1], [2], [3]] });
+  await admin.close();
+
+  const kafka = new Kafka({ brokers, logLevel: logLevel.NOTHING });
+  const producer = kafka.producer({ createPartitioner: Partitioners.DefaultPartitioner });
+  await producer.connect();
+  const partitions = [0, 1, 2];
+  const sent = await producer.send({
+    topic: "orders",
+    messages: partitions.map((partition) => ({ partition, value: "tea" })),
+  });
+  await producer.disconnect();
+  expect(sent.map(({ partition }) => partition).sort()).toEqual(partitions);
+
+  const consumer = kafka.consumer({ groupId: "readers", maxWaitTimeInMs: 100 });
+  const seen = new Set<number>();
+  await consumer.subscribe({ topic: "orders", fromBeginning: true });
+  await consumer.run({ eachMessage: async ({ partition }) => void seen.add(partition) });
+  await until("all partitions are read", () => seen.size === partitions.length);
+  await consumer.disconnect();
 });
 
 it("a broker that stops costs the clients of a gateway no connection", async () => {

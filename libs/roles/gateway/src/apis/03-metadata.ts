@@ -1,5 +1,6 @@
 /**
- * Metadata, versions 0–13. Answered from the image; node ids are the true ones, addresses come from `advertise`. A null list
+ * Metadata, versions 0–13. Answered from the image; addresses come from `advertise`, and node ids are the true ones, except
+ * as `shared-addresses.ts` explains. A null list
  * means all topics, an empty one none (v0: empty means all). A missing topic is created if the client and
  * `auto.create.topics.enable` allow it; the first answer contains LEADER_NOT_AVAILABLE or UNKNOWN_TOPIC_OR_PARTITION, the next
  * one the topic. Topics that the client may not describe look alike, whether they exist or not. KIPs: 4, 430 (authorized operations), 516 (topic ids), 526, 1102 (rebootstrap).
@@ -29,6 +30,7 @@ import { encodedTopicsFor } from "../encoded-topics";
 import type { AdvertisedEndpoint, AdvertisedEndpoints } from "../advertise";
 import { createTopicOnce, ensureShardTopic } from "../internal-topics";
 import { offlineReplicas } from "../offline-replicas";
+import { type Substitutes, substitutesFor } from "../shared-addresses";
 import { clusterOperations, noOperations, topicOperations } from "../authorized-operations";
 
 const { DESCRIBE, CREATE } = AclOperation;
@@ -59,6 +61,7 @@ export async function metadata(call: Call, gateway: Gateway): Promise<ResponseFr
 
   const { image } = gateway;
   const endpoints = gateway.endpointsForClient(call);
+  const substitutes = substitutesFor(call, listedBrokers(endpoints));
   const operationsOn = (name: string) =>
     request.includeTopicAuthorizedOperations ? topicOperations(call, gateway, name) : noOperations;
   const mayDescribe = (name: string) => mayUse(call, gateway, DESCRIBE, name);
@@ -66,12 +69,16 @@ export async function metadata(call: Call, gateway: Gateway): Promise<ResponseFr
   const wantsFormerIds = receiveCall("formerTopicIds", request.unknownTags)?.request;
   const describe = (topic: TopicImage) => {
     const operations = operationsOn(topic.name);
-    const description = () => describeTopic(image, endpoints, topic, operations);
+    const description = () => describeTopic({ image, endpoints, substitutes }, topic, operations);
+    // The cached encodings have the true leaders.
+    if (substitutes.size > 0) return description();
     const formerIds = wantsFormerIds ? formerIdsOf(image, topic.id) : [];
     if (formerIds.length === 0) return encoded.of(topic, operations, description);
     return { ...description(), unknownTags: [responseTag("formerTopicIds", formerIds)] };
   };
-  const brokers = listedBrokers(endpoints).map(({ nodeId, host, port, rack }) => ({ nodeId, host, port, rack }));
+  const brokers = listedBrokers(endpoints)
+    .filter(({ nodeId }) => !substitutes.has(nodeId))
+    .map(({ nodeId, host, port, rack }) => ({ nodeId, host, port, rack }));
   const controllerId = controllerNodeId(gateway);
   const items: readonly (WantedTopic | TopicImage)[] = all ? await describable(call, gateway) : wanted;
   const ofCluster =
@@ -150,8 +157,7 @@ export function controllerNodeId(gateway: Gateway): number {
 }
 
 function describeTopic(
-  image: MetadataImage,
-  endpoints: AdvertisedEndpoints,
+  { image, endpoints, substitutes }: { image: MetadataImage; endpoints: AdvertisedEndpoints; substitutes: Substitutes },
   topic: TopicImage,
   topicAuthorizedOperations: number,
 ) {
@@ -163,7 +169,7 @@ function describeTopic(
     partitions: topic.partitions.map((partition, partitionIndex) => ({
       errorCode: partition.leader < 0 ? KafkaError.LEADER_NOT_AVAILABLE : 0,
       partitionIndex,
-      leaderId: partition.leader,
+      leaderId: substitutes.get(partition.leader)?.nodeId ?? partition.leader,
       leaderEpoch: partition.leaderEpoch,
       replicaNodes: [...partition.replicas],
       isrNodes: [...partition.isr],

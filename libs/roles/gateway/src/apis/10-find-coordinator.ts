@@ -20,6 +20,7 @@ import { CLUSTER, GROUP, mayUseCluster, TRANSACTIONAL_ID } from "../requests/aut
 import type { Gateway } from "../gateway";
 import { ensureShardTopic } from "../internal-topics";
 import { keepsAddresses } from "../handover/client-families";
+import { substitutesFor } from "../shared-addresses";
 import { routeToOwner } from "../routing/routes";
 import { respondInSlices } from "../slices";
 
@@ -61,9 +62,11 @@ export async function findCoordinator(call: Call, gateway: Gateway): Promise<Res
   const { image } = gateway;
   const endpoints = gateway.endpointsForClient(call);
   const isReset = shardTopic !== undefined && gateway.coordinatorResets.takes(call.client, request.keyType);
+  const substitutes = substitutesFor(call, endpoints.all());
   const endpointOf = (ownerId: NodeId) => {
     if (isReset) return undefined;
-    return keepsAddresses(call.client) ? endpoints.unmovedStandInFor(ownerId) : endpoints.standInFor(ownerId);
+    const endpoint = keepsAddresses(call.client) ? endpoints.unmovedStandInFor(ownerId) : endpoints.standInFor(ownerId);
+    return endpoint && (substitutes.get(endpoint.nodeId) ?? endpoint);
   };
   const describe = (key: string) =>
     resource === undefined || mayFind(key)

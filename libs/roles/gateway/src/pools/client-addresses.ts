@@ -97,7 +97,9 @@ export class ClientAddresses {
   /** The gateways of `earlier` that have failed since then. One that stops hands over its clients itself. */
   lostSince(earlier: ClientAddresses): AdvertisedNode[] {
     const lost = earlier.gatewayIds.filter((id) => this.#nodes.get(id)?.fenced ?? true);
-    return lost.flatMap((id) => earlier.#nodes.get(id) ?? []).filter((node) => !node.inControlledShutdown);
+    // One record both fences a stopping gateway and marks its shutdown, so only the newer state shows the difference.
+    const failed = lost.filter((id) => !this.#nodes.get(id)?.inControlledShutdown);
+    return failed.flatMap((id) => earlier.#nodes.get(id) ?? []);
   }
 
   /**

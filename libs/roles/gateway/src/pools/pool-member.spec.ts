@@ -25,9 +25,9 @@ afterEach(async () => {
   if (other.listening) await once(other.close(), "close");
 });
 
-type State = { fenced?: boolean; inControlledShutdown?: boolean; broker?: State };
+type State = { fenced?: boolean; inControlledShutdown?: boolean; broker?: State; third?: State };
 
-/** Two brokers, this gateway (301), and another one in the given state. `broker` is the state of broker 2. */
+/** Two brokers, this gateway (301), and another one in the given state. `broker` is the state of broker 2, and `third` that of a third gateway. */
 function viewWith(state: State) {
   const node = (
     brokerId: number,
@@ -53,6 +53,7 @@ function viewWith(state: State) {
       ...node(2, "broker", 2, state.broker),
       ...node(301, "gateway", policy.own.port),
       ...node(302, "gateway", otherPort, state),
+      ...node(303, "gateway", 2_000, state.third ?? { fenced: true }),
     ],
     { offset: 9, epoch: 1 },
   );
@@ -109,8 +110,60 @@ it("rejects no request if the gateway was killed, because its clients have lost 
   expect(prompted).toEqual([]);
 });
 
-it("rejects no request if the gateway has handed over its clients", async () => {
-  const { prompted } = changeOther({ inControlledShutdown: true }, { fenced: true });
+it("rejects no request if the gateway stops, because it hands over its clients", async () => {
+  const { prompted } = changeOther({}, { fenced: true, inControlledShutdown: true });
   await quietPeriod(100);
   expect(prompted).toEqual([]);
+});
+
+describe("when gateways join", () => {
+  beforeEach(() => void jest.useFakeTimers());
+  afterEach(() => void jest.useRealTimers());
+
+  /** Connects one client of each share to broker 1 at this gateway, which is alone. */
+  function connectClients(name: Pick<ClientInformation, "softwareName">) {
+    const moved = new Set<number>();
+    const gateway = {
+      ...viewWith(fenced),
+      context: { nodeId: 301, peers: { controller: () => ({ reportClientLoad: () => undefined }) } },
+      clock: { monotonicMs: () => performance.now() },
+      config: { boolean: () => true },
+      redirects: { redirectOnce: ({ share }: ClientInformation) => moved.add(share!) },
+    };
+    const connections = Array.from({ length: HASHED_SHARES }, (_, share) => ({
+      closed: false,
+      leave: () => moved.add(share),
+      data: { listener: policy.listener, targetNode: 1, client: { port: share, share, carriesRecords: true, ...name } },
+    }));
+    member = new PoolMember(gateway as unknown as Gateway, { connections }, [policy]);
+    const change = (state: State) => {
+      Object.assign(gateway, viewWith(state));
+      member!.follow();
+    };
+    const elsewhere = () =>
+      new Set(
+        connections.filter(({ data }) => gateway.addresses.isElsewhere(data)).map(({ data }) => data.client.share),
+      );
+    return { moved, change, elsewhere };
+  }
+
+  it("moves a Java client at once", () => {
+    const { moved, change, elsewhere } = connectClients({ softwareName: "apache-kafka-java" });
+    change({});
+    jest.advanceTimersByTime(1_000);
+    expect(moved.size).toBeGreaterThan(0);
+    expect(moved).toEqual(elsewhere());
+  });
+
+  it("moves kafkajs only after the last gateway has joined", () => {
+    const { moved, change, elsewhere } = connectClients({});
+    change({});
+    jest.advanceTimersByTime(4_000);
+    change({ third: {} });
+    jest.advanceTimersByTime(4_900);
+    expect(moved.size).toBe(0);
+    jest.advanceTimersByTime(1_100);
+    expect(moved.size).toBeGreaterThan(0);
+    expect(moved).toEqual(elsewhere());
+  });
 });

@@ -16,6 +16,11 @@ import { ConnectionMoves } from "./connection-moves";
 const REPEAT_AFTER_MS = [2_000, 6_000, 30_000];
 /** For so long, every client of a crowd that requests metadata is given the target of the move. */
 const CROWD_MOVE = { lastsMs: 5_000, repeatAfterMs: [2_000] };
+/**
+ * Gateways that are started together join within seconds, and each one changes addresses. A kafkajs consumer ends for good if it
+ * learns a new address while it authenticates at the preceding one, so it moves once, when no gateway has joined for this time.
+ */
+const AFTER_JOIN_MS = 5_000;
 /** A controller failover takes fewer attempts, and needs no warning. */
 const FAILURES_BEFORE_WARNING = 10;
 
@@ -36,6 +41,10 @@ export class PoolMember {
   /** The listeners behind a load balancer. */
   #balanced: readonly GatewayPolicy[] = [];
   #failures = 0;
+  /** How often gateways have joined in the last `AFTER_JOIN_MS`. */
+  #recentJoins = 0;
+  /** The connections whose moves wait for the end of those joins. */
+  #waiting = new WeakSet<Movable>();
 
   constructor(
     private readonly gateway: Gateway,
@@ -55,9 +64,13 @@ export class PoolMember {
     this.#balanced = this.policies.filter(
       (each) => successorOf(image.brokers.values(), context.nodeId, each) === "same address",
     );
+    if (after.gatewayIds.some((id) => !before.gatewayIds.includes(id))) this.#moveAfterJoins();
     const hasMoved = (origin: Origin) =>
       after.isElsewhere(origin) && !before.isElsewhere(origin) && this.#addresses.isElsewhere(origin);
-    this.#moves.move(() => this.#connections(hasMoved), this.#mayBalance ? REPEAT_AFTER_MS : []);
+    this.#moves.move(
+      () => this.#postponeDuringJoins(this.#connections(hasMoved)),
+      this.#mayBalance ? REPEAT_AFTER_MS : [],
+    );
     if (after.plan.round !== before.plan.round) this.#shed(after.plan);
     for (const lost of after.lostSince(before)) void this.#announceLoss(lost, before);
   }
@@ -70,6 +83,23 @@ export class PoolMember {
   /** Otherwise a connection is closed only when a change of the nodes moves its address, and no request is rejected. */
   get #mayBalance(): boolean {
     return this.gateway.config.boolean(BALANCE);
+  }
+
+  /** Returns the connections that move now. */
+  #postponeDuringJoins(connections: Movable[]): Movable[] {
+    if (this.#recentJoins === 0) return connections;
+    for (const each of connections) if (keepsAddresses(each.data.client)) this.#waiting.add(each);
+    return connections.filter((each) => !this.#waiting.has(each));
+  }
+
+  #moveAfterJoins(): void {
+    this.#recentJoins++;
+    this.#moves.after(AFTER_JOIN_MS, () => {
+      if (--this.#recentJoins > 0) return;
+      const elsewhere = this.#connections((origin) => this.#addresses.isElsewhere(origin));
+      this.#moves.move(() => elsewhere.filter((each) => this.#waiting.has(each)));
+      this.#waiting = new WeakSet();
+    });
   }
 
   /**
