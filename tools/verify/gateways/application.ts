@@ -4,7 +4,7 @@
 //   produce BOOTSTRAP CODEC RATE ID…        starts a producer for each client id, with RATE records a second
 //   stop                                    flushes and closes the producers
 //
-// It prints `done` after each command, `acknowledged NUMBER`, `consumed GROUP NUMBER TRACEPARENT` and `error TEXT`.
+// It prints `done` after each command, `acknowledged NUMBER PRODUCER`, `consumed GROUP NUMBER TRACEPARENT` and `error TEXT`.
 import { spawn, spawnSync } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { delimiter, join } from "node:path";
@@ -42,6 +42,7 @@ export class Application {
   readonly sampled = new Set<string>();
   readonly program: Program;
   private readonly consumed = new Map<string, Set<string>>();
+  private readonly countByProducer = new Map<string, number>();
   private readonly site: Site;
   private unfinished = 0;
 
@@ -86,7 +87,28 @@ export class Application {
   /** Stops the producers, and waits until every group has every acknowledged record. */
   async finish(): Promise<void> {
     await this.run("stop");
-    const isComplete = (group: string) => this.missingIn(group).length === 0;
+    await this.catchesUp();
+  }
+
+  async acknowledges(records: number): Promise<void> {
+    const wanted = this.acknowledged.size + records;
+    await this.until(`has sent ${records} records`, () => this.acknowledged.size >= wanted);
+  }
+
+  /** Waits until each producer has sent so many further records, and every group has them. No producer may have been stopped. */
+  async recovers(records: number): Promise<void> {
+    const before = [...this.countByProducer];
+    await this.until("has sent records with every producer", () =>
+      before.every(([producer, count]) => this.countByProducer.get(producer)! >= count + records),
+    );
+    await this.catchesUp();
+  }
+
+  /** Waits until every group has the records that have been acknowledged so far. */
+  private async catchesUp(): Promise<void> {
+    const acknowledged = [...this.acknowledged];
+    const missingIn = (group: string) => acknowledged.filter((number) => !this.consumed.get(group)!.has(number));
+    const isComplete = (group: string) => missingIn(group).length === 0;
     try {
       await this.until("has consumed all records", () => [...this.consumed.keys()].every(isComplete));
     } catch (cause) {
@@ -96,21 +118,11 @@ export class Application {
       await this.consume(bootstrapOf([this.site.gateway]), control);
       await this.until("has read the topic again", () => isComplete(control)).catch(() => undefined);
       const lines = [...this.consumed.keys()].map((group) => {
-        const missing = this.missingIn(group);
+        const missing = missingIn(group);
         return `group ${group} lacks ${missing.length} acknowledged records: ${missing.slice(0, 20).join(", ")}`;
       });
       throw new Error(lines.join("\n"), { cause });
     }
-  }
-
-  async acknowledges(records: number): Promise<void> {
-    const wanted = this.acknowledged.size + records;
-    await this.until(`has sent ${records} records`, () => this.acknowledged.size >= wanted);
-  }
-
-  private missingIn(group: string): string[] {
-    const seen = this.consumed.get(group)!;
-    return [...this.acknowledged].filter((number) => !seen.has(number));
   }
 
   private async run(...words: (string | number)[]): Promise<void> {
@@ -128,8 +140,11 @@ export class Application {
 
   private onEvent([event, ...words]: string[]): void {
     if (event === "done") this.unfinished--;
-    else if (event === "acknowledged") this.acknowledged.add(words[0]!);
-    else if (event === "error") this.errors.push(`${this.library}: ${words.join(" ")}`);
+    else if (event === "acknowledged") {
+      const [number, producer] = words as [string, string];
+      this.acknowledged.add(number);
+      this.countByProducer.set(producer, (this.countByProducer.get(producer) ?? 0) + 1);
+    } else if (event === "error") this.errors.push(`${this.library}: ${words.join(" ")}`);
     else if (event === "consumed") {
       const [group, number, traceparent = ""] = words;
       this.consumed.get(group!)!.add(number!);

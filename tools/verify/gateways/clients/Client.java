@@ -50,11 +50,12 @@ public class Client {
     var config = config(words[1], Map.of("client.id", id, "compression.type", words[2]));
     try (var producer = new KafkaProducer<>(config, new StringSerializer(), new StringSerializer())) {
       int partitions = producer.partitionsFor(arguments[2]).size();
+      var name = Thread.currentThread().getName();
       long start = System.nanoTime();
       for (int sent = 0; !isStopping; sent++) {
         var key = String.valueOf(numbers.incrementAndGet());
         producer.send(new ProducerRecord<>(arguments[2], sent % partitions, key, "tea ".repeat(50)),
-            (result, error) -> System.out.println(error == null ? "acknowledged " + key : "error " + error));
+            (result, error) -> System.out.println(error == null ? "acknowledged " + key + " " + name : "error " + error));
         LockSupport.parkNanos(start + sent * 1_000_000_000L / Integer.parseInt(words[3]) - System.nanoTime());
       }
     }

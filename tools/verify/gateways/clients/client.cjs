@@ -1,4 +1,5 @@
 // See ../application.ts.
+const { randomUUID } = require("node:crypto");
 const { readFileSync } = require("node:fs");
 const { createInterface } = require("node:readline");
 const { setTimeout: delay } = require("node:timers/promises");
@@ -37,6 +38,7 @@ const clientOf = (bootstrap, clientId, failures = []) =>
   });
 
 async function produce([bootstrap, codec, rate], clientId) {
+  const name = randomUUID();
   const failures = [];
   const producer = clientOf(bootstrap, clientId, failures).producer();
   const compression = codec === "gzip" ? CompressionTypes.GZIP : CompressionTypes.None;
@@ -55,7 +57,7 @@ async function produce([bootstrap, codec, rate], clientId) {
     const report = (responses) => {
       const omitted = messages.find(({ partition }) => !responses.some((each) => each?.partition === partition));
       if (omitted) throw new Error(`send() resolved without a response for record ${omitted.key}`);
-      console.log(messages.map(({ key }) => `acknowledged ${key}`).join("\n"));
+      console.log(messages.map(({ key }) => `acknowledged ${key} ${name}`).join("\n"));
     };
     failures.length = 0;
     await producer
@@ -72,7 +74,11 @@ async function consume([bootstrap, groupId, minBytes]) {
     minBytes: Number(minBytes),
     maxWaitTimeInMs: 500,
   });
-  consumer.on(consumer.events.CRASH, ({ payload }) => payload.restart || fail(payload.error));
+  consumer.on(consumer.events.CRASH, ({ payload }) => {
+    if (payload.restart) return;
+    fail(payload.error);
+    consume([bootstrap, groupId, minBytes]).catch(fail);
+  });
   await consumer.subscribe({ topic, fromBeginning: true });
   await consumer.run({
     eachMessage: async ({ message: { key, headers } }) =>

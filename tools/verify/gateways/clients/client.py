@@ -34,7 +34,7 @@ def report(line):
 
 
 def delivered(error, record):
-    report(f"error {error}" if error else f"acknowledged {record.key().decode()}")
+    report(f"error {error}" if error else f"acknowledged {record.key().decode()} {threading.get_ident()}")
 
 
 def produce(bootstrap, codec, rate, client_id):
