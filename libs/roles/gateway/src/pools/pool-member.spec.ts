@@ -25,6 +25,7 @@ afterEach(async () => {
   if (other.listening) await once(other.close(), "close");
 });
 
+type Named = Pick<ClientInformation, "softwareName">;
 type State = { fenced?: boolean; inControlledShutdown?: boolean; broker?: State; third?: State };
 
 /** Two brokers, this gateway (301), and another one in the given state. `broker` is the state of broker 2, and `third` that of a third gateway. */
@@ -61,7 +62,7 @@ function viewWith(state: State) {
 }
 
 /** Connects one client of each share. Returns the shares that are prompted, and those that use the other gateway. */
-function changeOther(from: State, to: State) {
+function changeOther(from: State, to: State, name: Named = { softwareName: "librdkafka" }) {
   const prompted: number[] = [];
   const gateway = {
     ...viewWith(from),
@@ -73,7 +74,7 @@ function changeOther(from: State, to: State) {
   const origins = Array.from({ length: HASHED_SHARES }, (_, share) => ({
     listener: policy.listener,
     targetNode: undefined,
-    client: { port: share, share, carriesRecords: true },
+    client: { port: share, share, carriesRecords: true, ...name },
   }));
   const usingOther = origins
     .filter((origin) =>
@@ -102,6 +103,12 @@ it.each([
   expect(usingOther.length).toBeLessThan(HASHED_SHARES);
 });
 
+it("rejects no request of kafkajs, which could drop its records", async () => {
+  const { prompted } = changeOther({}, fenced, {});
+  await quietPeriod(500);
+  expect(prompted).toEqual([]);
+});
+
 it("rejects no request if the gateway was killed, because its clients have lost their connections", async () => {
   await once(other.close(), "close");
   const { prompted, usingOther } = changeOther({}, { fenced: true });
@@ -112,7 +119,7 @@ it("rejects no request if the gateway was killed, because its clients have lost 
 
 it("rejects no request if the gateway stops, because it hands over its clients", async () => {
   const { prompted } = changeOther({}, { fenced: true, inControlledShutdown: true });
-  await quietPeriod(100);
+  await quietPeriod(500);
   expect(prompted).toEqual([]);
 });
 
@@ -121,7 +128,7 @@ describe("when gateways join", () => {
   afterEach(() => void jest.useRealTimers());
 
   /** Connects one client of each share to broker 1 at this gateway, which is alone. */
-  function connectClients(name: Pick<ClientInformation, "softwareName">) {
+  function connectClients(name: Named) {
     const moved = new Set<number>();
     const gateway = {
       ...viewWith(fenced),

@@ -105,9 +105,13 @@ export class PoolMember {
   /**
    * A machine that loses power closes no connections, so its clients would wait for their request timeouts. One retriable error on
    * a connection to this gateway makes them request the new addresses. A killed process has closed its connections already.
+   *
+   * kafkajs gets no such error. If a broker whose address is unchanged rejects a request while a retry connects to another broker,
+   * `send()` succeeds without that request's records. Source: kafkajs 2.2.4, responsePerBroker in producer/sendMessages.js.
    */
   async #announceLoss(lost: AdvertisedNode, before: ClientAddresses): Promise<void> {
-    const isConcerned = (origin: Origin) => this.#addresses.differFrom(before, origin);
+    const isConcerned = (origin: Origin) =>
+      !keepsAddresses(origin.client) && this.#addresses.differFrom(before, origin);
     const concerned = this.#connections(isConcerned);
     const address = concerned[0] && lost.endpoints.get(concerned[0].data.listener);
     if (address === undefined || (await probeAddress(address, PROBE_MS).catch(() => "unknown")) === "dead") return;
