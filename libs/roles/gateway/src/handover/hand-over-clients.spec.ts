@@ -39,7 +39,7 @@ function setUp() {
     };
     const connection = {
       label: "L",
-      data: { client },
+      data: { client, login: { isInProgress: false } },
       closed: false,
       leave(): void {
         connection.closed = true;
@@ -141,4 +141,21 @@ it("only closes connections behind a load balancer", async () => {
   expect(await client.produce()).toBe(0);
   await pass(100);
   expect([client.closed, state.isOver]).toEqual([true, true]);
+});
+
+it.each([
+  ["until it ends", false, 100],
+  ["for a limited time if it never ends", true, 2_000],
+])("waits for a late authentication of kafkajs %s", async (_, isInProgress, remainingMs) => {
+  const { connect, stop, state } = setUp();
+  connect();
+  stop();
+  await pass(1_200);
+  const { login } = connect().data;
+  login.isInProgress = true;
+  await pass(2_000);
+  expect(state.isOver).toBe(false);
+  login.isInProgress = isInProgress;
+  await pass(remainingMs);
+  expect(state.isOver).toBe(true);
 });

@@ -1,14 +1,21 @@
 import type { Clock } from "@moldau/base";
 import type { Connection } from "@moldau/net";
+import type { Login } from "../logins/login";
 import type { ClientInformation } from "../requests/call";
 import { isLibrdkafka, keepsAddresses } from "./client-families";
 import { dismissClients } from "./dismiss-clients";
 import type { Redirects } from "./redirects";
 
 const POLL_MS = 50;
+const pause = () => new Promise((resolve) => setTimeout(resolve, POLL_MS));
+
+interface Session {
+  readonly client: ClientInformation;
+  readonly login?: Pick<Login, "isInProgress"> | undefined;
+}
 
 export interface HandoverOptions {
-  connections(): readonly Pick<Connection<{ client: ClientInformation }>, "closed" | "leave" | "label" | "data">[];
+  connections(): readonly Pick<Connection<Session>, "closed" | "leave" | "label" | "data">[];
   /** The listeners whose clients find another gateway at the same address, or at another one. */
   listeners(successor: "same address" | "other address"): ReadonlySet<string>;
   redirects: Redirects;
@@ -36,6 +43,19 @@ export async function handOverClients(options: HandoverOptions): Promise<void> {
   const balanced = options.listeners("same address");
   const connections = options.connections().filter(({ label }) => balanced.has(label));
   await Promise.all([dismissClients(connections, options.clientsMs), redirectClients(options)]);
+  await finishAuthentications(options);
+}
+
+/** kafkajs does not retry an interrupted authentication. A consumer that has moved may still come back for one heartbeat. */
+async function finishAuthentications(options: HandoverOptions): Promise<void> {
+  const { clock, clientsMs, deadlineMs } = options;
+  const listeners = new Set([...options.listeners("same address"), ...options.listeners("other address")]);
+  const isAuthenticating = () =>
+    options
+      .connections()
+      .some(({ label, data }) => listeners.has(label) && keepsAddresses(data.client) && data.login?.isInProgress);
+  const untilMs = Math.min(deadlineMs, clock.monotonicMs() + clientsMs);
+  while (isAuthenticating() && clock.monotonicMs() < untilMs) await pause();
 }
 
 async function redirectClients(options: HandoverOptions): Promise<void> {
@@ -46,7 +66,7 @@ async function redirectClients(options: HandoverOptions): Promise<void> {
   // The other gateways may be stopping too.
   const leftMs = () => (options.listeners("other address").size === 0 ? 0 : deadlineMs - clock.monotonicMs());
   const waitWhile = async (condition: () => boolean) => {
-    while (condition() && leftMs() > 0) await new Promise((resolve) => setTimeout(resolve, POLL_MS));
+    while (condition() && leftMs() > 0) await pause();
   };
   const letClientsReact = () => {
     const untilMs = clock.monotonicMs() + clientsMs / 4;

@@ -104,6 +104,11 @@ export class Login {
     private readonly host: string,
   ) {}
 
+  /** Whether the client has chosen a mechanism, and does not have the result yet. */
+  get isInProgress(): boolean {
+    return this.state.at === "tokens";
+  }
+
   /** Whether a request is to be served. All others go to `receive`. */
   admits(frame: Uint8Array): boolean {
     const { state } = this;
