@@ -11,7 +11,7 @@ const pause = () => new Promise((resolve) => setTimeout(resolve, POLL_MS));
 
 interface Session {
   readonly client: ClientInformation;
-  readonly login?: Pick<Login, "isInProgress"> | undefined;
+  readonly login: Pick<Login, "isInProgress"> | undefined;
 }
 
 export interface HandoverOptions {
