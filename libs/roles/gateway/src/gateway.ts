@@ -126,8 +126,12 @@ export class Gateway {
     return (this.knownAddresses = new ClientAddresses(image, {
       nodeId: this.context.nodeId,
       pool: (policy.kind !== "self" && policy.pool) || "",
-      policyOf: (listener) => this.furtherPolicies.get(listener) ?? policy,
+      policyOf: (listener) => this.policyOf(listener),
     }));
+  }
+
+  policyOf(listener: string): AdvertisePolicy {
+    return this.furtherPolicies.get(listener) ?? this.policy;
   }
 
   /** How many brokers' clients this gateway may have: twice its equal part, since clients spread unevenly and gateways fail. */

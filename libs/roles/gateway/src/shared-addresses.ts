@@ -6,7 +6,7 @@
 // That is sufficient, because the gateway at that address routes each request to the true leader or coordinator.
 import { formatAddress, type NodeId } from "@moldau/base";
 import { ApiKey } from "@moldau/protocol";
-import type { AdvertisedEndpoint } from "./advertise";
+import type { AdvertisedEndpoint, AdvertisedEndpoints, AdvertisePolicy } from "./advertise";
 import type { Call } from "./requests/call";
 
 /** kafkajs reports no name, so its request versions distinguish it from most other clients without one. */
@@ -22,9 +22,14 @@ const NONE: Substitutes = new Map();
 
 export function substitutesFor(
   { apiKey, version, client }: Pick<Call, "apiKey" | "version" | "client">,
-  brokers: readonly AdvertisedEndpoint[],
+  endpoints: AdvertisedEndpoints,
+  policy: Pick<AdvertisePolicy, "kind">,
 ): Substitutes {
   if (client.softwareName !== undefined || KAFKAJS_VERSIONS.get(apiKey) !== version) return NONE;
+  // A broker that stops remains the substitute, because kafkajs fails if the node id of its bootstrap address changes.
+  // Under `self`, however, a fenced broker with the address of a live one has been replaced by it.
+  const fenced = policy.kind === "self" ? [] : endpoints.fenced();
+  const brokers = [...endpoints.all(), ...fenced].sort((a, b) => a.nodeId - b.nodeId);
   const firstAt = new Map<string, AdvertisedEndpoint>();
   const substitutes = new Map<NodeId, AdvertisedEndpoint>();
   for (const broker of brokers) {

@@ -1,7 +1,7 @@
 /**
  * Metadata, versions 0–13. Answered from the image; addresses come from `advertise`, and node ids are the true ones, except
- * as `shared-addresses.ts` explains. A null list
- * means all topics, an empty one none (v0: empty means all). A missing topic is created if the client and
+ * as `shared-addresses.ts` explains. A null list means all topics, an empty one none (v0: empty means all).
+ * A missing topic is created if the client and
  * `auto.create.topics.enable` allow it; the first answer contains LEADER_NOT_AVAILABLE or UNKNOWN_TOPIC_OR_PARTITION, the next
  * one the topic. Topics that the client may not describe look alike, whether they exist or not. KIPs: 4, 430 (authorized operations), 516 (topic ids), 526, 1102 (rebootstrap).
  */
@@ -61,7 +61,7 @@ export async function metadata(call: Call, gateway: Gateway): Promise<ResponseFr
 
   const { image } = gateway;
   const endpoints = gateway.endpointsForClient(call);
-  const substitutes = substitutesFor(call, listedBrokers(endpoints));
+  const substitutes = substitutesFor(call, endpoints, gateway.policyOf(call.listener));
   const operationsOn = (name: string) =>
     request.includeTopicAuthorizedOperations ? topicOperations(call, gateway, name) : noOperations;
   const mayDescribe = (name: string) => mayUse(call, gateway, DESCRIBE, name);
@@ -76,10 +76,10 @@ export async function metadata(call: Call, gateway: Gateway): Promise<ResponseFr
     if (formerIds.length === 0) return encoded.of(topic, operations, description);
     return { ...description(), unknownTags: [responseTag("formerTopicIds", formerIds)] };
   };
-  const brokers = listedBrokers(endpoints)
-    .filter(({ nodeId }) => !substitutes.has(nodeId))
-    .map(({ nodeId, host, port, rack }) => ({ nodeId, host, port, rack }));
-  const controllerId = controllerNodeId(gateway);
+  const listed = new Set(listedBrokers(endpoints).map((broker) => substitutes.get(broker.nodeId) ?? broker));
+  const brokers = Array.from(listed, ({ nodeId, host, port, rack }) => ({ nodeId, host, port, rack }));
+  const firstBrokerId = controllerNodeId(gateway);
+  const controllerId = substitutes.get(firstBrokerId)?.nodeId ?? firstBrokerId;
   const items: readonly (WantedTopic | TopicImage)[] = all ? await describable(call, gateway) : wanted;
   const ofCluster =
     call.version >= authorizedFrom &&

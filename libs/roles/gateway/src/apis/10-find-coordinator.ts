@@ -62,7 +62,7 @@ export async function findCoordinator(call: Call, gateway: Gateway): Promise<Res
   const { image } = gateway;
   const endpoints = gateway.endpointsForClient(call);
   const isReset = shardTopic !== undefined && gateway.coordinatorResets.takes(call.client, request.keyType);
-  const substitutes = substitutesFor(call, endpoints.all());
+  const substitutes = substitutesFor(call, endpoints, gateway.policyOf(call.listener));
   const endpointOf = (ownerId: NodeId) => {
     if (isReset) return undefined;
     const endpoint = keepsAddresses(call.client) ? endpoints.unmovedStandInFor(ownerId) : endpoints.standInFor(ownerId);

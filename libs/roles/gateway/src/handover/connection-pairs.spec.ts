@@ -11,7 +11,7 @@ const clock = { monotonicMs: () => Date.now() };
 
 interface ModelConnection {
   readonly label: string;
-  readonly data: { client: ClientInformation };
+  readonly data: { client: ClientInformation; login: undefined };
   isUp: boolean;
   closed: boolean;
   leave(): void;
@@ -40,7 +40,7 @@ class StoppingGateway {
     const client = { port: 1, address: "host", softwareName: "librdkafka" };
     const connection: ModelConnection = {
       label: "L",
-      data: { client },
+      data: { client, login: undefined },
       isUp: false,
       closed: false,
       leave: () => {
