@@ -275,3 +275,12 @@ it("no bytes but those of a login let anybody in", async () => {
     { seed: 3, numRuns: 1_000 },
   );
 });
+
+it.each(["a", "wrong"])("is in progress from the handshake until the result for the password %s", async (password) => {
+  const { login, shakeHands, authenticate } = connect();
+  expect(login.isInProgress).toBe(false);
+  await shakeHands();
+  expect(login.isInProgress).toBe(true);
+  await authenticate(`\0alice\0${password}`);
+  expect(login.isInProgress).toBe(false);
+});
