@@ -50,8 +50,6 @@ export class SeparateNodes {
       listeners: `${keys.listeners},RPC://${this.addressOf(id + 9)}`,
       // The default, the node id, would put the coordinator's port into the range of the other gateway.
       "moldau.node.port.offset": COORDINATOR_ID + id / 10,
-      // What docs/operations/gateways.md requires for idle clients of such a node.
-      "moldau.shutdown.timeout.ms": 25_000,
     });
   }
 

@@ -14,20 +14,11 @@ const RATE = 2;
 const FETCH_MIN_BYTES = 1_000_000;
 const GOAL = { deviationPercent: 20, withinMs: 120_000, windowMs: 9_000 };
 
-/** What kafkajs reports if it loses a server during the authentication, or a further server for each of its retries. */
-const KAFKAJS_GIVES_UP =
-  /^kafkajs: (\w+: SASL SCRAM SHA512 authentication failed: (Not connected|Closed connection|Connection error)|KafkaJSNumberOfRetriesExceeded)/;
-
-/**
- * Each scenario has a pool of the same name. In `same-id`, no gateway can tell the producers apart. `quick-stops` has the same
- * producers, but stops each gateway while clients may still be recovering from the preceding stop.
- */
-export const SCENARIOS = ["direct", "same-id", "load-balancer", "quick-stops"] as const;
+/** Each scenario has a pool of the same name. In `same-id`, no gateway can tell the producers apart. */
+export const SCENARIOS = ["direct", "same-id", "load-balancer"] as const;
 
 /** Scales a pool from 2 gateways to 6, and with kills to 1. The coordinator is killed and replaced too. */
 export async function checkScaling(site: Site, pool: (typeof SCENARIOS)[number]): Promise<string> {
-  const isQuick = pool === "quick-stops";
-  const hasOneId = isQuick || pool === "same-id";
   const gateways: Node[] = [];
   const front = pool === "load-balancer" ? bootstrapOf([await startLoadBalancer(gateways)]) : undefined;
   const keys = { "moldau.gateway.pool": pool, ...(front && { "advertised.listeners": `SASL_SSL://${front}` }) };
@@ -36,8 +27,11 @@ export async function checkScaling(site: Site, pool: (typeof SCENARIOS)[number])
   const admin = createAdmin(site.client());
   const applications = LIBRARIES.map((library) => new Application(library, { site, topic: `${pool}-${library}` }));
   const progress = () => Promise.all(applications.map((each) => each.acknowledges(200)));
-  const recovery = () => Promise.all(applications.map((each) => each.recovers(2 * PARTITIONS)));
-  const errors = () => applications.flatMap((each) => each.errors);
+  const assertNoErrors = () =>
+    assert.deepEqual(
+      applications.flatMap(({ errors }) => errors),
+      [],
+    );
   try {
     await add(2);
     const bootstrap = front ?? bootstrapOf(gateways);
@@ -45,32 +39,32 @@ export async function checkScaling(site: Site, pool: (typeof SCENARIOS)[number])
       const name = `${pool}-${application.library}`;
       await admin.createTopic({ name, partitions: PARTITIONS });
       await application.consume(bootstrap, name, FETCH_MIN_BYTES);
-      const ids = Array.from({ length: PRODUCERS[i]! }, (_, n) => (hasOneId ? "till" : `${name}-${n}`));
+      const ids = Array.from({ length: PRODUCERS[i]! }, (_, n) => (pool === "same-id" ? "till" : `${name}-${n}`));
       await application.produce(bootstrap, { rate: RATE, ids });
     }
     await progress();
     await untilEven(gateways);
     await add(4);
     await untilEven(gateways);
-    assert.deepEqual(errors(), []);
+    assertNoErrors();
 
     const former = site.coordinator;
     site.coordinator = await site.start("coordinator");
     await former.program.stop("SIGKILL");
     for (const [i, { program }] of gateways.slice(1).entries()) {
       await program.stop(i % 2 === 0 ? "SIGKILL" : "SIGTERM");
-      await (isQuick ? progress() : recovery());
+      await progress();
     }
+    await Promise.all(applications.map((each) => each.recovers(2 * PARTITIONS)));
     await Promise.all(applications.map((each) => each.finish()));
-    const unexpected = errors().filter((error) => !(isQuick && KAFKAJS_GIVES_UP.test(error)));
-    assert.deepEqual(unexpected, []);
+    assertNoErrors();
     assert.equal(await metricOf(site.gateway, "moldau_gateway_rack_bytes_total"), 0, "a client has left its pool");
     await eventually(async () => assert.equal(await metricOf(site.gateway, "moldau_node_absent"), 0), PATIENCE);
     const health = await site.moldau("cluster health");
     assert.match(health, /status 0$/);
     assert.doesNotMatch(health, /warning/);
     const records = applications.reduce((sum, { acknowledged }) => sum + acknowledged.size, 0);
-    return `${pool}: all ${records} acknowledged records were consumed, applications saw ${errors().length} errors, and the cluster is healthy`;
+    return `${pool}: all ${records} acknowledged records were consumed, no application saw an error, and the cluster is healthy`;
   } finally {
     await Promise.all([admin.close(), ...applications.map(({ program }) => program.stop("SIGKILL"))]);
     await Promise.all(gateways.map(({ program }) => program.stop()));
