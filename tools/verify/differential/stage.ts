@@ -163,12 +163,21 @@ export class Stage {
       (answer) =>
         answer.topics[0].errorCode === 0 && answer.topics[0].partitions.every((each: Answer) => each.leaderId > 0),
     );
+    // Apache Kafka publishes the metadata before its replica becomes the leader. Source: BrokerMetadataPublisher.
+    if (this.name === "apache") await this.leadersServe(name, topics[0].partitions.length);
     this.topicIds.set(name, topics[0].topicId);
     return topics[0].topicId;
   }
 
   close(): void {
     this.connection.close();
+  }
+
+  private async leadersServe(name: string, length: number): Promise<void> {
+    const partitions = Array.from({ length }, (_, partitionIndex) => ({ partitionIndex, timestamp: -1 }));
+    await this.until(ApiKey.ListOffsets, 7, { replicaId: -1, topics: [{ name, partitions }] }, ({ topics }) =>
+      topics[0].partitions.every(({ errorCode }: Answer) => errorCode === 0),
+    );
   }
 
   private decode(key: number, version: number, outcome: Outcome): { value: Answer; plain: unknown } {

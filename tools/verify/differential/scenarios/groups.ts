@@ -1,6 +1,6 @@
 // FindCoordinator, JoinGroup to LeaveGroup, offsets; describing, listing and deleting groups.
 import { ApiKey } from "@moldau/protocol";
-import type { Stage } from "../stage";
+import type { Answer, Stage } from "../stage";
 import { scenario, strangeId, utf8 } from "./scenario";
 
 /** Groups have a coordinator once the offsets topic exists; waiting for that is not part of the comparison. */
@@ -295,12 +295,11 @@ export const groupScenarios = [
       subscribedTopicNames: ["k-topic"],
       topicPartitions: [],
     };
-    await stage.until(
-      ApiKey.ConsumerGroupHeartbeat,
-      0,
-      early,
-      ({ assignment }) => assignment?.topicPartitions.length > 0,
-    );
+    const isAssigned = ({ assignment }: Answer) => assignment?.topicPartitions.length > 0;
+    await stage.until(ApiKey.ConsumerGroupHeartbeat, 0, early, isAssigned);
+    // Moldau starts a thread for the first expression, whose result may therefore come with a later heartbeat.
+    const byExpression = { groupId: "k-matched", subscribedTopicNames: null, subscribedTopicRegex: "k-topic" };
+    await stage.until(ApiKey.ConsumerGroupHeartbeat, 1, { ...early, ...byExpression }, isAssigned);
     for (let version = 0; version <= 1; version++) {
       const groupId = `k-${version}`;
       const beat = (label: string, extra: object) =>
