@@ -157,7 +157,7 @@ export function describeSecured(shapeName, run) {
 
 /**
  * With one broker, a client has a single address; with three, it may lose only some of them. A gateway that shares its
- * process has less time to move its clients.
+ * process moves its clients only after the other role has drained.
  */
 const gatewayStopClusters = [
   { title: "1 broker", brokers: 1 },

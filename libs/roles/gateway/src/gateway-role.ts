@@ -212,12 +212,13 @@ async function startGateway(context: RoleContext, options: GatewayOptions): Prom
   if (loadMirrorAgent)
     gateway.mirrors.start(async () => (await loadMirrorAgent()).startMirrorAgent(agentHost(gateway, metrics)));
   const times = stopTimes(config);
+  let drainDeadlineMs = 0;
 
   return {
     notReady: () => reasonsNotReady({ gateway, gate, registration, ports }),
     kafkaAddresses: () => [formatAddress(endpoint.host, endpoint.port || bound)],
     drain: async () => {
-      const deadlineMs = context.clock.monotonicMs() + times.gatewayMs;
+      drainDeadlineMs = context.clock.monotonicMs() + times.gatewayMs;
       pool?.stop();
       const isStandalone = shared && registration !== undefined;
       // If this node has other roles, they drain next and need their part of the time.
@@ -225,12 +226,12 @@ async function startGateway(context: RoleContext, options: GatewayOptions): Prom
       // Some clients close a connection when the metadata give its node another address, which releases their records.
       if (isStandalone) await gateway.shareSessions.drain(times.shareJobsMs);
       const isGranted = (await registration?.shutDown(times.handoverMs)) === true;
-      if (isGranted) await handOver(gateway, server, policies, deadlineMs);
+      if (isGranted) await handOver(gateway, server, policies, drainDeadlineMs);
       await shareJobs;
     },
     stop: async () => {
       // Another role has registered the node, so the addresses have moved only after this role's `drain`.
-      if (!registration) await handOver(gateway, server, policies, context.clock.monotonicMs() + times.clientsMs);
+      if (!registration) await handOver(gateway, server, policies, lateHandoverDeadline(context, drainDeadlineMs));
       unsubscribe();
       pool?.stop();
       for (const each of ports) each.stop();
@@ -282,6 +283,12 @@ async function handOver(
     clientsMs: stopTimes(context.config).clientsMs,
     deadlineMs,
   });
+}
+
+/** A broker stops after its gateway, and needs the rest of the time to flush its logs. A coordinator needs none. */
+function lateHandoverDeadline({ config, clock }: RoleContext, drainDeadlineMs: number): number {
+  const earliestMs = clock.monotonicMs() + stopTimes(config).clientsMs;
+  return config.list("process.roles").includes("broker") ? earliestMs : Math.max(earliestMs, drainDeadlineMs);
 }
 
 /** Waits for the metadata that move this gateway's addresses to others; briefly, since they are on their way. */

@@ -16,7 +16,7 @@ export interface StopTimes {
   readonly lastUploadMs: number;
   /** The time over which a gateway closes the connections of its clients. */
   readonly clientsMs: number;
-  /** How long a standalone gateway, which has nothing to flush, may take to send its clients to the others. */
+  /** How long a gateway without a broker, which has nothing to flush, may take to send its clients to the others. */
   readonly gatewayMs: number;
 }
 
