@@ -2,6 +2,7 @@ import { KafkaError } from "@moldau/base";
 import { until } from "@moldau/e2e-support";
 import { record } from "@moldau/metadata";
 import type { ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse, Draft } from "@moldau/protocol";
+import { Matcher } from "./expressions/matcher";
 import { FakeCluster, type FakeCoordinator, ORDERS_ID } from "./testing/fake-cluster";
 import { apis } from "./testing/group-client";
 
@@ -14,7 +15,10 @@ describe("groups of the consumer protocol", () => {
     cluster = new FakeCluster(2);
     setGroupVersion(1);
   });
-  afterEach(() => cluster.stop());
+  afterEach(() => {
+    jest.restoreAllMocks();
+    return cluster.stop();
+  });
 
   const setGroupVersion = (featureLevel: number): void =>
     cluster.write([record("FeatureLevelRecord", { name: "group.version", featureLevel })]);
@@ -112,6 +116,37 @@ describe("groups of the consumer protocol", () => {
     expect(shrunk.assignment?.topicPartitions).toMatchObject([{ topicId: ORDERS_ID, partitions: [0, 1] }]);
     const wrong = await beat(one, { memberEpoch: 2, subscribedTopicRegex: "a(b" });
     expect(wrong.errorCode).toBe(KafkaError.INVALID_REGULAR_EXPRESSION);
+  });
+
+  it("reject an invalid expression in a later heartbeat if the matcher was too slow for the first", async () => {
+    const one = await start();
+    const send = jest.spyOn(Matcher.prototype, "send").mockImplementation(() => undefined);
+    const joined = await join(one, { subscribedTopicNames: null, subscribedTopicRegex: "a(b" });
+    const { calls, contexts } = send.mock;
+    send.mockRestore();
+    expect(joined.errorCode).toBe(KafkaError.NONE);
+    for (const [request] of calls) (contexts[0] as Matcher).send(request);
+
+    const unchanged = { memberEpoch: joined.memberEpoch, topicPartitions: null };
+    await until(async () => (await beat(one, unchanged)).errorCode !== KafkaError.NONE);
+    expect(await beat(one, unchanged)).toMatchObject({
+      errorCode: KafkaError.INVALID_REGULAR_EXPRESSION,
+      errorMessage: expect.stringContaining("a(b") as string,
+    });
+    expect((await beat(one, { memberEpoch: -1 })).errorCode).toBe(KafkaError.NONE);
+  });
+
+  it("keep the topics of an expression that only a later coordinator rejects", async () => {
+    const one = await start();
+    const subscription = { subscribedTopicNames: null, subscribedTopicRegex: "or.*" };
+    await until(async () => (await join(one, subscription)).assignment?.topicPartitions.length === 1);
+    const { memberEpoch } = await join(one, subscription);
+    await one.role.stop();
+    jest.spyOn(Matcher.prototype, "ask").mockResolvedValue({ refused: "it exceeds a limit" });
+    const two = await start(2);
+    const newcomer = await join(two, { memberId: "b", ...subscription });
+    expect(newcomer.errorCode).toBe(KafkaError.INVALID_REGULAR_EXPRESSION);
+    expect(await beat(two, { memberEpoch, topicPartitions: null })).toMatchObject({ errorCode: 0, memberEpoch });
   });
 
   it("assign partitions by racks, again after replicas move to other racks", async () => {

@@ -58,6 +58,8 @@ function decide(state: GroupState, ask: Ask, step: Step): Reply | Refusal {
   const owned = body.topicPartitions === null ? null : assignmentOf(body.topicPartitions);
   const entry = enter(state, group, body, memberId, owned);
   if ("errorCode" in entry) return entry;
+  const rejected = body.subscribedTopicRegex === null ? checkStoredExpression(state, group, memberId) : undefined;
+  if (rejected !== undefined) return rejected;
   if (entry.makeGroup !== undefined) entry.makeGroup(step);
   if (entry.replaces !== undefined) replaceStaticMember(state, body.groupId, entry.replaces, memberId, step);
   return applyHeartbeat(state, ask, memberId, owned, step);
@@ -94,15 +96,32 @@ function checkBody(state: GroupState, body: Body, apiVersion: number): Refusal |
       errorMessage: `Assignor ${serverAssignor} is not available. Available: ${groupConsumerAssignors.join(", ")}.`,
     };
   }
-  const matched = expression === null || expression === "" ? undefined : state.cluster.topicsMatching(expression);
-  if (expression !== null && matched !== undefined && "refused" in matched) {
-    const shown = expression.length > SHOWN_MAX ? `${expression.slice(0, SHOWN_MAX)}…` : expression;
-    return {
-      errorCode: KafkaError.INVALID_REGULAR_EXPRESSION,
-      errorMessage: `The regular expression ${shown} is rejected: ${matched.refused}.`,
-    };
-  }
-  return undefined;
+  return checkExpression(state, expression ?? "");
+}
+
+/** An expression passes while its result is unknown, so that a slow matcher does not hold up heartbeats. */
+function checkExpression(state: GroupState, expression: string): Refusal | undefined {
+  const matched = expression === "" ? undefined : state.cluster.topicsMatching(expression);
+  if (matched === undefined || "topics" in matched) return undefined;
+  const shown = expression.length > SHOWN_MAX ? `${expression.slice(0, SHOWN_MAX)}…` : expression;
+  return {
+    errorCode: KafkaError.INVALID_REGULAR_EXPRESSION,
+    errorMessage: `The regular expression ${shown} is rejected: ${matched.refused}.`,
+  };
+}
+
+/**
+ * Clients send their expression only once, so a rejection that was not known then belongs in a later response. An
+ * expression with recorded topics was valid under earlier limits, and keeps them.
+ */
+function checkStoredExpression(
+  state: GroupState,
+  group: ConsumerGroup | undefined,
+  memberId: string,
+): Refusal | undefined {
+  const expression = group?.members.get(memberId)?.subscribedTopicRegex ?? "";
+  const recordedTopics = group?.expressions.get(expression)?.topics ?? [];
+  return recordedTopics.length > 0 ? undefined : checkExpression(state, expression);
 }
 
 /** How a member may enter the group. */

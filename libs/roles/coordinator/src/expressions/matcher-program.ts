@@ -33,9 +33,9 @@ export interface MatcherLimits {
 export const matcherProgram = `
 "use strict";
 const { parentPort, workerData } = require("node:worker_threads");
+const { RE2JS, RE2JSException } = require(workerData.re2js);
 // Only this thread's priority, on Linux: other clients go first.
 if (process.platform === "linux") require("node:os").setPriority(10);
-const { RE2JS, RE2JSException } = require(workerData.re2js);
 const { sourceLengthMax, programSizeMax, spentMsMax } = workerData.limits;
 const topics = new Set();
 const followed = new Map();
