@@ -5,6 +5,7 @@ const failedSend = (cause: string) =>
 
 it.each(["Connection error: read ECONNRESET", "Closed connection"])("excuses %s only after a kill", (cause) => {
   expect(isUnavoidable(failedSend(cause), "SIGKILL")).toBe(true);
+  expect(isUnavoidable(failedSend(cause).replace("NonRetriable", "SASLAuthentication"), "SIGKILL")).toBe(true);
   expect(isUnavoidable(failedSend(cause), "SIGTERM")).toBe(false);
 });
 
