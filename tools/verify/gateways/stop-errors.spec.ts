@@ -6,6 +6,8 @@ const failedSend = (cause: string) =>
 it.each(["Connection error: read ECONNRESET", "Closed connection"])("excuses %s only after a kill", (cause) => {
   expect(isUnavoidable(failedSend(cause), "SIGKILL")).toBe(true);
   expect(isUnavoidable(failedSend(cause).replace("NonRetriable", "SASLAuthentication"), "SIGKILL")).toBe(true);
+  const consumerCrash = failedSend(cause).split(",")[0]!;
+  expect(isUnavoidable(consumerCrash, "SIGKILL")).toBe(true);
   expect(isUnavoidable(failedSend(cause), "SIGTERM")).toBe(false);
 });
 

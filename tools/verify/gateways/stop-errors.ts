@@ -1,8 +1,8 @@
 const INTERRUPTED_AUTHENTICATION =
-  /^kafkajs: KafkaJS(NonRetriable|SASLAuthentication)Error: SASL SCRAM SHA512 authentication failed: (Connection error: read ECONNRESET|Closed connection),/;
+  /^kafkajs: KafkaJS(NonRetriable|SASLAuthentication)Error: SASL SCRAM SHA512 authentication failed: (Connection error: read ECONNRESET|Closed connection)(,|$)/;
 
 /**
- * Whether no server could have prevented an error that an application got after a gateway received the signal. A send
+ * Whether no server could have prevented an error that an application got after a gateway received the signal. A call
  * of kafkajs fails if its server is killed during the authentication, also with Apache Kafka, because every error of
  * that exchange counts as final. Source: kafkajs's broker/saslAuthenticator/scram.js.
  */
