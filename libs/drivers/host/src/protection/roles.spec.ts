@@ -255,17 +255,21 @@ it("a caller does not trust a server with another role or node, or of another cl
 it("serves its peers while others say nothing, or nonsense", async () => {
   const random = (length: number) => Buffer.from(Array.from({ length }, (_, i) => (i * 7919) % 251));
   const openings = [undefined, Buffer.of(0x16), Buffer.concat([Buffer.of(0x16, 3, 1, 2, 0), random(512)]), random(900)];
+  const peers = peersWith(await clusterTls(authority, { roles: ["gateway"], nodeId: 7 }));
   const sockets = Array.from({ length: 400 }, (_, i) => {
     const socket = connect(server.port, "127.0.0.1").on("error", () => undefined);
     const opening = openings[i % openings.length];
     if (opening !== undefined) socket.write(opening);
-    return socket;
+    return socket.resume();
   });
   try {
     const append = methods.find(({ method }) => method.key === "append")!;
-    const peers = peersWith(await clusterTls(authority, { roles: ["gateway"], nodeId: 7 }));
+    // The server accepts in order, so it has all connections when it rejects the last one.
+    await new Promise((resolve) => sockets.at(-1)!.once("close", resolve));
     // The deadline is below the time after which the server gives up a handshake.
     expect(await call(peers, append, 4_500)).toBe("served");
+    const lastSilent = sockets.at(-openings.length)!;
+    expect(lastSilent.readyState).toBe("open");
     expect(called).toEqual(["Broker.append"]);
   } finally {
     for (const socket of sockets) socket.destroy();
