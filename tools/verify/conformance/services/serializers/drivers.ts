@@ -29,7 +29,9 @@ export const drivers: readonly Driver[] = [
     name: "python",
     maker: "confluent-kafka 2.16",
     needs: "python3",
-    install: "python3 -m venv env && env/bin/pip install -q --no-compile 'confluent-kafka[avro,json,protobuf]==2.16.2'",
+    // The version of fastavro decides which logical types Python converts.
+    install:
+      "python3 -m venv env && env/bin/pip install -q --no-compile 'confluent-kafka[avro,json,protobuf]==2.16.2' fastavro==1.16.0",
     run: "env/bin/python driver.py",
     knowsHeaders: true,
   },

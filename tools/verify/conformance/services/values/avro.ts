@@ -158,9 +158,9 @@ class AvroTypes {
       sample,
     });
     const uuid = () => {
-      // fastavro sees only the bytes of this logical type.
-      const bytes = random.bytes(16);
-      return { ...scalar(bytes), value: bytes.toString("hex").replace(/(.{8})(.{4})(.{4})(.{4})/, "$1-$2-$3-$4-") };
+      const hex = random.bytes(16).toString("hex");
+      const value = hex.replace(/(.{8})(.{4})(.{4})(.{4})/, "$1-$2-$3-$4-");
+      return { value, python: `UUID("${value}")` };
     };
     const duration = () => {
       // fastavro makes a timedelta, with 30 days for a month.

@@ -5,6 +5,7 @@ import decimal
 import json
 import sys
 from datetime import date, datetime, time, timedelta
+from uuid import UUID
 
 from confluent_kafka.schema_registry import SchemaRegistryClient
 from confluent_kafka.schema_registry.avro import AvroDeserializer, AvroSerializer
@@ -29,7 +30,7 @@ def struct(fields):
 
 
 def evaluate(expression):
-    known = (decimal.Decimal, date, datetime, time, timedelta, struct)
+    known = (decimal.Decimal, date, datetime, time, timedelta, struct, UUID)
     return eval(expression, {each.__name__: each for each in known})
 
 
