@@ -3,13 +3,16 @@ import { isUnavoidable } from "./stop-errors";
 const failedSend = (cause: string) =>
   `kafkajs: KafkaJSNonRetriableError: SASL SCRAM SHA512 authentication failed: ${cause}, after one attempt`;
 
-it.each(["Connection error: read ECONNRESET", "Closed connection"])("excuses %s only after a kill", (cause) => {
-  expect(isUnavoidable(failedSend(cause), "SIGKILL")).toBe(true);
-  expect(isUnavoidable(failedSend(cause).replace("NonRetriable", "SASLAuthentication"), "SIGKILL")).toBe(true);
-  const consumerCrash = failedSend(cause).split(",")[0]!;
-  expect(isUnavoidable(consumerCrash, "SIGKILL")).toBe(true);
-  expect(isUnavoidable(failedSend(cause), "SIGTERM")).toBe(false);
-});
+it.each(["Connection error: read ECONNRESET", "Closed connection", "Not connected"])(
+  "excuses %s only after a kill",
+  (cause) => {
+    expect(isUnavoidable(failedSend(cause), "SIGKILL")).toBe(true);
+    expect(isUnavoidable(failedSend(cause).replace("NonRetriable", "SASLAuthentication"), "SIGKILL")).toBe(true);
+    const consumerCrash = failedSend(cause).split(",")[0]!;
+    expect(isUnavoidable(consumerCrash, "SIGKILL")).toBe(true);
+    expect(isUnavoidable(failedSend(cause), "SIGTERM")).toBe(false);
+  },
+);
 
 it.each([
   failedSend("Invalid server signature in server final message"),

@@ -1,5 +1,5 @@
 const INTERRUPTED_AUTHENTICATION =
-  /^kafkajs: KafkaJS(NonRetriable|SASLAuthentication)Error: SASL SCRAM SHA512 authentication failed: (Connection error: read ECONNRESET|Closed connection)(,|$)/;
+  /^kafkajs: KafkaJS(NonRetriable|SASLAuthentication)Error: SASL SCRAM SHA512 authentication failed: (Connection error: read ECONNRESET|Closed connection|Not connected)(,|$)/;
 
 /**
  * Whether no server could have prevented an error that an application got after a gateway received the signal. A call
