@@ -1,11 +1,11 @@
 import { type ChildProcess, spawn } from "node:child_process";
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import type { AddressInfo, Server } from "node:net";
 import { availableParallelism, tmpdir } from "node:os";
 import { join } from "node:path";
 import { Kafka, logLevel } from "kafkajs";
-import { until } from "@moldau/e2e-support";
+import { eventually, until } from "@moldau/e2e-support";
 
 // `moldau up` as users run it, with real processes.
 
@@ -129,9 +129,11 @@ it("runs each role in its own process, restarts a killed one, and loses no data"
   for (const name of ["broker-1", "broker-2"]) {
     const before = pidOf(name);
     process.kill(before, "SIGKILL");
+    // The file is missing until the restart.
+    await eventually(() => expect(pidOf(name)).not.toBe(before));
     await until(
       () => `${name} is back: ${up.stderr}`,
-      async () => existsSync(join(run, `${name}.pid`)) && pidOf(name) !== before && (await fetch(`${admin}/readyz`)).ok,
+      async () => (await fetch(`${admin}/readyz`)).ok,
     );
   }
   await roundTrip(bootstrap, "split", "two");
