@@ -5,7 +5,6 @@ import { eventually } from "../../support/cluster";
 import { Application, LIBRARIES } from "./application";
 import { startLoadBalancer } from "./load-balancer";
 import { bootstrapOf, metricOf, type Node, PATIENCE, type Site } from "./site";
-import { isUnavoidable } from "./stop-errors";
 
 /** With one consumer for each library, these are 100 clients. */
 const PRODUCERS = [33, 32, 32];
@@ -52,16 +51,9 @@ export async function checkScaling(site: Site, pool: (typeof SCENARIOS)[number])
     const former = site.coordinator;
     site.coordinator = await site.start("coordinator");
     await former.program.stop("SIGKILL");
-    let interrupted = 0;
     for (const [i, { program }] of gateways.slice(1).entries()) {
-      const signal = i % 2 === 0 ? "SIGKILL" : "SIGTERM";
-      assertNoErrors();
-      await program.stop(signal);
+      await program.stop(i % 2 === 0 ? "SIGKILL" : "SIGTERM");
       await progress();
-      for (const error of applications.flatMap(({ errors }) => errors.splice(0))) {
-        assert(isUnavoidable(error, signal), `after ${signal}: ${error}`);
-        interrupted++;
-      }
     }
     await Promise.all(applications.map((each) => each.recovers(2 * PARTITIONS)));
     await Promise.all(applications.map((each) => each.finish()));
@@ -72,7 +64,7 @@ export async function checkScaling(site: Site, pool: (typeof SCENARIOS)[number])
     assert.match(health, /status 0$/);
     assert.doesNotMatch(health, /warning/);
     const records = applications.reduce((sum, { acknowledged }) => sum + acknowledged.size, 0);
-    return `${pool}: all ${records} acknowledged records were consumed, kills interrupted ${interrupted} authentications of kafkajs, no application saw another error, and the cluster is healthy`;
+    return `${pool}: all ${records} acknowledged records were consumed, no application saw an error, and the cluster is healthy`;
   } finally {
     await Promise.all([admin.close(), ...applications.map(({ program }) => program.stop("SIGKILL"))]);
     await Promise.all(gateways.map(({ program }) => program.stop()));

@@ -74,12 +74,7 @@ async function consume([bootstrap, groupId, minBytes]) {
     minBytes: Number(minBytes),
     maxWaitTimeInMs: 500,
   });
-  consumer.on(consumer.events.CRASH, ({ payload }) => {
-    if (payload.restart) return;
-    fail(payload.error);
-    // The manual prescribes this restart, after which no record may be missing.
-    consume([bootstrap, groupId, minBytes]).catch(fail);
-  });
+  consumer.on(consumer.events.CRASH, ({ payload }) => payload.restart || fail(payload.error));
   await consumer.subscribe({ topic, fromBeginning: true });
   await consumer.run({
     eachMessage: async ({ message: { key, headers } }) =>
