@@ -118,7 +118,10 @@ describe("groups of the consumer protocol", () => {
     expect(wrong.errorCode).toBe(KafkaError.INVALID_REGULAR_EXPRESSION);
   });
 
-  it("reject an invalid expression in a later heartbeat if the matcher was too slow for the first", async () => {
+  it.each([
+    ["leaves", { memberEpoch: -1 }],
+    ["corrects it", { subscribedTopicRegex: "or.*" }],
+  ])("reject an invalid expression after a slow check, until the member %s", async (_, remedy) => {
     const one = await start();
     const send = jest.spyOn(Matcher.prototype, "send").mockImplementation(() => undefined);
     const joined = await join(one, { subscribedTopicNames: null, subscribedTopicRegex: "a(b" });
@@ -133,7 +136,7 @@ describe("groups of the consumer protocol", () => {
       errorCode: KafkaError.INVALID_REGULAR_EXPRESSION,
       errorMessage: expect.stringContaining("a(b") as string,
     });
-    expect((await beat(one, { memberEpoch: -1 })).errorCode).toBe(KafkaError.NONE);
+    expect((await beat(one, { ...unchanged, ...remedy })).errorCode).toBe(KafkaError.NONE);
   });
 
   it("keep the topics of an expression that only a later coordinator rejects", async () => {
