@@ -77,6 +77,60 @@ describe.each(["a clean stop", "a kill", "no stop"])("after %s", (stop) => {
   });
 });
 
+describe("a kill at any moment of a log's first rolls", () => {
+  /** The files before each disk operation of `work`. */
+  async function statesDuring(disk: MemoryDisk, work: () => Promise<unknown>): Promise<MemoryDisk[]> {
+    const states: MemoryDisk[] = [];
+    const { latency } = disk;
+    disk.latency = (operation, path) => {
+      states.push(Object.assign(disk.copy("snapshot"), { latency }));
+      return latency(operation, path);
+    };
+    await work();
+    disk.latency = latency;
+    return states;
+  }
+
+  it.each([0, 1])("does not hide the loss of the first segment after %i further starts", async (starts) => {
+    const { store, disk } = await openStore();
+    const first = await createLog(store);
+    const states = await statesDuring(disk, async () => {
+      for (let i = 0; i < 13; i++) await appendOne(first);
+      await first.flush();
+    });
+    let checked = 0;
+    for (let state of states) {
+      if (!(await state.list("/data/orders-0")).some(({ name }) => fileOf(11).endsWith(name))) continue;
+      if (starts > 0) await reopened((state = state.crash("process")));
+      state = state.crash("process");
+      await state.unlink(fileOf(0));
+      const log = await reopened(state);
+      expect(log).toMatchObject({ logStartOffset: 0, damagedRanges: [{ from: 0, to: 11 }] });
+      // Only the leader epochs show whether another replica has the same records.
+      expect(log.epochForOffset(0)).toBe(0);
+      await log.repair(peer);
+      expect((await readAll(log)).bytes).toEqual(Buffer.concat(batches.slice(0, log.logEndOffset)));
+      checked++;
+    }
+    expect(checked).toBeGreaterThan(5);
+  });
+
+  it.each<[string, (log: PartitionLog) => Promise<unknown>]>([
+    ["retention", (log) => log.advanceLogStartOffset(22).then(() => log.retentionStep(0))],
+    ["a restart of the log", (log) => log.truncateFullyAndStartAt(22)],
+  ])("does not make %s look like damage", async (_, removeFirst) => {
+    const { store, disk } = await openStore();
+    const log = await createLog(store);
+    const states = await statesDuring(disk, async () => {
+      await Promise.all(batches.map((bytes) => log.append(partsOf(bytes))));
+      log.highWatermark = COUNT;
+      await removeFirst(log);
+    });
+    expect(log.firstSegmentOffset).toBe(22);
+    for (const state of [...states, disk]) expect((await reopened(state.crash("process"))).damagedRanges).toEqual([]);
+  });
+});
+
 it("a verifying read finds any wrong byte of a batch, and loses only that batch", async () => {
   const { disk, log } = await written();
   for (let at = 0; at < SIZE; at++) {

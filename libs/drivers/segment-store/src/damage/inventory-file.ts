@@ -26,6 +26,11 @@ export interface InventoryMarks {
 export interface Inventory extends InventoryMarks {
   segments: readonly ListedSegment[];
   damaged: readonly OffsetRange[];
+  /**
+   * The base offset of the first segment, while that is closed and not listed yet. The loss of a later segment leaves a gap, but that of
+   * the first one would only raise the log start offset, below which the followers delete their records.
+   */
+  firstOffset?: number | undefined;
   /** The CRC of the active segment's transaction index. It is exact after a clean stop. */
   activeAbortedCrc?: number | undefined;
   /** The file was missing or corrupt, so nothing confirms the transaction indexes. */
@@ -59,13 +64,20 @@ export function inventoryOf(all: readonly Segment[], recoveryPoint: number, mark
     return to > recoveryPoint ? [] : { from, to, sizeBytes, abortedCount, abortedCrc };
   });
   const { unindexed, purgedOffset } = marks;
+  const isFirstUnlisted = segments.length === 0 && all.length > 1 && !all[0]!.isNew;
   return {
     segments,
     damaged: damageOf(all),
+    firstOffset: isFirstUnlisted ? all[0]!.baseOffset : undefined,
     unindexed,
     purgedOffset,
     activeAbortedCrc: all.at(-1)?.transactions.fileCrc,
   };
+}
+
+/** The entry of a missing segment whose size is unknown. The empty file that replaces it is shorter than this. */
+export function missingSegment(from: number, to: number): ListedSegment {
+  return { from, to, sizeBytes: 1, abortedCount: 0 };
 }
 
 export function damageOf(segments: readonly Segment[], startOffset = 0): OffsetRange[] {
@@ -80,10 +92,11 @@ export function needsRepair(segments: readonly Segment[], { unindexed }: Invento
 }
 
 /** One line of JSON, and one with its CRC. Empty if there is nothing to record. */
-export function formatInventory({ segments, damaged, unindexed, purgedOffset, activeAbortedCrc }: Inventory): string {
-  if (segments.length + damaged.length === 0 && !unindexed && !purgedOffset && activeAbortedCrc === undefined)
-    return "";
-  const json = JSON.stringify({ segments, damaged, unindexed, purgedOffset, activeAbortedCrc });
+export function formatInventory(inventory: Inventory): string {
+  const { segments, damaged, firstOffset, unindexed, purgedOffset, activeAbortedCrc } = inventory;
+  const namesSegments = segments.length + damaged.length > 0 || firstOffset !== undefined;
+  if (!namesSegments && !unindexed && !purgedOffset && activeAbortedCrc === undefined) return "";
+  const json = JSON.stringify({ segments, damaged, firstOffset, unindexed, purgedOffset, activeAbortedCrc });
   return `${json}\n${checksumOf(json)}\n`;
 }
 

@@ -1,5 +1,6 @@
 import { Coalesced } from "../coalesced";
 import type { Environment } from "../environment";
+import type { EpochFile } from "../log/epoch-file";
 import type { LogIo } from "../log/log-io";
 import type { Segment } from "../segment/segment";
 import type { OffsetRange } from "./damaged-part";
@@ -20,6 +21,7 @@ export interface SegmentChange {
 
 interface ListedLog {
   readonly environment: Environment;
+  readonly epochFile: EpochFile;
   readonly io: LogIo;
   readonly path: string;
   readonly segments: { readonly all: readonly Segment[] };
@@ -58,6 +60,16 @@ export class LogInventory implements InventoryMarks {
 
   save(): Promise<void> {
     return (this.#save ??= new Coalesced(() => this.#write())).run();
+  }
+
+  /** Records the first segment before `next` gets its file. Its listing comes too late for that, because it waits for a sync. */
+  async recordFirstBefore(next: Segment): Promise<void> {
+    const { epochFile, segments } = this.#log();
+    const first = segments.all[0]!;
+    if (first === next || first.baseOffset < this.#listedEnd) return;
+    // A repair compares the leader epochs of the missing batches with those of the other replica.
+    await epochFile.saveIfDue(next.baseOffset);
+    await this.save();
   }
 
   async idle(): Promise<void> {

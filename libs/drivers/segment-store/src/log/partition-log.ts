@@ -496,7 +496,7 @@ export class PartitionLog {
   async #closeActive(): Promise<void> {
     const { active } = this.#log.segments;
     await this.#log.segments.syncTransactions(active);
-    if (active.isNew) await active.createFiles(this.#log.environment);
+    if (active.isNew) await this.#log.segments.createFiles(active);
     await active.transactions.writeOut(this.#log.environment, { sync: true });
     active.sealTimeIndex();
     await active.writeIndexes(this.#log.environment, { sync: true });

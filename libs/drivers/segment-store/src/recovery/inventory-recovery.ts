@@ -9,6 +9,7 @@ import {
   type Inventory,
   INVENTORY_COPIES,
   inventoryOf,
+  missingSegment,
   NO_INVENTORY,
   parseInventory,
   writeInventory,
@@ -39,7 +40,8 @@ export async function loadInventory(
   const exists = INVENTORY_COPIES.some((name) => names.has(name));
   if (hasInventories) {
     if (!exists && !summary) return NO_INVENTORY;
-    return (await readCopies(environment, log, names)) ?? inferInventory(environment, log, names, files);
+    const stored = await readCopies(environment, log, names);
+    return stored ? withMissingFirst(stored, files) : inferInventory(environment, log, names, files);
   }
   if (exists) await deleteInventory(disk, path);
   if (!cleanStop) return NO_INVENTORY;
@@ -51,7 +53,7 @@ export async function loadInventory(
   const segments = bases.slice(0, -1).flatMap((from, i) => {
     const name = segmentFileName(from, "log");
     const isMissing = !["", FileSuffix.deleted, FileSuffix.swap].some((suffix) => names.has(name + suffix));
-    return isMissing ? { from, to: bases[i + 1]!, sizeBytes: 1, abortedCount: 0 } : [];
+    return isMissing ? missingSegment(from, bases[i + 1]!) : [];
   });
   return { segments, damaged: [] };
 }
@@ -73,6 +75,13 @@ async function readCopies(
     texts.add(text);
   }
   return found && { ...found, isSingle: texts.size > 1 };
+}
+
+/** Lists the segment at `firstOffset` if only later ones exist, so that it is treated like any other missing segment. */
+function withMissingFirst(stored: Inventory, files: readonly FoundFile[]): Inventory {
+  const from = stored.firstOffset ?? Infinity;
+  const to = files.reduce((min, { kind, baseOffset }) => (kind === "log" ? Math.min(min, baseOffset) : min), Infinity);
+  return from < to && to < Infinity ? { ...stored, segments: [missingSegment(from, to)] } : stored;
 }
 
 /** Creates an empty file for each listed segment that is missing before the log's end, so that it is treated as a shortened one. */
@@ -107,7 +116,8 @@ export async function updateInventory(
   const inventory = inventoryOf(segments, recoveryPoint, { unindexed, purgedOffset: stored.purgedOffset });
   const text = formatInventory(inventory);
   if (stored.isInferred || stored.isSingle || text !== formatInventory(stored)) {
-    const isOutdated = (stored.segments.at(-1)?.to ?? 0) > segments.at(-1)!.baseOffset;
+    const listsRemoved = (stored.segments.at(-1)?.to ?? 0) > segments.at(-1)!.baseOffset;
+    const isOutdated = listsRemoved || (stored.firstOffset !== undefined && segments.length === 1);
     await writeInventory(disk, segments[0]!.directory, { text, isOutdated });
   }
   return inventory;

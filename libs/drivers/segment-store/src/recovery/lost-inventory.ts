@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { type Disk, readText } from "@moldau/disk";
 import { lastOffset } from "@moldau/record-batch";
 import type { OffsetRange } from "../damage/damaged-part";
-import type { Inventory, InventorySummary, ListedSegment } from "../damage/inventory-file";
+import { type Inventory, type InventorySummary, type ListedSegment, missingSegment } from "../damage/inventory-file";
 import type { Environment } from "../environment";
 import { readEpochs } from "../files/checkpoint-files";
 import { FileSuffix, LEADER_EPOCH_FILE, segmentFileName, type SegmentFileName } from "../files/file-names";
@@ -33,7 +33,7 @@ export async function inferInventory(
   const boundaries = basesOf(files);
   const segments = [...start, ...gaps].flatMap((gap): ListedSegment[] => {
     const starts = [gap.from, ...boundaries.filter((offset) => gap.from < offset && offset < gap.to)];
-    return starts.map((from, i) => ({ from, to: starts[i + 1] ?? gap.to, sizeBytes: 1, abortedCount: 0 }));
+    return starts.map((from, i) => missingSegment(from, starts[i + 1] ?? gap.to));
   });
   return { segments, damaged: [], isInferred: true };
 }

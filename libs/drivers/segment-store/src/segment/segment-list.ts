@@ -101,7 +101,13 @@ export class SegmentList {
 
   /** Creates the file of a new segment. Concurrent callers share that, since a second creation would truncate the first batch. */
   createFiles(segment: Segment): Promise<void> {
-    return (segment.creation ??= this.syncTransactions(segment).then(() => segment.createFiles(this.#environment)));
+    return (segment.creation ??= this.#createFiles(segment));
+  }
+
+  async #createFiles(segment: Segment): Promise<void> {
+    await this.syncTransactions(segment);
+    await this.#inventory.recordFirstBefore(segment);
+    await segment.createFiles(this.#environment);
   }
 
   /** Gives a segment a durable file before all earlier ones are deleted. Only its name then tells where the log continues. */
