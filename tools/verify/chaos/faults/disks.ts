@@ -1,6 +1,6 @@
 // Gives each broker and controller its own file system: an ext4 in a file, mounted through a loop device. It can be filled
 // completely, and it can lose power, and with it everything that was not forced to disk.
-import { closeSync, openSync, readdirSync, rmSync, mkdirSync, truncateSync, writeSync } from "node:fs";
+import { closeSync, openSync, rmSync, mkdirSync, truncateSync, writeSync } from "node:fs";
 import { join } from "node:path";
 import { has, ioctlProgram, isRoot, sh } from "../cluster/machine";
 import type { RunSlot } from "../cluster/slot";
@@ -73,6 +73,7 @@ export class LoopDisk {
     this.slot.noteMount(this.path);
     await this.mount();
     mkdirSync(this.dataPath);
+    closeSync(openSync(this.probe, "w"));
     await sh("sync", "-f", this.path);
   }
 
@@ -107,7 +108,8 @@ my $flags = pack("I", ${noLogFlush}); ioctl($f, ${shutdownRequest}, $flags) or d
     await sh("umount", this.path);
     await this.mount();
     try {
-      readdirSync(this.dataPath);
+      // A file system that is still shut down lists its directories, but opens no file.
+      closeSync(openSync(this.probe, "r"));
     } catch (error) {
       // A problem of the machine, which must not be reported as a violation.
       throw new Error(`${this.path}: another process keeps the file system busy, so that it cannot be mounted again`, {
@@ -136,6 +138,10 @@ my $flags = pack("I", ${noLogFlush}); ioctl($f, ${shutdownRequest}, $flags) or d
 
   free(): void {
     rmSync(this.filler, { force: true });
+  }
+
+  private get probe(): string {
+    return `${this.path}/probe`;
   }
 
   private get filler(): string {
