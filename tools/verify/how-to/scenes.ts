@@ -99,6 +99,9 @@ export const events: Readonly<Record<string, (site: Site) => Promise<unknown>>> 
   async "nodes 2 and 3 lose their metadata"(site) {
     const folder = `${DATA}/__cluster_metadata-0`;
     await lose(site, NODES.slice(1), folder);
+    // If node 1 is the leader, it would send them its metadata until it notices that it has no majority.
+    const inspect = `moldau recover-quorum --config ${CONFIG} --dry-run`;
+    await site.run(NODES[0]!, `while ${inspect} | grep 'leads the quorum'; do sleep 1; done`);
     for (const node of NODES.slice(1)) {
       await site.run(node, "systemctl start moldau@node");
       await site.run(node, `until test -f ${folder}/quorum-state; do sleep 1; done`);
