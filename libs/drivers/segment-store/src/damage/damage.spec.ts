@@ -91,7 +91,7 @@ describe("a kill at any moment of a log's first rolls", () => {
     return states;
   }
 
-  it.each([0, 1])("does not hide the loss of the first segment after %i further starts", async (starts) => {
+  it.each(["no start", "a start", "an upgrade"])("does not hide a lost first segment after %s", async (event) => {
     const { store, disk } = await openStore();
     const first = await createLog(store);
     const states = await statesDuring(disk, async () => {
@@ -100,8 +100,11 @@ describe("a kill at any moment of a log's first rolls", () => {
     });
     let checked = 0;
     for (let state of states) {
-      if (!(await state.list("/data/orders-0")).some(({ name }) => fileOf(11).endsWith(name))) continue;
-      if (starts > 0) await reopened((state = state.crash("process")));
+      const paths = (await state.list("/data/orders-0")).map(({ name }) => `/data/orders-0/${name}`);
+      if (!paths.includes(fileOf(11))) continue;
+      // Release 0.5 writes these files only with the sync of the first segment.
+      if (event === "an upgrade") for (const path of paths) if (/inventory|epoch/.test(path)) await state.unlink(path);
+      if (event !== "no start") await reopened((state = state.crash("process")));
       state = state.crash("process");
       await state.unlink(fileOf(0));
       const log = await reopened(state);

@@ -121,7 +121,10 @@ export async function loadLog(environment: Environment, home: LogHome, request: 
   // find again. Writing either change for a thousand logs at each start would take too long.
   const onlyLacksEpochs =
     epochs.text === undefined || epochs.text === writeEpochs(epochs.found.entries.slice(0, savedEpochCount));
-  const epochsUnsaved = isUnsaved && !wasRebuilt && (request.cleanStop ? epochs.wasReadable : onlyLacksEpochs);
+  // The epochs of a closed segment cannot wait, because its repair needs them when its batches are lost.
+  const firstUnsavedOffset = epochs.found.entries[savedEpochCount]?.startOffset ?? Infinity;
+  const onlyLacksActive = onlyLacksEpochs && firstUnsavedOffset >= segments.at(-1)!.baseOffset;
+  const epochsUnsaved = isUnsaved && !wasRebuilt && (request.cleanStop ? epochs.wasReadable : onlyLacksActive);
   if (isUnsaved && !epochsUnsaved) {
     await replaceFile(disk, join(request.path, LEADER_EPOCH_FILE), text);
   }
