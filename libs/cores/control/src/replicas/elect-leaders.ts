@@ -82,6 +82,8 @@ function electOne(
   const comparison = election === "unclean" ? compareReplicas(image, survey, [topic, partition]) : undefined;
   const change = changePartition({
     ...unchangedPartition(image, settings, topic, partition),
+    // An administrator's request does not wait for a silent broker's response.
+    isAcceptableLeader: (nodeId) => mayLead(image, partition, nodeId),
     election,
     lastResort: comparison && withoutWaiting(comparison),
   });

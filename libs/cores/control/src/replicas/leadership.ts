@@ -68,7 +68,10 @@ export function electionByConfig(image: MetadataImage, settings: LeadershipSetti
   return uncleanElectionEnabled(image, settings, topic) ? "unclean" : "online";
 }
 
-/** What every change of a partition takes from the metadata. */
+/**
+ * What every change of a partition takes from the metadata. An active member of the ELR of an offline partition was passed over because
+ * it is silent. Its election could end the eligibility of the others, so that is left to the callers that know whether it responds.
+ */
 export function unchangedPartition(
   image: MetadataImage,
   settings: LeadershipSettings,
@@ -76,10 +79,11 @@ export function unchangedPartition(
   partition: PartitionImage,
 ): PartitionChange {
   const doubts = replicaDoubtsOf(image, { topicId: topic.id, partition: partition.partition });
+  const mayBeSilent = (nodeId: NodeId) => partition.leader === NO_NODE && partition.elr.includes(nodeId);
   return {
     topicId: topic.id,
     partition,
-    isAcceptableLeader: (nodeId) => mayLead(image, partition, nodeId),
+    isAcceptableLeader: (nodeId) => mayLead(image, partition, nodeId) && !mayBeSilent(nodeId),
     isDemoted: (nodeId) => isDemoted(image, topic.id, partition, nodeId),
     minIsr: configuredMinIsr(image, settings, topic.name),
     elrEnabled: elrEnabled(image),

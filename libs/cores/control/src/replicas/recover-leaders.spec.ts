@@ -3,6 +3,7 @@ import {
   absenceOf,
   bucketClaimRecords,
   ConfigResourceType,
+  type MetadataRecord,
   partitionKey,
   record,
   recordLossesOf,
@@ -12,9 +13,11 @@ import { fenceNode } from "../nodes/heartbeat";
 import { type RegistrationRequest, registerNode, unregisterNode } from "../nodes/registration";
 import { NodeSessions } from "../nodes/sessions";
 import { on, World } from "../testing/world";
+import { reassignmentRecord } from "../topics/reassign-partitions";
 import { assignReplicasToDirs } from "./assign-directories";
 import { type DescribedLog, mostComplete } from "./compare-logs";
-import { electLeaders } from "./elect-leaders";
+import { balanceLeaders, electLeaders } from "./elect-leaders";
+import { elrAfterMinIsrChange } from "./eligible-replicas";
 import { type BrokerLogs, leaderlessPartitions, recoverLeadersInSteps } from "./recover-leaders";
 import { acknowledgeRecordLosses, reportRecordLoss } from "./record-losses";
 
@@ -52,6 +55,35 @@ describe("the most complete log", () => {
     const damaged = logOf(0, "000", { damagedOffsets: 2 });
     expect(mostComplete([damaged, logOf(1, "000")], [])?.brokerId).toBe(1);
     expect(mostComplete([logOf(1, "00"), damaged], [])?.brokerId).toBe(0);
+  });
+});
+
+describe("while the rest of an ISR is silent, but not fenced yet", () => {
+  const topicOf = ({ image }: World) => image.topicsByName.get("t")!;
+
+  it.each<[string, (world: World) => readonly MetadataRecord[]]>([
+    ["balancing", ({ image, settings }) => balanceLeaders(image, settings, { imbalancePercent: 0, limit: 9 }).records],
+    ["a change of min.insync.replicas", ({ image, settings }) => elrAfterMinIsrChange(image, settings)],
+    [
+      "a reassignment",
+      (world) => {
+        const change = { partition: topicOf(world).partitions[0]!, targetReplicas: [2, 1, 3] };
+        return [reassignmentRecord(world.image, world.settings, topicOf(world), change)!];
+      },
+    ],
+  ])("%s elects none of them, and the first that responds leads", (_, decide) => {
+    const world = new World({ "min.insync.replicas": "1" });
+    world.apply([record("FeatureLevelRecord", { name: "eligible.leader.replicas.version", featureLevel: 1 })]);
+    for (const nodeId of [1, 2, 3]) world.node(nodeId);
+    world.create({ name: "t", assignments: on([1, 2, 3]) });
+    world.apply(fenceNode(world.image, world.settings, 3, { isSilent: () => true }));
+    world.apply(decide(world));
+    expect(topicOf(world).partitions[0]).toMatchObject({ leader: -1, elr: [1, 2, 3] });
+
+    const silences = { isSilent: (nodeId: NodeId) => nodeId !== 2 };
+    const round = { partitions: leaderlessPartitions(world.image), survey: new Map(), isOverdue: false, silences };
+    world.decide(atOnce(recoverLeadersInSteps(world.image, world.settings, round)));
+    expect(topicOf(world).partitions[0]!.leader).toBe(2);
   });
 });
 
