@@ -72,11 +72,16 @@ export function idsIn(batch: Buffer): [id: string, offset: number][] {
   const isMarker = isControl(batch.readInt16BE(Layout.attributes));
   const baseOffset = Number(batch.readBigInt64BE(0));
   if (batch.length === HEADER_BYTES) return [[`empty batch at ${baseOffset}`, baseOffset]];
-  return entriesOf(batch).map((entry) => {
-    // The id of an offset commit is its metadata.
-    const id = /<\d+>/.exec(entry.value ?? "")?.[0] ?? idOf(entry);
-    return [isMarker ? `marker at ${entry.offset}` : id, entry.offset];
+  return entriesOf(batch).flatMap((entry) => {
+    const ids = isMarker ? [`marker at ${entry.offset}`] : idsOfRecord(entry);
+    return ids.map((id): [string, number] => [id, entry.offset]);
   });
+}
+
+/** The id of an offset commit is its metadata. A coordinator's retry can append it twice, and a broker misses either record. */
+function idsOfRecord(entry: Entry): string[] {
+  const commit = /<\d+>/.exec(entry.value ?? "")?.[0];
+  return commit === undefined ? [idOf(entry)] : [commit, `${commit} at ${entry.offset}`];
 }
 
 /** The segments with anything but intact batches. A log keeps no leader epochs below its start, so none is wrong there. */

@@ -128,8 +128,7 @@ export class Scene {
       TOPICS.filter((topic) => topic !== "events").map((topic) => [topic, new Map<NodeId, number[]>()]),
     );
     for (const [topic, offsets] of logs)
-      for (const nodeId of this.partitionOf(topic).replicas)
-        offsets.set(nodeId, [...(await this.#recordsOn(nodeId, topic)).values()]);
+      for (const nodeId of this.partitionOf(topic).replicas) offsets.set(nodeId, await this.#offsetsOn(nodeId, topic));
     return logs;
   }
 
@@ -267,7 +266,7 @@ export class Scene {
     for (const topic of TOPICS) {
       let line = this.#describePartition(topic);
       for (const { nodeId, alive } of this.world.brokers) {
-        const offsets = describeOffsets([...(await this.#recordsOn(nodeId, topic)).values()]);
+        const offsets = describeOffsets(await this.#offsetsOn(nodeId, topic));
         line += `; ${nodeId}${alive ? "" : " (down)"} has ${offsets}`;
       }
       lines.push(line);
@@ -278,6 +277,10 @@ export class Scene {
   #describePartition(topic: Topic): string {
     const fields = ["leader", "leaderEpoch", "replicas", "isr", "elr", "lastKnownElr"];
     return `${topic}: ${JSON.stringify(this.partitionOf(topic) ?? {}, fields).replaceAll('"', "")}`;
+  }
+
+  async #offsetsOn(nodeId: NodeId, topic: Topic): Promise<number[]> {
+    return [...new Set((await this.#recordsOn(nodeId, topic)).values())];
   }
 
   #recordsOn(nodeId: NodeId, topic: Topic): Promise<Map<string, number>> {
