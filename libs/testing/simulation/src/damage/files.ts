@@ -81,7 +81,7 @@ export function idsIn(batch: Buffer): [id: string, offset: number][] {
 /** The id of an offset commit is its metadata. A coordinator's retry can append it twice, and a broker misses either record. */
 function idsOfRecord(entry: Entry): string[] {
   const commit = /<\d+>/.exec(entry.value ?? "")?.[0];
-  return commit === undefined ? [idOf(entry)] : [commit, `${commit} at ${entry.offset}`];
+  return commit === undefined || commit === entry.value ? [idOf(entry)] : [commit, `${commit} at ${entry.offset}`];
 }
 
 /** The segments with anything but intact batches. A log keeps no leader epochs below its start, so none is wrong there. */

@@ -1,4 +1,4 @@
-import { type Entry, PartitionModel, type Write } from "./model";
+import { type Entry, idOf, PartitionModel, type Write } from "./model";
 
 function modelOf(isCompacted: boolean, writes: [key: string, value: string | null, state?: Write["state"]][]) {
   const model = new PartitionModel("t", { isCompacted });
@@ -76,4 +76,15 @@ describe("a compacted topic", () => {
   ])("rejects the offsets %j", (served, message) => {
     expect(reading(served)).toThrow(message);
   });
+});
+
+it.each([
+  [3, "excused"],
+  [4, "optional"],
+])("after a fault has destroyed offset 3, a tombstone that is acknowledged at %i is %s", (offset, state) => {
+  const model = new PartitionModel("t", { isCompacted: true });
+  const write = model.send("k", null);
+  model.onDestroyed(new Set([idOf({ ...write, offset: 3 })]));
+  model.onAcknowledged(write, offset);
+  expect(write.state).toBe(state);
 });

@@ -61,6 +61,8 @@ export function idOf({ offset, key, value }: Pick<Write, "offset" | "key" | "val
 /** The writes to a topic's only partition. */
 export class PartitionModel {
   readonly #writes: Write[] = [];
+  /** The ids of the records that faults have destroyed while a write awaited its response. */
+  readonly #destroyedMeanwhile = new Map<Write, string[]>();
 
   constructor(
     readonly topic: string,
@@ -77,6 +79,19 @@ export class PartitionModel {
   /** These records may be missing from now on. */
   excuse(isExcused: (write: Write) => boolean): void {
     for (const write of this.#writes) if (write.state !== "aborted" && isExcused(write)) write.state = "excused";
+  }
+
+  /** A fault has destroyed the last copies of these records. */
+  onDestroyed(ids: ReadonlySet<string>): void {
+    this.excuse((write) => ids.has(idOf(write)));
+    for (const write of this.#writes.filter(({ offset }) => offset === undefined))
+      this.#destroyedMeanwhile.set(write, [...(this.#destroyedMeanwhile.get(write) ?? []), ...ids]);
+  }
+
+  /** A tombstone's id contains its offset, and the response with that can arrive after the fault that has destroyed the record. */
+  onAcknowledged(write: Write, offset: number): void {
+    write.offset = offset;
+    if (this.#destroyedMeanwhile.get(write)?.includes(idOf(write))) this.excuse((each) => each === write);
   }
 
   /** The records that neither compaction nor anything else may remove. */

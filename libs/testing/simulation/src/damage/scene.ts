@@ -5,7 +5,7 @@ import type { World } from "../world";
 import { Alarms } from "./alarms";
 import { type DamagePlan, type Topic, TOPICS, type Victim } from "./damage-plan";
 import { corruptSegments, directoryOf, idsIn, intactBatches, intactRecords, snapshotOf } from "./files";
-import { Broken, type DamageInvariant, describeEntries, describeOffsets, idOf } from "./model";
+import { Broken, type DamageInvariant, describeEntries, describeOffsets } from "./model";
 import { type LogOffsets, UnconfirmedGaps } from "./unconfirmed-gaps";
 import { Workload } from "./workload";
 
@@ -144,7 +144,7 @@ export class Scene {
   #excuse(destroyed: Copies): void {
     for (const [topic, ids] of destroyed) {
       this.world.note(`destroyed: the last copies of ${ids.size} records of ${topic}`);
-      this.workload.models[topic].excuse((write) => ids.has(idOf(write)));
+      this.workload.models[topic].onDestroyed(ids);
       this.withLosses.add(topic);
       if (topic === "users") this.workload.reopenTransactions();
     }

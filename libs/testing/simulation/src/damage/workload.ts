@@ -157,7 +157,7 @@ export class Workload {
       broker.append({ ...request, partitions: [{ ...place, ...unfenced, records }] }, call),
     );
     if (result === undefined) return false;
-    write.offset = result.baseOffset;
+    this.models[topic].onAcknowledged(write, result.baseOffset);
     this.acked++;
     return true;
   }
