@@ -1,11 +1,12 @@
 import { KafkaError } from "@moldau/base";
 import { within } from "@moldau/host";
-import { emptyBatchAt } from "@moldau/record-batch";
+import { batchesOf, emptyBatchAt, isTransactional } from "@moldau/record-batch";
 import {
   type AbortedTransaction,
   emptyRead,
   type PartitionLog,
   type ReadRequest,
+  type ReadResult,
   StorageError,
 } from "@moldau/segment-store";
 import type { HostedPartition } from "./hosted-partition";
@@ -66,8 +67,11 @@ export async function readLogPatiently(
 async function readLocally(log: PartitionLog, wanted: ReadRequest, isCommitted: boolean): Promise<LogRead> {
   for (;;) {
     const { replacements } = log;
-    const read = await log.read(wanted);
-    if (!isCommitted || read.sizeBytes === 0) return { read, skipped: [] };
+    // Damage may hide the outcomes of transactions. Other batches do not depend on those, and can be told apart only in memory.
+    const mayLackOutcomes = isCommitted && log.hasIncompleteTransactions;
+    const read = await log.read(mayLackOutcomes ? { ...wanted, acceptsFileRanges: false } : wanted);
+    if (!isCommitted || read.sizeBytes === 0 || (mayLackOutcomes && !hasTransactions(read)))
+      return { read, skipped: [] };
     let skipped: readonly AbortedTransaction[] | undefined;
     try {
       const aborted = log.abortedTransactions({ from: wanted.fetchOffset, to: read.nextOffset });
@@ -78,4 +82,8 @@ async function readLocally(log: PartitionLog, wanted: ReadRequest, isCommitted: 
       if (skipped === undefined) read.release();
     }
   }
+}
+
+function hasTransactions({ chunks }: ReadResult): boolean {
+  return [...batchesOf(Buffer.concat(chunks))].some(({ header }) => isTransactional(header.attributes));
 }

@@ -1,10 +1,11 @@
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import type { Uuid } from "@moldau/base";
 import { eventually } from "@moldau/e2e-support";
 import { record } from "@moldau/metadata";
 import { batchesOf, buildBatch, Layout } from "@moldau/record-batch";
 import { segmentFileName } from "@moldau/segment-store";
+import { noContext, readOf } from "../testing/test-cluster";
 import { tiered, TieredCluster, values } from "../testing/tiered-cluster";
 import { appendTo, consumeCommitted, endTransaction, transactionalBatch } from "../testing/transactional";
 
@@ -145,6 +146,47 @@ it.each([1, 2])(
     expect((await consumed(leader, topic)).slice(0, 20)).toEqual(values(0, 20));
   },
 );
+
+it("serves committed reads before a lost marker, unless they contain transactional batches", async () => {
+  await start([1]);
+  const topic = await filled([1]);
+  await appendTo(cluster, 1, topic, transactionalBatch("aborted", { producerId: 7, baseSequence: 0 }));
+  await cluster.produce(1, topic, 19, 21);
+  await endTransaction(cluster, 1, topic, { producerId: 7, commit: false });
+  await cluster.produce(1, topic, 22, 23);
+  const active = basename(segmentsOf(1).at(-1)!);
+  const killed = cluster.crashImage(1);
+  await cluster.stopBroker(1);
+  corrupt(join(killed[0]!, "orders-0", active), 21);
+  await cluster.startBroker(1, killed);
+  await eventually(async () => expect(await cluster.described(1, topic)).toMatchObject({ damageState: "lost" }));
+  const read = async (fetchOffset: number) =>
+    (await cluster.broker(1).read(readOf(topic, { fetchOffset, isolationLevel: 1 }), noContext)).partitions[0]!;
+  expect([...batchesOf(Buffer.concat((await read(0)).records))]).toHaveLength(5);
+  expect((await read(18)).records).toEqual([]);
+});
+
+it.each([
+  ["the same records", false],
+  ["other records", true],
+])("compares a committed last batch of another epoch with the leader's, which has %s", async (_, isLost) => {
+  await start([1, 2]);
+  const topic = await filled([1, 2]);
+  const [killed] = cluster.crashImage(2) as [string];
+  await cluster.stopBroker(2);
+  const path = join(killed, "orders-0", segmentFileName(15, "log"));
+  const whole = readFileSync(path);
+  const { position } = [...batchesOf(whole)].at(-1)!;
+  const other = buildBatch({ baseOffset: 17, records: [{ value: Buffer.from("other"), timestamp: 1 }] });
+  const bytes = Buffer.concat([whole.subarray(0, position), isLost ? other : whole.subarray(position)]);
+  bytes.writeInt32BE(1, position + Layout.partitionLeaderEpoch);
+  writeFileSync(path, bytes);
+  writeFileSync(join(killed, "replication-offset-checkpoint"), "0\n1\norders 0 18\n");
+  for (let epoch = 1; epoch <= 2; epoch++) cluster.elect(topic, 0, 1, [1]);
+  await cluster.startBroker(2, [killed]);
+  await eventually(() => expect(readFileSync(path)).toEqual(whole));
+  expect(readdirSync(killed).some((name) => name.includes("set-aside"))).toBe(isLost);
+});
 
 describe("in a compacted topic", () => {
   const compacted = {

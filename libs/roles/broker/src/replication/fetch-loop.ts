@@ -6,6 +6,7 @@ import { StorageError } from "@moldau/segment-store";
 import { hasSpaceFor } from "../directories/disk-space";
 import type { HostedPartition } from "../partitions/hosted-partition";
 import { missesPurged } from "../repair/choose-piece";
+import { leaderHasLastBatch } from "../repair/compare-last-batch";
 import { rebuildReplica } from "../repair/rebuild-replica";
 import { appendReplicated } from "./append-replicated";
 import { type FetchOptions, type FetchSettings, type Following, RETRY_MS } from "./following";
@@ -310,13 +311,19 @@ export class FetchLoop {
   }
 
   #truncate(following: Following, diverging: { epoch: number; endOffset: number }): void {
-    const { hosted } = following;
+    const { hosted, leaderEpoch } = following;
     hosted.step(async () => {
       const { log, replica } = hosted;
       const end = log.endOffsetForEpoch(diverging.epoch);
       const bounds = { logEndOffset: log.logEndOffset, highWatermark: replica.highWatermark };
       const offset = truncationOffset(diverging, end.endOffset < 0 ? undefined : end, bounds);
-      const { clock, telemetry } = this.#context;
+      const { clock, observer, telemetry } = this.#context;
+      let losesNothing = false;
+      if (offset < bounds.highWatermark) {
+        losesNothing = await leaderHasLastBatch(this.#context, hosted, { leaderId: this.#leaderId, offset });
+        // A later leader may need the records.
+        if (observer.image.partition(hosted.topicId, hosted.partition)?.leaderEpoch !== leaderEpoch) return;
+      }
       // A leader whose epochs contradict its own batches would otherwise cause a loop without any delay.
       const isRepeated = following.divergedAt === offset;
       if (isRepeated) following.notBeforeMs = clock.monotonicMs() + this.#settings.backoffMs;
@@ -325,7 +332,7 @@ export class FetchLoop {
         { partition: hosted.name, diverging, from: bounds.logEndOffset, to: offset },
         "truncating a log where it diverges from the leader's",
       );
-      await this.#truncateTo(following, offset);
+      await (losesNothing ? hosted.truncate((own) => own.truncateTo(offset)) : this.#truncateTo(following, offset));
     });
   }
 
