@@ -141,7 +141,7 @@ export async function damageDirectory(
       return writeFile(disk, path, bytes.subarray(0, batch.byteOffset - bytes.byteOffset + tornBytes), true);
     }
     case "side-file":
-      return void (await damageSideFile(disk, directory, random));
+      return damageSideFile(disk, directory, random);
     case "corrupt-epoch":
       batch[LOG_OVERHEAD_BYTES + random.pick([0, 2, 3, 3])]! ^= 1 << random.below(8);
       wrongHeaders?.add(headerOf(batch));
@@ -155,17 +155,16 @@ export async function damageDirectory(
   }
 }
 
-/** Deletes, empties or alters one file that describes the segments, and returns its path. */
-export async function damageSideFile(disk: Disk, directory: string, random: SeededRandom): Promise<string | undefined> {
+/** Deletes, empties or alters one file that describes the segments. */
+export async function damageSideFile(disk: Disk, directory: string, random: SeededRandom): Promise<void> {
   const kind = random.pick([/^segment-inventory/, /^leader-epoch-checkpoint$/, /index$/, /\.(txnindex|snapshot)$/]);
   const files = await filesIn(disk, directory, kind);
-  if (files.length === 0) return undefined;
+  if (files.length === 0) return;
   const path = random.pick(files);
   const bytes = Buffer.from(await disk.readFile(path));
-  if (bytes.length === 0 || random.chance(0.3)) return disk.unlink(path).then(() => path);
+  if (bytes.length === 0 || random.chance(0.3)) return disk.unlink(path);
   bytes[random.below(bytes.length)]! ^= 1 << random.below(random.pick([3, 8]));
   await writeFile(disk, path, random.chance(0.2) ? Buffer.alloc(0) : bytes, true);
-  return path;
 }
 
 /** Gives the segments of a running broker the content that they have in `snapshot`. */

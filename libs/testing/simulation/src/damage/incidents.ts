@@ -106,10 +106,10 @@ async function damageBroker(
 ): Promise<void> {
   const { world, random } = scene;
   const { nodeId } = node;
-  const install = (disk: MemoryDisk, topics: readonly Topic[], mayHitLastCopy = mayDestroy) =>
+  const install = (disk: MemoryDisk, topics: readonly Topic[]) =>
     scene.inflict(async (before) => {
       const destroyed = difference(before, await scene.copies({ nodeId, disk }));
-      if ([...destroyed.keys()].some((topic) => topic !== "events" || !mayHitLastCopy)) return;
+      if ([...destroyed.keys()].some((topic) => topic !== "events" || !mayDestroy)) return;
       world.note(`damage: ${damage} of ${topics.join()} on ${nodeId}`);
       scene.alarms.harm(nodeId, topics);
       if (node.alive) await overwriteSegments(node.disk, disk, directoryOf(topics[0]!));
@@ -122,11 +122,9 @@ async function damageBroker(
     for (const topic of TOPICS.filter(() => random.chance(0.8))) {
       const disk = snapshotOf(node.disk);
       await damageDirectory(disk, directoryOf(topic), damage, { older, random, wrongHeaders: scene.wrongHeaders });
-      const hitsSideFile = !node.alive && damage !== "side-file" && random.chance(0.3);
-      const sideFile = hitsSideFile ? await damageSideFile(disk, directoryOf(topic), random) : undefined;
-      // Only the epoch file or another copy can refute a wrong epoch that lies between those of its neighbors.
-      const needsOtherCopy = damage === "corrupt-epoch" && sideFile?.endsWith("leader-epoch-checkpoint") === true;
-      await install(disk, [topic], mayDestroy && !needsOtherCopy);
+      if (!node.alive && damage !== "side-file" && random.chance(0.3))
+        await damageSideFile(disk, directoryOf(topic), random);
+      await install(disk, [topic]);
     }
   }
   for (const line of await scene.describe()) world.note(line);
