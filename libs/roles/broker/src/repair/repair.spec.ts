@@ -4,7 +4,7 @@ import type { Uuid } from "@moldau/base";
 import { eventually } from "@moldau/e2e-support";
 import { record } from "@moldau/metadata";
 import { batchesOf, buildBatch, Layout } from "@moldau/record-batch";
-import { segmentFileName } from "@moldau/segment-store";
+import { PartitionLog, segmentFileName } from "@moldau/segment-store";
 import { noContext, readOf } from "../testing/test-cluster";
 import { tiered, TieredCluster, values } from "../testing/tiered-cluster";
 import { appendTo, consumeCommitted, endTransaction, transactionalBatch } from "../testing/transactional";
@@ -164,28 +164,57 @@ it("serves committed reads before a lost marker, unless they contain transaction
     (await cluster.broker(1).read(readOf(topic, { fetchOffset, isolationLevel: 1 }), noContext)).partitions[0]!;
   expect([...batchesOf(Buffer.concat((await read(0)).records))]).toHaveLength(5);
   expect((await read(18)).records).toEqual([]);
+
+  // The broker could not find the transactional batches in a file range.
+  const logRead = jest.spyOn(PartitionLog.prototype, "read");
+  const call = { ...noContext, acceptsFileRanges: true, lend: (giveBack: () => void) => giveBack() };
+  for (const isolationLevel of [0, 1]) await cluster.brokerInProcess(1).read(readOf(topic, { isolationLevel }), call);
+  expect(logRead.mock.calls.flatMap(([{ acceptsFileRanges }]) => acceptsFileRanges ?? [])).toEqual([true, false]);
+  logRead.mockRestore();
 });
 
-it.each([
-  ["the same records", false],
-  ["other records", true],
-])("compares a committed last batch of another epoch with the leader's, which has %s", async (_, isLost) => {
-  await start([1, 2]);
-  const topic = await filled([1, 2]);
-  const [killed] = cluster.crashImage(2) as [string];
-  await cluster.stopBroker(2);
-  const path = join(killed, "orders-0", segmentFileName(15, "log"));
-  const whole = readFileSync(path);
-  const { position } = [...batchesOf(whole)].at(-1)!;
-  const other = buildBatch({ baseOffset: 17, records: [{ value: Buffer.from("other"), timestamp: 1 }] });
-  const bytes = Buffer.concat([whole.subarray(0, position), isLost ? other : whole.subarray(position)]);
-  bytes.writeInt32BE(1, position + Layout.partitionLeaderEpoch);
-  writeFileSync(path, bytes);
-  writeFileSync(join(killed, "replication-offset-checkpoint"), "0\n1\norders 0 18\n");
-  for (let epoch = 1; epoch <= 2; epoch++) cluster.elect(topic, 0, 1, [1]);
-  await cluster.startBroker(2, [killed]);
-  await eventually(() => expect(readFileSync(path)).toEqual(whole));
-  expect(readdirSync(killed).some((name) => name.includes("set-aside"))).toBe(isLost);
+describe("a follower whose committed last batch has another epoch than the leader's", () => {
+  /** Stops broker 2, and returns a log directory for it. `whole` is the leader's last segment, and `bytes` is its own. */
+  async function diverged({ hasOtherRecords }: { hasOtherRecords: boolean }) {
+    await start([1, 2]);
+    const topic = await filled([1, 2]);
+    const [killed] = cluster.crashImage(2) as [string];
+    await cluster.stopBroker(2);
+    const path = join(killed, "orders-0", segmentFileName(15, "log"));
+    const whole = readFileSync(path);
+    const { position } = [...batchesOf(whole)].at(-1)!;
+    const other = buildBatch({ baseOffset: 17, records: [{ value: Buffer.from("other"), timestamp: 1 }] });
+    const bytes = Buffer.concat([whole.subarray(0, position), hasOtherRecords ? other : whole.subarray(position)]);
+    bytes.writeInt32BE(1, position + Layout.partitionLeaderEpoch);
+    writeFileSync(path, bytes);
+    writeFileSync(join(killed, "replication-offset-checkpoint"), "0\n1\norders 0 18\n");
+    for (let epoch = 1; epoch <= 2; epoch++) cluster.elect(topic, 0, 1, [1]);
+    return { topic, killed, path, whole, bytes };
+  }
+
+  it.each([
+    ["replaces it if it has the same records", false],
+    ["sets it aside if it has other records", true],
+  ])("%s", async (_, hasOtherRecords) => {
+    const { killed, path, whole } = await diverged({ hasOtherRecords });
+    await cluster.startBroker(2, [killed]);
+    await eventually(() => expect(readFileSync(path)).toEqual(whole));
+    expect(readdirSync(killed).some((name) => name.includes("set-aside"))).toBe(hasOtherRecords);
+  });
+
+  it("keeps it if it is elected during the comparison", async () => {
+    const { topic, killed, path, bytes } = await diverged({ hasOtherRecords: false });
+    const leader = cluster.brokerInProcess(1);
+    const readForRepair = leader.readForRepair.bind(leader);
+    jest.spyOn(leader, "readForRepair").mockImplementationOnce(async (request, call) => {
+      const response = await readForRepair(request, call);
+      cluster.elect(topic, 0, 2, [2]);
+      return response;
+    });
+    await cluster.startBroker(2, [killed]);
+    await eventually(async () => expect(await consumed(2, topic)).toEqual(values(0, 18)));
+    expect(readFileSync(path)).toEqual(bytes);
+  });
 });
 
 describe("in a compacted topic", () => {
