@@ -20,7 +20,7 @@ export function directoryOf(topic: string): string {
   return `/data/${topic}-0`;
 }
 
-export async function filesIn(disk: Disk, directory: string, pattern = /./): Promise<string[]> {
+async function filesIn(disk: Disk, directory: string, pattern = /./): Promise<string[]> {
   const entries = await disk.list(directory).catch(() => []);
   return entries.flatMap(({ name }) => (pattern.test(name) ? [`${directory}/${name}`] : [])).sort();
 }
@@ -48,7 +48,7 @@ export function entriesOf(batch: Buffer): Entry[] {
   }));
 }
 
-export function headerOf(batch: Buffer): string {
+function headerOf(batch: Buffer): string {
   return batch.toString("hex", 0, Layout.attributes);
 }
 

@@ -4,10 +4,9 @@ import type { MetadataImage, PartitionImage } from "@moldau/metadata";
 import type { World } from "../world";
 import { Alarms } from "./alarms";
 import { type DamagePlan, type Topic, TOPICS, type Victim } from "./damage-plan";
-import { corruptSegments, directoryOf, headerOf, idsIn, intactBatches, intactRecords, snapshotOf } from "./files";
+import { corruptSegments, directoryOf, idsIn, intactBatches, intactRecords, snapshotOf } from "./files";
 import { Broken, type DamageInvariant, describeEntries, describeOffsets } from "./model";
 import { type LogOffsets, UnconfirmedGaps } from "./unconfirmed-gaps";
-import { undetectableBatches } from "./undetectable-epochs";
 import { Workload } from "./workload";
 
 /** Longer than a session and replica.lag.time.max.ms together, with their defaults. */
@@ -120,27 +119,8 @@ export class Scene {
     const before = await this.checkCopies();
     const logs = await this.#compactedLogs();
     await fault(before);
-    let destroyed = difference(before, await this.copies());
-    if (destroyed.size > 0) {
-      await this.#acceptUndetectableEpochs(destroyed);
-      destroyed = difference(before, await this.copies());
-    }
-    this.#excuse(destroyed);
+    this.#excuse(difference(before, await this.copies()));
     for (const [topic, after] of await this.#compactedLogs()) this.gaps.noteFault(topic, logs.get(topic)!, after);
-  }
-
-  /** A last copy whose wrong epoch its broker cannot detect counts as intact, so the cluster must still serve its records. */
-  async #acceptUndetectableEpochs(destroyed: Copies): Promise<void> {
-    // A running broker has the epochs in memory.
-    for (const { nodeId, disk } of this.world.brokers.filter(({ alive }) => !alive)) {
-      for (const [topic, ids] of destroyed) {
-        for (const batch of await undetectableBatches(snapshotOf(disk), topic, this.wrongHeaders)) {
-          if (!idsIn(batch).some(([id]) => ids.has(id))) continue;
-          this.world.note(`undetectable: the wrong epoch of a last copy of ${topic} on ${nodeId}`);
-          this.wrongHeaders.delete(headerOf(batch));
-        }
-      }
-    }
   }
 
   async #compactedLogs(): Promise<Map<Topic, LogOffsets>> {
