@@ -341,6 +341,35 @@ describe("leader epochs", () => {
     expect(disk.contentOf(FILE).toString()).toBe(TEXT);
   });
 
+  it.each(["3\u000015", "3 1x", "x 15"])("are rebuilt without damage if a line has become %j", async (line) => {
+    const disk = await changed("3 15", line);
+    const log = await reopened(disk);
+    await log.check();
+    expect(log.damagedRanges).toEqual([]);
+    expect(disk.contentOf(FILE).toString()).toBe(TEXT);
+  });
+
+  describe.each(["a clean stop", "a crash"])("in the intact lines of a corrupt file, after %s,", (stop) => {
+    it.each([
+      { line: "5 30", offset: 14, epoch: 2 },
+      { line: "1 0", offset: 15, epoch: 2 },
+      { line: "1 0", offset: 29, epoch: 4 },
+    ])("refute epoch $epoch in batch $offset", async ({ line, offset, epoch }) => {
+      const disk = await changed(line, line.replace(" ", "\0"));
+      if (stop === "a crash")
+        for (const name of [".kafka_cleanshutdown", "recovery-point-offset-checkpoint"])
+          await disk.unlink(`/data/${name}`);
+      const file = fileOf(offset - (offset % 11));
+      const bytes = Buffer.from(disk.contentOf(file));
+      bytes.writeInt32BE(epoch, (offset % 11) * SIZE + 12);
+      disk.setContent(file, bytes);
+      const log = await reopened(disk);
+      await log.check();
+      expect(log.damagedRanges).toEqual([{ from: offset, to: offset + 1 }]);
+      expect(disk.contentOf(FILE).toString()).toBe(TEXT);
+    });
+  });
+
   it.each(["3 5", "3 12", "3 19", "3 25"])(
     "are corrected by a check if several batches contradict %j",
     async (entry) => {

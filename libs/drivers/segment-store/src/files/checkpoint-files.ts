@@ -11,6 +11,11 @@ export interface EpochEntry {
   startOffset: number;
 }
 
+export interface EpochRange extends EpochEntry {
+  /** Exclusive. */
+  endOffset: number;
+}
+
 export interface PartitionOffset {
   topic: string;
   partition: number;
@@ -46,7 +51,23 @@ export function writeEpochs(entries: readonly EpochEntry[]): string {
 export function readEpochs(text: string): EpochEntry[] | undefined {
   const entries = readCheckpoint(text, 2);
   if (!entries?.every((parts) => integers(...parts))) return undefined;
-  return entries.map(([epoch, start]) => ({ epoch: Number(epoch), startOffset: Number(start) }));
+  return entries.map(epochEntryOf);
+}
+
+/** What a corrupt `leader-epoch-checkpoint` still states. An epoch ends where the next begins, so its range needs two intact lines. */
+export function intactEpochRanges(text: string): EpochRange[] {
+  const entries = text.split("\n").map((line) => {
+    const parts = line.trim().split(/\s+/);
+    return parts.length === 2 && integers(...parts) ? epochEntryOf(parts) : undefined;
+  });
+  return entries.flatMap((entry, i) => {
+    const next = entries[i + 1];
+    return entry && next && entry.epoch < next.epoch ? [{ ...entry, endOffset: next.startOffset }] : [];
+  });
+}
+
+function epochEntryOf([epoch, start]: readonly string[]): EpochEntry {
+  return { epoch: Number(epoch), startOffset: Number(start) };
 }
 
 /** `recovery-point-`, `replication-` and `log-start-offset-checkpoint`. */

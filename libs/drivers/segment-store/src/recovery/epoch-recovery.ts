@@ -2,7 +2,7 @@
 import { type BatchHeader, lastOffset } from "@moldau/record-batch";
 import { loadIndexes } from "../caches/index-cache";
 import type { Environment } from "../environment";
-import type { EpochEntry } from "../files/checkpoint-files";
+import type { EpochEntry, EpochRange } from "../files/checkpoint-files";
 import { LeaderEpochs } from "../files/leader-epochs";
 import { scanBatches } from "../segment/scan";
 import type { Segment } from "../segment/segment";
@@ -40,11 +40,13 @@ function contradicts(header: BatchHeader, epochs: LeaderEpochs): boolean {
 
 /**
  * Reads the epochs of all batches. They refute the known epochs if those begin too late, or if two batches in a row agree with each
- * other and not with them. A single batch is as likely to be corrupt itself.
+ * other and not with them. A single batch is as likely to be corrupt itself, so it gets the epoch that the `intactRanges` of a corrupt
+ * file state for it, provided that this fits between the epochs of its neighbors.
  */
 export async function readBatchEpochs(
   environment: Environment,
   { segments, logStartOffset, logEndOffset, epochs }: FoundLog,
+  intactRanges: readonly EpochRange[],
 ): Promise<{ found: LeaderEpochs; refutesKnown: boolean }> {
   const runs: (EpochEntry & { batches: number })[] = [];
   let refutesKnown = false;
@@ -66,7 +68,11 @@ export async function readBatchEpochs(
   for (const [i, { epoch, startOffset, batches }] of runs.entries()) {
     const previous = found.latest()?.epoch ?? -1;
     const next = runs[i + 1]?.epoch ?? Infinity;
-    const likely = batches === 1 && next >= previous ? Math.min(epoch, next) : epoch;
+    let likely = epoch;
+    if (batches === 1 && next >= previous) {
+      const stated = intactRanges.find((range) => range.startOffset <= startOffset && startOffset < range.endOffset);
+      likely = stated && previous <= stated.epoch && stated.epoch <= next ? stated.epoch : Math.min(epoch, next);
+    }
     if (likely > previous) found.assign(likely, startOffset);
   }
   return { found, refutesKnown };

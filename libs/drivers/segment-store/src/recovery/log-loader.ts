@@ -1,5 +1,11 @@
 import { join } from "node:path";
-import { readEpochs, readPartitionMetadata, writeEpochs } from "../files/checkpoint-files";
+import {
+  type EpochRange,
+  intactEpochRanges,
+  readEpochs,
+  readPartitionMetadata,
+  writeEpochs,
+} from "../files/checkpoint-files";
 import { rangesOf, spanOf } from "../damage/damaged-part";
 import { type InventorySummary, NO_INVENTORY } from "../damage/inventory-file";
 import type { Environment, LogHome } from "../environment";
@@ -72,7 +78,10 @@ export async function loadLog(environment: Environment, home: LogHome, request: 
   });
   let { unindexed } = stored;
 
-  const hasAllEpochs = epochs.wasReadable || segments.every((segment) => recovered.read.has(segment));
+  // Recovery takes the epochs from the batches alone. That is enough unless a corrupt file can still refute one of them.
+  const hasAllEpochs =
+    epochs.wasReadable ||
+    (epochs.intactRanges.length === 0 && segments.every((segment) => recovered.read.has(segment)));
   let { logEndOffset } = recovered;
   if (segments.length > 0 && logEndOffset < request.logStartOffset) {
     await dropSegments(environment, home, request.path, segments.splice(0), "belowLogStart");
@@ -104,7 +113,7 @@ export async function loadLog(environment: Environment, home: LogHome, request: 
   const log = { segments, logStartOffset, logEndOffset, epochs: epochs.found };
   let wasRebuilt = false;
   if (!hasAllEpochs || epochs.isDisordered || !(await endMatchesEpochs(environment, log))) {
-    const { found, refutesKnown } = await readBatchEpochs(environment, log);
+    const { found, refutesKnown } = await readBatchEpochs(environment, log, epochs.intactRanges);
     // An epoch that recovery has taken from the last batch of a segment is no evidence against the next batch.
     const unconfirmed = epochs.found.entries.slice(savedEpochCount).at(-1)?.epoch ?? -1;
     wasRebuilt = refutesKnown || !hasAllEpochs || unconfirmed > (found.latest()?.epoch ?? Infinity);
@@ -280,17 +289,27 @@ async function openSegments(environment: Environment, request: LoadRequest, file
   );
 }
 
+interface StoredEpochs {
+  found: LeaderEpochs;
+  text: string | undefined;
+  wasReadable: boolean;
+  isDisordered: boolean;
+  /** Empty unless the file is unreadable as a whole. */
+  intactRanges: EpochRange[];
+}
+
 async function loadEpochs(
   environment: Environment,
   path: string,
   files: readonly DirectoryEntry[],
-): Promise<{ found: LeaderEpochs; text: string | undefined; wasReadable: boolean; isDisordered: boolean }> {
+): Promise<StoredEpochs> {
   const exists = files.some(({ name }) => name === LEADER_EPOCH_FILE);
   const text = exists ? await readText(environment.disk, join(path, LEADER_EPOCH_FILE)) : undefined;
   const entries = text === undefined ? undefined : readEpochs(text);
   const found = new LeaderEpochs(entries);
   const isDisordered = found.entries.length < (entries?.length ?? 0);
-  return { found, text, isDisordered, wasReadable: entries !== undefined };
+  const intactRanges = entries ? [] : intactEpochRanges(text ?? "");
+  return { found, text, isDisordered, wasReadable: entries !== undefined, intactRanges };
 }
 
 /** Undefined if the file is missing, since older brokers wrote none, or unreadable. */
