@@ -105,8 +105,14 @@ async function consumeWith(config, start) {
     consumer.connect({ topic: task.topic, timeout: 30_000 }, (error, data) => (error ? reject(error) : resolve(data)));
   });
   start(consumer, metadata);
-  consumer.consume();
-  const why = await collected.done();
+  consumer.setDefaultConsumeTimeout(100);
+  let why;
+  void collected.done().then((reason) => (why = reason));
+  // Polls, because node-rdkafka 3.6 never completes a disconnect in flowing mode while records still arrive.
+  // Each polled record is also a "data" event.
+  while (why === undefined) {
+    await call(consumer, "consume", 10).catch((error) => emit({ event: "retry", error: error.message }));
+  }
   await new Promise((resolve) => consumer.disconnect(resolve));
   collected.flush();
   return { count: collected.count, why };
