@@ -349,6 +349,23 @@ describe("leader epochs", () => {
     expect(disk.contentOf(FILE).toString()).toBe(TEXT);
   });
 
+  it.each([
+    ["its own line is unreadable", "1 0\nx 2\n5 3"],
+    ["the lines are out of order", "1 0\n0 3\nx"],
+    ["the stated epoch is below the preceding one", "x 0\n0 2\n5 3"],
+    ["the stated epoch is above the next one", "x 0\n7 2\n8 3"],
+  ])("in a corrupt file do not refute a single batch if %s", async (_, lines) => {
+    const { store, disk } = await openStore();
+    const first = await createLog(store);
+    for (const epoch of [1, 1, 3, 5, 5]) await appendOne(first, { epoch });
+    await store.close();
+    disk.setContent(FILE, Buffer.from(`0\n3\n${lines}\n`));
+    const log = await reopened(disk);
+    await log.check();
+    expect(log.damagedRanges).toEqual([]);
+    expect(disk.contentOf(FILE).toString()).toBe("0\n3\n1 0\n3 2\n5 3\n");
+  });
+
   describe.each(["a clean stop", "a crash"])("in the intact lines of a corrupt file, after %s,", (stop) => {
     it.each([
       { line: "5 30", offset: 14, epoch: 2 },
