@@ -11,6 +11,9 @@ const run = spawnSync(
   [join(dirname(manifest), "bin/tsc"), ...(args[0]?.startsWith("-") ? [] : ["-b"]), ...args],
   {
     stdio: "inherit",
+    // The compiler takes its directory from PWD, which can contain a symbolic link, but resolves packages to their real paths.
+    // It would then read a file under two names, and treat each class in it as two types.
+    env: { ...process.env, PWD: process.cwd() },
   },
 );
 process.exit(run.status ?? 1);
