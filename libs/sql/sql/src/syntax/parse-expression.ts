@@ -1,6 +1,7 @@
 // A Pratt parser: `operand` reads what can start an expression, and `extend` applies one operator to its left side.
 import type { ArithmeticOperator, Call, CaseBranch, ComparisonOperator, Expression, Name } from "./ast";
 import { type Cursor, isToken, NESTING_MAX, requireDistinct } from "./cursor";
+import type { Token } from "./lexer";
 import { needsDuckDb } from "./other-dialects";
 import {
   acceptOrder,
@@ -53,6 +54,12 @@ export function parseExpressionAt(cursor: Cursor): Expression {
   return cursor.standard ? standardForm(expression) : expression;
 }
 
+/** One or more expressions, which may stand in one pair of parentheses. */
+export function parseExpressionList(cursor: Cursor): Expression[] {
+  const expressions = new ExpressionParser(cursor).list();
+  return cursor.standard ? expressions.map((expression) => standardForm(expression)) : expressions;
+}
+
 class ExpressionParser {
   /** A chain such as `a + b + c` makes a deep tree without any recursion of the parser. */
   private readonly heights = new Map<Expression, number>();
@@ -67,14 +74,32 @@ class ExpressionParser {
     const { cursor } = this;
     return cursor.nested(() => {
       const first = cursor.token;
-      let left = this.measured(this.operand());
-      for (;;) {
-        const precedence = this.precedence();
-        if (precedence === undefined || precedence <= floor || !this.isOperator()) return left;
-        const node = this.extend(left, precedence);
-        left = this.measured({ ...node, at: cursor.since(first) });
-      }
+      return this.withOperators(this.operand(), first, floor);
     });
+  }
+
+  /** Reads `a, b` or `(a, b)`. */
+  list(): Expression[] {
+    const { cursor } = this;
+    const expressions = () => cursor.list(() => this.expression());
+    if (!cursor.sees("(") || seesSubquery(cursor)) return expressions();
+    const first = cursor.token;
+    const enclosed = cursor.parenthesized(expressions);
+    if (enclosed.length > 1) return enclosed;
+    // The parentheses enclose only the start of the first expression, as in `(a + b) * c, d`.
+    const head = this.withOperators(enclosed[0]!, first, 0);
+    return cursor.accept(",") ? [head, ...expressions()] : [head];
+  }
+
+  /** Applies the following operators that bind more tightly than `floor` to an operand that starts at `first`. */
+  private withOperators(operand: Expression, first: Token, floor: number): Expression {
+    let left = this.measured(operand);
+    for (;;) {
+      const precedence = this.precedence();
+      if (precedence === undefined || precedence <= floor || !this.isOperator()) return left;
+      const node = this.extend(left, precedence);
+      left = this.measured({ ...node, at: this.cursor.since(first) });
+    }
   }
 
   private precedence(): number | undefined {

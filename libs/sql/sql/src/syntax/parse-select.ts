@@ -2,7 +2,7 @@
 import type { Expression, Name, Query, SelectItem, SortKey, ViewSelect, WindowDefinition } from "./ast";
 import { type Cursor, isToken } from "./cursor";
 import { notInViews } from "./other-dialects";
-import { parseExpressionAt } from "./parse-expression";
+import { parseExpressionAt, parseExpressionList } from "./parse-expression";
 import { parseSortKey, parseWindowDefinition } from "./parse-expression-parts";
 import { acceptAlias, acceptFrom } from "./parse-from";
 import { parseWindow } from "./parse-window";
@@ -118,17 +118,5 @@ function withNamedWindows(cursor: Cursor, items: readonly SelectItem[]): readonl
 function parseKeys(cursor: Cursor): Expression[] {
   if (cursor.standard && (cursor.sees("GROUPING", "SETS") || cursor.sees("ROLLUP", "(") || cursor.sees("CUBE", "(")))
     throw notInViews("GROUPING SETS, ROLLUP and CUBE", cursor.spanOf(cursor.token), "Use UNION ALL.");
-  const keys = () => cursor.list(() => parseExpressionAt(cursor));
-  return bounded(cursor, seesParenthesizedList(cursor) ? cursor.parenthesized(keys) : keys());
-}
-
-function seesParenthesizedList(cursor: Cursor): boolean {
-  if (!cursor.sees("(") || cursor.sees("(", "SELECT") || cursor.sees("(", "WITH")) return false;
-  let depth = 1;
-  for (let token = cursor.peek(); depth > 0 && token.kind !== "end"; token = cursor.peek(token)) {
-    if (isToken(token, "(") || isToken(token, "[")) depth++;
-    else if (isToken(token, ")") || isToken(token, "]")) depth--;
-    else if (depth === 1 && isToken(token, ",")) return true;
-  }
-  return false;
+  return bounded(cursor, parseExpressionList(cursor));
 }

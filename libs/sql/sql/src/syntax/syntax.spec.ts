@@ -151,3 +151,24 @@ describe("scripts", () => {
     expect(() => substituteVariables("SELECT ${text}", variables)).toThrow(SqlError);
   });
 });
+
+describe.each(["GROUP BY", "PARTITION BY"])("the keys of %s", (clause) => {
+  const treeOf = (keys: string) => withoutPositions(parseStatement(`SELECT a FROM t ${clause} ${keys}`));
+
+  it.each([
+    ["(a, b)", "a, b"],
+    ["(a), (b)", "a, b"],
+    ["(a * b) + c, d", "a * b + c, d"],
+    ["(a::INT < b, c > d)", "a::INT < b, c > d"],
+    ["(a::MAP<STRING, INT>, b)", "a::MAP<STRING, INT>, b"],
+    ["(a::MAP<STRING, INT>), b", "a::MAP<STRING, INT>, b"],
+    ["(a::MAP<STRING, INT>)['k']", "CAST(a AS MAP<STRING, INT>)['k']"],
+    ["(a::STRUCT<x INT, y INT>)->x, b", "CAST(a AS STRUCT<x INT, y INT>)->x, b"],
+  ])("%s equals %s", (keys, plain) => {
+    expect(treeOf(keys)).toEqual(treeOf(plain));
+  });
+
+  it.each(["(a, b), c", "(a, b) + 1", "()"])("%s is rejected", (keys) => {
+    expect(() => treeOf(keys)).toThrow("Syntax error");
+  });
+});
