@@ -1,3 +1,5 @@
+import type { Steps } from "./steps";
+
 /** Where a broker runs. */
 export interface BrokerLocation {
   readonly nodeId: number;
@@ -74,11 +76,12 @@ export class FailureDomains {
   }
 
   /** Makes each assignment as safe as the candidates allow, in place. */
-  spread(assignments: readonly number[][], candidates: readonly number[]): void {
+  *spread(assignments: readonly number[][], candidates: readonly number[]): Steps<void> {
     const load = new Map<number, number>();
     const loadOf = (id: number) => load.get(id) ?? 0;
     for (const replicas of assignments) for (const id of replicas) load.set(id, loadOf(id) + 1);
     for (const replicas of assignments) {
+      yield;
       for (let move; (move = this.saferMove(replicas, candidates, loadOf));) {
         replicas[replicas.indexOf(move.from)] = move.to;
         load.set(move.from, loadOf(move.from) - 1).set(move.to, loadOf(move.to) + 1);

@@ -1,6 +1,6 @@
 // Places partitions on brokers in stripes: leaders rotate, and replicas are in different racks if there are enough. Source: Kafka's
 // StripedReplicaPlacer (its javadoc).
-import { FailureDomains } from "@moldau/base";
+import { atOnce, FailureDomains } from "@moldau/base";
 
 export interface PlacedBroker {
   id: number;
@@ -35,6 +35,6 @@ export function placeReplicas(
     return replicas;
   });
   const domains = new FailureDomains(sorted.map(({ id, ...location }) => ({ nodeId: id, ...location })));
-  domains.spread(assignments, racks.flat());
+  atOnce(domains.spread(assignments, racks.flat()));
   return assignments;
 }

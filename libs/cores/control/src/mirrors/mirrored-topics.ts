@@ -5,7 +5,7 @@
  * - (ordinary), owned -> saving, in a failback or a return to standby. Records that the source lacks are copied to a new
  *   topic, which goes through the first line. Then the topic is truncated and -> copying, or is replaced by a new one.
  */
-import { KafkaError, type Uuid, ZERO_UUID } from "@moldau/base";
+import { atOnce, KafkaError, type Uuid, ZERO_UUID } from "@moldau/base";
 import {
   applyRecords,
   ConfigResourceType,
@@ -266,7 +266,8 @@ function followTopic(context: MirrorContext, mirror: Mirror, topic: TopicImage, 
   const violation = policyViolation(policies?.ofChange(topic, { partitions: source.leaderEpochs.length }));
   if (violation !== undefined) return violation;
   const { replicas, removing } = topic.partitions[0]!;
-  const placed = placeReplicas(image, { partitions, replicationFactor: replicas.length - removing.length }, random);
+  const replicationFactor = replicas.length - removing.length;
+  const placed = atOnce(placeReplicas(image, { partitions, replicationFactor }, random));
   if ("error" in placed) return placed.error;
   for (const [i, assigned] of placed.assignments.entries()) {
     const isr = assigned.filter((each) => isActiveBroker(image, each));

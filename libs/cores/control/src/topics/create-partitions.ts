@@ -128,7 +128,7 @@ function* addPartitions(
     }
     placed = assignments.map((each) => each.brokerIds);
   } else {
-    const placement = placeReplicas(image, { partitions: additional, replicationFactor }, random);
+    const placement = yield* placeReplicas(image, { partitions: additional, replicationFactor }, random);
     if ("error" in placement) return placement.error;
     placed = placement.assignments;
   }

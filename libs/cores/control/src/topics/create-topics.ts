@@ -148,7 +148,7 @@ function* createTopic(
   }
   const configs = readConfigs(request);
   if ("error" in configs) return configs;
-  if (configs.values.has(UNDELETE_KEY)) return undeleted(context, request, configs.values.get(UNDELETE_KEY)!);
+  if (configs.values.has(UNDELETE_KEY)) return yield* undeleted(context, request, configs.values.get(UNDELETE_KEY)!);
   const configProblem =
     settings.configRules.validate(ConfigResourceType.TOPIC, name, configs.values) ??
     tieringUnavailable(image, configs.values);
@@ -162,7 +162,7 @@ function* createTopic(
     return { error: apiError(KafkaError.POLICY_VIOLATION, message) };
   }
   const placed =
-    request.assignments.length > 0 ? placedManually(image, request) : placedAutomatically(context, request);
+    request.assignments.length > 0 ? placedManually(image, request) : yield* placedAutomatically(context, request);
   if ("error" in placed) return placed;
   const shape = { partitions, replicationFactors: [placed.assignments[0]!.length], configs: configs.values };
   const violation = context.policies && policyViolation(yield* context.policies.ofCreation(name, shape));
@@ -193,13 +193,17 @@ function* createTopic(
   return { topic, records };
 }
 
-function undeleted(context: CreateTopicsContext, request: CreateTopicsRequestCreatableTopic, id: string): Outcome {
+function* undeleted(
+  context: CreateTopicsContext,
+  request: CreateTopicsRequestCreatableTopic,
+  id: string,
+): Steps<Outcome> {
   const { name, configs, assignments, numPartitions, replicationFactor } = request;
   if (configs.length > 1 || assignments.length > 0 || numPartitions !== -1 || replicationFactor !== -1) {
     const message = `With ${UNDELETE_KEY}, a topic gets its former partitions and settings, so the request must not give any.`;
     return { error: apiError(KafkaError.INVALID_REQUEST, message) };
   }
-  const outcome = undeleteTopic(context, { name, id });
+  const outcome = yield* undeleteTopic(context, { name, id });
   if ("error" in outcome) return outcome;
   const { topic, records } = outcome;
   if (!context.admit(topic.replicas.length)) return { error: quotaExceeded };
@@ -246,7 +250,7 @@ function readConfigs(
 
 type Placed = { assignments: NodeId[][] } | { error: ApiError };
 
-function placedAutomatically(context: CreateTopicsContext, request: CreateTopicsRequestCreatableTopic): Placed {
+function* placedAutomatically(context: CreateTopicsContext, request: CreateTopicsRequestCreatableTopic): Steps<Placed> {
   const { settings, image, random } = context;
   if (request.replicationFactor < -1 || request.replicationFactor === 0) {
     const message = "Replication factor must be larger than 0, or -1 to use the default value.";
@@ -260,7 +264,7 @@ function placedAutomatically(context: CreateTopicsContext, request: CreateTopics
   const ofState = hasStateTopicName(request.name) ? settings.stateTopicReplicationFactor : undefined;
   const replicationFactor =
     request.replicationFactor === -1 ? (ofState ?? settings.defaultReplicationFactor) : request.replicationFactor;
-  return placeReplicas(image, { partitions, replicationFactor }, random);
+  return yield* placeReplicas(image, { partitions, replicationFactor }, random);
 }
 
 function placedManually(image: MetadataImage, request: CreateTopicsRequestCreatableTopic): Placed {

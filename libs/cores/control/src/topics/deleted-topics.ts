@@ -1,5 +1,5 @@
 /** The grace period of a deleted topic in tiered storage. Its start, its end and an undeletion are decisions, so they cannot race. */
-import { isTrue, KafkaError, type Random } from "@moldau/base";
+import { isTrue, KafkaError, type Random, type Steps } from "@moldau/base";
 import {
   bucketClaimOf,
   ConfigResourceType,
@@ -73,10 +73,10 @@ export function expireDeletedTopics(
 }
 
 /** Creates a deleted topic again with its former id, so that its leaders continue from the bucket as after a restore. */
-export function undeleteTopic(
+export function* undeleteTopic(
   { image, random }: { image: MetadataImage; random: Random },
   { name, id }: { name: string; id: string },
-): { error: ApiError } | { topic: RetainedTopic; records: MetadataRecord[] } {
+): Steps<{ error: ApiError } | { topic: RetainedTopic; records: MetadataRecord[] }> {
   const found = retainedTopicsOf(image).filter((each) => each.name === name && (id === "true" || each.id === id));
   const [topic, other] = found.sort((a, b) => a.deletedMs - b.deletedMs);
   if (!topic || other) {
@@ -92,7 +92,7 @@ export function undeleteTopic(
   const replicationFactor = Math.min(topic.replicas[0]!.length, [...image.brokers.keys()].filter(isActive).length || 1);
   const placed = keepsBrokers
     ? { assignments: topic.replicas }
-    : placeReplicas(image, { partitions: topic.replicas.length, replicationFactor }, random);
+    : yield* placeReplicas(image, { partitions: topic.replicas.length, replicationFactor }, random);
   if ("error" in placed) return placed;
   const partitions = placed.assignments.map((replicas, partitionId) => {
     // The former leader may still be uploading the last records, and another leader would fence it.

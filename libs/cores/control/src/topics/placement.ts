@@ -1,4 +1,4 @@
-import { FailureDomains, KafkaError, type NodeId, type Random } from "@moldau/base";
+import { FailureDomains, KafkaError, type NodeId, type Random, type Steps } from "@moldau/base";
 import {
   cordonedBrokers,
   hasRole,
@@ -21,11 +21,11 @@ export interface PlacementRequest {
  * first replica. Source: Kafka's StripedReplicaPlacer (KIP-455, KIP-631). Without racks, machines count as
  * racks, and replicas within a rack go to different machines, which Kafka does not do. Full brokers count as inactive, unless all are full.
  */
-export function placeReplicas(
+export function* placeReplicas(
   image: MetadataImage,
   request: PlacementRequest,
   random: Random,
-): { assignments: NodeId[][] } | { error: ApiError } {
+): Steps<{ assignments: NodeId[][] } | { error: ApiError }> {
   const cordoned = cordonedBrokers(image);
   const brokers = [...image.brokers.values()].filter(
     (node) => hasRole(node, "broker") && !cordoned.includes(node.nodeId),
@@ -51,10 +51,13 @@ export function placeReplicas(
     );
   }
   const assignments: NodeId[][] = [];
-  for (let index = 0; index < request.partitions; index++) assignments.push(racks.place(replicationFactor));
+  for (let index = 0; index < request.partitions; index++) {
+    yield;
+    assignments.push(racks.place(replicationFactor));
+  }
   // Ties go to the first candidate, which must differ from topic to topic.
   const first = active.indexOf(assignments[0]?.[0] ?? -1);
-  domains.spread(assignments, [...active.slice(first), ...active.slice(0, first)]);
+  yield* domains.spread(assignments, [...active.slice(first), ...active.slice(0, first)]);
   return { assignments };
 }
 
