@@ -6,7 +6,7 @@ exports.longSpecs = [
   "/apps/backup-e2e/src/(?!backup\\.spec)",
   "/apps/cluster-e2e/src/(idle-cluster|replica-comparison|testkit-processes)\\.spec",
   "/apps/connect-e2e/src/(?!worker\\.spec)",
-  "/apps/mirror-e2e/src/(access|diverged-storage|groups|notes|one-writer|replaced-topics|restored-source|schemas|secrets|services|standby)\\.spec",
+  "/apps/mirror-e2e/src/(access|diverged-storage|groups|notes|one-writer|replaced-topics|restored-source|schemas|secrets|services|stale-coordinator|standby)\\.spec",
   "/apps/rest-e2e/src/(?!rest-proxy\\.spec)",
   "/apps/security-e2e/src/(tenant-life|topic-policies)\\.spec",
   "/apps/sql-e2e/src/(?!(queries|postgres)\\.spec)",

@@ -87,6 +87,19 @@ it.each([
   expect((await joinAlone(at, groupId)).assignment).toBe("all of it");
 });
 
+it("applies the hold that a gateway reports only if the gateway has newer metadata", async () => {
+  await start();
+  const { offset } = cluster.image;
+  const newer = { groupHeldAtOffset: offset + 1 };
+  const join = { protocolType: "consumer", protocols: [{ name: "range" }], sessionTimeoutMs: 10_000 };
+  expect(await errorOf(ApiKey.JoinGroup, join, newer)).toBe(UNKNOWN_MEMBER_ID);
+  for (const key of heartbeats) {
+    expect(await errorOf(key, { memberId: "a", memberEpoch: 0 }, newer)).toBe(COORDINATOR_LOAD_IN_PROGRESS);
+  }
+  expect(await errorOf(ApiKey.OffsetCommit, offsetOf(5), newer)).toBe(COORDINATOR_LOAD_IN_PROGRESS);
+  expect(await errorOf(ApiKey.OffsetCommit, offsetOf(5), { groupHeldAtOffset: offset - 1 })).toBe(NONE);
+});
+
 it("accepts a copy only from a node, and only for the group's current state", async () => {
   await start();
   const periodic = setState("following");

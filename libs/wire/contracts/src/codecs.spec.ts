@@ -134,6 +134,7 @@ const kafkaCall = fc.record<KafkaCall>({
   targetNodeId: int32,
   byDelegationToken: fc.boolean(),
   confinement: fc.option(fc.record({ tenant: text }), { nil: undefined }),
+  groupHeldAtOffset: fc.option(int64, { nil: undefined }),
 });
 const kafkaAnswer = fc.record<KafkaAnswer>({
   body: bytes,

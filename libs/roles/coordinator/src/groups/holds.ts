@@ -1,6 +1,7 @@
 /**
  * Keeps a group from running here while a restore has stopped it, or while it belongs to a mirror's source. Gateways move
  * groups, but their metadata may be stale, so the coordinator decides, in the same event-loop iteration as the shard.
+ * Its own metadata may be stale too, so it also applies a hold that the gateway has found in newer metadata.
  */
 import { KafkaError } from "@moldau/base";
 import { STOPPED_BY_RESTORE } from "@moldau/extensions";
@@ -64,7 +65,7 @@ function restoreHold(image: MetadataImage, groupId: string): Refusal | undefined
 
 function mirrorHold(
   image: MetadataImage,
-  { principal, clientId }: KafkaCall,
+  { principal, clientId, groupHeldAtOffset }: KafkaCall,
   { groupId, use }: { groupId: string; use: Use },
 ): Refusal | undefined {
   if (principal === NODE_PRINCIPAL && clientId.startsWith(GROUP_COPY_CLIENT_PREFIX)) {
@@ -74,6 +75,8 @@ function mirrorHold(
     );
     return isCurrent ? undefined : { refused: KafkaError.FENCED_STATE_EPOCH };
   }
-  if (use === "leaving" || use === "deletion" || !isGroupHeld(image, groupId)) return undefined;
+  if (use === "leaving" || use === "deletion") return undefined;
+  const isHeldInNewerMetadata = groupHeldAtOffset !== undefined && groupHeldAtOffset > image.offset;
+  if (!isHeldInNewerMetadata && !isGroupHeld(image, groupId)) return undefined;
   return { refused: use === "member" ? KafkaError.UNKNOWN_MEMBER_ID : KafkaError.COORDINATOR_LOAD_IN_PROGRESS };
 }

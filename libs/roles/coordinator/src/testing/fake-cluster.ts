@@ -66,7 +66,7 @@ export class FakeCluster {
     deadLettersPending: 0,
     oldestTimestampMs: -1,
   };
-  private image: MetadataImage = emptyImage();
+  image: MetadataImage = emptyImage();
   private readonly listeners = new Set<MetadataListener>();
   private readonly coordinators: { nodeId: NodeId; service: CoordinatorService; role: RunningRole }[] = [];
   private offset = 0;

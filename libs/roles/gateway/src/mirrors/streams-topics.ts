@@ -14,7 +14,7 @@ import {
 } from "@moldau/protocol";
 import type { Gateway } from "../gateway";
 import type { Call } from "../requests/call";
-import { askCoordinator, kafkaCall } from "../routing/forward";
+import { askCoordinator, groupCall } from "../routing/forward";
 import { routeToOwner } from "../routing/routes";
 import { createTopicsInCutover } from "./create-topics";
 
@@ -35,7 +35,8 @@ export async function streamsHeartbeatInCutover(
     { ...request, unknownTags: [callTag("missingTopics", true)] },
     call.version,
   );
-  const reply = await askCoordinator(call, gateway, route.ownerId, kafkaCall(call, writer.toBytes()));
+  const heartbeat = groupCall(call, gateway, request.groupId, writer.toBytes());
+  const reply = await askCoordinator(call, gateway, route.ownerId, heartbeat);
   if (reply.error !== undefined) return { errorCode: reply.error, status: [] };
   const { unknownTags, ...response } = readStreamsGroupHeartbeatResponse(new Reader(reply.body), call.version);
   const topics = readResponseTag("missingTopics", unknownTags) as CreateTopicsRequest["topics"] | undefined;

@@ -1,5 +1,6 @@
 import { KafkaError, type KafkaErrorCode, type NodeId } from "@moldau/base";
 import type { KafkaCall } from "@moldau/contracts";
+import { GROUP_METADATA_TOPIC, isGroupHeld } from "@moldau/metadata";
 import { MessageTooLong, PeerUnavailable } from "@moldau/rpc";
 import { type ResponseFrame, type Call, callContext, relay } from "../requests/call";
 import { CloseConnection } from "../requests/channel";
@@ -53,6 +54,13 @@ export function kafkaCall(call: Call, body: Uint8Array = call.body, version: num
   };
 }
 
+/** A request of one group. It says whether a mirror holds the group, because the coordinator may not know that yet. */
+export function groupCall(call: Call, { image }: Gateway, groupId: string, body?: Uint8Array): KafkaCall {
+  const request = kafkaCall(call, body);
+  if (isGroupHeld(image, groupId)) request.groupHeldAtOffset = image.offset;
+  return request;
+}
+
 export function confinementOf({ tenant }: Call["requester"]): KafkaCall["confinement"] {
   return tenant === undefined ? undefined : { tenant };
 }
@@ -98,7 +106,8 @@ export async function relayToOwner(
 ): Promise<ResponseFrame> {
   const route = routeToOwner(gateway.image, shardTopic, id);
   if (route.error !== undefined) return refuse(route.error);
-  const reply = await askCoordinator(call, gateway, route.ownerId, kafkaCall(call));
+  const request = shardTopic === GROUP_METADATA_TOPIC ? groupCall(call, gateway, id) : kafkaCall(call);
+  const reply = await askCoordinator(call, gateway, route.ownerId, request);
   return reply.error === undefined ? relay(call, reply.body) : refuse(reply.error);
 }
 

@@ -920,7 +920,8 @@ function sizeKafkaCall(message: KafkaCall, sizes: EmbeddedSizes): number {
     stringFieldSize(message.listener) +
     bytesFieldSize(message.body) +
     numberFieldSize(message.targetNodeId) +
-    numberFieldSize(message.byDelegationToken ? 1 : 0);
+    numberFieldSize(message.byDelegationToken ? 1 : 0) +
+    optionalFieldSize(message.groupHeldAtOffset);
   if (message.confinement !== undefined) size += delimitedSize(sizes.set(sizes.reserve(), sizeConfinement(message.confinement)));
   return size;
 }
@@ -940,6 +941,7 @@ function writeKafkaCall(message: KafkaCall, target: Buffer, position: number, si
     position = writeVarint(target, position, sizes.next());
     position = writeConfinement(message.confinement, target, position);
   }
+  position = writeOptionalField(target, position, 0x58, message.groupHeldAtOffset);
   return position;
 }
 
@@ -955,6 +957,7 @@ function readKafkaCall(reader: WireReader): KafkaCall {
     targetNodeId: 0,
     byDelegationToken: false,
     confinement: undefined,
+    groupHeldAtOffset: undefined,
   };
   for (let tag = reader.tag(); tag !== 0; tag = reader.tag()) {
     if (tag === 0x08) message.apiKey = reader.int32();
@@ -971,6 +974,7 @@ function readKafkaCall(reader: WireReader): KafkaCall {
       message.confinement = readConfinement(reader);
       reader.leave(outer);
     }
+    else if (tag === 0x58) message.groupHeldAtOffset = reader.int64();
     else reader.skip(tag);
   }
   return message;

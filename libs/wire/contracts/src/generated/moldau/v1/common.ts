@@ -42,7 +42,14 @@ export interface KafkaCall {
   /** The client has logged in with a delegation token, which gives fewer permissions than a password (KIP-48). */
   byDelegationToken: boolean;
   /** Set if the gateway has confined the request to a tenant's names. Permissions on the cluster are then those on that tenant. */
-  confinement?: Confinement | undefined;
+  confinement?:
+    | Confinement
+    | undefined;
+  /**
+   * Set if the gateway's metadata say that a mirror keeps the request's group from running: the offset of those metadata.
+   * A coordinator with older metadata holds the group too.
+   */
+  groupHeldAtOffset?: number | undefined;
 }
 
 export interface Confinement {
@@ -182,6 +189,7 @@ function createBaseKafkaCall(): KafkaCall {
     targetNodeId: 0,
     byDelegationToken: false,
     confinement: undefined,
+    groupHeldAtOffset: undefined,
   };
 }
 
@@ -216,6 +224,9 @@ export const KafkaCall: MessageFns<KafkaCall> = {
     }
     if (message.confinement !== undefined) {
       Confinement.encode(message.confinement, writer.uint32(82).fork()).join();
+    }
+    if (message.groupHeldAtOffset !== undefined) {
+      writer.uint32(88).int64(message.groupHeldAtOffset);
     }
     return writer;
   },
@@ -311,6 +322,14 @@ export const KafkaCall: MessageFns<KafkaCall> = {
             }
 
             message.confinement = Confinement.decode(reader, reader.uint32());
+            continue;
+          }
+          case 11: {
+            if (tag !== 88) {
+              break;
+            }
+
+            message.groupHeldAtOffset = longToNumber(reader.int64());
             continue;
           }
         }
