@@ -48,6 +48,14 @@ describe("a plan to rebalance", () => {
     expect([one!.leaders, two!.leaders]).toEqual([4, 4]);
   });
 
+  it("includes a swap that only its other moves make possible", () => {
+    const targets = [1, 2, 3, 4, 5, 6].map((nodeId) => ({ nodeId, rack: `r${(nodeId - 1) % 3}` }));
+    const sizes = [1, 0, 10, 1, 3, 2, 0];
+    const replicas = [[1], [2], [3], [1], [1], [1, 4, 5, 3, 6], [1, 5, 4]];
+    const all = replicas.map((each, n) => partition(n, each, sizes[n]));
+    expect(Math.max(...planRebalance(all, targets).brokers.map(({ after }) => after.bytes))).toBe(10);
+  });
+
   it("keeps its guarantees for random clusters", () => {
     const cluster = fc
       .record({ nodes: fc.integer({ min: 1, max: 6 }), racks: fc.integer({ min: 0, max: 3 }) })
@@ -83,7 +91,7 @@ describe("a plan to rebalance", () => {
         }
         // A second plan on top of the first one has no moves.
         const done = all.map((each) => ({ ...each, replicas: moved.get(each.partition) ?? each.replicas }));
-        expect(planRebalance(done, targets).bytesToMove).toBeLessThanOrEqual(plan.bytesToMove);
+        expect(planRebalance(done, targets).moves).toEqual([]);
       }),
       { numRuns: 300 },
     );

@@ -42,10 +42,7 @@ export function planRebalance(
   partitions: readonly SizedPartition[],
   brokers: readonly BrokerLocation[],
 ): RebalancePlan {
-  const slots = planReassignment(partitions, brokers).map((replicas, index) => ({
-    replicas,
-    bytes: partitions[index]!.bytes,
-  }));
+  const slots = balanced(partitions, brokers);
   const moves = partitions.flatMap(({ topic, partition, replicas: from, bytes }, index): PlannedMove[] => {
     const to = slots[index]!.replicas;
     if (from.join() === to.join()) return [];
@@ -68,6 +65,23 @@ export function planRebalance(
         after: after.get(nodeId) ?? none,
       })),
   };
+}
+
+/**
+ * A move can make another one possible that the search has already rejected, so the search is repeated until it finds none.
+ * Otherwise a rebalance would leave work for the next one. This ends, because each move improves one goal and worsens no
+ * earlier one.
+ */
+function balanced(
+  partitions: readonly SizedPartition[],
+  brokers: readonly BrokerLocation[],
+): readonly SizedPartition[] {
+  let current = partitions;
+  for (;;) {
+    const planned = planReassignment(current, brokers);
+    if (current.every(({ replicas }, index) => replicas.join() === planned[index]!.join())) return current;
+    current = current.map((each, index) => ({ ...each, replicas: planned[index]! }));
+  }
 }
 
 function sharesOf(partitions: readonly { replicas: readonly number[]; bytes: number }[]): Map<number, Share> {
