@@ -1,5 +1,5 @@
 // Gives a user something of every kind that a request can name.
-import { until } from "@moldau/e2e-support";
+import { eventually, until } from "@moldau/e2e-support";
 import { ApiKey, writeConsumerProtocolAssignment, writeConsumerProtocolSubscription, Writer } from "@moldau/protocol";
 import { buildBatch } from "@moldau/record-batch";
 import type { Answer } from "../differential/stage";
@@ -154,7 +154,9 @@ const joins: Record<Kind, (session: Session, name: string) => Promise<Pick<Targe
     await session.must(ApiKey.SyncGroup, { groupId, memberId, generationId, assignments }, 3);
     return { memberId, epoch: generationId };
   },
-  consumer(session, groupId) {
+  async consumer(session, groupId) {
+    // This waits for the thread that matches expressions. A heartbeat waits only briefly, and a late match raises the group's epoch.
+    await eventually(() => session.must(ApiKey.ListTransactions, { transactionalIdPattern: ".*" }));
     const subscription = { subscribedTopicNames: [groupId], subscribedTopicRegex: "^.*-classic$" };
     const first = { groupId, rebalanceTimeoutMs: LIFETIME_MS, topicPartitions: [], ...subscription };
     return heartbeats(session, ApiKey.ConsumerGroupHeartbeat, first, hasBoth);
