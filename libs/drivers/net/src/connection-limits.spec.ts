@@ -121,12 +121,17 @@ describe("connection limits", () => {
 
   it("keep an idle connection for as long as it is needed", async () => {
     let checks = 0;
-    const { port, closed } = await serve({
+    let nowMs = 0;
+    const { port, closed, server } = await serve({
+      monotonicMs: () => nowMs,
       limits: { maxIdleMs: 100 },
       sweepMs: 10,
       open: (connection) => void Object.assign(connection, { isNeeded: () => ++checks < 5 }),
     });
     const client = new Client(port);
+    // The limit also applies to a TLS handshake, so time passes only after that.
+    await until("a connection", () => server.connections.size === 1);
+    nowMs = 100;
     await until("the close", () => client.closed);
     expect([checks, closed[0]![1]]).toEqual([5, "idle for 100 ms (connections.max.idle.ms)"]);
   });
