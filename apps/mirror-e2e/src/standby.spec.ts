@@ -141,7 +141,9 @@ test("a cut-over creates topics at the source, and promotes some while the other
   await target.admin.mirror({ action: "promote", name: "team", quietMs: 300, topics: ["team-b*"] });
   await until(async () => {
     await send(source, "team", "direct");
-    return (await target.status("team")).promotion?.state === "done";
+    const { state, reasons } = (await target.status("team")).promotion ?? {};
+    if (state === "declined") throw new Error(`the promotion was declined: ${reasons?.join(" ")}`);
+    return state === "done";
   });
   await send(target, "team-b", "local");
   await send(target, "team-new", "forwarded");
