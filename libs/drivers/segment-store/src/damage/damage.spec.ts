@@ -1,6 +1,7 @@
 import { KafkaError } from "@moldau/base";
 import type { MemoryDisk } from "@moldau/memory-disk";
 import { buildBatch } from "@moldau/record-batch";
+import { epochChecksumName } from "../files/epoch-checksum";
 import { segmentFileName, type SegmentFileKind } from "../files/file-names";
 import type { PartitionLog } from "../log/partition-log";
 import { partsOf } from "../log/parts";
@@ -316,11 +317,13 @@ describe("leader epochs", () => {
   const TEXT = "0\n3\n1 0\n3 15\n5 30\n";
   const epochAt = (offset: number) => 1 + 2 * Math.floor(offset / 15);
 
+  /** The file has no checksum, like those of Kafka and of older releases. */
   async function changed(from: string, to: string): Promise<MemoryDisk> {
     const { store, disk } = await openStore();
     const log = await createLog(store);
     for (let i = 0; i < COUNT; i++) await appendOne(log, { epoch: epochAt(i) });
     await store.close();
+    await disk.unlink(`/data/orders-0/${epochChecksumName(TEXT)}`);
     disk.setContent(FILE, Buffer.from(TEXT.replace(from, to)));
     return disk;
   }

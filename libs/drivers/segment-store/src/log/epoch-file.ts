@@ -1,9 +1,7 @@
-import { replaceFile } from "@moldau/disk";
-import { join } from "node:path";
 import { Coalesced } from "../coalesced";
 import type { Environment } from "../environment";
 import { writeEpochs } from "../files/checkpoint-files";
-import { LEADER_EPOCH_FILE } from "../files/file-names";
+import { writeEpochFile } from "../files/epoch-checksum";
 import type { LeaderEpochs } from "../files/leader-epochs";
 import type { LogIo } from "./log-io";
 
@@ -65,7 +63,7 @@ export class EpochFile {
     this.#syncsName = false;
     const text = writeEpochs(this.#epochs.entries);
     await this.#io.run("Writing the leader epochs", this.#path, () =>
-      replaceFile(this.#environment.disk, join(this.#path, LEADER_EPOCH_FILE), text, { syncDirectory }),
+      writeEpochFile(this.#environment.disk, this.#path, text, { syncDirectory }),
     );
     if (!syncDirectory) this.#onUnsyncedName();
   }

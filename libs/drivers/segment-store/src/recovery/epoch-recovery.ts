@@ -1,12 +1,13 @@
-// No CRC covers the epoch file or the leader epoch of a batch, so each is checked against the other.
+// No CRC covers the leader epoch of a batch, and the epoch file may lack its checksum, so each is checked against the other.
 import { type BatchHeader, lastOffset } from "@moldau/record-batch";
 import { loadIndexes } from "../caches/index-cache";
 import type { Environment } from "../environment";
-import type { EpochEntry, EpochRange } from "../files/checkpoint-files";
+import type { EpochEntry } from "../files/checkpoint-files";
 import { LeaderEpochs } from "../files/leader-epochs";
 import { scanBatches } from "../segment/scan";
 import type { Segment } from "../segment/segment";
 import { floorSegment } from "../segment/segment-list";
+import type { StoredEpochs } from "./stored-epochs";
 
 interface FoundLog {
   segments: readonly Segment[];
@@ -41,12 +42,13 @@ function contradicts(header: BatchHeader, epochs: LeaderEpochs): boolean {
 /**
  * Reads the epochs of all batches. They refute the known epochs if those begin too late, or if two batches in a row agree with each
  * other and not with them. A single batch is as likely to be corrupt itself, so it gets the epoch that the `intactRanges` of a corrupt
- * file state for it, provided that this fits between the epochs of its neighbors.
+ * file state for it, provided that this fits between the epochs of its neighbors. Against a file that fails its checksum, one batch is
+ * enough.
  */
 export async function readBatchEpochs(
   environment: Environment,
   { segments, logStartOffset, logEndOffset, epochs }: FoundLog,
-  intactRanges: readonly EpochRange[],
+  { intactRanges, failsChecksum }: Pick<StoredEpochs, "intactRanges" | "failsChecksum">,
 ): Promise<{ found: LeaderEpochs; refutesKnown: boolean }> {
   const runs: (EpochEntry & { batches: number })[] = [];
   let refutesKnown = false;
@@ -60,6 +62,7 @@ export async function readBatchEpochs(
       const isRepeated = ++runs.at(-1)!.batches > 1;
       const doesContradict = contradicts(header, epochs);
       refutesKnown ||= (isRepeated && didContradict && doesContradict) || epochs.epochForOffset(last) === undefined;
+      refutesKnown ||= failsChecksum && (doesContradict || epoch !== (epochs.epochForOffset(baseOffset) ?? epoch));
       didContradict = doesContradict;
       return true;
     });

@@ -1,11 +1,5 @@
 import { join } from "node:path";
-import {
-  type EpochRange,
-  intactEpochRanges,
-  readEpochs,
-  readPartitionMetadata,
-  writeEpochs,
-} from "../files/checkpoint-files";
+import { readPartitionMetadata, writeEpochs } from "../files/checkpoint-files";
 import { rangesOf, spanOf } from "../damage/damaged-part";
 import { type InventorySummary, NO_INVENTORY } from "../damage/inventory-file";
 import type { Environment, LogHome } from "../environment";
@@ -19,6 +13,7 @@ import {
 } from "../files/file-names";
 import { type DirectoryEntry, readText, replaceFile } from "@moldau/disk";
 import { loadIndexes } from "../caches/index-cache";
+import { writeEpochFile } from "../files/epoch-checksum";
 import { LeaderEpochs } from "../files/leader-epochs";
 import type { LogConfig } from "../log/log-config";
 import { OFFSET_INDEX_ENTRY_BYTES } from "../files/offset-index";
@@ -31,6 +26,7 @@ import { isMissing } from "../storage-error";
 import { TIME_INDEX_ENTRY_BYTES } from "../files/time-index";
 import { keepBehindGap } from "./behind-gap";
 import { endMatchesEpochs, readBatchEpochs } from "./epoch-recovery";
+import { loadEpochs } from "./stored-epochs";
 import { type FoundFile, loadInventory, restoreMissingFiles, updateInventory } from "./inventory-recovery";
 import { type Evidence, knownDamage, readDamage, recoverTail } from "./recover-segments";
 import { loadTransactions } from "./transaction-recovery";
@@ -62,7 +58,7 @@ export async function loadLog(environment: Environment, home: LogHome, request: 
   const stored = await loadInventory(environment, request, entries, files);
   files.push(...(await restoreMissingFiles(disk, request, stored, files)));
   const segments = await openSegments(environment, request, files);
-  const epochs = await loadEpochs(environment, request.path, entries);
+  const epochs = await loadEpochs(environment, request.path, entries, segments);
   const savedEpochCount = epochs.found.entries.length;
   const listed = new Map(stored.segments.map((segment) => [segment.from, segment]));
   const syncedOffset = request.cleanStop ? Infinity : Math.max(request.recoveryPoint, stored.segments.at(-1)?.to ?? 0);
@@ -112,8 +108,8 @@ export async function loadLog(environment: Environment, home: LogHome, request: 
   epochs.found.truncateFromEnd(logEndOffset);
   const log = { segments, logStartOffset, logEndOffset, epochs: epochs.found };
   let wasRebuilt = false;
-  if (!hasAllEpochs || epochs.isDisordered || !(await endMatchesEpochs(environment, log))) {
-    const { found, refutesKnown } = await readBatchEpochs(environment, log, epochs.intactRanges);
+  if (!hasAllEpochs || epochs.isDisordered || epochs.failsChecksum || !(await endMatchesEpochs(environment, log))) {
+    const { found, refutesKnown } = await readBatchEpochs(environment, log, epochs);
     // An epoch that recovery has taken from the last batch of a segment is no evidence against the next batch.
     const unconfirmed = epochs.found.entries.slice(savedEpochCount).at(-1)?.epoch ?? -1;
     wasRebuilt = refutesKnown || !hasAllEpochs || unconfirmed > (found.latest()?.epoch ?? Infinity);
@@ -133,10 +129,9 @@ export async function loadLog(environment: Environment, home: LogHome, request: 
   // The epochs of a closed segment cannot wait, because its repair needs them when its batches are lost.
   const firstUnsavedOffset = epochs.found.entries[savedEpochCount]?.startOffset ?? Infinity;
   const onlyLacksActive = onlyLacksEpochs && firstUnsavedOffset >= segments.at(-1)!.baseOffset;
-  const epochsUnsaved = isUnsaved && !wasRebuilt && (request.cleanStop ? epochs.wasReadable : onlyLacksActive);
-  if (isUnsaved && !epochsUnsaved) {
-    await replaceFile(disk, join(request.path, LEADER_EPOCH_FILE), text);
-  }
+  const mayStayUnsaved = !wasRebuilt && (request.cleanStop ? epochs.wasReadable : onlyLacksActive);
+  const savesEpochs = epochs.failsChecksum || (isUnsaved && !mayStayUnsaved);
+  if (savesEpochs) await writeEpochFile(disk, request.path, text);
   const recoveryPoint = Math.min(syncedOffset, logEndOffset);
   const inventory = await updateInventory(disk, stored, { segments, recoveryPoint, unindexed });
   for (const { damage, logPath: file } of segments) {
@@ -151,7 +146,7 @@ export async function loadLog(environment: Environment, home: LogHome, request: 
     config: request.config,
     segments,
     epochs: epochs.found,
-    epochsUnsaved,
+    epochsUnsaved: isUnsaved && !savesEpochs,
     snapshots,
     logStartOffset,
     logEndOffset,
@@ -287,29 +282,6 @@ async function openSegments(environment: Environment, request: LoadRequest, file
       return segment;
     }),
   );
-}
-
-interface StoredEpochs {
-  found: LeaderEpochs;
-  text: string | undefined;
-  wasReadable: boolean;
-  isDisordered: boolean;
-  /** Empty unless the file is unreadable as a whole. */
-  intactRanges: EpochRange[];
-}
-
-async function loadEpochs(
-  environment: Environment,
-  path: string,
-  files: readonly DirectoryEntry[],
-): Promise<StoredEpochs> {
-  const exists = files.some(({ name }) => name === LEADER_EPOCH_FILE);
-  const text = exists ? await readText(environment.disk, join(path, LEADER_EPOCH_FILE)) : undefined;
-  const entries = text === undefined ? undefined : readEpochs(text);
-  const found = new LeaderEpochs(entries);
-  const isDisordered = found.entries.length < (entries?.length ?? 0);
-  const intactRanges = entries ? [] : intactEpochRanges(text ?? "");
-  return { found, text, isDisordered, wasReadable: entries !== undefined, intactRanges };
 }
 
 /** Undefined if the file is missing, since older brokers wrote none, or unreadable. */
