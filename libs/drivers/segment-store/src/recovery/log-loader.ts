@@ -11,7 +11,7 @@ import {
   segmentFileName,
   type SegmentFileKind,
 } from "../files/file-names";
-import { type DirectoryEntry, readText, replaceFile } from "@moldau/disk";
+import { type DirectoryEntry, readText } from "@moldau/disk";
 import { loadIndexes } from "../caches/index-cache";
 import { writeEpochFile } from "../files/epoch-checksum";
 import { LeaderEpochs } from "../files/leader-epochs";
