@@ -38,6 +38,12 @@ it("warns of a placement in one rack, and only of that", async () => {
   expect((await moldau(line, file)).output).toMatch(warning);
 });
 
+it("warns if a rebalance is to drain an unknown broker", async () => {
+  const { isSuccess, output } = await moldau("rebalance plan --remove 3,77");
+  expect(isSuccess).toBe(true);
+  expect(output.match(/warning: broker \d+ of --remove/g)).toEqual(["warning: broker 77 of --remove"]);
+});
+
 it("unregisters the broker of an only replica only with --accept-data-loss", async () => {
   await admin.createTopic({ name: "single", assignments: [[2]] });
   await cluster.stopNode(2);

@@ -86,6 +86,12 @@ async function planOf(session: Session, admin: Admin, options: PlanOptions): Pro
   const { partitions, brokers } = await readClusterLoad(admin);
   const live = brokers.map(({ nodeId }) => nodeId);
   const removed = options.remove === undefined ? [] : parseBrokers(options.remove);
+  const known = new Set([...live, ...partitions.flatMap(({ replicas }) => replicas)]);
+  for (const id of removed.filter((each) => !known.has(each))) {
+    await session.terminal.notes.write(
+      `warning: broker ${id} of --remove is not alive and has no replicas; live brokers are ${live.join(", ")}\n`,
+    );
+  }
   const draining = await drainingBrokers(admin);
   if (options.brokers === undefined) removed.push(...draining);
   const wanted = (options.brokers === undefined ? live : parseBrokers(options.brokers)).filter(
