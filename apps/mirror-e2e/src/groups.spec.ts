@@ -297,6 +297,42 @@ test("writes the offsets of a group that starts here during a cut-over to the so
   await untilState("starts", "moved");
 });
 
+test("writes the offsets of a group that started here before the cut-over to the source", async () => {
+  await startMirror("early");
+  await commit(target, "early", 2);
+  await target.admin.mirror({ action: "cutover", name: "early" });
+  await eventually(async () => expect(await offsetAt(source, "early")).toBe(2));
+});
+
+test("writes the first commit of a new group to the source before its response", async () => {
+  const name = "first";
+  await startMirror(name);
+  await target.admin.mirror({ action: "cutover", name });
+  await using consumer = createConsumer({ ...target.cluster.client, groupId: name, offsetReset: "earliest" });
+  await consumer.subscribe([name]);
+  await until(async () => (await consumer.poll(50)).at(-1)?.offset === 4);
+  await consumer.commit();
+  expect(await offsetAt(source, name)).toBe(5);
+
+  const offsets = [{ topic: name, partition: 0, offset: 2 }];
+  await target.admin.commitOffsets("first-without-members", offsets);
+  expect(await offsetAt(source, "first-without-members")).toBe(2);
+});
+
+test("keeps the commits of unrelated groups from the source during a cut-over", async () => {
+  const name = "related";
+  await startMirror(name);
+  await target.cluster.createTopics({ unrelated: {} });
+  await commit(target, name, 1);
+  await commit(source, name, 4);
+  await target.admin.mirror({ action: "cutover", name });
+  await commit(target, name, 2);
+  await target.admin.commitOffsets("unselected", [{ topic: name, partition: 0, offset: 2 }]);
+  await target.admin.commitOffsets("related-by-name", [{ topic: "unrelated", partition: 0, offset: 0 }]);
+  expect([await offsetAt(source, name), await offsetAt(source, "unselected")]).toEqual([4, undefined]);
+  expect((await untilState(name, "local")).groups).toEqual([{ groupId: name, state: "local" }]);
+});
+
 test("copies the start offsets of a share group, and moves it", async () => {
   const name = "jobs";
   await startMirror(name);

@@ -66,9 +66,12 @@ export function refreshOffsets(call: Call, gateway: Gateway, groupId: string): P
 /** After OffsetCommit and before its response, so that a consumer that goes back to the source repeats nothing. */
 export function writeOffsetsBack(call: Call, gateway: Gateway, groupId: string): Pending {
   const { image } = gateway;
-  const isWanted = activeMirroredGroupOf(image, groupId).some(
-    ({ state, mirror }) => state === "moved" && writesOffsetsBack(mirrorsOf(image).get(mirror)!),
-  );
+  const entries = activeMirroredGroupOf(image, groupId);
+  const isWanted = [...mirrorsOf(image).values()].filter(writesOffsetsBack).some(({ name }) => {
+    const state = entries.find(({ mirror }) => mirror === name)?.state;
+    // A group that has started here has no state at its first commit.
+    return state === "moved" || state === undefined;
+  });
   if (!isWanted) return undefined;
   return withAgent(call, gateway, { groupId, operation: AclOperation.READ }, (groups) => groups.writeBack(groupId));
 }

@@ -109,18 +109,30 @@ export class GroupReview {
    * before the controller does, with the version of the entry that has to change.
    */
   async one(groupId: string, onResponse: (isInUse: boolean, version: number | undefined) => void): Promise<void> {
-    const { session } = this;
-    const entry = entryOf(session, groupId);
-    const isMirrored = mirroredTopicsOf(session);
-    const [group] = await Promise.all([
-      readGroupAt(session.source, groupId, { isMirrored }),
-      session.source.refresh([]),
-    ]);
+    const entry = entryOf(this.session, groupId);
+    const group = await this.#readOne(groupId);
     const isInUse = group.usesMirror && (entry === undefined || (entry.state === "moved" && group.hasMembers));
     onResponse(isInUse, entry?.version);
-    if (!isInUse) return;
+    if (isInUse) await this.#reviewOne(groupId, group, entry);
+  }
+
+  /** During a cut-over: decides the state of a group that has none, if it has offsets in mirrored topics here. */
+  async afterFirstCommit(groupId: string): Promise<void> {
+    const started = await this.#startedHere([{ groupId, isShareGroup: false }]);
+    if (started.length > 0) await this.#reviewOne(groupId, await this.#readOne(groupId), undefined);
+  }
+
+  async #readOne(groupId: string): Promise<GroupAtSource> {
+    const { source } = this.session;
+    const isMirrored = mirroredTopicsOf(this.session);
+    const [group] = await Promise.all([readGroupAt(source, groupId, { isMirrored }), source.refresh([])]);
+    return group;
+  }
+
+  /** `entry` is from before `group` was read. */
+  async #reviewOne(groupId: string, group: GroupAtSource, entry: MirroredGroup | undefined): Promise<void> {
     const entries = new Map(entry && [[groupId, entry]]);
-    const localGroups = await listLocalGroups(session.local);
+    const localGroups = await listLocalGroups(this.session.local);
     await this.#review(new Map([[groupId, group]]), {
       isFinal: false,
       beganMs: 0,

@@ -74,7 +74,10 @@ class GroupRequests implements MirroredGroups {
   }
 
   writeBack(groupId: string): Promise<void> {
-    return this.#briefly(groupId, this.#writeBacks, (session) => entryOf(session, groupId)?.state === "moved");
+    return this.#briefly(groupId, this.#writeBacks, (session) => {
+      const state = entryOf(session, groupId)?.state;
+      return state === "moved" || state === undefined;
+    });
   }
 
   async #lookUp(session: Session, groupId: string): Promise<void> {
@@ -99,15 +102,16 @@ class GroupRequests implements MirroredGroups {
     return false;
   }
 
-  /** Begins a run if some mirror needs it, and waits for it. A known group does not wait for an unreachable source. */
+  /** Begins a run if some mirror needs it, and waits for it. Only a first look-up waits for an unreachable source. */
   async #briefly(groupId: string, runs: GroupRuns, needs: (session: Session) => boolean): Promise<void> {
     const run = async () => {
       const concerned = (await this.#sessionsOf(groupId)).filter(needs);
       if (concerned.length === 0) return;
       const done = runs.fresh(groupId);
       // The source may be back, and a group that starts here unchecked would stay a local one.
-      const isUnknown = concerned.some((session) => entryOf(session, groupId) === undefined);
-      if (isUnknown || concerned.some(({ source }) => source.isReachable)) await done;
+      const isUnchecked =
+        runs === this.#lookUps && concerned.some((session) => entryOf(session, groupId) === undefined);
+      if (isUnchecked || concerned.some(({ source }) => source.isReachable)) await done;
     };
     await within(SOURCE_WAIT_MS, run(), undefined);
   }
@@ -161,6 +165,8 @@ async function refresh(session: Session, groupId: string): Promise<void> {
 }
 
 async function writeBack(session: Session, groupId: string): Promise<void> {
+  // The state comes first. Otherwise a review would find offsets in both clusters, and make the group a local one.
+  if (entryOf(session, groupId) === undefined) await new GroupReview(session).afterFirstCommit(groupId);
   const entry = entryOf(session, groupId);
   if (entry?.state !== "moved" || !writesOffsetsBack(session.mirror)) return;
   const { source, local } = session;
