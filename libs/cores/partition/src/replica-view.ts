@@ -108,6 +108,16 @@ export abstract class ReplicaView {
     return state.role === "leader" && this.log.highWatermark < state.epochStartOffset && !this.isUnderMinIsr;
   }
 
+  /** Whether an in-sync follower has not fetched in this leader epoch, so that it may still have records that this leader lacks. */
+  get awaitsFirstFetch(): boolean {
+    const state = this.current;
+    if (state.role !== "leader") return false;
+    for (const { replicaId, logEndOffset } of state.followers.values()) {
+      if (logEndOffset < 0 && state.inSync.isr.has(replicaId)) return true;
+    }
+    return false;
+  }
+
   /**
    * The smallest log start of leader and in-sync followers: no replica has records below. -1 until every one has reported its
    * own. DeleteRecords waits for it (KIP-107).

@@ -11,6 +11,9 @@ const FILE = ".moldau_absent_replicas";
 /**
  * A leader notes its log's end when a follower's broker is fenced, because that follower has no committed record beyond it. If the
  * other brokers crash later, the controller need not wait for the absent one. Without the file, it merely waits.
+ *
+ * A new leader first waits for a fetch of each in-sync follower. Until then, such a follower may share later records with the absent
+ * broker, and commit them as the next leader.
  */
 export class AbsentReplicas {
   readonly #save = new Coalesced(() => this.#write());
@@ -34,7 +37,10 @@ export class AbsentReplicas {
     return this.bounds.get(partitionKey(hosted)) ?? [];
   }
 
-  /** Call this when the partition or the brokers have changed, and with `reader` before a fenced follower receives records. */
+  /**
+   * Call this when the partition or the brokers have changed. Call it with `reader` after a follower's first fetch, and before a fenced
+   * follower receives records.
+   */
   note(hosted: HostedPartition, reader = -1): void {
     const { replica, log } = hosted;
     const { observer, nodeId } = this.context;
@@ -49,6 +55,7 @@ export class AbsentReplicas {
       if (absence === undefined || brokerId === nodeId) continue;
       const offset = log.logEndOffset;
       const before = this.of(hosted).find((each) => each.brokerId === brokerId);
+      if (before?.absence !== absence && replica.awaitsFirstFetch) continue;
       if (before?.absence === absence && (brokerId === reader ? before.offset === offset : before.offset <= offset))
         continue;
       const bound = { brokerId, absence, offset, epoch: log.epochForOffset(offset - 1) ?? -1 };
