@@ -1,5 +1,5 @@
 import type { MemoryDisk } from "@moldau/memory-disk";
-import { epochChecksumName, epochChecksumsIn } from "../files/epoch-checksum";
+import { epochChecksumName, epochChecksumsIn, writeEpochFile } from "../files/epoch-checksum";
 import { appendOne, createLog, openStore, readAll, TOPIC_ID } from "../testing/harness";
 
 const DIRECTORY = "/data/orders-0";
@@ -80,4 +80,13 @@ describe.each(["a clean stop", "a crash"])("the epoch file of a quiet log, after
     expect(events.filter(({ type }) => type === "indexRebuilt" || type === "logDamaged")).toEqual([]);
     await expectOriginalFiles(disk);
   });
+});
+
+it("leaves no outdated checksum if a write is interrupted after it has replaced the epoch file", async () => {
+  const disk = await quietLog("a clean stop");
+  const text = "0\n1\n5 4\n";
+  jest.spyOn(disk, "syncDirectory").mockRejectedValueOnce(new Error("interrupted"));
+  await expect(writeEpochFile(disk, DIRECTORY, text)).rejects.toThrow("interrupted");
+  expect(disk.contentOf(FILE).toString()).toBe(text);
+  expect(epochChecksumsIn(await disk.list(DIRECTORY))).toEqual([]);
 });
