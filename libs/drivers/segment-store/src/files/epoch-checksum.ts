@@ -2,14 +2,13 @@
 // needs no sync of its own, and a start finds it without a read. Kafka and older releases ignore that file.
 import { join } from "node:path";
 import { type DirectoryEntry, type Disk, replaceFile } from "@moldau/disk";
-import { crc32c } from "@moldau/record-batch";
+import { checksumOf } from "../damage/inventory-file";
 import { LEADER_EPOCH_FILE } from "./file-names";
 
 const PREFIX = "leader-epoch-crc-";
 
 export function epochChecksumName(text: string): string {
-  const bytes = Buffer.from(text);
-  return `${PREFIX}${crc32c(bytes, 0, bytes.length)}`;
+  return `${PREFIX}${checksumOf(text)}`;
 }
 
 /** There is at most one, unless a power failure has undone a deletion. */
