@@ -108,14 +108,10 @@ export abstract class ReplicaView {
     return state.role === "leader" && this.log.highWatermark < state.epochStartOffset && !this.isUnderMinIsr;
   }
 
-  /** Whether an in-sync follower has not fetched in this leader epoch, so that it may still have records that this leader lacks. */
-  get awaitsFirstFetch(): boolean {
+  /** Whether a follower has fetched in this leader epoch. Until then, it may have records that this leader lacks. */
+  hasFetched(replicaId: NodeId): boolean {
     const state = this.current;
-    if (state.role !== "leader") return false;
-    for (const { replicaId, logEndOffset } of state.followers.values()) {
-      if (logEndOffset < 0 && state.inSync.isr.has(replicaId)) return true;
-    }
-    return false;
+    return state.role === "leader" && (state.followers.get(replicaId)?.logEndOffset ?? -1) >= 0;
   }
 
   /**

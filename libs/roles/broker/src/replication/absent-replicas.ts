@@ -1,4 +1,5 @@
 import { join } from "node:path";
+import { NO_NODE } from "@moldau/base";
 import type { AbsentReplica } from "@moldau/contracts";
 import { readText, replaceFile } from "@moldau/disk";
 import type { RoleContext } from "@moldau/host";
@@ -8,12 +9,17 @@ import type { HostedPartition } from "../partitions/hosted-partition";
 
 const FILE = ".moldau_absent_replicas";
 
+interface Bound extends AbsentReplica {
+  /** The leader epoch in which the bound was noted, if it does not hold under later leaders. */
+  readonly onlyInEpoch?: number;
+}
+
 /**
  * A leader notes its log's end when a follower's broker is fenced, because that follower has no committed record beyond it. If the
  * other brokers crash later, the controller need not wait for the absent one. Without the file, it merely waits.
  *
- * A new leader first waits for a fetch of each in-sync follower. Until then, such a follower may share later records with the absent
- * broker, and commit them as the next leader.
+ * A follower that has not fetched from this leader may share later records with the absent broker, and commit them as the next leader.
+ * So until all other followers have fetched, a bound ends with the election of the next leader.
  */
 export class AbsentReplicas {
   readonly #save = new Coalesced(() => this.#write());
@@ -23,18 +29,22 @@ export class AbsentReplicas {
     private readonly context: RoleContext,
     private readonly store: LogStore,
     /** By `partitionKey`. */
-    private readonly bounds: Map<string, AbsentReplica[]>,
+    private readonly bounds: Map<string, Bound[]>,
   ) {}
 
   static async open(context: RoleContext, store: LogStore): Promise<AbsentReplicas> {
     const bounds = await readText(context.disk, pathIn(store))
       .then(parse)
-      .catch(() => new Map<string, AbsentReplica[]>());
+      .catch(() => new Map<string, Bound[]>());
     return new AbsentReplicas(context, store, bounds);
   }
 
-  of(hosted: HostedPartition): AbsentReplica[] {
-    return this.bounds.get(partitionKey(hosted)) ?? [];
+  of(hosted: HostedPartition): Bound[] {
+    const { leaderId, leaderEpoch } = hosted.replica;
+    // The loss of a leader also begins an epoch, in which nothing is committed.
+    const lastLedEpoch = leaderId === NO_NODE ? leaderEpoch - 1 : leaderEpoch;
+    const bounds = this.bounds.get(partitionKey(hosted)) ?? [];
+    return bounds.filter(({ onlyInEpoch }) => onlyInEpoch === undefined || onlyInEpoch === lastLedEpoch);
   }
 
   /**
@@ -53,13 +63,18 @@ export class AbsentReplicas {
     for (const brokerId of replica.replicas) {
       const absence = absenceOf(observer.image, brokerId);
       if (absence === undefined || brokerId === nodeId) continue;
-      const offset = log.logEndOffset;
-      const before = this.of(hosted).find((each) => each.brokerId === brokerId);
-      if (before?.absence !== absence && replica.awaitsFirstFetch) continue;
-      if (before?.absence === absence && (brokerId === reader ? before.offset === offset : before.offset <= offset))
-        continue;
-      const bound = { brokerId, absence, offset, epoch: log.epochForOffset(offset - 1) ?? -1 };
-      this.bounds.set(partitionKey(hosted), [...this.of(hosted).filter((each) => each !== before), bound]);
+      const bounds = this.of(hosted);
+      const before = bounds.find((each) => each.brokerId === brokerId && each.absence === absence);
+      // The absent replica grows only by its own fetches.
+      const offset = before && brokerId !== reader ? Math.min(before.offset, log.logEndOffset) : log.logEndOffset;
+      const haveOthersFetched = replica.replicas.every(
+        (id) => id === nodeId || id === brokerId || replica.hasFetched(id),
+      );
+      const becomesLasting = before?.onlyInEpoch !== undefined && haveOthersFetched;
+      if (before?.offset === offset && !becomesLasting) continue;
+      const onlyInEpoch = haveOthersFetched ? undefined : replica.leaderEpoch;
+      const bound = { brokerId, absence, offset, epoch: log.epochForOffset(offset - 1) ?? -1, onlyInEpoch };
+      this.bounds.set(partitionKey(hosted), [...bounds.filter((each) => each.brokerId !== brokerId), bound]);
       if (!this.#isDirty) void this.#save.run();
       this.#isDirty = true;
     }
@@ -91,8 +106,8 @@ function pathIn(store: LogStore): string {
 }
 
 /** Throws if the text is damaged. */
-function parse(text: string): Map<string, AbsentReplica[]> {
-  const { version, bounds } = JSON.parse(text) as { version: number; bounds: [string, AbsentReplica[]][] };
+function parse(text: string): Map<string, Bound[]> {
+  const { version, bounds } = JSON.parse(text) as { version: number; bounds: [string, Bound[]][] };
   const isValid = ({ brokerId, absence, epoch, offset }: AbsentReplica) =>
     typeof absence === "string" && [brokerId, epoch, offset].every(Number.isSafeInteger);
   return new Map(version === 0 ? bounds.map(([key, some]) => [key, some.filter(isValid)]) : []);

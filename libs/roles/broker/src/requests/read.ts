@@ -328,10 +328,10 @@ function noteFollower(one: PartitionRead): StepResult {
   const eligible = isActive(node) && node?.epoch === replicaEpoch;
   const { fetchOffset, logStartOffset } = asked;
   const fetch = { replicaId, fetchOffset, logStartOffset, nodeEpoch: replicaEpoch, eligible };
-  const { awaitsFirstFetch } = replica;
+  const isFirstFetch = !replica.hasFetched(replicaId);
   const refused = replica.onFollowerFetch(fetch, core.clock.nowMs());
   if (refused !== KafkaError.NONE) return refuse(one, refused);
-  if (!eligible || awaitsFirstFetch) core.absent.note(hosted, replicaId);
+  if (!eligible || isFirstFetch) core.absent.note(hosted, replicaId);
   hosted.traced?.onFollowerFetch(replicaId, fetchOffset);
   hosted.settle();
   hosted.noteLogStarts();
