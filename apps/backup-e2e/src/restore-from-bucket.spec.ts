@@ -190,4 +190,9 @@ it("restores a cluster from its bucket onto fewer brokers, and fences the former
   await untilFailing(withoutBucket);
   expect(await read(withoutBucket, "prices", 2)).toEqual(["0 committed", "4 new"]);
   expect(["cluster", "manifests"].filter((folder) => existsSync(join(bucket, folder)))).toEqual([]);
+
+  // A bucket without its owner still has topics, which a new cluster would delete.
+  rmSync(join(root, "unmounted", "cluster"), { recursive: true });
+  const withoutOwner = { "moldau.remote.storage.url": pathToFileURL(join(root, "unmounted")).href };
+  await expect(start(1, withoutOwner)).rejects.toThrow(/contains a cluster.* moldau up --restore/);
 }, 180_000);

@@ -164,6 +164,33 @@ describe("a tiered partition", () => {
     expect(await consume(1, topicId)).toEqual(values(0, 38));
   });
 
+  it("deletes the segments after an earlier version of the manifest only when it has uploaded their records again", async () => {
+    const interval = "moldau.remote.upload.interval.ms";
+    const topicId = cluster.createTopic("t", 1, [1], { "remote.storage.enable": "true", [interval]: "0" });
+    const untilUploaded = (offset: number) =>
+      eventually(async () => expect((await cluster.manifest(topicId))?.endOffset).toBe(offset));
+    await cluster.produce(1, topicId, 0, 2);
+    await untilUploaded(2);
+    const key = (await cluster.keys("manifests/"))[0]!;
+    const earlier = (await cluster.bucket.get(key))!;
+    await cluster.produce(1, topicId, 2, 4);
+    await untilUploaded(4);
+    // Only a new leader trusts the earlier version, because a running one remembers what it has written.
+    await cluster.stopBroker(1);
+    await cluster.bucket.put(key, earlier);
+    cluster.configure("t", interval, "3600000");
+
+    const endsAtDeletions: (number | undefined)[] = [];
+    cluster.intercept = async (method, keys) => {
+      if (method === "deleteMany" && keys.includes(".log"))
+        endsAtDeletions.push((await cluster.manifest(topicId))?.endOffset);
+    };
+    await cluster.startBroker(1);
+    cluster.elect(topicId, 0, 1);
+    await eventually(() => expect(endsAtDeletions).not.toEqual([]));
+    expect(new Set(endsAtDeletions)).toEqual(new Set([4]));
+  });
+
   it("does not list all segments at each attempt to purge a corrupt manifest", async () => {
     await replaceCluster({});
     const topicId = await history();

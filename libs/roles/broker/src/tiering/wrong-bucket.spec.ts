@@ -141,3 +141,20 @@ it.each([
   expect(await cluster.offset(2, topicId, -1)).toBe("NOT_LEADER_OR_FOLLOWER");
   expect(await cluster.keys("segments/")).toEqual(segments);
 });
+
+it("compares the snapshot of a disk with the bucket before it leads, although it has stayed in the ISR", async () => {
+  const topicId = cluster.createTopic("t", 1, [1, 2], { ...tiered, "moldau.remote.upload.interval.ms": "0" });
+  await cluster.startBroker(2);
+  await cluster.produce(1, topicId, 0, 2);
+  const snapshot = cluster.crashImage(2);
+  await cluster.produce(1, topicId, 2, 4);
+  await eventually(async () => expect((await cluster.manifest(topicId))?.endOffset).toBe(4));
+  await cluster.stopBroker(1);
+  await cluster.stopBroker(2);
+
+  // The broker starts as a follower in the ISR, which must not count as having caught up with a leader.
+  await cluster.startBroker(2, snapshot);
+  cluster.elect(topicId, 0, 2, [2, 1]);
+  await eventually(async () => expect(await cluster.offset(2, topicId, -1)).toBe(4));
+  expect((await consumeCommitted(cluster, 2, topicId, { from: 0 })).values).toEqual(values(0, 4));
+});
