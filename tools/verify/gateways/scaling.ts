@@ -27,11 +27,8 @@ export async function checkScaling(site: Site, pool: (typeof SCENARIOS)[number])
   const admin = createAdmin(site.client());
   const applications = LIBRARIES.map((library) => new Application(library, { site, topic: `${pool}-${library}` }));
   const progress = () => Promise.all(applications.map((each) => each.acknowledges(200)));
-  const assertNoErrors = () =>
-    assert.deepEqual(
-      applications.flatMap(({ errors }) => errors),
-      [],
-    );
+  const errors = () => applications.flatMap((each) => each.errors);
+  const assertNoErrors = () => assert.deepEqual(errors(), []);
   try {
     await add(2);
     const bootstrap = front ?? bootstrapOf(gateways);
@@ -52,8 +49,11 @@ export async function checkScaling(site: Site, pool: (typeof SCENARIOS)[number])
     site.coordinator = await site.start("coordinator");
     await former.program.stop("SIGKILL");
     for (const [i, { program }] of gateways.slice(1).entries()) {
-      await program.stop(i % 2 === 0 ? "SIGKILL" : "SIGTERM");
+      const signal = i % 2 === 0 ? "SIGKILL" : "SIGTERM";
+      await program.stop(signal);
       await progress();
+      // kafkajs does not retry an interrupted authentication, which a gateway can prevent only if it is not killed.
+      console.log(`  errors so far, after ${signal} of a gateway: ${errors().length}`);
     }
     await Promise.all(applications.map((each) => each.recovers(2 * PARTITIONS)));
     await Promise.all(applications.map((each) => each.finish()));
