@@ -1,7 +1,8 @@
-// A failback must not touch a frozen topic before the services that use it have noticed the freeze.
-import { ZERO_UUID } from "@moldau/base";
+// When a failback may change a frozen topic, and whether it can keep the topic's logs.
+import { KafkaError, ZERO_UUID } from "@moldau/base";
 import type { WorkloadRecord } from "@moldau/extensions";
 import { emptyImage, imageOf, mirroredTopicRecord, storeWorkload } from "@moldau/metadata";
+import { buildBatch } from "@moldau/record-batch";
 import type { Session } from "../session";
 import { type FrozenTopic, saveRecords } from "./save-records";
 
@@ -55,4 +56,45 @@ it.each<Usage>([
 
 it("does not wait for a query on another topic", async () => {
   expect(await changesAfter(0, ["query", "inputs", "clicks"])).toEqual(["plan-truncation"]);
+});
+
+it.each([
+  ["replaces a topic whose empty log ends within a batch of the source", 0, { kind: "plan-truncation", offsets: [] }],
+  ["keeps a topic whose empty log ends before a batch of the source", 2, { kind: "adopt-topic" }],
+])("%s", async (_, baseOffset, change) => {
+  // Both clusters have deleted the records before offset 2, and this one has lost the others.
+  const end = { errorCode: 0, logStartOffset: 2, logEndOffset: 2, highWatermark: 2, lastStableOffset: 2, endOffset: 2 };
+  const outOfRange = { errorCode: KafkaError.OFFSET_OUT_OF_RANGE };
+  const batch = { errorCode: 0, records: buildBatch({ baseOffset, records: [{}, {}, {}] }) };
+  const source = {
+    topic: () => ({ partitions: [{ leaderId: 11 }] }),
+    offsets: () => Promise.resolve([2]),
+    client: {
+      request(_target: unknown, _call: unknown, { topics }: { topics: { partitions: { fetchOffset: number }[] }[] }) {
+        const result = topics[0]!.partitions[0]!.fetchOffset < 2 ? outOfRange : batch;
+        return Promise.resolve({ responses: [{ partitions: [result] }] });
+      },
+    },
+  };
+  const broker = {
+    read: () => Promise.resolve({ partitions: [outOfRange] }),
+    describeLogDirs: () => Promise.resolve({ dirs: [] }),
+  };
+  const changes: unknown[] = [];
+  const local = {
+    image: emptyImage(),
+    context: { clock: { nowMs: () => NOW_MS }, peers: { broker: () => broker } },
+    call: () => undefined,
+    describe: () => Promise.resolve([end]),
+    atLeaders: () => Promise.resolve([end]),
+    change: (_mirror: string, each: unknown) => Promise.resolve(changes.push(each)),
+  };
+  const frozen = {
+    topic: { ...topic, partitions: [{ partition: 0, leader: 1 }] },
+    atSource: { leaderEpochs: [0], configs: {} },
+    handovers: [{ endOffset: 5, stableOffset: 5, lastEpoch: 0 }],
+    copyIs: "at-source",
+  };
+  await saveRecords({ name: "m", local, source } as unknown as Session, frozen as unknown as FrozenTopic);
+  expect(changes).toMatchObject([change]);
 });

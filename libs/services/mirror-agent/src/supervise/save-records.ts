@@ -18,7 +18,7 @@ import { batchesOf, isControl, lastOffset } from "@moldau/record-batch";
 import { APPEND_BYTES_MAX, appendPieces } from "../copy/append-pieces";
 import type { PartitionRef } from "../local-cluster";
 import { MirrorError, notYet } from "../mirror-error";
-import { partitionsOf } from "../mirrored-partitions";
+import { type NamedPartition, partitionsOf } from "../mirrored-partitions";
 import type { Session } from "../session";
 import { differsAt, readAtSource, readHere, succeeded } from "./compare-logs";
 import { truncateTopic } from "./truncate-topic";
@@ -221,11 +221,25 @@ async function unmirroredRanges(
     // Later epochs prove nothing, because both clusters may have used them.
     const commonEnd = Math.min(endOffset, to, epochEnd < 0 ? Infinity : epochEnd);
     // Where such logs part is unknown, so all records are saved.
-    const differs = await differsAt(session, partitions[i]!, { offset: commonEnd - 1, copyIs });
+    const differs =
+      (await differsAt(session, partitions[i]!, { offset: commonEnd - 1, copyIs })) ||
+      (commonEnd === logStartOffset && (await isWithinBatch(session, partitions[i]!, commonEnd)));
     const from = Math.max(logStartOffset, differs ? 0 : Math.min(stableOffset, commonEnd));
     ranges.push(differs || to > commonEnd ? { from, to, commonEnd: differs ? undefined : commonEnd } : undefined);
   }
   return ranges;
+}
+
+/**
+ * Whether the source's batch with this offset begins before it. DeleteRecords can raise a log start offset into a batch,
+ * and a log that then loses its records ends there. A copy appends whole batches, so it cannot continue that log.
+ */
+async function isWithinBatch({ source }: Session, partition: NamedPartition, offset: number): Promise<boolean> {
+  if (offset === 0) return false;
+  const [first] = batchesOf(
+    await readAtSource(source, partition, { fetchOffset: offset, maxBytes: 1, maxWaitMs: DOWNLOAD_MS }),
+  );
+  return first !== undefined && first.header.baseOffset < offset;
 }
 
 /** Resolves when the range is committed in the other partition, at the same offsets. */
