@@ -58,6 +58,11 @@ it("does not wait for a query on another topic", async () => {
   expect(await changesAfter(0, ["query", "inputs", "clicks"])).toEqual(["plan-truncation"]);
 });
 
+interface Fetch {
+  maxWaitMs: number;
+  topics: { partitions: { fetchOffset: number }[] }[];
+}
+
 it.each([
   ["replaces a topic whose empty log ends within a batch of the source", 0, { kind: "plan-truncation", offsets: [] }],
   ["keeps a topic whose empty log ends before a batch of the source", 2, { kind: "adopt-topic" }],
@@ -70,7 +75,8 @@ it.each([
     topic: () => ({ partitions: [{ leaderId: 11 }] }),
     offsets: () => Promise.resolve([2]),
     client: {
-      request(_target: unknown, _call: unknown, { topics }: { topics: { partitions: { fetchOffset: number }[] }[] }) {
+      request(_target: unknown, _call: unknown, { topics, maxWaitMs }: Fetch) {
+        expect(maxWaitMs).toBe(0);
         const result = topics[0]!.partitions[0]!.fetchOffset < 2 ? outOfRange : batch;
         return Promise.resolve({ responses: [{ partitions: [result] }] });
       },

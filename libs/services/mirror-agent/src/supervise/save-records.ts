@@ -236,9 +236,8 @@ async function unmirroredRanges(
  */
 async function isWithinBatch({ source }: Session, partition: NamedPartition, offset: number): Promise<boolean> {
   if (offset === 0) return false;
-  const [first] = batchesOf(
-    await readAtSource(source, partition, { fetchOffset: offset, maxBytes: 1, maxWaitMs: DOWNLOAD_MS }),
-  );
+  // A wait would delay the failback for each partition that retention has emptied in both clusters.
+  const [first] = batchesOf(await readAtSource(source, partition, { fetchOffset: offset, maxBytes: 1 }));
   return first !== undefined && first.header.baseOffset < offset;
 }
 
