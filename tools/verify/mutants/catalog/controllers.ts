@@ -63,6 +63,7 @@ export const controllerMutants: readonly Mutant[] = [
     replace: "",
     also: [{ find: " || others.length > 0", replace: "" }],
     breaks: ["lost-write", "inconsistent-offsets", "nonmonotonic-send"],
+    direct: "a replica outside the ISR and the ELR is not elected",
     why: "a replica without the acknowledged records would become the leader, although unclean elections are off",
   },
   {
@@ -72,6 +73,7 @@ export const controllerMutants: readonly Mutant[] = [
     find: "leader, ...replicas].filter(mayLead);",
     replace: "leader, ...replicas].filter(isAcceptableLeader);",
     breaks: ["lost-write", "inconsistent-offsets", "nonmonotonic-send"],
+    direct: "a replica outside the ISR and the ELR is not elected",
     why: "a leader from outside of the ISR would lack acknowledged records",
   },
   {

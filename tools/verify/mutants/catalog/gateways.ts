@@ -40,6 +40,7 @@ export const gatewayMutants: readonly Mutant[] = [
     find: "if (predecessor.#introducesProducer) return true;",
     replace: "",
     breaks: ["lost-write"],
+    direct: "a producer's second batch waits for the response to its first",
     why: "a leader that has missed a producer's first batch accepts the second, whose success acknowledges both",
   },
   {

@@ -1,4 +1,4 @@
-import { KafkaError, type NodeId } from "@moldau/base";
+import { KafkaError, NO_NODE, type NodeId } from "@moldau/base";
 import { alterPartition, assignShards, changePartition, NodeSessions, registerNode } from "@moldau/control";
 import { type PartitionImage, record } from "@moldau/metadata";
 import { on, World } from "../../../../libs/cores/control/src/testing/world";
@@ -81,6 +81,16 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
       alter(at, 1, { isr: [1, 2, 3] }) === KafkaError.INELIGIBLE_REPLICA,
       "it does not join while it is fenced (KIP-841)",
     );
+  },
+
+  "a replica outside the ISR and the ELR is not elected": () => {
+    const at = world();
+    expect(alter(at, 1, { isr: [1, 2] }) === KafkaError.NONE, "records are committed without replica 3");
+    at.fence(2);
+    at.fence(1);
+    expect(partitionOf(at).leader === NO_NODE, "the partition has no leader, although broker 3 is active");
+    at.unfence(1);
+    expect(partitionOf(at).leader === 1, "a replica with all committed records leads when it returns");
   },
 
   "a replica that leaves a sufficient ISR loses its eligibility": () => {

@@ -2,6 +2,7 @@ import { scenarios as brokerScenarios } from "./broker";
 import { scenarios as controlScenarios } from "./control";
 import { scenarios as controllerScenarios } from "./controller";
 import { scenarios as coordinatorScenarios } from "./coordinator";
+import { scenarios as gatewayScenarios } from "./gateway";
 import { scenarios as partitionScenarios } from "./partition";
 import { scenarios as queueScenarios } from "./queues";
 import { scenarios as raftScenarios } from "./raft";
@@ -18,6 +19,7 @@ export const scenarioFiles: Readonly<Record<string, Readonly<Record<string, Scen
   control: controlScenarios,
   controller: controllerScenarios,
   coordinator: coordinatorScenarios,
+  gateway: gatewayScenarios,
   partition: partitionScenarios,
   queues: queueScenarios,
   raft: raftScenarios,
