@@ -1,5 +1,8 @@
 // Runs a query in each of its forms, through the HTTP API.
+import type { IncomingMessage } from "node:http";
+import { json } from "node:stream/consumers";
 import type { Admin } from "@moldau/client";
+import { HttpClient } from "@moldau/http-client";
 import { readCommitted } from "../deployment/read-committed";
 import type { Query } from "./queries";
 import type { Rows } from "./reference";
@@ -24,10 +27,13 @@ const PAUSE_WARNING = /\w+ may be out of date: the query (\w+) is paused\. Run R
 
 const isCompared = (column: string): boolean => /^C\d+$/.test(column);
 
-function post(url: string, ksql: string, signal?: AbortSignal): Promise<Response> {
+/** Node's `fetch` would end a push query that has returned no row for five minutes. */
+const http = new HttpClient({ isDirect: true });
+
+function post(url: string, ksql: string, signal?: AbortSignal): Promise<IncomingMessage> {
   const accept = url.endsWith("/query") ? "application/vnd.ksqlapi.delimited.v1" : "application/json";
   const headers = { accept, "content-type": "application/json", "moldau-inline-warnings": "true" };
-  return fetch(url, { method: "POST", headers, body: JSON.stringify({ ksql }), ...(signal && { signal }) });
+  return http.open({ method: "POST", url: new URL(url), headers, body: JSON.stringify({ ksql }), signal });
 }
 
 /** A finite or push query, and its rows so far. */
@@ -56,16 +62,17 @@ export class TransientQuery {
     { upserts, startsInPause, isExplained }: TransientOptions,
   ): Promise<void> {
     const response = await post(`${url}/query`, `${text};`, this.abort.signal);
-    if (!response.ok) throw new Error(((await response.json()) as { message: string }).message);
-    const warnings = response.headers.get("moldau-warning") ?? "";
+    if (response.statusCode !== 200) throw new Error(((await json(response)) as { message: string }).message);
+    const { "moldau-warning": warnings = "", "moldau-key-columns": keys = "null" } = response.headers as Record<
+      string,
+      string
+    >;
     const unexpected = startsInPause ? warnings.replace(PAUSE_WARNING, "") : warnings;
     if (unexpected !== "") this.reports.push(unexpected);
-    const keyColumns = upserts
-      ? (JSON.parse(response.headers.get("moldau-key-columns") ?? "null") as number[] | null)
-      : null;
+    const keyColumns = upserts ? (JSON.parse(keys) as number[] | null) : null;
     let names: string[] = [];
     let rest = "";
-    for await (const chunk of response.body!.pipeThrough(new TextDecoderStream())) {
+    for await (const chunk of response.setEncoding("utf8") as AsyncIterable<string>) {
       const lines = (rest + chunk).split("\n");
       rest = lines.pop()!;
       for (const { header, row, warning, errorMessage } of lines
@@ -110,8 +117,8 @@ export class PersistentQuery {
 
   async create(url: string, options?: { replaces: boolean }): Promise<void> {
     const response = await post(`${url}/ksql`, this.statement(options));
-    const body: unknown = await response.json();
-    if (!response.ok) this.error ??= (body as { message: string }).message;
+    const body: unknown = await json(response);
+    if (response.statusCode !== 200) this.error ??= (body as { message: string }).message;
     else
       for (const { warnings = [] } of body as { warnings?: { message: string }[] }[])
         this.warnings.push(...warnings.map(({ message }) => message));
