@@ -2,17 +2,9 @@ import assert from "node:assert/strict";
 import { createAdmin, createConsumer } from "@moldau/client";
 import { eventually } from "../../../support/cluster";
 import { delay, monotonicMs } from "../../chaos/cluster/machine";
-import { available, waitFor } from "../check";
-import {
-  type Access,
-  type Client,
-  clientOptions,
-  type ClientTask,
-  kafkajs,
-  kcat,
-  ownClient,
-  PARTITIONS,
-} from "./clients";
+import { waitFor } from "../check";
+import { type Access, type Client, clientOptions, type ClientTask, kafkajs, ownClient, PARTITIONS } from "./clients";
+import { kcatClients } from "./kcat";
 
 const PAUSE_MS = 100;
 const BATCH = 20;
@@ -40,7 +32,7 @@ export async function underLoad(
   const streams = await Promise.all([
     startStream("moldau", ownClient, { ...inside, mayStall }),
     ...(mayStall ? [] : [startStream("kafkajs", kafkajs, outside)]),
-    ...(available("kubernetes: librdkafka", "kcat") ? [startStream("librdkafka", kcat, outside)] : []),
+    ...kcatClients({ mayStall }).map(([name, open]) => startStream(name, open, outside)),
   ]);
   await work();
   return `${mayStall ? "" : "no error, "}nothing lost; ${(await Promise.all(streams.map((finish) => finish()))).join(", ")}`;
@@ -93,8 +85,7 @@ async function startStream(
     await bounded("closes its consumer", client.closeConsumer());
     written.set(topic, sentMs.length);
     const stored = await bounded("reads its topic again", countStored(access, topic, sentMs.length));
-    // kafkajs's producer is not idempotent: it may write a record again after a lost answer.
-    if (open !== kafkajs && timeouts === 0) assert.equal(stored, sentMs.length, `${name} has duplicates`);
+    if (client.isIdempotent && timeouts === 0) assert.equal(stored, sentMs.length, `${name} has duplicates`);
     // The time in which the group formed does not count, but a record that was under way at the start does.
     const slowestMs = [...delaysMs].reduce(
       (most, [key, ms]) => Math.max(most, ms - Math.max(0, startMs - sentMs[key]!)),
