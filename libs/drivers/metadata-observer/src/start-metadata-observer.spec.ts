@@ -1,4 +1,5 @@
 import type { MetadataUpdate, WatchMetadataRequest } from "@moldau/contracts";
+import { defaultTimeoutMs, until } from "@moldau/e2e-support";
 import { type MetadataRecord, record, writeMetadataRecord } from "@moldau/metadata";
 import type { CallContext, Peers } from "@moldau/rpc";
 import { startMetadataObserver } from "./start-metadata-observer";
@@ -68,7 +69,7 @@ it("applies a snapshot only when its last part has arrived", async () => {
   });
   expect([observer.image.offset, observer.caughtUp]).toEqual([-1, false]);
   observer.resume();
-  await observer.waitFor(7, 1000);
+  await observer.waitFor(7, defaultTimeoutMs());
   expect(seen).toEqual([["created orders", "created bills"]]);
   expect([observer.image.offset, observer.caughtUp, observer.leaderId]).toEqual([7, true, 201]);
   await observer.stop();
@@ -83,7 +84,7 @@ it("continues at its offset when a stream ends, and gets each change once", asyn
   const offsets: number[] = [];
   observer.subscribe((_, image) => offsets.push(image.offset));
   observer.resume();
-  await observer.waitFor(9, 1000);
+  await observer.waitFor(9, defaultTimeoutMs());
   expect(requests.map((each) => each.fromOffset)).toEqual([0, 8, 8]);
   expect(offsets).toEqual([6, 7, 9]);
   await observer.stop();
@@ -96,7 +97,7 @@ it("does not continue a snapshot on another stream, whose log may be a different
     [update(8, [topic("bills", BILLS)], whole)],
   ]);
   observer.resume();
-  await observer.waitFor(8, 1000);
+  await observer.waitFor(8, defaultTimeoutMs());
   expect(requests.map((each) => each.fromOffset)).toEqual([0, 8, 0]);
   expect([...observer.image.topicsById.keys()]).toEqual([BILLS]);
   expect(logged).toEqual([]);
@@ -111,7 +112,7 @@ it("starts again with a snapshot if an update does not continue its image", asyn
   const kinds: string[] = [];
   observer.subscribe((delta) => kinds.push(...[...delta.topics.values()].map((each) => `${each.kind} ${each.name}`)));
   observer.resume();
-  await observer.waitFor(8, 1000);
+  await observer.waitFor(8, defaultTimeoutMs());
   expect(requests.map((each) => each.fromOffset)).toEqual([0, 0]);
   expect(kinds).toEqual(["created orders", "deleted orders", "created bills"]);
   expect(logged).toHaveLength(1);
@@ -124,7 +125,7 @@ it("gives a late subscriber the whole image at once, and continues if a listener
     throw new Error("a listener's bug");
   });
   observer.resume();
-  await observer.waitFor(7, 1000);
+  await observer.waitFor(7, defaultTimeoutMs());
   const names: string[] = [];
   observer.subscribe((delta) => names.push(...[...delta.topics.values()].map((each) => each.name)));
   expect(names).toEqual(["orders"]);
@@ -135,7 +136,7 @@ it("gives a late subscriber the whole image at once, and continues if a listener
 it("is not caught up while the controller has more records, and waits no longer than the timeout", async () => {
   const { observer } = scripted([[update(7, [topic("orders", ORDERS)], { ...whole, highWatermark: 9 })]]);
   observer.resume();
-  await observer.waitFor(7, 1000);
+  await observer.waitFor(7, defaultTimeoutMs());
   expect(observer.caughtUp).toBe(false);
   await expect(observer.waitFor(8, 5)).rejects.toThrow(/offset 8 did not arrive within 5 ms; the latest offset is 7/);
   const waiting = observer.waitFor(8, 60_000);
@@ -153,9 +154,9 @@ it("lets others have their turns while it applies a long update, and shows nothi
     if (observer.image.offset < 8) setImmediate(look);
   };
   observer.resume();
-  await observer.waitFor(7, 1000);
+  await observer.waitFor(7, defaultTimeoutMs());
   look();
-  await observer.waitFor(8, 10_000);
+  await observer.waitFor(8, defaultTimeoutMs());
   expect(sizes.length).toBeGreaterThan(3);
   expect(new Set(sizes.slice(0, -1))).toEqual(new Set([1]));
   expect(observer.image.topicsById.size).toBe(5_001);
@@ -163,15 +164,14 @@ it("lets others have their turns while it applies a long update, and shows nothi
 });
 
 it("refuses a controller of another cluster", async () => {
-  const { observer, logged } = scripted([
+  const { observer, requests, logged } = scripted([
     [update(7, [record("ClusterIdRecord", { clusterId: "c" })], whole)],
     [update(8, [], { clusterId: "d" })],
     [],
   ]);
   observer.resume();
-  await observer.waitFor(7, 1000);
-  await expect(observer.waitFor(8, 30)).rejects.toThrow();
-  expect(observer.image.clusterId).toBe("c");
+  await until("it has connected again after the other cluster's update", () => requests.length === 3);
+  expect([observer.image.offset, observer.image.clusterId]).toEqual([7, "c"]);
   expect(logged).toHaveLength(1);
   await observer.stop();
 });
