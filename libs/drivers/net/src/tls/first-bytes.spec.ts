@@ -4,8 +4,17 @@ import { systemCalls } from "../system-calls";
 import { identity, tlsPort } from "../testing/certificates";
 import { Client, serve } from "../testing/serve";
 
-const onLinux = systemCalls() !== undefined && existsSync("/proc/self/io") ? it : it.skip;
-const readCalls = () => Number(/syscr: (\d+)/.exec(readFileSync("/proc/self/io", "utf8"))![1]);
+const IO_COUNTERS = "/proc/thread-self/io";
+const onLinux = systemCalls() !== undefined && existsSync(IO_COUNTERS) ? it : it.skip;
+
+/**
+ * The reads of this thread, without the wake-ups of its event loop. Those come in bursts of hundreds, and each is one write and one
+ * read of an eventfd. The client needs fewer than ten writes for its request.
+ */
+function readCalls(): number {
+  const [, reads, writes] = /syscr: (\d+)\nsyscw: (\d+)/.exec(readFileSync(IO_COUNTERS, "utf8"))!;
+  return Number(reads) - Number(writes);
+}
 
 onLinux("a connection with TLS takes a large request in a few reads", async () => {
   const handle = () => Promise.resolve([Buffer.from("ok")]);
