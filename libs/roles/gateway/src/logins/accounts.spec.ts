@@ -111,6 +111,24 @@ describe("a name that cannot log in", () => {
   });
 });
 
+it.each([
+  ["alice", "wrong password"],
+  ["bob", "the user has no SCRAM-SHA-256 credential"],
+  ["eve", "no such user"],
+])("a failed SCRAM authentication of %s has the reason: %s", async (username, reason) => {
+  const { accounts } = open();
+  const mechanism = "SCRAM-SHA-256";
+  const server = scramServer({
+    mechanism,
+    nonce: "server",
+    find: (name) => accounts.forScram(mechanism, name, false, ""),
+  });
+  const client = saslClient({ mechanism, username, password: "other" }, "client");
+  const first = await server.next(client.first());
+  if (first.state !== "continues") throw new Error("The first response reveals whether the user exists.");
+  expect(await server.next(client.next(first.challenge)!)).toEqual({ state: "refused", user: username, reason });
+});
+
 describe("a delegation token", () => {
   const password = createHmac("sha512", "the cluster's secret").update("token-1").digest("base64");
 

@@ -61,8 +61,9 @@ export class Accounts {
     // Made in any case, so that it takes the same time.
     const decoy = this.decoyOf(mechanism, name);
     if (byDelegationToken) return this.forToken(mechanism, name, host, decoy);
-    const stored = this.sources.image().scramCredentials.get(name)?.get(ScramMechanismCode[mechanism]);
-    if (stored === undefined) return { credential: decoy, account: undefined };
+    const ofUser = this.sources.image().scramCredentials.get(name);
+    const stored = ofUser?.get(ScramMechanismCode[mechanism]);
+    if (stored === undefined) return { credential: decoy, account: undefined, lacksMechanism: ofUser !== undefined };
     return { credential: { ...stored, mechanism }, account: { user: name } };
   }
 

@@ -22,6 +22,8 @@ export interface ScramAccount {
   readonly credential: ScramCredential;
   /** Who logs in with it; undefined if nobody can, and `credential` is a decoy. */
   readonly account: Account | undefined;
+  /** The user exists, but has a credential only for another mechanism. Only the log may show this. */
+  readonly lacksMechanism?: boolean;
 }
 
 export interface ScramServerOptions {
@@ -78,6 +80,7 @@ export function scramServer({ mechanism, nonce, find, isLatest }: ScramServerOpt
     const authMessage = `${first.bare},${answer},${withoutProof}`;
     const isProven = provesClient(found.credential, Buffer.from(proof, "base64"), authMessage);
     if (found.account === undefined) {
+      if (found.lacksMechanism) return refused(`the user has no ${mechanism} credential`, first.name);
       return refused(first.byDelegationToken ? "no such delegation token" : "no such user", first.name);
     }
     if (!isProven) return refused("wrong password", first.name);
