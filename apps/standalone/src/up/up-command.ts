@@ -88,7 +88,8 @@ export async function upCommand(args: readonly string[]): Promise<void> {
   const configs = plans.map((plan) => ({ plan, config: loadConfig({ overrides: plan.config }) }));
   for (const { config } of configs) refuseDataOfKafka(config);
   const gateway = configs.find(({ plan }) => plan.roles.includes("gateway"))!.config;
-  const servicePlans = planServices(options.http, { gateway, isSecure: secure !== undefined });
+  const { plans: servicePlans, omission } = planServices(options.http, { gateway, isSecure: secure !== undefined });
+  if (omission) writeStandard(2, `note: ${omission}\n`);
   const exposure = secure ? undefined : exposureWarning(servicePlans);
   if (exposure) writeStandard(2, `warning: ${exposure}\n`);
   for (const warning of await checkConnectFlags(options.connect)) writeStandard(2, `warning: ${warning}\n`);

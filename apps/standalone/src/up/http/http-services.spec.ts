@@ -20,8 +20,11 @@ function planned(line: string): string {
   const options = parseUpArguments(line.split(" "))!;
   const { config } = planTopology(options).find(({ roles }) => roles.includes("gateway"))!;
   try {
-    const plans = planServices(options.http, { gateway: loadConfig({ overrides: config }), isSecure: false });
-    return plans.map(({ name, port }) => `${name}:${port}`).join(" ") || "none";
+    const { plans, omission } = planServices(options.http, {
+      gateway: loadConfig({ overrides: config }),
+      isSecure: false,
+    });
+    return plans.map(({ name, port }) => `${name}:${port}`).join(" ") || `none: ${omission ?? "as asked"}`;
   } catch (error) {
     return (error as Error).message;
   }
@@ -35,10 +38,13 @@ it.each([
   ["--port 19092", /^registry:0 rest:0 sql:0 connect:0$/],
   ["-o listeners=PLAINTEXT://:19092", /^registry:0 rest:0 sql:0 connect:0$/],
   ["--no-registry --no-sql --no-connect --rest-port 80", /^rest:80$/],
-  [logins, /^none$/],
+  ["--no-registry --no-rest --no-sql --no-connect", /^none: as asked$/],
+  [logins, /^none: .*schema registry, REST proxy, SQL server, Connect worker.*custom security.*moldau sql server/],
+  [`--no-registry --no-rest --no-sql ${logins}`, /^none: .*\(Connect worker\).* FILE: moldau connect worker$/],
+  [`--no-registry --no-rest --no-sql --no-connect ${logins}`, /^none: as asked$/],
   [`--rest-port 80 ${logins}`, /run moldau rest/],
   ["--http-host 0.0.0.0", /the cluster itself does not listen there/],
-  ["--http-host 0.0.0.0 --no-registry --no-rest", /^none$/],
+  ["--http-host 0.0.0.0 --no-registry --no-rest", /^none: .*other machines.* --sql-port, --connect-port$/],
   [open, /^registry:8081 rest:8082 sql:8088 connect:8083$/],
   [`${open} authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer`, /ACLs/],
 ])("plans %s", (line, expected) => {

@@ -31,6 +31,12 @@ export interface ServicePlan {
   readonly isNamed: boolean;
 }
 
+export interface PlannedServices {
+  readonly plans: readonly ServicePlan[];
+  /** Names the services that were left out although they are not switched off, with the cause and the remedy. */
+  readonly omission?: string | undefined;
+}
+
 const KAFKA_PORT = 9092;
 
 /**
@@ -40,7 +46,7 @@ const KAFKA_PORT = 9092;
 export function planServices(
   wishes: ServiceFlags,
   { gateway, isSecure }: { gateway: Config; isSecure: boolean },
-): ServicePlan[] {
+): PlannedServices {
   const { host } = wishes;
   const listeners = parseListeners("listeners", gateway.list("listeners")).filter(
     ({ name }) => name !== "RPC" && !isForControllers(gateway, name),
@@ -58,14 +64,23 @@ export function planServices(
   const expected = isSecure ? "SASL_SSL" : "PLAINTEXT";
   if (listeners.some(({ name }) => listenerSecurity(gateway, name).protocol !== expected)) {
     const name = required.find((plan) => isWanted(plan) || !isLocal(host))?.name;
-    if (name === undefined) return [];
+    if (name === undefined) {
+      const commands = plans.map((plan) => `moldau ${services[plan.name].command}`).join(", ");
+      return omitted(
+        plans,
+        `the cluster has custom security settings; run each with --command-config FILE: ${commands}`,
+      );
+    }
     throw new UsageError(
       "this cluster has custom security settings, so its HTTP services must be " +
         `configured separately: run moldau ${services[name].command} --command-config FILE`,
     );
   }
-  if (isLocal(host)) return plans;
-  if (required.length === 0) return [];
+  if (isLocal(host)) return { plans };
+  if (required.length === 0) {
+    const flags = plans.map(({ name }) => `--${name}-port`).join(", ");
+    return omitted(plans, `--http-host ${host} would expose them to other machines; to accept that, add ${flags}`);
+  }
   if (!listeners.some((listener) => isEveryAddress(listener.host) || listener.host === host)) {
     throw new UsageError(
       `--http-host ${host}: the cluster itself does not listen there; add -o listeners=${expected}://${formatAddress(host, KAFKA_PORT)}`,
@@ -76,7 +91,13 @@ export function planServices(
       `--http-host ${host}: other machines would gain the permissions that ACLs grant to this host; omit the option`,
     );
   }
-  return plans;
+  return { plans };
+}
+
+function omitted(plans: readonly ServicePlan[], cause: string): PlannedServices {
+  if (plans.length === 0) return { plans };
+  const titles = plans.map(({ name }) => services[name].title).join(", ");
+  return { plans: [], omission: `some HTTP services (${titles}) are not started, because ${cause}` };
 }
 
 /** For services without authentication: SQL and Connect give a caller more than access to records. */
