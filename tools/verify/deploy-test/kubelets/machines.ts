@@ -20,6 +20,12 @@ const addressOf = (machine: number) => `10.200.0.${machine}`;
 const nameOf = (machine: number) => `machine-${machine}`;
 const numberOf = (name: string) => Number(name.split("-")[1]);
 
+/**
+ * Without an address of its own, a bridge takes the lowest one of its ports. The loss of that machine would change it, and the
+ * others would reach neither DNS nor the API server until their ARP entries expire.
+ */
+const BRIDGE_MAC = "02:00:00:00:00:01";
+
 /** The settings below /proc/sys/net belong to the network namespace, and stay writable. */
 const READ_ONLY_KERNEL = `
   mount --bind /proc/sys/net /proc/sys/net
@@ -48,7 +54,7 @@ export class Machines {
     writeFileSync(resolver, `nameserver ${ROUTER}\n`);
     await script(`
       mount --bind ${resolver} /etc/resolv.conf
-      ip link add machines up type bridge
+      ip link add machines up address ${BRIDGE_MAC} type bridge
       ip address add ${GATEWAY}/24 dev machines
       echo 0 > /proc/sys/net/bridge/bridge-nf-call-iptables
       ${NUMBERS.map((each) => `ip route add ${podNetworkOf(each)} via ${addressOf(each)}`).join("\n")}`);
