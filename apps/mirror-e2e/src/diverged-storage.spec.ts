@@ -150,12 +150,15 @@ test("a failback saves the records that only the bucket has, and keeps the topic
 
 test("waits for an open transaction and for the bucket, and reports only damage as a problem", async () => {
   await mirrored("slow");
+  // After the takeover, the mirror compares the history with the source. That read must not cache the object that fails below.
+  await moveToBucket("slow");
   await target.failOver("slow");
   await send(target, "slow", "delayed");
   await moveToBucket("slow");
   await using producer = createTransactionalProducer({ ...target.cluster.client, transactionalId: "slow" });
   await producer.beginTransaction();
   await producer.send({ topic: "slow", value: "aborted" });
+  expect(objectsWith("slow history")).not.toContain(objectsWith("delayed")[0]);
   const object = join(bucket, objectsWith("delayed")[0]!);
   renameSync(object, `${object}.away`);
   // A link to itself makes reads fail as in an outage.
