@@ -91,6 +91,8 @@ export class Site {
       ...allow("mirror", "cluster", ["describe"]),
     ]);
     for (const { error } of results) assert.ifError(error);
+    // kafkajs fails if it joins while the coordinator loads. These group ids belong to the two partitions of the offsets topic.
+    for (const group of ["a", "b"]) await eventually(() => client.admin.committedOffsets(group));
     const properties = Object.entries(this.javaProperties("kafka", "mirror")).map((entry) => entry.join("="));
     writeFileSync(join(this.directory, "kafka.properties"), properties.join("\n"));
   }
