@@ -91,6 +91,14 @@ function listenOnLowPort(port = 6_400): Promise<Server> {
   });
 }
 
+it("says that custom security settings leave out the HTTP services, and still starts", async () => {
+  const up = new Up("-o", "listeners=SASL_PLAINTEXT://127.0.0.1:0", "sasl.enabled.mechanisms=SCRAM-SHA-256");
+  await up.ready();
+  await up.end();
+  expect(up.stderr).toMatch(/^note: some HTTP services .* custom security settings; run each with --command-config/m);
+  expect(up.stderr).not.toMatch(/^http: /m);
+}, 60_000);
+
 it("prints when it is ready, serves, stops with status 0 on SIGTERM, and keeps its data", async () => {
   const first = new Up();
   const { bootstrap, admin } = await first.ready();
