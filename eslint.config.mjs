@@ -69,7 +69,7 @@ export default tseslint.config(
     },
   },
   {
-    files: ["**/*.spec.ts", "**/src/**/testing/**/*.ts", "apps/*-e2e/**/*.ts"],
+    files: ["**/*.spec.ts", "**/src/**/testing/**/*.ts", "apps/e2e/**/*.ts"],
     plugins: { tests: { rules: { "no-sleep": noSleep } } },
     rules: {
       "@nx/enforce-module-boundaries": moduleBoundaries([

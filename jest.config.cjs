@@ -24,7 +24,7 @@ module.exports = {
     "<rootDir>/tools/build/workspace/jest-coverage-merger.cjs",
   ],
   // For `npm run coverage`. Code that runs only in child processes, such as the programs of `apps`, counts as not covered.
-  collectCoverageFrom: ["{libs,apps}/**/src/**/*.ts", "!**/{generated,testing,console-ui,*-e2e}/**", "!**/*.d.ts"],
+  collectCoverageFrom: ["{libs,apps}/**/src/**/*.ts", "!**/{generated,testing,console-ui,e2e}/**", "!**/*.d.ts"],
   coverageReporters: ["html", require.resolve("./tools/build/workspace/coverage-by-product.cjs")],
   // One more than a small machine has cores, because end-to-end specs often wait.
   maxWorkers: 3,

@@ -174,7 +174,7 @@ function workspaceFolders(): Map<string, string> {
     { browser?: boolean }
   >;
   const folders = Object.keys(packages).filter(
-    (path) => !path.startsWith("$") && !packages[path]!.browser && !path.endsWith("-e2e"),
+    (path) => !path.startsWith("$") && !packages[path]!.browser && !path.startsWith("apps/e2e/"),
   );
   return new Map(folders.map((folder) => [manifestOf(join(root, folder)).name, folder]));
 }

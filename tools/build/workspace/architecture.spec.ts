@@ -19,7 +19,12 @@ it("ARCHITECTURE.md names only existing paths", () => {
 });
 
 it("packages.json lists every folder with a package.json", () => {
-  const folders = ["libs", ...readdirSync(join(root, "libs")).map((name) => `libs/${name}`), "apps"].flatMap((parent) =>
+  const folders = [
+    "libs",
+    ...readdirSync(join(root, "libs")).map((name) => `libs/${name}`),
+    "apps",
+    "apps/e2e",
+  ].flatMap((parent) =>
     readdirSync(join(root, parent))
       .map((name) => `${parent}/${name}`)
       .filter((path) => existsSync(join(root, path, "package.json"))),

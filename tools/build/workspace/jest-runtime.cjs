@@ -7,7 +7,7 @@ const { withWorkerCoverage } = require("./jest-coverage.cjs");
 const JestRuntime = withWorkerCoverage(require("jest-runtime").default);
 
 /** Specs and their helpers may register hooks when they load, so each spec loads them again. */
-const testCode = /^tools|\.spec\.|[\\/]src[\\/](.+[\\/])?testing[\\/]|-e2e[\\/]/;
+const testCode = /^tools|\.spec\.|[\\/]src[\\/](.+[\\/])?testing[\\/]|^apps[\\/]e2e[\\/]/;
 
 const sharedModules = new Map();
 const sourceMaps = new Map();

@@ -3,14 +3,14 @@
 exports.longSpecs = [
   // They start programs or clusters many times.
   "/apps/standalone/",
-  "/apps/backup-e2e/src/(?!backup\\.spec)",
-  "/apps/cluster-e2e/src/(idle-cluster|replica-comparison|testkit-processes)\\.spec",
-  "/apps/connect-e2e/src/(?!worker\\.spec)",
-  "/apps/mirror-e2e/src/(access|diverged-storage|groups|notes|one-writer|replaced-topics|restored-source|schemas|secrets|services|stale-coordinator|standby)\\.spec",
-  "/apps/rest-e2e/src/(?!rest-proxy\\.spec)",
-  "/apps/security-e2e/src/(tenant-life|topic-policies)\\.spec",
-  "/apps/sql-e2e/src/(?!(queries|postgres)\\.spec)",
-  "/apps/streams-e2e/src/(?!runtime\\.spec)",
+  "/apps/e2e/backup/src/(?!backup\\.spec)",
+  "/apps/e2e/cluster/src/(idle-cluster|replica-comparison|testkit-processes)\\.spec",
+  "/apps/e2e/connect/src/(?!worker\\.spec)",
+  "/apps/e2e/mirror/src/(access|diverged-storage|groups|notes|one-writer|replaced-topics|restored-source|schemas|secrets|services|stale-coordinator|standby)\\.spec",
+  "/apps/e2e/rest/src/(?!rest-proxy\\.spec)",
+  "/apps/e2e/security/src/(tenant-life|topic-policies)\\.spec",
+  "/apps/e2e/sql/src/(?!(queries|postgres)\\.spec)",
+  "/apps/e2e/streams/src/(?!runtime\\.spec)",
   // They check the repository's own tools.
   "/tools/(build|generate|measure)/",
   "/tools/verify/(?!streams/|connect/transforms/)",

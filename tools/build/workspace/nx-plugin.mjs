@@ -11,7 +11,7 @@ const packageAt = new Map(packages);
 
 /** Every project has a README; tools have no package.json. */
 export const createNodesV2 = [
-  "{libs/*,libs/*/*,apps/*,tools/*/*}/README.md",
+  "{libs/*,libs/*/*,apps/*,apps/e2e/*,tools/*/*}/README.md",
   (readmes, _options, { workspaceRoot }) => {
     const paths = readmes.map(dirname).filter((path) => packageAt.has(path) || path.startsWith("tools/"));
     const references = referencesOf(workspaceRoot, paths);

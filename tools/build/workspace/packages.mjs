@@ -10,10 +10,13 @@ export const packages = Object.entries(
   JSON.parse(readFileSync(new URL("packages.json", import.meta.url), "utf8")),
 ).filter(([path]) => !path.startsWith("$"));
 
-/** `raft` for libs/cores/raft, `roles-broker` for libs/roles/broker, `admin-kit` for libs/admin/kit, `app-cli` for apps/cli. */
+/**
+ * `raft` for libs/cores/raft, `roles-broker` for libs/roles/broker, `admin-kit` for libs/admin/kit, `app-cli` for apps/cli,
+ * `app-sql-e2e` for apps/e2e/sql.
+ */
 export function nameOf(path) {
   const [top, ...rest] = path.split("/");
-  if (top === "apps") return `app-${rest.join("-")}`;
+  if (top === "apps") return `app-${rest.toReversed().join("-")}`;
   return rest[0] === "roles" || rest[0] === "connectors" || rest[1] === "kit" ? rest.join("-") : rest.at(-1);
 }
 
@@ -24,5 +27,6 @@ export function projectNameOf(path) {
   if (top === "tools" && rest[0] === "support") return rest.join("-");
   // apps/sql and apps/connect have the names of libraries.
   const isTaken = packages.some(([other]) => other.startsWith("libs/") && nameOf(other) === rest[0]);
-  return top === "libs" || isTaken ? nameOf(path) : top === "apps" ? rest[0] : `tools-${rest[1]}`;
+  if (top === "libs" || isTaken) return nameOf(path);
+  return top === "apps" ? rest.toReversed().join("-") : `tools-${rest[1]}`;
 }

@@ -6,7 +6,7 @@ const { specs } = require("./left-out.json");
 module.exports = {
   ...base,
   rootDir: "../../..",
-  roots: ["<rootDir>/apps/client-e2e", "<rootDir>/apps/cluster-e2e"],
+  roots: ["<rootDir>/apps/e2e/client", "<rootDir>/apps/e2e/cluster"],
   testMatch: ["**/client*.spec.ts", "**/transactional-producer.spec.ts"],
   testPathIgnorePatterns: Object.keys(specs).map((name) => `/${name}\\.spec\\.ts$`),
   moduleNameMapper: { "^@moldau/testkit$": "<rootDir>/tools/verify/client-tests/start-cluster.ts" },

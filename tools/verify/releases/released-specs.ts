@@ -67,7 +67,7 @@ export function runProductSpecs(folders: RegExp, run: Run): Comparison {
     const folder = relative(release.directory, path).replaceAll(sep, "/");
     if (!folders.test(folder)) continue;
     const [from, to] = [join(path, "src"), join(directory, folder, "src")];
-    if (folder.endsWith("-e2e")) {
+    if (name.endsWith("-e2e")) {
       if (!brief) cpSync(from, to, { recursive: true });
       continue;
     }

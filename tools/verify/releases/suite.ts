@@ -86,9 +86,9 @@ function checksOf(current: Tree, scratch: string): Record<Kind, Check> {
     values: (release) =>
       compareSerializedValues({ released: entryOf(release, "serdes")!, current: entryOf(current, "serdes")! }, scratch),
     specs: (release) => runClientSpecs({ release, current, scratch, brief }),
-    "connect-specs": specsOf(/^(apps\/connect-e2e|libs\/connectors\/.*)$/),
+    "connect-specs": specsOf(/^(apps\/(connect-e2e|e2e\/connect)|libs\/connectors\/.*)$/),
     // The spec of the library replaces internal interfaces with fakes, which no program depends on.
-    "query-specs": specsOf(/^apps\/query-e2e$/),
+    "query-specs": specsOf(/^apps\/(query-e2e|e2e\/query)$/),
     jdbc: (release, minor) => runReleasedJdbcChecks(release, scratch, formerEnvironment(minor)),
   };
 }
