@@ -3,15 +3,16 @@ import { join } from "node:path";
 import { defaultTimeoutMs } from "@moldau/e2e-support";
 import { withinOrThrow } from "@moldau/timers";
 import { has, monotonicMs, sh } from "../chaos/cluster/machine";
+import { releases } from "../releases/releases";
 
 export const root = join(__dirname, "../../..");
 
-/** The release from which the parts `teams` and `kubelets` upgrade. */
-export const PREVIOUS = "a71ac45a";
+/** The release from which the part `kubelets` upgrades. */
+export const PREVIOUS = releases.at(-1)!;
 
-/** Extracts the chart of that release below `directory`. */
-export async function previousChart(directory: string): Promise<string> {
-  await sh("sh", "-c", `git -C "$0" archive ${PREVIOUS} deploy/helm | tar -x -C "$1"`, root, directory);
+/** Extracts the chart of a release below `directory`. */
+export async function chartOf({ commit, directory }: { commit: string; directory: string }): Promise<string> {
+  await sh("sh", "-c", `git -C "$0" archive ${commit} deploy/helm | tar -x -C "$1"`, root, directory);
   return join(directory, "deploy/helm/moldau");
 }
 

@@ -6,7 +6,7 @@ import { dirname, join, resolve } from "node:path";
 export const root = resolve(__dirname, "../../..");
 
 /** Oldest first, from 0.1 on. */
-export const releases: readonly string[] = ["211cb3f", "43dd64d", "2e6674d7", "293a588c", "a71ac45a"];
+export const releases: readonly string[] = ["211cb3f", "43dd64d", "2e6674d7", "293a588c", "a71ac45a", "be2f55d8"];
 
 /** The sources of a release, or of this checkout. */
 export interface Tree {

@@ -5,7 +5,7 @@ import { eventually } from "../../../support/cluster";
 import { findLibrdkafka, sh } from "../../chaos/cluster/machine";
 import { expectPrompt } from "../../gateways/steady-producers";
 import { RELEASE } from "../chart/render";
-import { check, PREVIOUS, previousChart } from "../check";
+import { chartOf, check, PREVIOUS } from "../check";
 import { clientOptions } from "../kubernetes/clients";
 import { ControlPlane } from "../kubernetes/control-plane";
 import { HelmRelease } from "../kubernetes/helm-release";
@@ -74,7 +74,13 @@ async function healthy(release: HelmRelease): Promise<void> {
 async function install(release: HelmRelease): Promise<void> {
   await release.plane.apply(namespaceOf("shop"));
   const values = ["--values", join(__dirname, "values.yaml"), "--set", "image.tag=previous"];
-  await sh("helm", "install", RELEASE, await previousChart(release.task.directory), ...values);
+  await sh(
+    "helm",
+    "install",
+    RELEASE,
+    await chartOf({ commit: PREVIOUS, directory: release.task.directory }),
+    ...values,
+  );
   await healthy(release);
   const status = await fileIn("broker-0", "/proc/1/status");
   for (const line of [/^Uid:\s+65532/m, /^NoNewPrivs:\s+1/m, /^Seccomp:\s+2/m, /^CapEff:\s+0+$/m])

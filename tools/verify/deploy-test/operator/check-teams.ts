@@ -7,7 +7,7 @@ import { eventually } from "../../../support/cluster";
 import { sh } from "../../chaos/cluster/machine";
 import { hasCommit } from "../../releases/releases";
 import { chart, RELEASE } from "../chart/render";
-import { check, PREVIOUS, previousChart } from "../check";
+import { chartOf, check } from "../check";
 import { ControlPlane, pathOf } from "../kubernetes/control-plane";
 import type { Of } from "../kubernetes/objects";
 import { Release } from "../kubernetes/release";
@@ -18,6 +18,9 @@ import { abandonedUpgrade, volumeThatCannotGrow } from "./failed-upgrades";
 import { operatorMetrics } from "./observe";
 import { idle, listedPermissions } from "./resources";
 import { replaceDefinitions, replaceEarlierDefinition, strimziKeepsItsDefinitions } from "./strimzi";
+
+/** Its chart has no aggregated roles and other definitions, which an upgrade must take into account. */
+const RELEASE_0_5 = "a71ac45a";
 
 const orders = (spec: object) => resource("KafkaTopic", "shop/shop-orders", spec);
 const leftBehind = resource("KafkaTopic", "old/old-orders");
@@ -52,8 +55,10 @@ export async function checkTeams(task: Task, network: Network): Promise<void> {
 
 /** With this checkout's image, as after an upgrade of the image alone. */
 async function install(release: Release): Promise<void> {
-  const previous = hasCommit(PREVIOUS) ? await previousChart(release.task.directory) : undefined;
-  if (!previous) console.log(`SKIPPED the earlier chart: this clone lacks commit ${PREVIOUS}`);
+  const previous = hasCommit(RELEASE_0_5)
+    ? await chartOf({ commit: RELEASE_0_5, directory: release.task.directory })
+    : undefined;
+  if (!previous) console.log(`SKIPPED the earlier chart: this clone lacks commit ${RELEASE_0_5}`);
   for (const name of ["shop", "old", "other"]) await release.plane.apply(namespaceOf(name));
   const values = ["--values", join(__dirname, "teams-values.yaml"), "--set", "operator.namespaces.old.prefixes={old-}"];
   await sh("helm", "install", RELEASE, previous ?? chart, ...values);
@@ -67,7 +72,7 @@ async function upgrade(release: Release): Promise<void> {
   const start = release.kubelet.events.length;
   await replaceEarlierDefinition(release);
   await release.upgrade();
-  if (hasCommit(PREVIOUS))
+  if (hasCommit(RELEASE_0_5))
     assert.doesNotMatch(
       await release.plane.call("/apis/rbac.authorization.k8s.io/v1/clusterroles"),
       new RegExp(`${RELEASE}[\\w.-]*\\.edit"`),
