@@ -1,6 +1,7 @@
 // The released commits, and their sources as trees that build with this checkout's third-party packages.
 import { execFileSync, spawnSync } from "node:child_process";
-import { existsSync, mkdirSync, readFileSync, symlinkSync } from "node:fs";
+import { createHash } from "node:crypto";
+import { existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 
 export const root = resolve(__dirname, "../../..");
@@ -28,7 +29,12 @@ export function releaseTree(commit: string, parent: string): Tree {
   const { directory, packages } = extractRelease(commit, parent);
   const script = git("ls-tree", "-r", "--name-only", commit, "tools").match(/^.*\/bootstrap\.mjs$/m)![0];
   const build = `import("./${script}").then((bootstrap) => bootstrap.ensureBuilt())`;
-  execFileSync(process.execPath, ["--eval", build], { cwd: directory, stdio: "inherit" });
+  // Releases up to 0.5 export the build, and later ones have a command for it.
+  const isExported = readFileSync(join(directory, script), "utf8").includes("export function ensureBuilt");
+  execFileSync(process.execPath, isExported ? ["--eval", build] : [script, "bundle"], {
+    cwd: directory,
+    stdio: "inherit",
+  });
   return { directory, packages };
 }
 
@@ -43,6 +49,9 @@ export function extractRelease(commit: string, parent: string): Tree {
   for (const [name, path] of packages) symlinkSync(path, join(directory, "node_modules", name), "junction");
   // One file of this package is imported by its path.
   symlinkSync(join(root, "node_modules/@bokuweb"), join(directory, "node_modules/@bokuweb"), "junction");
+  // Without this stamp, the release's scripts would install its packages.
+  const lockHash = createHash("sha256").update(readFileSync(join(directory, "package-lock.json")));
+  writeFileSync(join(directory, "node_modules/.moldau-installed"), lockHash.digest("hex"));
   const shared = join(parent, "node_modules");
   if (!existsSync(shared)) symlinkSync(join(root, "node_modules"), shared, "junction");
   return { directory, packages };
