@@ -60,7 +60,7 @@ async function run(part: Task["part"]): Promise<void> {
   if (refusal !== undefined) return console.log(`SKIPPED ${part}: ${refusal}`);
   if (part === "kubelets" && !hasCommit(PREVIOUS))
     return console.log(`SKIPPED ${part}: this clone lacks commit ${PREVIOUS}`);
-  const cgroups = part === "kubelets" ? createCgroups() : undefined;
+  const cgroups = part === "kubelets" ? createCgroups(part) : undefined;
   if (typeof cgroups === "string") return console.log(`SKIPPED ${part}: ${cgroups}`);
   const task = {
     part,

@@ -1,28 +1,31 @@
-// The control groups of the machines. They are below those of this process, so its limits still hold.
+// The control groups of a test's container runtime. They are below those of this process, so its limits still hold.
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
 /** The hierarchies of cgroup v1 that a kubelet and runc use. */
-export const HIERARCHIES = [
-  "cpu",
-  "cpuacct",
-  "cpuset",
-  "memory",
-  "devices",
-  "freezer",
-  "blkio",
-  "pids",
-  "name=systemd",
-];
-export const mountPointOf = (hierarchy: string): string => join("/sys/fs/cgroup", hierarchy.replace("name=", ""));
+const HIERARCHIES = ["cpu", "cpuacct", "cpuset", "memory", "devices", "freezer", "blkio", "pids", "name=systemd"];
+const mountPointOf = (hierarchy: string): string => join("/sys/fs/cgroup", hierarchy.replace("name=", ""));
+
+/** A script that mounts the hierarchies in a new cgroup namespace. */
+export const MOUNT_CGROUPS = [
+  "mount -t tmpfs tmpfs /sys/fs/cgroup",
+  ...HIERARCHIES.map((each) => `mkdir ${mountPointOf(each)}; mount -t cgroup -o ${each} cgroup ${mountPointOf(each)}`),
+].join("\n");
+
+/** A script that protects the kernel's settings. Those below /proc/sys/net belong to the network namespace, and stay writable. */
+export const READ_ONLY_KERNEL = `
+  mount --bind /proc/sys/net /proc/sys/net
+  mount --rbind /proc/sys /proc/sys
+  mount -o remount,bind,ro /proc/sys
+  mount -t sysfs -o ro sysfs /sys`;
 
 /** Returns a folder in each hierarchy, which is removed at the exit, or the reason why there can be none. */
-export function createCgroups(): string[] | string {
+export function createCgroups(name: string): string[] | string {
   const lines = readFileSync("/proc/self/cgroup", "utf8").split("\n");
   const own = new Map(lines.map((line) => line.split(":").slice(1) as [string, string]));
   const absent = HIERARCHIES.filter((each) => !own.has(each));
   if (absent.length > 0) return `needs separate hierarchies of cgroup v1 for ${absent.join(", ")}`;
-  const folders = HIERARCHIES.map((each) => join(mountPointOf(each), own.get(each)!, `moldau-kubelets-${process.pid}`));
+  const folders = HIERARCHIES.map((each) => join(mountPointOf(each), own.get(each)!, `moldau-${name}-${process.pid}`));
   process.once("exit", () => folders.forEach(removeCgroup));
   try {
     folders.forEach(createCgroup);

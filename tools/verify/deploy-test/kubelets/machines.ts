@@ -10,7 +10,7 @@ import { sh } from "../../chaos/cluster/machine";
 import { type ControlPlane, kubeconfigIn, startDaemon } from "../kubernetes/control-plane";
 import { ROUTER } from "../sandbox/network";
 import type { Task } from "../sandbox/sandbox";
-import { createCgroup, HIERARCHIES, mountPointOf } from "./cgroups";
+import { createCgroup, MOUNT_CGROUPS, READ_ONLY_KERNEL } from "./cgroups";
 import { filesOf, KERNEL_SETTINGS, podNetworkOf, proxyArguments, SOCKET } from "./settings";
 
 const NUMBERS = [1, 2, 3];
@@ -25,13 +25,6 @@ const numberOf = (name: string) => Number(name.split("-")[1]);
  * others would reach neither DNS nor the API server until their ARP entries expire.
  */
 const BRIDGE_MAC = "02:00:00:00:00:01";
-
-/** The settings below /proc/sys/net belong to the network namespace, and stay writable. */
-const READ_ONLY_KERNEL = `
-  mount --bind /proc/sys/net /proc/sys/net
-  mount --rbind /proc/sys /proc/sys
-  mount -o remount,bind,ro /proc/sys
-  mount -t sysfs -o ro sysfs /sys`;
 
 export class Machines {
   private readonly running = new Map<number, ChildProcess>();
@@ -122,9 +115,6 @@ export class Machines {
   private bootScript(machine: number): string {
     const folder = this.folderOf(machine);
     const kubeconfig = kubeconfigIn(this.task.directory);
-    const cgroupMounts = HIERARCHIES.map(
-      (each) => `mkdir ${mountPointOf(each)}; mount -t cgroup -o ${each} cgroup ${mountPointOf(each)}`,
-    );
     const settings = Object.entries(KERNEL_SETTINGS).map(
       ([key, value], index) =>
         `echo ${value} > /run/setting${index}; mount --bind /run/setting${index} /proc/sys/${key}`,
@@ -134,8 +124,8 @@ export class Machines {
       hostname ${nameOf(machine)}
       ${READ_ONLY_KERNEL}
       mount -t tmpfs tmpfs /run
-      mount -t tmpfs tmpfs /sys/fs/cgroup
-      ${[...cgroupMounts, ...settings].join("\n")}
+      ${MOUNT_CGROUPS}
+      ${settings.join("\n")}
       mount --bind /dev/null /dev/kmsg
       mount --bind ${folder}/lib /var/lib
       mount --bind ${folder}/log /var/log

@@ -1,0 +1,35 @@
+// Tests the images under a real Docker engine.
+import { mkdirSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { argumentsOf, describeUnless, temporaryFolder } from "../../support/suites";
+import { defaultImage } from "./default-image";
+import { Images } from "./engine/images";
+import { prepareEngine } from "./engine/start-engine";
+import type { Docker, Part } from "./part";
+
+const parts: Record<string, Part> = {
+  default: defaultImage,
+};
+
+const usage = `Usage: npm run verify -- docker [PART...] [--brief] [--only=PATTERN] [--keep DIR]
+Parts: ${Object.keys(parts).join(", ")}
+
+  --keep DIR  work in this folder, whose path must be short; a later run reuses the base images and layers in it
+
+Example: npm run verify -- docker default --keep /tmp/docker`;
+const { positionals, values } = argumentsOf(usage, { keep: { type: "string" } }, Object.keys(parts));
+
+const directory = values.keep === undefined ? temporaryFolder("docker") : resolve(values.keep);
+mkdirSync(directory, { recursive: true });
+const provideEngine = prepareEngine(join(directory, "engine"));
+
+describeUnless(typeof provideEngine === "string" && provideEngine)("docker", () => {
+  let docker: Docker;
+  beforeAll(async () => {
+    if (typeof provideEngine === "string") return;
+    const engine = await provideEngine();
+    docker = { engine, images: new Images(engine, directory), directory };
+  });
+  for (const [name, declare] of Object.entries(parts))
+    if (positionals.length === 0 || positionals.includes(name)) describe(name, () => declare(() => docker));
+});
