@@ -3,7 +3,15 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { until } from "@moldau/e2e-support";
 import { loadConfig } from "@moldau/config";
-import { chooseFreePorts, type ClusterShape, planTopology, type Role, startHost } from "@moldau/host";
+import {
+  chooseFreePorts,
+  type ClusterShape,
+  planTopology,
+  type HostContext,
+  type Role,
+  type RoleContext,
+  startHost,
+} from "@moldau/host";
 import { brokerRole } from "@moldau/roles-broker";
 import { controllerRole } from "@moldau/roles-controller";
 import { coordinatorRole } from "@moldau/roles-coordinator";
@@ -17,8 +25,9 @@ it("a node with several roles serves clients until its leaders and shards have m
   const steps: string[] = [];
   const watched = (role: Role): Role => ({
     name: role.name,
-    async start(context) {
-      const running = await role.start(context);
+    // The host gives every role the same stubs.
+    async start(context: RoleContext) {
+      const running = await role.start(context as HostContext);
       const noting = (step: "drain" | "stop") => () => {
         steps.push(`${step} ${role.name}`);
         return running[step]();

@@ -2,7 +2,7 @@
 // might not reach the advertised address.
 import { setTimeout as delay } from "node:timers/promises";
 import { KafkaError, kafkaErrorName } from "@moldau/base";
-import type { Role, RoleContext } from "@moldau/host";
+import type { Role, RoleContext, RunningRole } from "@moldau/host";
 import { ApiKey, Reader, readCreateTopicsResponse, Writer, writeCreateTopicsRequest } from "@moldau/protocol";
 import { NODE_PRINCIPAL } from "@moldau/security";
 import { type InitialTopic, initialTopics, VARIABLE } from "./variable";
@@ -22,7 +22,7 @@ export function withInitialTopics(role: Role): Role {
   if (role.name !== "gateway" || !process.env[VARIABLE]) return role;
   return {
     ...role,
-    async start(context) {
+    async start(context: RoleContext<"gateway">): Promise<RunningRole> {
       const running = await role.start(context);
       const { log } = context.telemetry;
       let pending = initialTopics(process.env, (text) => log.warn(text));
@@ -63,7 +63,7 @@ export function withInitialTopics(role: Role): Role {
 
 async function create(
   { name, partitions, replicationFactor, configs }: InitialTopic,
-  { peers, nodeId, observer }: RoleContext,
+  { peers, nodeId, observer }: RoleContext<"gateway">,
 ) {
   const writer = new Writer();
   const entries = Object.entries(configs).map(([key, value]) => ({ name: key, value }));

@@ -42,7 +42,7 @@ export { type ReadPartition, readPartitions } from "./read-partitions";
 export { type Assignment, assignmentOf } from "./consumer/assignment";
 export type { DescribedShareGroup } from "./share/share-calls";
 export type { ShareGroup } from "./share/share-group";
-export { shortenText, StatusCode } from "./streams/status";
+export { shortenText } from "./streams/status";
 export { streamsGroupStates } from "./streams/streams-group";
 export type { StreamsSettings } from "./streams/streams-settings";
 export { type InternalTopic, topicsOfTopology } from "./streams/topology";

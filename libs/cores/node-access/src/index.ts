@@ -1,5 +1,6 @@
 export { CallGuard, CallRefused, REFUSED } from "./call-guard";
 export { clusterRefusal } from "./may-call";
+export type { PermittedMethod } from "./method-callers";
 export {
   alternativeNames,
   identityOf,

@@ -37,7 +37,7 @@ const registered = ["broker", "coordinator", "gateway"] as const;
 /** AddRaftVoter and RemoveRaftVoter: what controllers ask of each other when one joins by itself (KIP-853). */
 const voterApis: ReadonlySet<number> = new Set([80, 81]);
 
-const controller: Rules<typeof ControllerDefinition> = {
+const controller = {
   registerNode: { callers: registered, claims: ({ nodeId, roles }) => ({ nodeId, roles }) },
   heartbeat: { callers: registered, claims: ({ nodeId }) => ({ nodeId }) },
   alterPartition: { callers: ["broker"], claims: ({ brokerId }) => ({ nodeId: brokerId }) },
@@ -57,19 +57,19 @@ const controller: Rules<typeof ControllerDefinition> = {
   },
   // Metadata contain the accounts' keys.
   watchMetadata: { callers: all, claims: ({ nodeId }) => ({ nodeId }) },
-};
+} as const satisfies Rules<typeof ControllerDefinition>;
 
-const quorum: Rules<typeof QuorumDefinition> = {
+const quorum = {
   step: { callers: ["controller"], claims: ({ from }) => ({ nodeId: from }) },
   inspectVoter: { callers: ["controller"] },
   reinstateVoter: { callers: ["controller"] },
-};
+} as const satisfies Rules<typeof QuorumDefinition>;
 
 /** `ReadRequest.replicaId` of those who are no follower. */
 const CONSUMER = -1;
 const UP_TO_THE_END = -2;
 
-const broker: Rules<typeof BrokerDefinition> = {
+const broker = {
   append: {
     callers: ["gateway", "coordinator"],
     claims: ({ internal }) => (internal ? { roles: ["coordinator"] } : {}),
@@ -105,12 +105,12 @@ const broker: Rules<typeof BrokerDefinition> = {
   appendMirrored: { callers: ["gateway"] },
   describeMirrored: { callers: ["gateway"] },
   awaitMirrored: { callers: ["gateway"] },
-};
+} as const satisfies Rules<typeof BrokerDefinition>;
 
 /** The APIs of share state, which the leaders of share-partitions and the coordinators of share groups call. */
 const shareStateApis: ReadonlySet<number> = new Set([83, 84, 85, 86, 87]);
 
-const coordinator: Rules<typeof CoordinatorDefinition> = {
+const coordinator = {
   handle: {
     callers: ["gateway", "broker", "coordinator"],
     claims: ({ apiKey }) => (shareStateApis.has(apiKey) ? {} : { roles: ["gateway"] }),
@@ -127,15 +127,15 @@ const coordinator: Rules<typeof CoordinatorDefinition> = {
   prepareShards: { callers: ["coordinator"], claims: ({ leavingNodeId }) => ({ nodeId: leavingNodeId }) },
   findGroups: { callers: ["gateway"] },
   findTransactions: { callers: ["broker"] },
-};
+} as const satisfies Rules<typeof CoordinatorDefinition>;
 
-const node: Rules<typeof NodeDefinition> = {
+const node = {
   // The controller reads the features of each node's release before it finalizes them.
   describe: { callers: ["controller", "gateway"] },
   alterLoggers: { callers: ["gateway"] },
   traces: { callers: all },
   report: { callers: all },
-};
+} as const satisfies Rules<typeof NodeDefinition>;
 
 /**
  * Which roles may call which method, by service and method. A process with several roles may do what any of them may. This is the
@@ -148,6 +148,17 @@ export const methodCallers = {
   "moldau.v1.Coordinator": coordinator,
   "moldau.v1.Node": node,
 } as const;
+
+type Table = typeof methodCallers;
+
+/** The methods of a service that a role may call. For a union of roles, these are the methods that each of them may call. */
+export type PermittedMethod<Service extends keyof Table, Caller extends RoleName> = {
+  [Method in keyof Table[Service]]: Table[Service][Method] extends { callers: readonly (infer Permitted)[] }
+    ? [Caller] extends [Permitted]
+      ? Method
+      : never
+    : never;
+}[keyof Table[Service]];
 
 /** The rule of a method; undefined if the table has none, and then nobody may call it. */
 export function ruleOf(service: string, method: string): Rule | undefined {

@@ -30,7 +30,7 @@ import { findHostName } from "./registration/host-name";
 import { lostNodes } from "./registration/lost-nodes";
 import { nodeService } from "./node-service";
 import { controllersOf, isEveryAddress, parseListeners } from "./parse-listeners";
-import type { ReadinessQuery, Environment, Role, RoleContext, RunningRole } from "./role";
+import type { ReadinessQuery, Environment, HostContext, Role, RunningRole } from "./role";
 import { type ClusterSecurity, openClusterSecurity } from "./protection/cluster-security";
 import { SharedPort } from "./shared-port";
 import { StoredSettingsReport } from "./stored-settings-report";
@@ -319,7 +319,7 @@ class Host implements RunningHost {
     await Promise.race([Promise.all(starting), this.failure]);
   }
 
-  private contextOf(node: ConfiguredNode, role: Role["name"], observer: MetadataObserver): RoleContext {
+  private contextOf(node: ConfiguredNode, role: Role["name"], observer: MetadataObserver): HostContext {
     const { spec, incarnationId, config, loggers, peers, services, sharedPort, access, audit } = node;
     return {
       nodeId: spec.nodeId,

@@ -39,7 +39,9 @@ export class ProducerIds {
 }
 
 /** Producer ids for a role, allocated by the active controller. */
-export function startProducerIds(context: Pick<RoleContext, "peers" | "nodeId" | "observer">): ProducerIds {
+export function startProducerIds(
+  context: Pick<RoleContext<"coordinator" | "gateway">, "peers" | "nodeId" | "observer">,
+): ProducerIds {
   const { peers, nodeId, observer } = context;
   const allocate = async () => {
     const reply = await peers

@@ -3,7 +3,7 @@ import type { Clock, NodeId, Random, Uuid } from "@moldau/base";
 import type { Disk } from "@moldau/disk";
 import type { MetadataImage } from "@moldau/metadata";
 import type { MetadataObserver } from "@moldau/metadata-observer";
-import type { Peers, ServiceRegistry } from "@moldau/rpc";
+import type { ClusterRole, Peers, PeersOf, ServiceRegistry } from "@moldau/rpc";
 import type { Access } from "@moldau/security";
 import type { FactExchange } from "./console/fact-exchange";
 import type { NodeMarkers } from "./registration/node-markers";
@@ -17,8 +17,8 @@ export interface Environment {
   disk: Disk;
 }
 
-/** What a process gives each role that it hosts. */
-export interface RoleContext extends Environment {
+/** What a process gives each role that it hosts. Without `Name`, `peers` has only the methods that every role may call. */
+export interface RoleContext<Name extends ClusterRole = ClusterRole> extends Environment {
   nodeId: NodeId;
   /** Identifies this start of the node, so that metadata from before it can be recognized. */
   incarnationId: Uuid;
@@ -26,7 +26,7 @@ export interface RoleContext extends Environment {
   config: DynamicConfig;
   telemetry: Telemetry;
   /** Stubs of the other roles: the implementation itself if they share the process, otherwise gRPC. */
-  peers: Peers;
+  peers: PeersOf<Name>;
   /** Where the role offers its services, for this process and for others. */
   services: ServiceRegistry;
   /** The cluster's metadata as this process knows it. The controller role feeds it and does not use it. */
@@ -53,10 +53,16 @@ export interface RoleContext extends Environment {
 }
 
 /** A role that an app can start. */
-export interface Role {
-  readonly name: "controller" | "broker" | "coordinator" | "gateway";
-  start(context: RoleContext): Promise<RunningRole>;
-}
+export type Role<Name extends ClusterRole = ClusterRole> = {
+  [Each in Name]: {
+    readonly name: Each;
+    /** This is a property, because the compiler would let a method demand the context of another role. */
+    readonly start: (context: RoleContext<Each>) => Promise<RunningRole>;
+  };
+}[Name];
+
+/** A context with which any role can be started. Only the code that starts roles holds one. */
+export type HostContext = RoleContext & { peers: Peers };
 
 export interface ReadinessQuery {
   /** `/readyz?in-sync`: a broker is also unready while it has fallen behind. */

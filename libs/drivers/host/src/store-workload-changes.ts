@@ -11,7 +11,7 @@ const WAIT_MS = 2_000;
  * REQUEST_TIMED_OUT if the outcome is unknown, and UNSUPPORTED_VERSION if the controller runs an earlier release.
  */
 export async function storeWorkloadChanges(
-  { peers, observer, nodeId }: Pick<RoleContext, "peers" | "observer" | "nodeId">,
+  { peers, observer, nodeId }: Pick<RoleContext<"broker" | "gateway">, "peers" | "observer" | "nodeId">,
   principal: string,
   changes: readonly WorkloadChange[],
 ): Promise<{ errorCode: number; errorMessage: string }> {

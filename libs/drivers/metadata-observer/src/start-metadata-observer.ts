@@ -1,14 +1,14 @@
 import { backoffMs, type Clock, type NodeId, stepsOfATurn, timerMs } from "@moldau/base";
 import type { MetadataUpdate } from "@moldau/contracts";
 import { diffImages, emptyImage, type MetadataDelta, type MetadataImage } from "@moldau/metadata";
-import type { ControllerAddress, Peers } from "@moldau/rpc";
+import type { ClusterRole, ControllerAddress, PeersOf } from "@moldau/rpc";
 import type { Logger } from "@moldau/telemetry";
 import { entryChecksum } from "./entry-checksum";
 import type { MetadataListener, RunningMetadataObserver } from "./observer";
 import { UpdateReader } from "./update-reader";
 
 export interface MetadataObserverOptions {
-  peers: Pick<Peers, "controller">;
+  peers: Pick<PeersOf<ClusterRole>, "controller">;
   nodeId: NodeId;
   log: Pick<Logger, "info" | "warn" | "error" | "debug">;
   clock: Clock;

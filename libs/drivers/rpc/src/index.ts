@@ -2,6 +2,7 @@ export type { OwnedPeers, PeersOptions } from "./peers";
 export { createPeers } from "./peers";
 export type { LocalServices, OfferedService } from "./registry";
 export { createServiceRegistry } from "./registry";
+export type { ClusterRole, PeersOf, ServiceFor } from "./role-peers";
 export type { RpcLoad, RpcServer, RpcServerOptions } from "./server";
 export { startRpcServer } from "./server";
 export { judge, type PeerVerdict } from "./access/peer-certificate";
@@ -32,6 +33,7 @@ export type { WireOptions } from "./wire-options";
 export type { StreamAcceptor, StreamReceiver, StreamSender } from "./streams/stream";
 export { CoalescedWrite } from "@moldau/net";
 // For other transports, such as a simulated network.
+export { CallGuard } from "@moldau/node-access";
 export { followController } from "./controller-route";
 export { implementationOf, methodsOf, serviceOf, type Method, type ServiceDefinition } from "./method";
 export { PeerStates } from "./peer-states";

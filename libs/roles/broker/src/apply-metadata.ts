@@ -35,7 +35,7 @@ import type { Tiering } from "./tiering/tiering";
 const { TOPIC, BROKER } = ConfigResourceType;
 
 export interface MetadataApplierOptions {
-  context: RoleContext;
+  context: RoleContext<"broker">;
   store: LogStore;
   repairs: LogRepairs;
   partitions: Partitions;

@@ -78,14 +78,14 @@ import { TransactionVerification } from "./requests/transaction-verification";
 import { createWriteMarkers } from "./requests/write-markers";
 
 /** The storage role: keeps the logs of its partitions, leads or follows them, answers the Broker service. */
-export const brokerRole: Role = createBrokerRole();
+export const brokerRole: Role<"broker"> = createBrokerRole();
 
 /** A broker with another remote storage than the configured one, for tests. */
-export function createBrokerRole(tiering: TieringOptions = {}): Role {
+export function createBrokerRole(tiering: TieringOptions = {}): Role<"broker"> {
   return { name: "broker", start: (context) => startBroker(context, tiering) };
 }
 
-async function startBroker(context: RoleContext, tieringOptions: TieringOptions): Promise<RunningRole> {
+async function startBroker(context: RoleContext<"broker">, tieringOptions: TieringOptions): Promise<RunningRole> {
   const { config, clock, disk, incarnationId, observer, services, telemetry } = context;
   const directories = logDirectories(context);
   let facts = await inspectDirectories(disk, directories);
@@ -214,7 +214,7 @@ interface BrokerParts extends BrokerBase {
 }
 
 /** A log directory failed: its replicas go offline, and the controller hears of it. */
-function onDirectoryOffline(context: RoleContext, directory: string, parts: BrokerParts | undefined): void {
+function onDirectoryOffline(context: RoleContext<"broker">, directory: string, parts: BrokerParts | undefined): void {
   void forgetIncarnation(context.disk, directory);
   if (!parts) return;
   const { partitions, moves, fetchers, assignments, registration, store } = parts;
@@ -236,7 +236,7 @@ function onDirectoryOffline(context: RoleContext, directory: string, parts: Brok
 
 /** Writes into each log directory which incarnation runs on it, so that a restart after a kill can prove that nothing is lost. */
 async function recordRunningIncarnation(
-  { disk, telemetry, config }: RoleContext,
+  { disk, telemetry, config }: RoleContext<"broker">,
   store: LogStore,
   incarnations: SurvivingIncarnations,
 ): Promise<void> {
@@ -250,7 +250,7 @@ async function recordRunningIncarnation(
 }
 
 function register(
-  context: RoleContext,
+  context: RoleContext<"broker">,
   { store, partitions, applied }: Pick<BrokerBase, "store" | "partitions" | "applied">,
   clusterId: string,
   facts: DirectoryFacts,
@@ -279,7 +279,7 @@ function register(
   });
 }
 
-function isrGate(context: RoleContext, { partitions, store }: BrokerBase): IsrGate {
+function isrGate(context: RoleContext<"broker">, { partitions, store }: BrokerBase): IsrGate {
   const { nodeId, clock, config, observer, telemetry } = context;
   return new IsrGate({
     nodeId,
@@ -294,7 +294,7 @@ function isrGate(context: RoleContext, { partitions, store }: BrokerBase): IsrGa
   });
 }
 
-function createParts(context: RoleContext, base: BrokerBase): BrokerParts {
+function createParts(context: RoleContext<"broker">, base: BrokerBase): BrokerParts {
   const { store, registration, partitions, metrics, tiering, absent, setAside } = base;
   const isrChanges = new IsrChanges(context, registration);
   const assignments = new DirectoryAssignments(context, registration, store);
@@ -347,7 +347,7 @@ function createParts(context: RoleContext, base: BrokerBase): BrokerParts {
   };
 }
 
-function createCore(context: RoleContext, parts: BrokerParts): BrokerCore {
+function createCore(context: RoleContext<"broker">, parts: BrokerParts): BrokerCore {
   const { nodeId, clock, disk, observer, telemetry, config } = context;
   const { partitions, store, timers, metrics, registration, throttles } = parts;
   return {
@@ -380,7 +380,10 @@ function createCore(context: RoleContext, parts: BrokerParts): BrokerCore {
 }
 
 /** Returns how to remove them. */
-function registerGauges({ clock, config, disk, observer, telemetry }: RoleContext, parts: BrokerParts): () => void {
+function registerGauges(
+  { clock, config, disk, observer, telemetry }: RoleContext<"broker">,
+  parts: BrokerParts,
+): () => void {
   const { cleaner, partitions, fetchers, store } = parts;
   const nowMs = () => clock.nowMs();
   const stopCleanerGauges = cleanerGauges(telemetry.metrics, { cleaner, nowMs });
@@ -474,7 +477,7 @@ function brokerService(
 }
 
 /** The id of the cluster that a new, empty node joins, from the metadata. */
-function joinedClusterId({ observer }: RoleContext): string | Promise<string> {
+function joinedClusterId({ observer }: RoleContext<"broker">): string | Promise<string> {
   if (observer.image.clusterId !== "") return observer.image.clusterId;
   return new Promise((resolve) => {
     const unsubscribe = observer.subscribe((_delta, image) => {

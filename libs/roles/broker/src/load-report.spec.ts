@@ -25,7 +25,7 @@ it("reports everything once, and then looks only at the partitions with traffic 
     get: () => undefined,
   };
   const store = { directories: () => [], futureLogs: () => [] };
-  const reporter = new LoadReporter(context as unknown as RoleContext, partitions, store as never);
+  const reporter = new LoadReporter(context as unknown as RoleContext<"broker">, partitions, store as never);
   const first = await reporter.report({ previousId: "" });
   expect(first.partitions.length).toBe(COUNT);
 

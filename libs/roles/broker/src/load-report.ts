@@ -18,7 +18,7 @@ interface Traffic {
 
 /** Reports this broker's load to the balancer. After the first report, the work grows only with the partitions that have traffic. */
 export class LoadReporter {
-  readonly #context: RoleContext;
+  readonly #context: RoleContext<"broker">;
   readonly #partitions: Pick<Partitions, "all" | "get">;
   readonly #store: Pick<LogStore, "directories" | "futureLogs">;
   /** Since the last report; undefined while no controller asks. */
@@ -31,7 +31,7 @@ export class LoadReporter {
   #reportedMs = 0;
 
   constructor(
-    context: RoleContext,
+    context: RoleContext<"broker">,
     partitions: Pick<Partitions, "all" | "get">,
     store: Pick<LogStore, "directories" | "futureLogs">,
   ) {

@@ -53,14 +53,14 @@ import { watchMetadata } from "./metadata/watch-metadata";
  * The controller role keeps the metadata of the cluster in a replicated log. The active controller makes all decisions. Every controller
  * has the committed metadata, and streams it to the other nodes.
  */
-export const controllerRole: Role = createControllerRole();
+export const controllerRole: Role<"controller"> = createControllerRole();
 
 /** A controller with the parts that its app or a test supplies. */
-export function createControllerRole(bucket: BucketOptions = {}): Role {
+export function createControllerRole(bucket: BucketOptions = {}): Role<"controller"> {
   return { name: "controller", start: (context) => startController(context, bucket) };
 }
 
-async function startController(context: RoleContext, bucketOptions: BucketOptions): Promise<RunningRole> {
+async function startController(context: RoleContext<"controller">, bucketOptions: BucketOptions): Promise<RunningRole> {
   const { config, nodeId, services, telemetry } = context;
   const { voters, dynamic } = quorumConfigOf(context);
   const shared = dynamic === undefined ? sharedMachine(voters) : undefined;
@@ -190,7 +190,10 @@ interface ControllerParts extends ControllerBase {
 }
 
 /** The feature levels and users that a new cluster begins with. */
-async function firstRecords({ config, disk }: RoleContext, directory: string): Promise<readonly MetadataRecord[]> {
+async function firstRecords(
+  { config, disk }: RoleContext<"controller">,
+  directory: string,
+): Promise<readonly MetadataRecord[]> {
   const formatted = await readFormattedMetadata(disk, directory);
   const users = config.string(INITIAL_USERS);
   const listed = listedUsers(config.string("moldau.controller.initial.users"));
@@ -204,7 +207,7 @@ function metadataDirectory(config: RoleContext["config"]): string {
     : (config.list("metadata.log.dir")[0] ?? "");
 }
 
-function createParts(context: RoleContext, base: ControllerBase): ControllerParts {
+function createParts(context: RoleContext<"controller">, base: ControllerBase): ControllerParts {
   const { config, clock, peers, telemetry } = context;
   const { log } = telemetry;
   const { settings, quorum } = base;
@@ -231,7 +234,7 @@ function createParts(context: RoleContext, base: ControllerBase): ControllerPart
 }
 
 /** Every controller remembers the id of the cluster and forgets removed nodes. The active one also logs the changes and watches the nodes. */
-function followMetadata(context: RoleContext, parts: ControllerParts, directory: string): void {
+function followMetadata(context: RoleContext<"controller">, parts: ControllerParts, directory: string): void {
   const { metadata, identity, quorum, sessions, fencing } = parts;
   const { log } = context.telemetry;
   metadata.onChange((delta, { clusterId }) => {
@@ -249,7 +252,11 @@ function followMetadata(context: RoleContext, parts: ControllerParts, directory:
 }
 
 /** A controller that becomes active gives every node a new session, and writes the first records of a new cluster. */
-function followLeadership(context: RoleContext, parts: ControllerParts, bucket: BucketKeeper | undefined): void {
+function followLeadership(
+  context: RoleContext<"controller">,
+  parts: ControllerParts,
+  bucket: BucketKeeper | undefined,
+): void {
   const { metadata, quorum, queue, sessions, fencing, probes } = parts;
   const { log } = context.telemetry;
   let wasActive = false;
@@ -278,7 +285,7 @@ function followLeadership(context: RoleContext, parts: ControllerParts, bucket: 
   });
 }
 
-async function writeBootstrapRecords(context: RoleContext, parts: ControllerParts): Promise<void> {
+async function writeBootstrapRecords(context: RoleContext<"controller">, parts: ControllerParts): Promise<void> {
   const { formatted, identity, queue, quorum, settings } = parts;
   const clusterId = identity.clusterId || randomUuid(context.random);
   const beginning = (image: MetadataImage): MetadataRecord[] => {
@@ -298,7 +305,7 @@ async function writeBootstrapRecords(context: RoleContext, parts: ControllerPart
 }
 
 /** Logs the voters, and updates the feature kraft.version if the change has raised it. */
-function followVoters({ telemetry }: RoleContext, { metadata, queue, quorum }: ControllerParts): void {
+function followVoters({ telemetry }: RoleContext<"controller">, { metadata, queue, quorum }: ControllerParts): void {
   let votersLogged = "";
   quorum.onVoters(() => {
     const now = quorum.describe().voters.map(({ id, directoryId }) => `${id} (${directoryId})`);
@@ -309,7 +316,7 @@ function followVoters({ telemetry }: RoleContext, { metadata, queue, quorum }: C
   });
 }
 
-function startElections({ config, telemetry }: RoleContext, parts: ControllerParts): { stop(): void } {
+function startElections({ config, telemetry }: RoleContext<"controller">, parts: ControllerParts): { stop(): void } {
   const { queue, quorum, settings } = parts;
   return startLeaderElections({
     queue,
@@ -324,7 +331,7 @@ function startElections({ config, telemetry }: RoleContext, parts: ControllerPar
 }
 
 function controllerService(
-  context: RoleContext,
+  context: RoleContext<"controller">,
   parts: ControllerParts,
   { balancer, mutations, stopping }: { balancer: Balancer; mutations: Mutations; stopping: AbortSignal },
 ): Service<typeof ControllerDefinition> {
@@ -407,7 +414,7 @@ function lockDirectory(disk: Disk, directory: string): Promise<HeldLock> {
 }
 
 async function openQuorum(
-  context: RoleContext,
+  context: RoleContext<"controller">,
   place: { directory: string; clusterId: string } & QuorumConfig,
 ): Promise<Quorum> {
   const { clock, config, disk, random, telemetry, nodeId, peers, services, fatal } = context;

@@ -5,7 +5,7 @@ import { type ControllerQueue, isTemporaryFailure } from "./metadata/controller-
 
 /** Ends the grace periods of deleted topics. The queue rejects the decision unless this controller is active. */
 export function startDeletedTopicExpiry(
-  { config, clock, telemetry: { log } }: RoleContext,
+  { config, clock, telemetry: { log } }: RoleContext<"controller">,
   { queue, settings }: { queue: Pick<ControllerQueue, "decide">; settings: ControlSettings },
 ): { stop(): void } {
   async function expire(): Promise<void> {

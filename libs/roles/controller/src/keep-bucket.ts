@@ -11,7 +11,7 @@ export interface BucketOptions {
   /** Without it, a restore checks SQL queries as if they were streams applications. */
   readonly loadSql?: LoadSql;
   /** The simulation replaces the store. */
-  openStore?(this: void, context: RoleContext): ReturnType<typeof openBucket>;
+  openStore?(this: void, context: RoleContext<"controller">): ReturnType<typeof openBucket>;
 }
 
 export interface BucketParts {
@@ -28,7 +28,7 @@ export interface BucketParts {
  * @throws ConfigError, BucketError, UsageError
  */
 export async function prepareBucket(
-  context: RoleContext,
+  context: RoleContext<"controller">,
   { openStore, loadSql, directory }: BucketOptions & { directory: string },
 ): Promise<((parts: BucketParts) => BucketKeeper) | undefined> {
   const { config, clock, disk, random, telemetry } = context;

@@ -17,7 +17,11 @@ export interface MetadataDisk {
  * space is left at all, a controller that has other voters and no broker in its process gives up, so that another one takes over. Any
  * other controller waits for space: its end would also end the reads of its cluster or its broker.
  */
-export function metadataDisk(context: RoleContext, directory: string, hasOtherVoters: boolean): MetadataDisk {
+export function metadataDisk(
+  context: RoleContext<"controller">,
+  directory: string,
+  hasOtherVoters: boolean,
+): MetadataDisk {
   const { config, telemetry } = context;
   const disk = new ResilientDisk(context.disk, {
     directories: [directory],

@@ -17,7 +17,10 @@ interface Parts {
  * The active controller stores its ACL policy for the nodes that have none. It removes the policy only when every voter is
  * running without an authorizer, so that one controller with an incomplete configuration does not turn ACLs off.
  */
-export function publishAclPolicy(context: RoleContext, { metadata, queue, quorum }: Parts): { stop(): void } {
+export function publishAclPolicy(
+  context: RoleContext<"controller">,
+  { metadata, queue, quorum }: Parts,
+): { stop(): void } {
   const { config, nodeId, peers, telemetry } = context;
   const own = configuredAclPolicy(config);
   let [isRunning, isStopped] = [false, false];

@@ -42,7 +42,7 @@ import { writeMarkers } from "./transactions/write-markers";
  * The coordinator: owns the shards of `__consumer_offsets`, `__transaction_state` and `__share_group_state` that the
  * controller assigns to it, and serves the groups, transactions and share state in them. All lasting state is in their logs.
  */
-export const coordinatorRole: Role = {
+export const coordinatorRole: Role<"coordinator"> = {
   name: "coordinator",
   start(context) {
     return Promise.resolve(startCoordinator(context));
@@ -56,7 +56,7 @@ function nextTurn(): Promise<void> {
   return new Promise((resolve) => setImmediate(resolve));
 }
 
-function startCoordinator(context: RoleContext): RunningRole {
+function startCoordinator(context: RoleContext<"coordinator">): RunningRole {
   const { observer, services } = context;
   const parts = createParts(context);
   const { topics, matcher, shards, transactions, share, lag } = parts;
@@ -124,7 +124,7 @@ interface CoordinatorParts {
   lag: { stop(): void };
 }
 
-function createParts(context: RoleContext): CoordinatorParts {
+function createParts(context: RoleContext<"coordinator">): CoordinatorParts {
   const { config, clock, nodeId, observer, peers, telemetry } = context;
   const { log, metrics } = telemetry;
   const nowMs = steadyClock(clock);
@@ -167,7 +167,11 @@ function createGroupShards(
   });
 }
 
-function createTransactions(context: RoleContext, base: ShardsBase, onCompleted: () => void): TransactionCoordinator {
+function createTransactions(
+  context: RoleContext<"coordinator">,
+  base: ShardsBase,
+  onCompleted: () => void,
+): TransactionCoordinator {
   const { config, observer } = context;
   return new TransactionCoordinator({
     ...base,
@@ -179,7 +183,7 @@ function createTransactions(context: RoleContext, base: ShardsBase, onCompleted:
   });
 }
 
-function apiContext(context: RoleContext, parts: CoordinatorParts): ApiContext {
+function apiContext(context: RoleContext<"coordinator">, parts: CoordinatorParts): ApiContext {
   const { config, clock, nodeId, observer, peers, random } = context;
   const { shards, topics, matcher, rebalances, transactions } = parts;
   return {
@@ -209,7 +213,7 @@ function apiContext(context: RoleContext, parts: CoordinatorParts): ApiContext {
  * these errors for permanent.
  */
 function coordinatorService(
-  { nodeId, telemetry }: RoleContext,
+  { nodeId, telemetry }: RoleContext<"coordinator">,
   api: ApiContext,
   serves: () => boolean,
 ): Omit<Service<typeof CoordinatorDefinition>, "prepareShards" | "findGroups"> {

@@ -19,7 +19,7 @@ type Session = Omit<Origin, "signal" | "memory" | "channel"> & ClientSession;
  * also while there is no broker. As in Kafka, its connections are counted apart from those of clients. KIP-919.
  */
 export async function startControllerGateway(
-  context: RoleContext,
+  context: RoleContext<"gateway">,
   controllers: readonly Listener[],
 ): Promise<RunningRole> {
   const { config, observer, telemetry, sharedPort } = context;

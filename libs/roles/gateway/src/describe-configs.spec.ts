@@ -103,7 +103,7 @@ function start(records: MetadataRecord[] = []) {
         },
       }),
     },
-  } as unknown as RoleContext;
+  } as unknown as RoleContext<"gateway">;
   const gateway = new Gateway(context, { kind: "self", listener: "PLAINTEXT" }, () => random.next());
   const call = (apiKey: number, version: number, body: Uint8Array) =>
     ({

@@ -94,7 +94,7 @@ async function askedBy(options: {
         },
       }),
     },
-  } as unknown as RoleContext;
+  } as unknown as RoleContext<"gateway">;
   const gateway = new Gateway(context, policy, () => random.next());
   const metrics = new RequestMetrics(telemetry.metrics);
   const signal = new AbortController().signal;

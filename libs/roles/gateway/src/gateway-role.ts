@@ -56,12 +56,12 @@ export interface GatewayOptions {
 }
 
 /** The role that serves Kafka clients. */
-export function createGatewayRole(options: GatewayOptions = {}): Role {
+export function createGatewayRole(options: GatewayOptions = {}): Role<"gateway"> {
   return { name: "gateway", start: (context) => startListeners(context, options) };
 }
 
 /** Serves clients, and administrators at the listeners of controllers; a node that is only a controller has no others. */
-async function startListeners(context: RoleContext, options: GatewayOptions): Promise<RunningRole> {
+async function startListeners(context: RoleContext<"gateway">, options: GatewayOptions): Promise<RunningRole> {
   checkListenerNames(context.config.atStart, (message) => context.telemetry.log.warn(message));
   checkProxiedListeners(context.config.atStart);
   const controllers = controllerListeners(context.config);
@@ -80,7 +80,7 @@ async function startListeners(context: RoleContext, options: GatewayOptions): Pr
   };
 }
 
-async function startGateway(context: RoleContext, options: GatewayOptions): Promise<RunningRole> {
+async function startGateway(context: RoleContext<"gateway">, options: GatewayOptions): Promise<RunningRole> {
   const { config, observer, telemetry } = context;
   const { createServer = createKafkaServer, loadMirrorAgent } = options;
   const [listener, ...others] = clientListeners(config);
@@ -286,13 +286,13 @@ async function handOver(
 }
 
 /** A broker stops after its gateway, and needs the rest of the time to flush its logs. A coordinator needs none. */
-function lateHandoverDeadline({ config, clock }: RoleContext, drainDeadlineMs: number): number {
+function lateHandoverDeadline({ config, clock }: RoleContext<"gateway">, drainDeadlineMs: number): number {
   const earliestMs = clock.monotonicMs() + stopTimes(config).clientsMs;
   return config.list("process.roles").includes("broker") ? earliestMs : Math.max(earliestMs, drainDeadlineMs);
 }
 
 /** Waits for the metadata that move this gateway's addresses to others; briefly, since they are on their way. */
-async function seeOwnShutdown({ observer, nodeId }: RoleContext): Promise<boolean> {
+async function seeOwnShutdown({ observer, nodeId }: RoleContext<"gateway">): Promise<boolean> {
   const isSeen = () => observer.image.brokers.get(nodeId)?.inControlledShutdown !== false;
   for (let waitedMs = 0; !isSeen() && waitedMs < 1_000; waitedMs += 10) {
     // The global timer, which the simulation replaces.
@@ -307,7 +307,7 @@ function addressableNodes(image: MetadataImage) {
   return nodes.filter(isAddressable).map(({ nodeId }) => placeOf(nodeId));
 }
 
-function registerGauges({ telemetry }: RoleContext, gateway: Gateway): void {
+function registerGauges({ telemetry }: RoleContext<"gateway">, gateway: Gateway): void {
   gateway.quotas.register(telemetry.metrics);
   telemetry.metrics.gauge("kafka_server_fetchsessioncache_numincrementalfetchsessions", "Fetch sessions", [], () => [
     [[], gateway.sessions.size],

@@ -223,8 +223,10 @@ describe("versions", () => {
       access: openAccess,
       observer: { image: image() },
     };
-    const gateway = new Gateway(context as unknown as RoleContext, { kind: "self", listener: "PLAINTEXT" }, () =>
-      random.next(),
+    const gateway = new Gateway(
+      context as unknown as RoleContext<"gateway">,
+      { kind: "self", listener: "PLAINTEXT" },
+      () => random.next(),
     );
     const signal = new AbortController().signal;
     const channel = { mute: () => undefined };

@@ -63,7 +63,7 @@ export class Gateway {
   private knownAddresses: ClientAddresses | undefined;
 
   constructor(
-    readonly context: RoleContext,
+    readonly context: RoleContext<"gateway">,
     readonly policy: AdvertisePolicy,
     random: () => number,
     quotaShares?: QuotaShares,

@@ -14,7 +14,11 @@ export class NodeDescriptions {
   private readonly known = new Map<NodeId, { epoch: number; given: ReadonlyMap<string, string> }>();
 
   /** A node's static configuration, without the values of secrets. Rejects if the node cannot be reached. */
-  async startConfigOf(nodeId: NodeId, call: Call, context: RoleContext): Promise<ReadonlyMap<string, string>> {
+  async startConfigOf(
+    nodeId: NodeId,
+    call: Call,
+    context: RoleContext<"gateway">,
+  ): Promise<ReadonlyMap<string, string>> {
     if (nodeId === context.nodeId) return context.config.given();
     const epoch = context.observer.image.brokers.get(nodeId)?.epoch ?? -1;
     const known = this.known.get(nodeId);
@@ -28,6 +32,6 @@ export class NodeDescriptions {
 }
 
 /** Asks a node for its static configuration and its logger levels. */
-export function describeNode(nodeId: NodeId, call: Call, context: RoleContext): Promise<DescribeNodeReply> {
+export function describeNode(nodeId: NodeId, call: Call, context: RoleContext<"gateway">): Promise<DescribeNodeReply> {
   return context.peers.node(nodeId).describe({}, callContext(call, { context }, timeoutMs));
 }

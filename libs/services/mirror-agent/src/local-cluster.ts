@@ -15,7 +15,7 @@ export interface PartitionRef {
 
 /** The cluster that this agent is part of. */
 export class LocalCluster {
-  readonly context: RoleContext;
+  readonly context: RoleContext<"gateway">;
 
   constructor(private readonly host: MirrorAgentHost) {
     this.context = host.context;

@@ -2,6 +2,7 @@ export * from "./balancer-status";
 export type { ExtensionCall, NeededAcl } from "./calls/call";
 export * from "./calls/extension-calls";
 export * from "./calls/job-requests";
+export * from "./calls/missing-topics";
 export * from "./capture-keys";
 export * from "./commit-marks";
 export * from "./connect-records";

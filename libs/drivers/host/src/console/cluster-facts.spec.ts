@@ -14,7 +14,6 @@ const nodes = [1, 2, 3, 4, 5, 6].map((nodeId) => ({
 
 function start(nodeId: number, processes: Map<number, ClusterFacts>): ClusterFacts {
   const node = (id: number) => ({
-    describe: () => Promise.reject(new Error("timed out")),
     async report({ deposit }: { deposit?: string }) {
       if (id === 4) throw new Error("timed out");
       if (deposit) processes.get(id)!.keep(deposit);

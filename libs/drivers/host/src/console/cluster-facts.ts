@@ -5,7 +5,7 @@ import { BoundedMap, type Clock, type NodeId } from "@moldau/base";
 import { SERVICE_REPORT_INTERVAL_MS } from "@moldau/extensions";
 import type { KnownNode, ProcessReport } from "@moldau/console-api";
 import { isActive, type MetadataImage } from "@moldau/metadata";
-import { noContext, type Peers } from "@moldau/rpc";
+import { type ClusterRole, isUnknownMethod, noContext, type PeersOf } from "@moldau/rpc";
 import { differingSettings, type GatheredFacts, mergeFacts, type PipelineFacts } from "@moldau/health";
 import type { FactExchange, FactSource } from "./fact-exchange";
 import { repeatAligned, type Repetition } from "@moldau/timers";
@@ -26,7 +26,7 @@ interface Deposit extends ProcessPart {
 interface Surroundings {
   ownIds: NodeId[];
   clock: Clock;
-  peers: Pick<Peers, "node">;
+  peers: Pick<PeersOf<ClusterRole>, "node">;
   image: () => MetadataImage | undefined;
   nodes(): Promise<KnownNode[]>;
   loadReport?(): Promise<ProcessReport>;
@@ -34,7 +34,6 @@ interface Surroundings {
 
 /** A missing response makes the cluster's health unknown, so a busy process gets some time. */
 const RESPONSE_MS = 4_000;
-const PROBE_MS = 500;
 const KEEPERS = 2;
 /** Clients are deposited less often than services, and the more rarely the more there are, to bound the cost. */
 const CLIENTS_INTERVAL = { baseMs: 5_000, perFlowMs: 10 };
@@ -140,17 +139,9 @@ export class ClusterFacts implements FactExchange {
     try {
       const { report } = await peers.node(nodeId).report({ part: "pipeline" }, withDeadline(RESPONSE_MS));
       return (JSON.parse(report) as { pipeline?: ProcessPart[] }).pipeline ?? "earlier release";
-    } catch {
-      return (await this.isOfFirstRelease(nodeId)) ? "earlier release" : "no response";
-    }
-  }
-
-  /** That release has no reports at all, and lists no features. */
-  private async isOfFirstRelease(nodeId: NodeId): Promise<boolean> {
-    try {
-      return (await this.around.peers.node(nodeId).describe({}, withDeadline(PROBE_MS))).features.length === 0;
-    } catch {
-      return false;
+    } catch (error) {
+      // The first release has no reports at all.
+      return isUnknownMethod(error) ? "earlier release" : "no response";
     }
   }
 

@@ -12,7 +12,7 @@ import {
   poolOf,
 } from "@moldau/metadata";
 import { type MetadataObserver, type RunningMetadataObserver, startMetadataObserver } from "@moldau/metadata-observer";
-import { noContext, type Peers } from "@moldau/rpc";
+import { type ClusterRole, noContext, type PeersOf } from "@moldau/rpc";
 import type { Telemetry } from "@moldau/telemetry";
 import { controllersOf } from "../parse-listeners";
 import { ClusterFacts, type ProcessPart } from "./cluster-facts";
@@ -27,7 +27,7 @@ export interface ClusterViewParts {
   nodes: readonly { nodeId: NodeId; config: Config }[];
   telemetry: Telemetry;
   clock: Clock;
-  peers: Peers;
+  peers: PeersOf<ClusterRole>;
   /** Undefined in a process that has only controllers. */
   observer(): MetadataObserver | undefined;
 }

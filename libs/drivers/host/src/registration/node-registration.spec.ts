@@ -76,7 +76,7 @@ describe("a node's registration", () => {
       observer: { image: emptyImage(), subscribe: () => () => undefined },
       peers: { controller: () => controller },
       fatal: (error: Error) => fatal.push(error),
-    } as unknown as RoleContext;
+    } as unknown as RoleContext<"broker">;
     registration = startNodeRegistration(context, "broker", { logDirs: [], clusterId: "c" });
     return registration;
   };
@@ -182,7 +182,7 @@ it.each([
     telemetry: createTestTelemetry(),
     observer: { image: emptyImage(), subscribe: () => () => undefined },
     peers: { controller: () => service },
-  } as unknown as RoleContext;
+  } as unknown as RoleContext<"broker">;
   const registrars = roles.split(",").filter((role) => {
     const registration = startNodeRegistration(context, role as "gateway");
     registration?.stop();

@@ -22,6 +22,9 @@ import { isEveryAddress, isForControllers, type Listener, parseListeners } from 
 import type { RoleContext } from "../role";
 import { ownHostName } from "./host-name";
 
+/** Controllers do not register. */
+type RegistrationContext = RoleContext<"broker" | "coordinator" | "gateway">;
+
 /** The controller will never accept this node as it is; an operator has to decide. */
 export class RegistrationRefused extends Error {
   override name = "RegistrationRefused";
@@ -102,17 +105,17 @@ const registeredRoles: readonly string[] = ["broker", "coordinator", "gateway"];
  * role: undefined if another role than `role` registers this node. Source: KIP-631, BrokerLifecycleManager.
  */
 export function startNodeRegistration(
-  context: RoleContext,
+  context: RegistrationContext,
   role: "broker",
   options: NodeRegistrationOptions,
 ): NodeRegistration;
 export function startNodeRegistration(
-  context: RoleContext,
+  context: RegistrationContext,
   role: "coordinator" | "gateway",
   options?: NodeRegistrationOptions,
 ): NodeRegistration | undefined;
 export function startNodeRegistration(
-  context: RoleContext,
+  context: RegistrationContext,
   role: string,
   options: NodeRegistrationOptions = {},
 ): NodeRegistration | undefined {
@@ -172,7 +175,7 @@ function markersOf(
 
 class Registration implements NodeRegistration {
   readonly registered: Promise<number>;
-  readonly #context: RoleContext;
+  readonly #context: RegistrationContext;
   readonly #roles: readonly string[];
   readonly #options: NodeRegistrationOptions;
   #endpoints: readonly Endpoint[];
@@ -191,7 +194,7 @@ class Registration implements NodeRegistration {
   #wake: (() => void) | undefined;
   #woken = false;
 
-  constructor(context: RoleContext, roles: readonly string[], options: NodeRegistrationOptions) {
+  constructor(context: RegistrationContext, roles: readonly string[], options: NodeRegistrationOptions) {
     this.#context = context;
     this.#roles = roles;
     this.#options = options;

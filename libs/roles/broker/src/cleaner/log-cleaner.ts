@@ -57,7 +57,7 @@ export interface CleanerReport {
  * Source: LogCleaner.CleanerThread, LogCleanerManager.
  */
 export class LogCleaner {
-  readonly #context: RoleContext;
+  readonly #context: RoleContext<"broker">;
   readonly #store: LogStore;
   readonly #partitions: Partitions;
   readonly #throttle = new IoThrottle(Infinity);
@@ -76,7 +76,7 @@ export class LogCleaner {
   #lastRunMs: number;
   #lastRound: CleanerReport["lastRound"];
 
-  constructor(context: RoleContext, store: LogStore, partitions: Partitions) {
+  constructor(context: RoleContext<"broker">, store: LogStore, partitions: Partitions) {
     this.#context = context;
     this.#store = store;
     this.#purgeLimits = new PurgeLimits(context);

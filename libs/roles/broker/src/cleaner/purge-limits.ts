@@ -13,7 +13,7 @@ export class PurgeLimits {
   /** How far each log was compacted at earlier times: the latest point that all replicas have reached, and the next one. */
   readonly #points = new WeakMap<PartitionLog, PurgeLimit[]>();
 
-  constructor(private readonly context: RoleContext) {}
+  constructor(private readonly context: RoleContext<"broker">) {}
 
   /** Undefined if the log has no other replica. */
   async of(log: PartitionLog, signal: AbortSignal): Promise<PurgeLimit | undefined> {

@@ -37,13 +37,13 @@ export class AppliedMetadata {
   #halt: (() => void) | undefined;
 
   private constructor(
-    private readonly context: RoleContext,
+    private readonly context: RoleContext<"broker">,
     private readonly store: LogStore,
   ) {
     this.acceptsOlder = context.config.boolean(ACCEPT_KEY);
   }
 
-  static async open(context: RoleContext, store: LogStore): Promise<AppliedMetadata> {
+  static async open(context: RoleContext<"broker">, store: LogStore): Promise<AppliedMetadata> {
     const { disk, telemetry } = context;
     const applied = new AppliedMetadata(context, store);
     if (applied.acceptsOlder) {

@@ -13,7 +13,7 @@ const REPLICAS_MAX = 2_000;
  * directory fails (KIP-858). Many replicas share a request, and requests are sent one at a time.
  */
 export class DirectoryAssignments {
-  readonly #context: RoleContext;
+  readonly #context: RoleContext<"broker">;
   readonly #registration: NodeRegistration;
   readonly #store: Pick<LogStore, "directories">;
   readonly #due = new Set<HostedPartition>();
@@ -21,7 +21,7 @@ export class DirectoryAssignments {
   #stopped = false;
   #retry: NodeJS.Timeout | undefined;
 
-  constructor(context: RoleContext, registration: NodeRegistration, store: Pick<LogStore, "directories">) {
+  constructor(context: RoleContext<"broker">, registration: NodeRegistration, store: Pick<LogStore, "directories">) {
     this.#context = context;
     this.#registration = registration;
     this.#store = store;

@@ -21,7 +21,7 @@ const PREFERRED_MAX = 10_000;
  * Source: KIP-113; ReplicaManager.alterReplicaLogDirs.
  */
 export class DirectoryMoves {
-  readonly #context: RoleContext;
+  readonly #context: RoleContext<"broker">;
   readonly #store: LogStore;
   readonly #partitions: Partitions;
   readonly #options: ReplicaMoveOptions;
@@ -34,7 +34,12 @@ export class DirectoryMoves {
   readonly #turns = new Semaphore(1);
   #stopped = false;
 
-  constructor(context: RoleContext, store: LogStore, partitions: Partitions, assignments: DirectoryAssignments) {
+  constructor(
+    context: RoleContext<"broker">,
+    store: LogStore,
+    partitions: Partitions,
+    assignments: DirectoryAssignments,
+  ) {
     const { config } = context;
     this.#context = context;
     this.#store = store;

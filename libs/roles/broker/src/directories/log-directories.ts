@@ -84,7 +84,7 @@ export async function inspectDirectories(disk: Disk, directories: readonly strin
 
 /** Opens all logs, and logs the progress once a second. */
 export function openStore(
-  context: RoleContext,
+  context: RoleContext<"broker">,
   directories: readonly string[],
   clusterId: string,
   onEvent: (event: StoreEvent) => void,
@@ -126,7 +126,7 @@ export function openStore(
   });
 }
 
-function logEvent({ telemetry: { log } }: RoleContext, event: StoreEvent): void {
+function logEvent({ telemetry: { log } }: RoleContext<"broker">, event: StoreEvent): void {
   const { type, ...facts } = event;
   switch (event.type) {
     case "directoryOffline":

@@ -10,7 +10,7 @@ import {
 import type { DirectoryMoves } from "./directory-moves";
 
 interface LogPlacementOptions {
-  readonly context: RoleContext;
+  readonly context: RoleContext<"broker">;
   readonly store: LogStore;
   readonly moves: DirectoryMoves;
   /** Resolves when the metadata include this incarnation's registration. */

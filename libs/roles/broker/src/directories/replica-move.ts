@@ -14,7 +14,7 @@ const PAUSE_MS = 100;
 const RETRY_MS = 1_000;
 
 export interface ReplicaMoveOptions {
-  context: RoleContext;
+  context: RoleContext<"broker">;
   store: LogStore;
   assignments: DirectoryAssignments;
   throttleOf(this: void, hosted: HostedPartition): Pick<ReplicationThrottle, "isExceeded" | "record">;

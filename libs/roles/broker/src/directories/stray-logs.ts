@@ -25,14 +25,14 @@ interface Stray {
  * its deletion is proven.
  */
 export class StrayLogs {
-  readonly #context: RoleContext;
+  readonly #context: RoleContext<"broker">;
   readonly #store: LogStore;
   readonly #applied: AppliedMetadata;
   readonly #waiting = new Set<Stray>();
   /** Saves the listing of large directories. */
   #mayExist = true;
 
-  constructor(context: RoleContext, store: LogStore, applied: AppliedMetadata) {
+  constructor(context: RoleContext<"broker">, store: LogStore, applied: AppliedMetadata) {
     this.#applied = applied;
     this.#context = context;
     this.#store = store;

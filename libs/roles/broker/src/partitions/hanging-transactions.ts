@@ -53,7 +53,7 @@ export class HangingTransactions {
   #watched = new Map<string, Watched>();
 
   constructor(
-    private readonly context: RoleContext,
+    private readonly context: RoleContext<"broker">,
     private readonly core: BrokerCore,
     private readonly losses: LossReports,
   ) {

@@ -33,7 +33,7 @@ interface Chore {
  * that retention frees.
  */
 export class Housekeeping {
-  readonly #context: RoleContext;
+  readonly #context: RoleContext<"broker">;
   readonly #store: LogStore;
   readonly #partitions: Partitions;
   readonly #isrChanges: IsrChanges;
@@ -42,7 +42,7 @@ export class Housekeeping {
   #timer: Repetition | undefined;
 
   constructor(
-    context: RoleContext,
+    context: RoleContext<"broker">,
     store: LogStore,
     partitions: Partitions,
     isrChanges: IsrChanges,

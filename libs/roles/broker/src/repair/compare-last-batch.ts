@@ -9,7 +9,7 @@ import { callOf } from "./peer-calls";
  * the last batch looks like a divergence. The result is false if either batch cannot be read, so that a doubt is reported as a loss.
  */
 export async function leaderHasLastBatch(
-  context: RoleContext,
+  context: RoleContext<"broker">,
   { log, name, topicId, partition }: HostedPartition,
   { leaderId, offset }: { leaderId: NodeId; offset: number },
 ): Promise<boolean> {

@@ -19,7 +19,7 @@ export class LogChecker {
   readonly #slots = new Semaphore(REQUESTED_AT_ONCE);
 
   constructor(
-    private readonly context: RoleContext,
+    private readonly context: RoleContext<"broker">,
     private readonly store: LogStore,
   ) {
     this.lastPassMs = context.clock.nowMs();

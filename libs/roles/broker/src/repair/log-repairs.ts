@@ -35,7 +35,7 @@ export class LogRepairs {
   readonly #stopping = new AbortController();
 
   constructor(
-    private readonly context: RoleContext,
+    private readonly context: RoleContext<"broker">,
     private readonly partitions: Partitions,
     private readonly registration: NodeRegistration,
     private readonly setAside: SetAsideFiles,

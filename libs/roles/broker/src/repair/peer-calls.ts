@@ -6,17 +6,17 @@ import type { PartitionLog } from "@moldau/segment-store";
 
 const CALL_TIMEOUT_MS = 5_000;
 
-export function callOf({ nodeId }: RoleContext, signal?: AbortSignal): CallContext {
+export function callOf({ nodeId }: RoleContext<"broker">, signal?: AbortSignal): CallContext {
   return { traceparent: "", deadlineMs: CALL_TIMEOUT_MS, callerNodeId: nodeId, signal };
 }
 
-export function isRunning({ observer }: RoleContext, brokerId: NodeId): boolean {
+export function isRunning({ observer }: RoleContext<"broker">, brokerId: NodeId): boolean {
   return observer.image.brokers.get(brokerId)?.fenced === false;
 }
 
 /** Asks another broker about its replica of this log. With a `checkId`, it verifies every batch first; repeat the call until it has. */
 export async function inspectPeer(
-  context: RoleContext,
+  context: RoleContext<"broker">,
   { topicId, partition }: PartitionLog,
   { peerId, checkId = "", signal }: { peerId: NodeId; checkId?: string; signal?: AbortSignal },
 ): Promise<InspectLogReply | "no-response" | "earlier-release"> {

@@ -10,7 +10,7 @@ const RETRY_MS = 500;
  * such a log comes from an old copy of a disk, or from an earlier assignment. Call this only within `hosted.step`.
  */
 export async function rebuildReplica(
-  context: RoleContext,
+  context: RoleContext<"broker">,
   following: Following,
   leader: { id: NodeId; logStartOffset: number; purgedOffset: number },
 ): Promise<void> {

@@ -11,7 +11,7 @@ const BACKOFF = { firstMs: 50, maxMs: 2_000 };
  * damaged replicas repair theirs from this one. Returns false if this broker stops, or has become a replica again.
  */
 export async function awaitIntactReplica(
-  context: RoleContext,
+  context: RoleContext<"broker">,
   log: PartitionLog,
   signal: AbortSignal,
 ): Promise<boolean> {

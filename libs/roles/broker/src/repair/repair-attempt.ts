@@ -17,7 +17,7 @@ export class RepairAttempt {
   readonly #log: PartitionLog;
 
   constructor(
-    private readonly context: RoleContext,
+    private readonly context: RoleContext<"broker">,
     private readonly hosted: HostedPartition,
     private readonly peers: readonly NodeId[],
     private readonly signal: AbortSignal,

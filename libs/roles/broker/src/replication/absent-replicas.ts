@@ -26,13 +26,13 @@ export class AbsentReplicas {
   #isDirty = false;
 
   private constructor(
-    private readonly context: RoleContext,
+    private readonly context: RoleContext<"broker">,
     private readonly store: LogStore,
     /** By `partitionKey`. */
     private readonly bounds: Map<string, Bound[]>,
   ) {}
 
-  static async open(context: RoleContext, store: LogStore): Promise<AbsentReplicas> {
+  static async open(context: RoleContext<"broker">, store: LogStore): Promise<AbsentReplicas> {
     const bounds = await readText(context.disk, pathIn(store))
       .then(parse)
       .catch(() => new Map<string, Bound[]>());

@@ -53,7 +53,7 @@ export interface FetchLoopOwner {
  * leader how far this broker's logs reach. Source: KIP-101, KIP-320, KIP-595, KIP-903.
  */
 export class FetchLoop {
-  readonly #context: RoleContext;
+  readonly #context: RoleContext<"broker">;
   readonly #registration: NodeRegistration;
   readonly #options: FetchOptions;
   readonly #throttles: ReplicationThrottles;

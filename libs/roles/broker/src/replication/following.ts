@@ -41,7 +41,7 @@ export interface Following {
 
 /** What all fetch loops and streams of a follower share. */
 export interface FetchOptions {
-  context: RoleContext;
+  context: RoleContext<"broker">;
   registration: NodeRegistration;
   fsync: boolean;
   /** `moldau.schema.topic`. */

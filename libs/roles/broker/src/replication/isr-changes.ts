@@ -22,7 +22,7 @@ const REFUSALS: ReadonlySet<number> = new Set([
  * a time (KIP-497).
  */
 export class IsrChanges {
-  readonly #context: RoleContext;
+  readonly #context: RoleContext<"broker">;
   readonly #registration: NodeRegistration;
   readonly #due = new Set<HostedPartition>();
   /** Partitions whose change was refused or not answered. They are tried again together. */
@@ -31,7 +31,7 @@ export class IsrChanges {
   #sending = false;
   #stopped = false;
 
-  constructor(context: RoleContext, registration: NodeRegistration) {
+  constructor(context: RoleContext<"broker">, registration: NodeRegistration) {
     this.#context = context;
     this.#registration = registration;
   }

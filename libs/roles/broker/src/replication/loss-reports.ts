@@ -13,7 +13,7 @@ const RETRY_MS = 1_000;
 export class LossReports {
   readonly #stopping = new AbortController();
 
-  constructor(private readonly context: RoleContext) {}
+  constructor(private readonly context: RoleContext<"broker">) {}
 
   /** Never rejects. */
   async report(loss: ReportRecordLossRequest): Promise<void> {

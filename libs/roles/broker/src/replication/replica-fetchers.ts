@@ -12,7 +12,7 @@ export class ReplicaFetchers {
   #stopped = false;
 
   constructor(
-    context: RoleContext,
+    context: RoleContext<"broker">,
     parts: Pick<FetchOptions, "registration" | "fsync" | "throttles" | "setAside" | "metrics" | "tiering">,
   ) {
     const { config } = context;

@@ -17,13 +17,13 @@ export const BALANCER_RATE = "moldau.balancer.throttle.bytes.per.second";
  * The balancer's copies have limits of their own. The metadata tell which replicas it is adding, so no setting has to be removed afterwards.
  */
 export class ReplicationThrottles {
-  readonly #context: RoleContext;
+  readonly #context: RoleContext<"broker">;
   readonly #throttles: Record<keyof typeof RATES, ReplicationThrottle>;
   readonly #balancer = { leader: new StrictThrottle(), follower: new StrictThrottle() };
   #image: MetadataImage | undefined;
   #ownMoves: ReadonlyMap<string, OwnMove> = new Map();
 
-  constructor(context: RoleContext) {
+  constructor(context: RoleContext<"broker">) {
     const { config } = context;
     const window = {
       samples: config.number("replication.quota.window.num"),

@@ -9,11 +9,11 @@ export class SetAsideFiles {
   readonly #files = new Set<SetAsideFile>();
 
   private constructor(
-    private readonly context: RoleContext,
+    private readonly context: RoleContext<"broker">,
     private readonly losses: LossReports,
   ) {}
 
-  static async open(context: RoleContext, store: LogStore, losses: LossReports): Promise<SetAsideFiles> {
+  static async open(context: RoleContext<"broker">, store: LogStore, losses: LossReports): Promise<SetAsideFiles> {
     const opened = new SetAsideFiles(context, losses);
     for (const { path } of store.directories()) {
       // The store reports a directory that cannot be read.

@@ -36,11 +36,11 @@ export function addsPartitions(produceVersion: number | undefined): boolean {
  * in the same turn of the event loop share a request. Source: AddPartitionsToTxnManager.
  */
 export class TransactionVerification {
-  readonly #context: RoleContext;
+  readonly #context: RoleContext<"broker">;
   readonly #timers: TimerWheel;
   readonly #forming = new Map<string, VerificationRequest>();
 
-  constructor(context: RoleContext, timers: TimerWheel) {
+  constructor(context: RoleContext<"broker">, timers: TimerWheel) {
     this.#context = context;
     this.#timers = timers;
   }

@@ -10,7 +10,7 @@ const TOPIC_RESOURCE = 2;
 
 /** Appends the batches with acks=all. Returns why that is impossible; rejects if it may be possible later. */
 export async function writeDeadLetters(
-  context: RoleContext,
+  context: RoleContext<"broker">,
   source: { readonly topic: string; readonly partition: number },
   batches: readonly Uint8Array[],
 ): Promise<string | undefined> {
@@ -32,7 +32,7 @@ export async function writeDeadLetters(
 
 /** Appends a batch with acks=all, to the partition that corresponds to the source's. Rejects if no leader responds. */
 export async function appendDeadLetters(
-  context: RoleContext,
+  context: RoleContext<"broker">,
   topic: { readonly id: Uuid; readonly partitions: readonly unknown[] },
   sourcePartition: number,
   records: Uint8Array,

@@ -22,7 +22,7 @@ export class FollowedSchemas {
   /** The read that begins when `#reading` has ended. */
   #next: Promise<void> | undefined;
 
-  constructor(private readonly context: RoleContext) {
+  constructor(private readonly context: RoleContext<"broker">) {
     this.#topic = context.config.string("moldau.schema.topic");
     this.thread = new ValidatorThread(context.config.number("moldau.schema.validation.timeout.ms"));
   }

@@ -18,7 +18,7 @@ export class SchemaValidation {
   #isStopped = false;
   #warnedMs = -Infinity;
 
-  constructor(private readonly context: RoleContext) {
+  constructor(private readonly context: RoleContext<"broker">) {
     this.#records = context.telemetry.metrics.counter(
       "moldau_broker_schema_validation_records_total",
       "Records of topics with schema validation: accepted, refused (with their batch), dead_letter, or unavailable.",

@@ -13,7 +13,7 @@ export class GatewayWatch {
   readonly stop: () => void;
 
   constructor(
-    private readonly context: RoleContext,
+    private readonly context: RoleContext<"broker">,
     private readonly onEnded: (incarnationId: Uuid) => void,
   ) {
     this.stop = context.services.onCaller(({ nodeId, state }) => {

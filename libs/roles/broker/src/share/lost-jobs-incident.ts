@@ -8,7 +8,7 @@ const ATTEMPTS = 30;
 
 /** Only a declared queue expects all of its records. Other share groups may have been abandoned. Never rejects. */
 export async function reportLostJobs(
-  context: RoleContext,
+  context: RoleContext<"broker">,
   { groupId, topic }: Record<"groupId" | "topic", string>,
 ): Promise<void> {
   const workload = { kind: "queue", name: groupId } as const;

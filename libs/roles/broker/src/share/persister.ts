@@ -85,7 +85,7 @@ class CombinedCalls<Part, Result extends Outcome> {
   #entries: Entry<Part, Result>[] = [];
 
   constructor(
-    private readonly context: RoleContext,
+    private readonly context: RoleContext<"broker">,
     private readonly api: StateApi<Part, Result>,
   ) {}
 
@@ -168,7 +168,7 @@ export class Persister {
   readonly reads: CombinedCalls<StateRead, ReadOutcome>;
   readonly writes: CombinedCalls<StateUpdate, Outcome>;
 
-  constructor(context: RoleContext) {
+  constructor(context: RoleContext<"broker">) {
     this.reads = new CombinedCalls<StateRead, ReadOutcome>(context, {
       apiKey: ApiKey.ReadShareGroupState,
       version: 0,

@@ -19,7 +19,7 @@ const POLL_MS = 20;
 const declared = new WeakMap<MetadataImage, ReturnType<typeof workloadsOf>>();
 
 /** The share groups of a topic that have dead letters. A queue that an earlier release has created is known only by its name. */
-export function queuesOf({ observer: { image }, config }: RoleContext, topic: string): string[] {
+export function queuesOf({ observer: { image }, config }: RoleContext<"broker">, topic: string): string[] {
   if (!declared.has(image))
     declared.set(
       image,
@@ -45,7 +45,7 @@ export class QueueRetention {
   #isStopped = false;
 
   constructor(
-    private readonly context: RoleContext,
+    private readonly context: RoleContext<"broker">,
     private readonly core: BrokerCore,
     private readonly partitions: () => SharePartitions,
   ) {}

@@ -8,7 +8,7 @@ import type { ShareMetrics } from "./share-metrics";
 
 /** What all share-partitions of a broker have in common. */
 export interface ShareHost {
-  readonly context: RoleContext;
+  readonly context: RoleContext<"broker">;
   readonly core: BrokerCore;
   readonly persister: Persister;
   readonly metrics: ShareMetrics;

@@ -24,7 +24,7 @@ export class SharePartitions {
   #sweepTimer: WheelTimer | undefined;
   #isStopped = false;
 
-  constructor(context: RoleContext, core: BrokerCore, metrics: ShareMetrics) {
+  constructor(context: RoleContext<"broker">, core: BrokerCore, metrics: ShareMetrics) {
     this.host = {
       context,
       core,

@@ -31,7 +31,7 @@ export class ShareService {
   #fetches = 0;
 
   constructor(
-    private readonly context: RoleContext,
+    private readonly context: RoleContext<"broker">,
     private readonly core: BrokerCore,
   ) {
     this.retention = new QueueRetention(context, core, () => this.#partitions);

@@ -151,7 +151,7 @@ export class TestCluster {
       ...this.#config,
       ...this.#configOf(nodeId),
     };
-    const context: RoleContext = {
+    const context: RoleContext<"broker"> = {
       nodeId,
       incarnationId: randomUuid(systemEnvironment.random),
       config: followDynamicConfig(loadConfig({ overrides: new Map(Object.entries(given)) }), nodeId, observer),

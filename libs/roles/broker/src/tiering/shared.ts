@@ -29,7 +29,7 @@ const defaultSizes: TieringSizes = { chunkBytes: 2 * 1024 * 1024, segmentsPerPag
 
 /** What the tiered partitions of a broker share. */
 export interface SharedTiering {
-  readonly context: RoleContext;
+  readonly context: RoleContext<"broker">;
   readonly partitions: { retentionLimit(log: PartitionLog, offset: number): number };
   readonly sizes: TieringSizes;
   readonly store: Store;
@@ -63,7 +63,7 @@ export interface TieringOptions {
 }
 
 export function createSharedTiering(
-  context: RoleContext,
+  context: RoleContext<"broker">,
   partitions: SharedTiering["partitions"],
   options: TieringOptions,
   signal: AbortSignal,

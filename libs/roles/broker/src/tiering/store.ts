@@ -9,7 +9,7 @@ export interface OpenedStore {
   enforcesConditions(options: CallOptions): Promise<boolean>;
 }
 
-export type StoreOpener = (context: RoleContext, onRequest: RequestListener) => Promise<OpenedStore>;
+export type StoreOpener = (context: RoleContext<"broker">, onRequest: RequestListener) => Promise<OpenedStore>;
 
 /** A broker without tiered storage never loads the driver. */
 export const openConfiguredStore: StoreOpener = async ({ config }, onRequest) => {

@@ -51,7 +51,7 @@ const SUCCESSOR_MS = 200;
 /** A broker's tiered storage: a task for each partition that it leads and that uses the bucket, and the sweep. */
 export class Tiering {
   readonly growth = new DiskGrowth();
-  readonly #context: RoleContext;
+  readonly #context: RoleContext<"broker">;
   readonly #partitions: Partitions;
   readonly #isEnabled: boolean;
   readonly #wasKilled: boolean;
@@ -74,7 +74,11 @@ export class Tiering {
   #deadline: StopDeadline | undefined;
   #timer: NodeJS.Timeout | undefined;
 
-  constructor(context: RoleContext, partitions: Partitions, options: TieringOptions & { wasKilled: boolean }) {
+  constructor(
+    context: RoleContext<"broker">,
+    partitions: Partitions,
+    options: TieringOptions & { wasKilled: boolean },
+  ) {
     this.#wasKilled = options.wasKilled;
     this.#context = context;
     this.#partitions = partitions;

@@ -86,7 +86,7 @@ export class ActiveBalancer {
   private isStopped = false;
 
   constructor(
-    private readonly context: RoleContext,
+    private readonly context: RoleContext<"controller">,
     private readonly parts: BalancerParts,
     private readonly counters: BalancerCounters,
   ) {

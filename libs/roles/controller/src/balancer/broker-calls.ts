@@ -12,7 +12,7 @@ export class BrokerCalls {
   /** The id of each broker's last report, which the next one continues. */
   private reportIds = new Map<NodeId, string>();
 
-  constructor(private readonly context: Pick<RoleContext, "peers" | "telemetry" | "nodeId">) {}
+  constructor(private readonly context: Pick<RoleContext<"controller">, "peers" | "telemetry" | "nodeId">) {}
 
   /** The reports of the running brokers that respond. */
   async loadReports(image: MetadataImage): Promise<Map<NodeId, LoadReport>> {

@@ -13,7 +13,7 @@ export interface Balancer {
 
 /** Runs a new balancer whenever this controller becomes active. */
 export function startBalancer(
-  context: RoleContext,
+  context: RoleContext<"controller">,
   parts: BalancerParts & { quorum: Pick<Quorum, "onLeadership"> },
 ): Balancer {
   let current: ActiveBalancer | undefined;

@@ -9,14 +9,14 @@ import {
   writeAddRaftVoterRequest,
   writeRemoveRaftVoterRequest,
 } from "@moldau/protocol";
-import type { ControllerAddress, Peers } from "@moldau/rpc";
+import type { ControllerAddress, PeersOf } from "@moldau/rpc";
 import type { Logger } from "@moldau/telemetry";
 import { QUORUM_LISTENER, type Quorum } from "../quorum";
 import { shouldVote } from "./voter-machines";
 
 export interface AutoJoinOptions {
   quorum: Pick<Quorum, "describe" | "directoryId" | "leaderId" | "nodeId">;
-  peers: Pick<Peers, "controller">;
+  peers: Pick<PeersOf<"controller">, "controller">;
   self: ControllerAddress;
   log: Pick<Logger, "info" | "debug">;
   intervalMs?: number;

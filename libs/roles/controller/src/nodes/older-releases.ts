@@ -1,7 +1,7 @@
 import type { NodeId } from "@moldau/base";
 import type { NodeHeartbeatRequest } from "@moldau/contracts";
 import { isEphemeral, type MetadataImage } from "@moldau/metadata";
-import { noContext, type Peers } from "@moldau/rpc";
+import { noContext, type PeersOf } from "@moldau/rpc";
 
 /** Levels that every release supports. Nodes of the first one do not tell theirs. */
 const everywhere: ReadonlyMap<string, number> = new Map([
@@ -23,7 +23,7 @@ export type LastHeartbeats = Map<NodeId, Pick<NodeHeartbeatRequest, "nodeEpoch" 
 
 export interface ClusterNodes {
   readonly heartbeats: LastHeartbeats;
-  readonly peers: Pick<Peers, "node">;
+  readonly peers: Pick<PeersOf<"controller">, "node">;
   readonly nodeId: NodeId;
   image(): Pick<MetadataImage, "brokers" | "features">;
   /** Voters and observers of the quorum. */

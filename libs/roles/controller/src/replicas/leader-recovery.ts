@@ -40,7 +40,7 @@ export class LeaderRecovery {
   #loggedAwaited = "";
 
   constructor(
-    private readonly context: RoleContext,
+    private readonly context: RoleContext<"controller">,
     private readonly parts: Parts,
   ) {
     parts.metadata.onChange((delta) => {

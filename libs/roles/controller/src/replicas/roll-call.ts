@@ -15,7 +15,7 @@ export class RollCall {
   readonly #calls = new Map<NodeId, Promise<void>>();
 
   constructor(
-    private readonly context: Pick<RoleContext, "peers" | "nodeId">,
+    private readonly context: Pick<RoleContext<"controller">, "peers" | "nodeId">,
     private readonly sessions: NodeSessions,
     private readonly image: () => MetadataImage,
   ) {}

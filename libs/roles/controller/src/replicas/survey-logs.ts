@@ -21,7 +21,7 @@ export interface SurveyRequest {
   includeSetAside?: boolean;
 }
 
-type Caller = Pick<RoleContext, "peers" | "nodeId" | "telemetry">;
+type Caller = Pick<RoleContext<"controller">, "peers" | "nodeId" | "telemetry">;
 
 interface SurveyResult {
   survey: LogSurvey;

@@ -72,7 +72,7 @@ export class RoleCluster {
       ...this.config,
       ...config,
     };
-    const context: RoleContext = {
+    const context: RoleContext<"controller"> = {
       nodeId,
       incarnationId: randomUuid(systemEnvironment.random),
       config: new DynamicConfig(loadConfig({ overrides: new Map(Object.entries(overrides)) })),
@@ -93,7 +93,7 @@ export class RoleCluster {
             return target.step(request, call);
           },
         }),
-      } as unknown as RoleContext["peers"],
+      } as unknown as RoleContext<"controller">["peers"],
       services,
       observer: undefined as unknown as RoleContext["observer"],
       access: openAccess,

@@ -1,9 +1,10 @@
 /**
  * StreamsGroupHeartbeat, versions 0–1 (KIP-1071). A member that joins must be allowed to describe all topics of its
- * topology. Missing internal topics are created with the member's ACLs, and a failure is added to its status.
+ * topology. Missing internal topics are returned to the gateway, which creates them.
  */
 import { KafkaError, type KafkaErrorCode, topicNameProblem } from "@moldau/base";
-import { shortenText, StatusCode, topicsOfTopology } from "@moldau/groups";
+import { withCreationFailures } from "@moldau/extensions";
+import { shortenText, topicsOfTopology } from "@moldau/groups";
 import { isInternalTopic } from "@moldau/metadata";
 import {
   readStreamsGroupHeartbeatRequest,
@@ -11,7 +12,7 @@ import {
   responseTag,
   writeStreamsGroupHeartbeatResponse,
 } from "@moldau/protocol";
-import { creatableTopicOf, createStreamsTopics } from "../groups/create-streams-topics";
+import { creatableTopicOf, createTopicsForEarlierGateway } from "../groups/create-streams-topics";
 import {
   type ApiHandler,
   callerOf,
@@ -53,12 +54,8 @@ export const streamsGroupHeartbeat: ApiHandler = async (call, context, signal) =
       unknownTags: [responseTag("missingTopics", wanted)],
       ...response,
     });
-  const failure = missingTopics.length === 0 ? undefined : await createStreamsTopics(call, context, wanted);
-  const status = response.status.map((each) =>
-    failure !== undefined && each.statusCode === StatusCode.MISSING_INTERNAL_TOPICS
-      ? { ...each, statusDetail: shortenText(`${each.statusDetail}; ${failure}`) }
-      : each,
-  );
+  const results = wanted.length === 0 ? [] : await createTopicsForEarlierGateway(call, context, wanted);
+  const status = withCreationFailures(response.status, results);
   return encode(call, writeStreamsGroupHeartbeatResponse, { ...response, status });
 };
 

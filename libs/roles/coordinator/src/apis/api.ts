@@ -3,7 +3,7 @@ import type { KafkaCall } from "@moldau/contracts";
 import type { Caller } from "@moldau/groups";
 import type { MetadataImage } from "@moldau/metadata";
 import { Reader, Writer } from "@moldau/protocol";
-import type { Peers } from "@moldau/rpc";
+import type { PeersOf } from "@moldau/rpc";
 import { type Access, AclOperation, AclResourceType, BITS_NOT_REQUESTED, type Requester } from "@moldau/security";
 import type { ClusterTopics } from "../groups/cluster-topics";
 import type { Matcher } from "../expressions/matcher";
@@ -29,7 +29,7 @@ export interface ApiContext {
   readonly random: Random;
   /** Who may do what. */
   readonly access: Access;
-  readonly peers: Peers;
+  readonly peers: PeersOf<"coordinator">;
   readonly nodeId: NodeId;
   image(): MetadataImage;
   /** Whether `group.version` and the configured protocols allow the consumer protocol (KIP-848). */

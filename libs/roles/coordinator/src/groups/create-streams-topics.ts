@@ -1,5 +1,6 @@
-import { KafkaError, kafkaErrorName } from "@moldau/base";
+import { KafkaError } from "@moldau/base";
 import type { KafkaCall } from "@moldau/contracts";
+import type { TopicCreationResult } from "@moldau/extensions";
 import type { InternalTopic } from "@moldau/groups";
 import {
   ApiKey,
@@ -9,13 +10,11 @@ import {
   writeCreateTopicsRequest,
   Writer,
 } from "@moldau/protocol";
-import { type Peers, PeerUnavailable } from "@moldau/rpc";
+import { type Peers, type PeersOf, PeerUnavailable } from "@moldau/rpc";
 
 const CREATE_TOPICS_VERSION = 7;
 /** The member's heartbeat waits for the controller; its next heartbeat tries again. */
 const TIMEOUT_MS = 5_000;
-const FAILURES_NAMED_MAX = 3;
-const NO_CONTROLLER = "Creation failed: the controller is not available.";
 
 export function creatableTopicOf({
   name,
@@ -33,38 +32,26 @@ export function creatableTopicOf({
 }
 
 /**
- * Creates the internal topics of a streams group on behalf of the client that sent `call`, so that its ACLs and its
- * mutation quota apply. Returns the reason if a topic could not be created, as a sentence for the member's status.
- * Source: KafkaApis.handleStreamsGroupHeartbeat.
+ * Creates the internal topics of a streams group for a gateway of an earlier release, which leaves that to the coordinator.
+ * This is the only call outside the access table. Such a gateway depends on it in a cluster without node certificates; with
+ * them, the controller rejects it, because a coordinator must not act on behalf of a user.
  */
-export async function createStreamsTopics(
+export async function createTopicsForEarlierGateway(
   call: KafkaCall,
-  { peers, nodeId }: { peers: Peers; nodeId: number },
+  { peers, nodeId }: { peers: PeersOf<"coordinator">; nodeId: number },
   topics: CreateTopicsRequest["topics"],
-): Promise<string | undefined> {
+): Promise<readonly TopicCreationResult[]> {
   const writer = new Writer();
   writeCreateTopicsRequest(writer, { topics, timeoutMs: TIMEOUT_MS }, CREATE_TOPICS_VERSION);
   const request = { ...call, apiKey: ApiKey.CreateTopics, apiVersion: CREATE_TOPICS_VERSION, body: writer.toBytes() };
+  const withoutController = topics.map(({ name }) => ({ name, errorCode: KafkaError.NOT_CONTROLLER }));
   try {
     const context = { traceparent: "", deadlineMs: TIMEOUT_MS, callerNodeId: nodeId };
-    const reply = await peers.controller().handle(request, context);
-    return reply.errorCode ? NO_CONTROLLER : failureOf(reply.body);
+    const reply = await (peers as Peers).controller().handle(request, context);
+    if (reply.errorCode) return withoutController;
+    return readCreateTopicsResponse(new Reader(reply.body), CREATE_TOPICS_VERSION).topics;
   } catch (error) {
-    if (error instanceof PeerUnavailable) return NO_CONTROLLER;
+    if (error instanceof PeerUnavailable) return withoutController;
     throw error;
   }
-}
-
-function failureOf(response: Uint8Array): string | undefined {
-  const failed = readCreateTopicsResponse(new Reader(response), CREATE_TOPICS_VERSION).topics.filter(
-    ({ errorCode }) => errorCode !== KafkaError.NONE && errorCode !== KafkaError.TOPIC_ALREADY_EXISTS,
-  );
-  if (failed.length === 0) return undefined;
-  const denied = failed.filter(({ errorCode }) => errorCode === KafkaError.TOPIC_AUTHORIZATION_FAILED);
-  if (denied.length > 0) return `Unauthorized to CREATE on topics ${denied.map(({ name }) => name).join(", ")}.`;
-  const named = failed
-    .slice(0, FAILURES_NAMED_MAX)
-    .map(({ name, errorCode, errorMessage }) => `${name} (${errorMessage ?? kafkaErrorName(errorCode)})`);
-  const more = failed.length > named.length ? ` and ${failed.length - named.length} more` : "";
-  return `Creation failed: ${named.join(", ")}${more}.`;
 }

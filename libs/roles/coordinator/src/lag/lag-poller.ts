@@ -1,14 +1,14 @@
 import { KafkaError, type NodeId, timerMs } from "@moldau/base";
 import { type GroupState, readPartitions } from "@moldau/groups";
 import type { MetadataImage } from "@moldau/metadata";
-import type { Peers } from "@moldau/rpc";
+import type { PeersOf } from "@moldau/rpc";
 import type { Logger } from "@moldau/telemetry";
 import { forEachLimited } from "@moldau/timers";
 import { type LagTracker, MARKERS_MAX, type TrackedPartition } from "./lag-tracker";
 
 export interface LagPollerContext {
   readonly nodeId: NodeId;
-  readonly peers: Peers;
+  readonly peers: PeersOf<"coordinator">;
   readonly log: Logger;
   image(): MetadataImage;
   nowMs(): number;

@@ -8,7 +8,7 @@ import { LagTracker } from "./lag-tracker";
 /** Measures the lag of this node's groups every `moldau.group.lag.interval.ms` and exports it as metrics. */
 export function startLag(
   context: Omit<LagPollerContext, "intervalMs">,
-  { config, telemetry: { metrics }, clock, facts }: RoleContext,
+  { config, telemetry: { metrics }, clock, facts }: RoleContext<"coordinator">,
 ): { stop(): void } {
   const tracker = new LagTracker();
   registerLagMetrics(metrics, tracker, context);

@@ -2,7 +2,7 @@ import { setMaxListeners } from "node:events";
 import { mapInTurns } from "@moldau/host";
 import { KafkaError, type NodeId, shardOf, type Uuid } from "@moldau/base";
 import type { MetadataDelta, MetadataImage, ShardMove, ShardOwner } from "@moldau/metadata";
-import type { Peers } from "@moldau/rpc";
+import type { PeersOf } from "@moldau/rpc";
 import type { ShardCalls } from "@moldau/shards";
 import type { Logger, Span } from "@moldau/telemetry";
 import { Alarm } from "./alarm";
@@ -12,7 +12,7 @@ import { type ShardIdentity, ShardLog } from "./shard-log";
 
 export interface OwnedShardsContext<Event> {
   readonly nodeId: NodeId;
-  readonly peers: Peers;
+  readonly peers: PeersOf<"coordinator">;
   image(): MetadataImage;
   readonly log: Logger;
   readonly loadBytes: number;

@@ -8,7 +8,12 @@ import { shardMoves } from "@moldau/metadata";
  * `withinMs`. A node that fails, or is of a release without this call, loads the shards after they have moved.
  */
 export async function prepareSuccessors(
-  { nodeId, observer, peers, telemetry }: Pick<RoleContext, "nodeId" | "observer" | "peers" | "telemetry">,
+  {
+    nodeId,
+    observer,
+    peers,
+    telemetry,
+  }: Pick<RoleContext<"coordinator">, "nodeId" | "observer" | "peers" | "telemetry">,
   withinMs: number,
 ): Promise<void> {
   const successors = new Set(shardMoves(observer.image, nodeId).map(({ ownerId }) => ownerId));

@@ -1,6 +1,6 @@
 import { backoffMs, KafkaError, type KafkaErrorCode, kafkaErrorName, type NodeId, type Uuid } from "@moldau/base";
 import type { MetadataImage } from "@moldau/metadata";
-import { type CallContext, type Peers, PeerUnavailable } from "@moldau/rpc";
+import { type CallContext, type PeersOf, PeerUnavailable } from "@moldau/rpc";
 import type { Logger } from "@moldau/telemetry";
 import type { ImageWatch } from "../image-watch";
 
@@ -13,7 +13,7 @@ export interface ShardIdentity {
 }
 
 export interface ShardLogContext {
-  readonly peers: Peers;
+  readonly peers: PeersOf<"coordinator">;
   image(): MetadataImage;
   readonly watch: ImageWatch;
   readonly log: Logger;

@@ -1,7 +1,7 @@
 import { KafkaError, type NodeId } from "@moldau/base";
 import type { DescribeSharePartitionsReply } from "@moldau/contracts";
 import type { MetadataImage } from "@moldau/metadata";
-import { type Peers, PeerUnavailable } from "@moldau/rpc";
+import { type PeersOf, PeerUnavailable } from "@moldau/rpc";
 import type { TopicPartitionId } from "./share-state-client";
 
 /** A share-partition as its leader sees it. */
@@ -20,7 +20,7 @@ export function lagOf({ waiting, running, delayed, deadLettersPending }: QueueFi
  * respond, or if the group has no start offset for it yet.
  */
 export async function queueFigures(
-  { peers, nodeId, image }: { peers: Peers; nodeId: NodeId; image(): MetadataImage },
+  { peers, nodeId, image }: { peers: PeersOf<"coordinator">; nodeId: NodeId; image(): MetadataImage },
   groupId: string,
   partitions: readonly TopicPartitionId[],
 ): Promise<(QueueFigures | undefined)[]> {

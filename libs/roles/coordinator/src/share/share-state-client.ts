@@ -11,14 +11,14 @@ import {
   writeReadShareGroupStateSummaryRequest,
   Writer,
 } from "@moldau/protocol";
-import { type Peers, PeerUnavailable } from "@moldau/rpc";
+import { type PeersOf, PeerUnavailable } from "@moldau/rpc";
 import { NODE_PRINCIPAL } from "@moldau/security";
 import type { StateSummary } from "@moldau/share-state";
 import type { ImageWatch } from "../image-watch";
 
 export interface ShareStateClientContext {
   readonly nodeId: NodeId;
-  readonly peers: Peers;
+  readonly peers: PeersOf<"coordinator">;
   readonly watch: ImageWatch;
   image(): MetadataImage;
   monotonicMs(): number;

@@ -236,7 +236,7 @@ export class FakeCluster {
       },
       waitFor: () => Promise.resolve(),
     };
-    const context: RoleContext = {
+    const context: RoleContext<"coordinator"> = {
       nodeId,
       incarnationId,
       config: followDynamicConfig(loadConfig({ overrides: new Map(Object.entries(settings)) }), nodeId, observer),

@@ -1,7 +1,7 @@
 import { assert, backoffMs, KafkaError, kafkaErrorName, type NodeId, offAbort, onAbort, type Uuid } from "@moldau/base";
 import type { TransactionMarker, WriteMarkersReply, WriteMarkersRequest } from "@moldau/contracts";
 import { GROUP_METADATA_TOPIC, type MetadataImage } from "@moldau/metadata";
-import type { Peers } from "@moldau/rpc";
+import type { PeersOf } from "@moldau/rpc";
 import type { Logger } from "@moldau/telemetry";
 import type { ImageWatch } from "../image-watch";
 
@@ -19,7 +19,7 @@ export interface DecidedTransaction {
 
 export interface MarkerSenderContext {
   readonly nodeId: NodeId;
-  readonly peers: Peers;
+  readonly peers: PeersOf<"coordinator">;
   image(): MetadataImage;
   readonly watch: ImageWatch;
   readonly log: Logger;

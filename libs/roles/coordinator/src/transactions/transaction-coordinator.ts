@@ -2,7 +2,7 @@ import { setMaxListeners } from "node:events";
 import { backoffMs, KafkaError, type NodeId } from "@moldau/base";
 import type { ProducerIds } from "@moldau/host";
 import { bucketClaimOf, type MetadataDelta, type MetadataImage } from "@moldau/metadata";
-import type { Peers } from "@moldau/rpc";
+import type { PeersOf } from "@moldau/rpc";
 import { type Logger, rateLimited } from "@moldau/telemetry";
 import type { NeedsProducerId, TransactionCalls, TransactionConfig, TransactionEvent } from "@moldau/transactions";
 import { ImageWatch } from "../image-watch";
@@ -16,7 +16,7 @@ import { transactionKind, type TransactionShards } from "./transaction-kind";
 
 export interface TransactionCoordinatorContext {
   readonly nodeId: NodeId;
-  readonly peers: Peers;
+  readonly peers: PeersOf<"coordinator">;
   image(): MetadataImage;
   readonly log: Logger;
   readonly config: TransactionConfig;

@@ -1,46 +1,83 @@
 /**
  * Requests of streams groups (KIP-1071). StreamsGroupHeartbeat (88) and StreamsGroupDescribe (89) go to the owners of
- * the groups' shards. StreamsGroupTopologyDescriptionUpdate (93, KIP-1331) is rejected, as by a Kafka broker without a
+ * the groups' shards. The gateway creates the internal topics that a heartbeat finds missing, with the member's ACLs.
+ * StreamsGroupTopologyDescriptionUpdate (93, KIP-1331) is rejected, as by a Kafka broker without a
  * plugin for descriptions; clients send it only when a heartbeat response requests it.
  */
 import { KafkaError } from "@moldau/base";
+import { withCreationFailures } from "@moldau/extensions";
 import { GROUP_METADATA_TOPIC } from "@moldau/metadata";
 import {
+  callTag,
+  type CreateTopicsRequest,
   type Draft,
+  Reader,
+  readResponseTag,
   readStreamsGroupDescribeRequest,
   readStreamsGroupDescribeResponse,
   readStreamsGroupHeartbeatRequest,
+  readStreamsGroupHeartbeatResponse,
   readStreamsGroupTopologyDescriptionUpdateRequest,
   type StreamsGroupDescribeResponse,
+  type StreamsGroupHeartbeatRequest,
+  type StreamsGroupHeartbeatResponse,
+  Writer,
   writeStreamsGroupDescribeRequest,
   writeStreamsGroupDescribeResponse,
+  writeStreamsGroupHeartbeatRequest,
   writeStreamsGroupHeartbeatResponse,
   writeStreamsGroupTopologyDescriptionUpdateResponse,
 } from "@moldau/protocol";
 import { AclOperation } from "@moldau/security";
-import type { Handler } from "../gateway";
+import type { Gateway, Handler } from "../gateway";
+import { createTopicsInCutover } from "../mirrors/create-topics";
 import { admitHeartbeat, ifAdmitted } from "../mirrors/mirrored-groups";
-import { streamsHeartbeatInCutover } from "../mirrors/streams-topics";
 import { GROUP } from "../requests/authorization";
-import { decode, encodeResponse } from "../requests/call";
-import { relayToOwner } from "../routing/forward";
+import { type Call, decode, encodeResponse } from "../requests/call";
+import { askToCreateTopics } from "../routing/ask-to-create-topics";
+import { askCoordinator, groupCall } from "../routing/forward";
 import { perOwner } from "../routing/per-owner";
+import { routeToOwner } from "../routing/routes";
 import { respondInSlices } from "../slices";
 
 type DescribedGroup = Draft<StreamsGroupDescribeResponse["groups"][number]>;
 
+/** The member's heartbeat waits for the controller; its next heartbeat tries again. */
+const CREATE_TIMEOUT_MS = 5_000;
+
 export const streamsGroupHeartbeat: Handler = (call, gateway) => {
   const request = decode(call, readStreamsGroupHeartbeatRequest);
-  const reject = (errorCode: number) =>
-    encodeResponse(call, writeStreamsGroupHeartbeatResponse, { errorCode, status: [] });
-  const relay = () =>
-    gateway.mirrors.areForwarding
-      ? streamsHeartbeatInCutover(call, gateway, request).then((response) =>
-          encodeResponse(call, writeStreamsGroupHeartbeatResponse, response),
-        )
-      : relayToOwner(call, gateway, { shardTopic: GROUP_METADATA_TOPIC, id: request.groupId }, reject);
-  return ifAdmitted(admitHeartbeat(call, gateway, request), relay, reject);
+  const respond = (response: Draft<StreamsGroupHeartbeatResponse>) =>
+    encodeResponse(call, writeStreamsGroupHeartbeatResponse, response);
+  return ifAdmitted(
+    admitHeartbeat(call, gateway, request),
+    () => heartbeat(call, gateway, request).then(respond),
+    (errorCode) => respond({ errorCode, status: [] }),
+  );
 };
+
+async function heartbeat(
+  call: Call,
+  gateway: Gateway,
+  request: StreamsGroupHeartbeatRequest,
+): Promise<Draft<StreamsGroupHeartbeatResponse>> {
+  const route = routeToOwner(gateway.image, GROUP_METADATA_TOPIC, request.groupId);
+  if (route.error !== undefined) return { errorCode: route.error, status: [] };
+  const writer = new Writer();
+  const tagged = { ...request, unknownTags: [callTag("missingTopics", true)] };
+  writeStreamsGroupHeartbeatRequest(writer, tagged, call.version);
+  const forwarded = groupCall(call, gateway, request.groupId, writer.toBytes());
+  const reply = await askCoordinator(call, gateway, route.ownerId, forwarded);
+  if (reply.error !== undefined) return { errorCode: reply.error, status: [] };
+  const { unknownTags, ...response } = readStreamsGroupHeartbeatResponse(new Reader(reply.body), call.version);
+  const topics = readResponseTag("missingTopics", unknownTags) as CreateTopicsRequest["topics"] | undefined;
+  if (topics === undefined) return response;
+  const creation = { topics, timeoutMs: CREATE_TIMEOUT_MS, validateOnly: false };
+  const results = gateway.mirrors.areForwarding
+    ? (await createTopicsInCutover(call, gateway, creation)).topics
+    : await askToCreateTopics(call, gateway, creation);
+  return { ...response, status: withCreationFailures(response.status ?? [], results ?? []) };
+}
 
 export const streamsGroupDescribe: Handler = async (call, gateway) => {
   const request = decode(call, readStreamsGroupDescribeRequest);

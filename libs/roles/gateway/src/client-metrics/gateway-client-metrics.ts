@@ -5,7 +5,7 @@ import { ClientMetrics, type ReportingClient } from "./client-metrics";
 import { receiveReport } from "./receive-report";
 
 /** The handling of clients' own metrics at this gateway; undefined without a receiver for them (no moldau.otlp.endpoint). */
-export function gatewayClientMetrics(context: RoleContext, random: Random): ClientMetrics | undefined {
+export function gatewayClientMetrics(context: RoleContext<"gateway">, random: Random): ClientMetrics | undefined {
   const { config, clock, observer, telemetry } = context;
   const receiver = telemetry.clientMetrics;
   if (receiver === undefined) return undefined;

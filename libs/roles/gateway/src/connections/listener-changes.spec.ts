@@ -53,7 +53,7 @@ afterAll(() => rmSync(directory, { recursive: true }));
 async function start(values: Values = {}) {
   const config = new DynamicConfig(loadConfig({ overrides: new Map(Object.entries({ ...base, ...values })) }));
   const clock = { nowMs: () => 0, monotonicMs: () => 0 };
-  const context = { config, clock, telemetry: createTestTelemetry() } as unknown as RoleContext;
+  const context = { config, clock, telemetry: createTestTelemetry() } as unknown as RoleContext<"gateway">;
   const logins = new Logins({ context } as LoginsOptions);
   const securedListeners = new SecuredListeners(context, logins);
   config.onProposal((next) => checkListenerChange(config, next));

@@ -39,7 +39,7 @@ function gatewayWith(records: MetadataRecord[]) {
       return () => listeners.delete(listener);
     },
   };
-  const context = { nodeId: 1, incarnationId: now, observer } as unknown as RoleContext;
+  const context = { nodeId: 1, incarnationId: now, observer } as unknown as RoleContext<"gateway">;
   const gateway = {
     context,
     get image() {

@@ -22,7 +22,7 @@ import { Revocations } from "./revocations";
 import { keyUrl, TokenKeys } from "./token-keys";
 
 export interface LoginsOptions {
-  readonly context: RoleContext;
+  readonly context: RoleContext<"gateway">;
   /** Used from the first connection on. */
   gateway(): Gateway;
   answerVersions(call: VersionsCall, gateway: Gateway): ResponseFrame;

@@ -1,19 +1,8 @@
 import { KafkaError } from "@moldau/base";
-import {
-  ApiKey,
-  type CreateTopicsRequest,
-  type CreateTopicsResponse,
-  type Draft,
-  Reader,
-  readCreateTopicsResponse,
-  Writer,
-  writeCreateTopicsRequest,
-} from "@moldau/protocol";
+import type { CreateTopicsRequest, CreateTopicsResponse, Draft } from "@moldau/protocol";
 import type { Gateway } from "../gateway";
 import type { Call } from "../requests/call";
-import { askController, kafkaCall } from "../routing/forward";
-
-const NEWEST_VERSION = 7;
+import { askToCreateTopics } from "../routing/ask-to-create-topics";
 
 /**
  * CreateTopics during a cut-over, in which the source gets the topics that its mirror selects. The controller validates
@@ -25,7 +14,7 @@ export async function createTopicsInCutover(
   request: CreateTopicsRequest,
 ): Promise<Draft<CreateTopicsResponse>> {
   const results = new Map(
-    (await decide(call, gateway, { ...request, validateOnly: true })).map((each) => [each.name, each]),
+    (await askToCreateTopics(call, gateway, { ...request, validateOnly: true })).map((each) => [each.name, each]),
   );
   const own: CreateTopicsRequest["topics"] = [];
   for (const topic of request.topics.filter(({ name }) => results.get(name)?.errorCode === KafkaError.NONE)) {
@@ -44,23 +33,7 @@ export async function createTopicsInCutover(
     else own.push(topic);
   }
   if (own.length > 0)
-    for (const each of await decide(call, gateway, { ...request, topics: own })) results.set(each.name, each);
+    for (const each of await askToCreateTopics(call, gateway, { ...request, topics: own }))
+      results.set(each.name, each);
   return { topics: [...results.values()] };
-}
-
-async function decide(
-  call: Call,
-  gateway: Gateway,
-  request: CreateTopicsRequest,
-): Promise<readonly Draft<CreateTopicsResponse["topics"][number]>[]> {
-  // Version 0 cannot validate.
-  const version = call.apiKey === ApiKey.CreateTopics ? Math.max(1, call.version) : NEWEST_VERSION;
-  const writer = new Writer();
-  writeCreateTopicsRequest(writer, request, version);
-  const reply = await askController(call, gateway, request.timeoutMs, {
-    ...kafkaCall(call, writer.toBytes(), version),
-    apiKey: ApiKey.CreateTopics,
-  });
-  if (reply.error !== undefined) return request.topics.map(({ name }) => ({ name, errorCode: reply.error }));
-  return readCreateTopicsResponse(new Reader(reply.body), version).topics;
 }

@@ -30,7 +30,7 @@ export class Mirrors {
   #agent: Promise<MirrorAgent> | undefined;
   #unsubscribe: (() => void) | undefined;
 
-  constructor(private readonly context: RoleContext) {}
+  constructor(private readonly context: RoleContext<"gateway">) {}
 
   start(startAgent: () => Promise<MirrorAgent>): void {
     this.#startAgent = startAgent;

@@ -9,7 +9,7 @@ it("reports a rejected workload record until the rejections have ended", async (
   let factsOf!: () => PipelineFacts;
   const facts = { provide: (source: typeof factsOf) => (factsOf = source), preserve() {} };
   const context = { facts, clock: { monotonicMs: () => nowMs }, telemetry: createTestTelemetry() };
-  const monitor = new PipelineMonitor(context as unknown as RoleContext);
+  const monitor = new PipelineMonitor(context as unknown as RoleContext<"gateway">);
   monitor.start();
   monitor.noteUnstored("The workload records have reached their size limit.");
   await remedied(

@@ -24,7 +24,7 @@ export class PipelineMonitor {
   private examinedMs = -Infinity;
   private unstored = { message: "", atMs: -Infinity };
 
-  constructor(private readonly context: RoleContext) {}
+  constructor(private readonly context: RoleContext<"gateway">) {}
 
   start(): void {
     const { facts, clock, nodeId, telemetry } = this.context;

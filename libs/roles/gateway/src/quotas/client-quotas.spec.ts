@@ -134,8 +134,10 @@ class Bench {
         }),
       },
     };
-    this.gateway = new Gateway(context as unknown as RoleContext, { kind: "self", listener: "PLAINTEXT" }, () =>
-      random.next(),
+    this.gateway = new Gateway(
+      context as unknown as RoleContext<"gateway">,
+      { kind: "self", listener: "PLAINTEXT" },
+      () => random.next(),
     );
     this.gateway.quotas.register(this.telemetry.metrics);
   }

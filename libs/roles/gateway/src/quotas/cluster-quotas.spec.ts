@@ -44,7 +44,7 @@ function cluster(key: Key, count: number, scope = "cluster") {
   const gateways = [...image.brokers.keys()].map((nodeId) => {
     jest.advanceTimersByTime(310);
     const shares = new QuotaShares();
-    const reports = new ClusterQuotas({ nodeId, ...shared } as unknown as RoleContext, shares);
+    const reports = new ClusterQuotas({ nodeId, ...shared } as unknown as RoleContext<"gateway">, shares);
     const quotas = new ClientQuotas(config, clock, shares);
     quotas.follow(image);
     return { reports, quotas, connections: new ConnectionQuotas(config, clock, () => image, shares), served: 0 };

@@ -25,7 +25,10 @@ export class ClusterQuotas {
   private failuresInRow = 0;
 
   constructor(
-    private readonly context: Pick<RoleContext, "nodeId" | "config" | "clock" | "observer" | "peers" | "telemetry">,
+    private readonly context: Pick<
+      RoleContext<"gateway">,
+      "nodeId" | "config" | "clock" | "observer" | "peers" | "telemetry"
+    >,
     private readonly shares: QuotaShares,
   ) {
     const help = "Reports of the use of cluster-wide quotas that no active controller accepted.";

@@ -1,12 +1,12 @@
 import type { NodeId } from "@moldau/base";
 import type { BrokerDefinition } from "@moldau/contracts";
-import type { PeerUnavailable, Service } from "@moldau/rpc";
+import type { PeerUnavailable, ServiceFor } from "@moldau/rpc";
 import type { Gateway } from "../gateway";
 import type { Call, Hop } from "../requests/call";
 import { visibleError } from "../requests/visible-error";
 import { unavailabilityOf } from "./forward";
 
-export type Broker = Service<typeof BrokerDefinition>;
+export type Broker = ServiceFor<typeof BrokerDefinition, "gateway">;
 
 /** How to ask one leader about several partitions. */
 export interface LeaderRequest<Item, Result> {

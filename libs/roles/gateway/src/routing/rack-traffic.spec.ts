@@ -11,6 +11,6 @@ it.each([
     config: { string: () => own },
     observer: { image: { brokers: new Map([[1, { rack }]]) } },
     telemetry: { metrics: { counter: () => ({ cell: (...labels: string[]) => labels }) } },
-  } as unknown as RoleContext);
+  } as unknown as RoleContext<"gateway">);
   expect(traffic.with(1)).toEqual({ produce: ["produce", label], fetch: ["fetch", label] });
 });

@@ -16,7 +16,7 @@ beforeEach(() => {
     config: { number: () => 2 },
     clock: { monotonicMs: () => nowMs },
     peers: { broker: () => ({ share: (request: ShareRequest) => Promise.resolve(sent.push(request)) }) },
-  } as unknown as RoleContext);
+  } as unknown as RoleContext<"gateway">);
 });
 
 const connection = (isLeaving = false): SessionConnection => ({

@@ -50,7 +50,9 @@ export class ShareSessions {
   #opened = 0;
   #isStopping = false;
 
-  constructor(private readonly context: Pick<RoleContext, "nodeId" | "incarnationId" | "config" | "clock" | "peers">) {}
+  constructor(
+    private readonly context: Pick<RoleContext<"gateway">, "nodeId" | "incarnationId" | "config" | "clock" | "peers">,
+  ) {}
 
   /** Opens a session, or restarts the member's session. As in Kafka, a restarted session keeps its records. */
   open(name: SessionName, { client, channel }: SessionConnection): ShareSession | KafkaErrorCode {

@@ -1,6 +1,6 @@
 import { type Clock, Lent, type NodeId } from "@moldau/base";
 import type { BrokerDefinition, NewRecords, ReadResult, SubscribeReply, SubscribeRequest } from "@moldau/contracts";
-import type { CallContext, Service } from "@moldau/rpc";
+import type { CallContext, ServiceFor } from "@moldau/rpc";
 import { type FetchMarks, MarkAnnouncements } from "./fetch-marks";
 import { PartitionTail, TAIL_AGE_MS } from "./partition-tail";
 
@@ -17,7 +17,7 @@ export interface SubscriptionOptions {
   readonly isolationLevel: number;
   readonly rackId: string;
   readonly callerNodeId: NodeId;
-  readonly broker: () => Service<typeof BrokerDefinition>;
+  readonly broker: () => ServiceFor<typeof BrokerDefinition, "gateway">;
   readonly clock: Pick<Clock, "monotonicMs">;
   readonly memory: { bytes: number };
   readonly marks: FetchMarks;

@@ -43,7 +43,7 @@ export class Subscriptions {
   #sweeping: NodeJS.Timeout | undefined;
 
   constructor(
-    private readonly context: RoleContext,
+    private readonly context: RoleContext<"gateway">,
     private readonly rackTraffic: RackTraffic,
     private readonly random: () => number,
   ) {

@@ -21,7 +21,7 @@ export class ConnectionAdmission {
   private timer: NodeJS.Timeout | undefined;
 
   constructor(
-    private readonly context: Pick<RoleContext, "nodeId" | "observer" | "peers">,
+    private readonly context: Pick<RoleContext<"gateway">, "nodeId" | "observer" | "peers">,
     private readonly tenants: ReadonlyMap<string, TenantTraffic>,
   ) {}
 

@@ -32,7 +32,7 @@ export class TenantConnections {
   hasRates = false;
 
   constructor(
-    private readonly context: Pick<RoleContext, "nodeId" | "observer" | "peers" | "telemetry">,
+    private readonly context: Pick<RoleContext<"gateway">, "nodeId" | "observer" | "peers" | "telemetry">,
     private readonly shares: QuotaShares,
     private readonly connections: () => Iterable<TenantConnection>,
   ) {

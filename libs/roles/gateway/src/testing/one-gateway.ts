@@ -144,7 +144,7 @@ export function startGateway(
         handle: brokers.coordinate ?? (() => Promise.reject(new PeerUnavailable("it cannot be reached", false))),
       }),
     },
-  } as unknown as RoleContext;
+  } as unknown as RoleContext<"gateway">;
   const gateway = new Gateway(context, policy, () => random.next());
   const metrics = new RequestMetrics(telemetry.metrics);
   /** All requests come from one connection. */

@@ -12,7 +12,7 @@ function start(change: Partial<FindGroupsReply> = {}) {
   const findGroups = () => Promise.resolve({ groupIds: ["billing"], held: [HELD], ...change });
   const image = { brokers: new Map([[1, { nodeId: 1, roles: ["coordinator"] }]]) };
   const context = { nodeId: 9, observer: { image }, peers: { coordinator: () => ({ findGroups }) } };
-  const groups = new ClientGroups(context as unknown as RoleContext);
+  const groups = new ClientGroups(context as unknown as RoleContext<"gateway">);
   return (partition = 0) => {
     const closing = new AbortController();
     const parts = { client: {}, clientId: "rdkafka", requester: { host: "h" }, signal: closing.signal, startedMs: 0 };

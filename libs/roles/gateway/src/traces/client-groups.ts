@@ -29,7 +29,7 @@ type Request = Pick<Call, "client" | "clientId" | "requester" | "signal" | "star
 export class ClientGroups {
   readonly #byName = new Map<string, Set<Fetcher>>();
 
-  constructor(private readonly context: Pick<RoleContext, "nodeId" | "observer" | "peers">) {}
+  constructor(private readonly context: Pick<RoleContext<"gateway">, "nodeId" | "observer" | "peers">) {}
 
   /** Call it for every Fetch request. After a connection's first one, it only stores a reference. */
   noteFetch(call: Request, fetched: Fetched): void {

@@ -40,7 +40,10 @@ export class Deliveries {
   #step: NodeJS.Timeout | undefined;
 
   constructor(
-    private readonly context: Pick<RoleContext, "nodeId" | "clock" | "telemetry" | "observer" | "peers" | "access">,
+    private readonly context: Pick<
+      RoleContext<"gateway">,
+      "nodeId" | "clock" | "telemetry" | "observer" | "peers" | "access"
+    >,
   ) {
     this.groups = new ClientGroups(context);
     this.#skipped = skippedCell(context.telemetry.metrics, "delivery");

@@ -6,8 +6,8 @@ import {
   createAccess,
   followDynamicConfig,
   openAccess,
+  type HostContext,
   type Role,
-  type RoleContext,
   type RunningRole,
 } from "@moldau/host";
 import { MemoryDisk, type Survival } from "@moldau/memory-disk";
@@ -17,6 +17,7 @@ import { brokerRole } from "@moldau/roles-broker";
 import { controllerRole } from "@moldau/roles-controller";
 import { coordinatorRole } from "@moldau/roles-coordinator";
 import { createGatewayRole } from "@moldau/roles-gateway";
+import { guardedPeers } from "../network/guarded-peers";
 import type { KafkaPorts } from "../network/kafka-ports";
 import type { Network } from "../network/network";
 import { SimulatedProcess } from "./process";
@@ -172,7 +173,7 @@ export class SimulatedNode {
       traces: unused,
       report: unused,
     });
-    const context: RoleContext = {
+    const context: HostContext = {
       nodeId: this.nodeId,
       incarnationId: randomUuid(random),
       config,
@@ -192,7 +193,10 @@ export class SimulatedNode {
     try {
       if (this.role !== "controller") observer.resume();
       const running: RunningRole[] = [];
-      for (const role of this.#rolesOf(process)) running.push(await role.start(context));
+      for (const role of this.#rolesOf(process)) {
+        const guarded = guardedPeers(peers, { nodeId: this.nodeId, role: role.name }, fatal);
+        running.push(await role.start({ ...context, peers: guarded }));
+      }
       if (this.process !== process) return;
       this.#running = running;
       this.#observer = observer;

@@ -94,7 +94,7 @@ export const extensionCalls = {
   formerTopicIds: call<true, string[]>({ carriers: ["Metadata"], tag: 77_024, permission: () => "carrier", ...MARKER }),
   /**
    * The coordinator returns a streams group's missing internal topics instead of creating them. A gateway requests this
-   * during a cut-over, because the topics must also be created at the mirror's source, which only gateways can reach.
+   * with every heartbeat, because only gateways may act for a user at the controller, and only they reach a mirror's source.
    */
   missingTopics: call<true, MissingTopics>({
     carriers: ["StreamsGroupHeartbeat"],
