@@ -13,8 +13,10 @@ it.each<[ClusterRole, number, string[]]>([
 ])("checks the method and the claims of a call: a %s forwards API %i", async (role, apiKey, expected) => {
   const controller = { handle: () => Promise.resolve("reply") };
   const violations: string[] = [];
-  const peers = guardedPeers({ controller: () => controller } as unknown as Peers, { nodeId: 1, role }, (error) =>
-    violations.push(error.message),
+  const peers = guardedPeers(
+    { controller: () => controller } as unknown as Peers,
+    { nodeId: 1, role, processRoles: [role, "gateway"] },
+    (error) => violations.push(error.message),
   );
   expect(await peers.controller().handle({ apiKey } as KafkaCall, noContext)).toBe("reply");
   expect(violations).toEqual(expected.map((text): unknown => expect.stringContaining(text)));

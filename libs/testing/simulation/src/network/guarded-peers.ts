@@ -23,21 +23,23 @@ import {
  */
 export function guardedPeers(
   peers: Peers,
-  { nodeId, role }: { nodeId: NodeId; role: ClusterRole },
+  { nodeId, role, processRoles }: { nodeId: NodeId; role: ClusterRole; processRoles: readonly ClusterRole[] },
   onViolation: (error: Error) => void,
 ): Peers {
-  const identity = { clusterId: undefined, nodeId, roles: [role] };
   const stubs = new WeakMap<object, object>();
 
   function guarded<D extends ServiceDefinition>(definition: D, service: Service<D>): Service<D> {
     const known = stubs.get(service);
     if (known !== undefined) return known as Service<D>;
-    const guard = new CallGuard(identity, definition, (reason) =>
-      onViolation(new InvariantError(`a secured cluster would reject ${reason}`)),
-    );
-    const stub = serviceOf(definition, ({ key }) => (request, call) => {
-      guard.refuses(key, request);
-      return implementationOf(service)[key]!(request, call);
+    const report = (reason: string) => onViolation(new InvariantError(`a secured cluster would reject ${reason}`));
+    const stub = serviceOf(definition, ({ key }) => {
+      // The roles of a node share one registration, which names them all.
+      const roles = key === "registerNode" ? processRoles : [role];
+      const guard = new CallGuard({ clusterId: undefined, nodeId, roles }, definition, report);
+      return (request, call) => {
+        guard.refuses(key, request);
+        return implementationOf(service)[key]!(request, call);
+      };
     });
     stubs.set(service, stub);
     return stub;

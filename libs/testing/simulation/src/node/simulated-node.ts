@@ -193,8 +193,10 @@ export class SimulatedNode {
     try {
       if (this.role !== "controller") observer.resume();
       const running: RunningRole[] = [];
-      for (const role of this.#rolesOf(process)) {
-        const guarded = guardedPeers(peers, { nodeId: this.nodeId, role: role.name }, fatal);
+      const hosted = this.#rolesOf(process);
+      const processRoles = hosted.map(({ name }) => name);
+      for (const role of hosted) {
+        const guarded = guardedPeers(peers, { nodeId: this.nodeId, role: role.name, processRoles }, fatal);
         running.push(await role.start({ ...context, peers: guarded }));
       }
       if (this.process !== process) return;
