@@ -6,9 +6,11 @@ import { defaultImage } from "./default-image";
 import { Images } from "./engine/images";
 import { prepareEngine } from "./engine/start-engine";
 import type { Docker, Part } from "./part";
+import { rolesPage } from "./roles/roles-page";
 
 const parts: Record<string, Part> = {
   default: defaultImage,
+  roles: rolesPage,
 };
 
 const usage = `Usage: npm run verify -- docker [PART...] [--brief] [--only=PATTERN] [--keep DIR]
