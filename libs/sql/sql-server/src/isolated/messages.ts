@@ -23,7 +23,7 @@ export type HostMessage =
 
 export type ServerMessage =
   | { readonly kind: "ready"; readonly port: number; readonly routes: readonly Pick<Route, "method" | "path">[] }
-  | { readonly kind: "alive"; readonly residentBytes: number }
+  | { readonly kind: "alive"; readonly anonymousBytes: number }
   | { readonly kind: "log"; readonly entry: Parameters<Log> }
   | { readonly kind: "span"; readonly span: FinishedSpan }
   | { readonly kind: "work"; readonly hasWork: boolean }

@@ -8,6 +8,7 @@ import type { FinishedSpan } from "@moldau/services-kit";
 import { openSqlServer, type OpenSqlServer } from "../open-server";
 import { rejectPostgres } from "../postgres-port";
 import { tuneHeap } from "../tune-heap";
+import { anonymousBytes } from "./anonymous-memory";
 import { HEARTBEAT_MS, type HostMessage, RELAY_HEADER, type ServerMessage } from "./messages";
 
 let server: OpenSqlServer | undefined;
@@ -72,7 +73,7 @@ export function runServerProcess(): void {
   tuneHeap();
   // When a Linux machine runs out of memory, its kernel should end this process before the broker.
   if (process.platform === "linux") writeFile("/proc/self/oom_score_adj", "1000").catch(() => undefined);
-  setInterval(() => void send({ kind: "alive", residentBytes: process.memoryUsage.rss() }), HEARTBEAT_MS);
+  setInterval(() => void send({ kind: "alive", anonymousBytes: anonymousBytes() }), HEARTBEAT_MS);
   // A terminal signals the whole process group, and the host decides the order of the stop.
   for (const signal of ["SIGINT", "SIGHUP"]) process.on(signal, () => undefined);
   process.on("SIGTERM", () => void stop(0));

@@ -32,7 +32,7 @@ const MB = 1024 * 1024;
 /** Counted in heartbeats instead of time, so that a suspended machine is not mistaken for a blocked server. */
 const MISSED_HEARTBEATS_MAX = 60;
 const STOP_MS = 10_000;
-/** Code, the young generation, and the buffers of an idle server. */
+/** Compiled code, the young generation, and the buffers of an idle server. */
 const BASE_MB = 256;
 const FATAL_REPORT = /^(?:<--- Last few GCs|FATAL ERROR|# Fatal)/;
 
@@ -103,7 +103,7 @@ export class ServerProcess {
         this.missedHeartbeats = 0;
         this.send({ kind: "watch", isWatched: this.settings.tracing?.isWatched ?? false });
         // V8's limit does not cover buffers.
-        if (message.residentBytes > (2 * this.settings.memoryMb + BASE_MB) * MB) this.kill(this.outOfMemory);
+        if (message.anonymousBytes > (2 * this.settings.memoryMb + BASE_MB) * MB) this.kill(this.outOfMemory);
         return;
       case "log":
         return this.settings.log(...message.entry);
