@@ -92,13 +92,13 @@ const seeds = Array.from({ length: Number(process.env.MOLDAU_SEEDS ?? 1) }, (_, 
 
 describe.each(seeds)("a task's store behaves like a sorted map with commits (seed %d)", (seed) => {
   it.each([
-    ["in memory", { storage: "memory" }, undefined],
-    ["on disk", {}, undefined],
-    ["on disk, written by every commit and unmapped often", { changelog: undefined }, 0],
-  ] as const)("%s", async (_name, overrides, mappedBytesMax) => {
+    ["in memory", { storage: "memory" }],
+    ["on disk", {}],
+    ["on disk, written by every commit", { changelog: undefined }],
+  ] as const)("%s", async (_name, overrides) => {
     const random = new SeededRandom(seed);
     const plans = [storePlan("other"), storePlan("s", overrides)];
-    const directory = await openStateDirectory({ path: newDirectory(), applicationId: "app", mappedBytesMax });
+    const directory = await openStateDirectory({ path: newDirectory(), applicationId: "app" });
     let state = await directory.openTask("0_0", plans);
     state.store("other").put("a", Buffer.from("kept"));
     let [model, committed] = [new Map<string, string>(), new Map<string, string>()];

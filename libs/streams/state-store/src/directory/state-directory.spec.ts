@@ -2,7 +2,7 @@ import { readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { foldCase, isReservedOnWindows } from "@moldau/disk";
 import { loadLmdb } from "../lmdb/load-lmdb";
-import { MAPPINGS_MAX } from "../lmdb/mapped-pages";
+import { OPEN_FILES_MAX } from "../lmdb/open-files";
 import { entriesOf, offsetOf, storePlan, temporaryDirectories } from "../testing/fixtures";
 import { fileNameOf } from "./file-name";
 import { openStateDirectory } from "./state-directory";
@@ -97,7 +97,7 @@ it("recognizes a boot by its time on systems without boot ids", () => {
 
 it("keeps the state of more tasks than files can be open, whether or not it fits the heap", async () => {
   const path = newDirectory();
-  const ids = Array.from({ length: MAPPINGS_MAX + 4 }, (_, i) => `0_${i}`);
+  const ids = Array.from({ length: OPEN_FILES_MAX + 4 }, (_, i) => `0_${i}`);
   const isLarge = (id: string): boolean => id.endsWith("5");
   const padding = "x".repeat(writePolicyOf(ids.length).mirrorBytesMax);
   for (const round of [0, 1]) {

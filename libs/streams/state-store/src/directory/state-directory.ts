@@ -5,7 +5,6 @@ import { join, resolve } from "node:path";
 import { assert } from "@moldau/base";
 import { DirectoryInUseError, type HeldLock, isMissing, nodeDisk, readText, replaceFile } from "@moldau/disk";
 import type { StorePlan } from "@moldau/topology";
-import { mappedPages } from "../lmdb/mapped-pages";
 import type { ChangelogOffsets } from "../offsets";
 import { ioError, StateStoreError } from "../state-store-error";
 import { fileNameOf } from "./file-name";
@@ -19,8 +18,6 @@ export interface StateDirectoryOptions {
   readonly applicationId: string;
   /** For stores whose plan does not choose. Default: "disk". */
   readonly storage?: "memory" | "disk" | undefined;
-  /** How much of the LMDB files may be resident in the process. Default: 32 MiB. */
-  readonly mappedBytesMax?: number | undefined;
 }
 
 /** The local state of one instance of an application. */
@@ -47,7 +44,6 @@ export interface StateDirectory {
 const FORMAT_VERSION = 1;
 const METADATA_FILE = "process.json";
 const INPUTS_FILE = "inputs.json";
-const MAPPED_BYTES_DEFAULT = 32 * 2 ** 20;
 
 /** Creates and locks the application's subdirectory. The lock ends with the process at the latest. */
 export async function openStateDirectory(options: StateDirectoryOptions): Promise<StateDirectory> {
@@ -77,7 +73,6 @@ class LockedDirectory implements StateDirectory {
   readonly #open = new Map<string, TaskState>();
   /** The last operation on each task's files. Operations on one task run in order. */
   readonly #operations = new Map<string, Promise<unknown>>();
-  readonly #mappedBytesMax: number;
   #closing: Promise<void> | undefined;
   readonly #inputs = { wanted: "", written: "", writing: Promise.resolve() };
 
@@ -87,10 +82,7 @@ class LockedDirectory implements StateDirectory {
     private readonly boot: Boot,
     private readonly lock: HeldLock,
     private readonly options: StateDirectoryOptions,
-  ) {
-    this.#mappedBytesMax = Math.min(options.mappedBytesMax ?? MAPPED_BYTES_DEFAULT, 2 ** 40);
-    mappedPages.allow(this.#mappedBytesMax);
-  }
+  ) {}
 
   async tasks(): Promise<Map<string, ChangelogOffsets>> {
     const tasks = new Map<string, ChangelogOffsets>();
@@ -166,7 +158,6 @@ class LockedDirectory implements StateDirectory {
   async #close(): Promise<void> {
     await Promise.allSettled([...this.#operations.values(), this.#inputs.writing]);
     const results = await Promise.allSettled([...this.#open.values()].map((state) => state.close()));
-    mappedPages.allow(-this.#mappedBytesMax);
     await this.lock.release();
     for (const result of results) if (result.status === "rejected") throw result.reason;
   }

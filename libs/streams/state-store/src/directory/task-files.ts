@@ -72,7 +72,7 @@ export class TaskFiles {
       return new TaskFiles(location, file, plans, damage && `The state file ${paths.data} was discarded: ${damage}.`);
     } finally {
       // An idle task holds no descriptors.
-      file.unmap();
+      file.release();
     }
   }
 

@@ -1,6 +1,6 @@
 import type { ByteStore, StorePlan } from "@moldau/topology";
 import { type ChangelogOffsets, filterOffsets, mergeOffsets } from "../offsets";
-import { mappedPages } from "../lmdb/mapped-pages";
+import { openFiles } from "../lmdb/open-files";
 import { MirroredTable } from "../stores/mirrored-table";
 import { type ByteSnapshot, type Change, OverlayStore } from "../stores/overlay-store";
 import type { TaskFiles } from "./task-files";
@@ -41,7 +41,7 @@ let policy = writePolicyOf(fileCount);
 
 function countFiles(change: number): void {
   policy = writePolicyOf((fileCount += change));
-  mappedPages.mappingsMax = policy.mappingsMax;
+  openFiles.countMax = policy.openFilesMax;
 }
 
 export class OpenTaskState implements TaskState {

@@ -1,12 +1,12 @@
 // When committed changes are written to a task's file. LMDB copies a page of 4 KiB for each changed key, so changes
 // collect in memory, where later writes replace earlier ones. The changelog has them in the meantime.
-import { MAPPINGS_MAX } from "../lmdb/mapped-pages";
+import { OPEN_FILES_MAX } from "../lmdb/open-files";
 
 export interface WritePolicy {
   /** Whether there are more files than can be open at once. */
   readonly isCrowded: boolean;
   /** How many files stay open. */
-  readonly mappingsMax: number;
+  readonly openFilesMax: number;
   readonly intervalMs: number;
   readonly unwrittenBytesMax: number;
   /** The size up to which a store is also kept on the heap. */
@@ -15,10 +15,10 @@ export interface WritePolicy {
 
 const MIB = 2 ** 20;
 /** Among so many files, an open one is rarely used again before it is closed, and only takes memory. */
-const MAPPINGS_AMONG_HUNDREDS = 8;
+const OPEN_FILES_AMONG_HUNDREDS = 8;
 const FEW_FILES: WritePolicy = {
   isCrowded: false,
-  mappingsMax: MAPPINGS_MAX,
+  openFilesMax: OPEN_FILES_MAX,
   intervalMs: 10_000,
   unwrittenBytesMax: 4 * MIB,
   mirrorBytesMax: 0,
@@ -26,10 +26,10 @@ const FEW_FILES: WritePolicy = {
 
 /** With many files, most writes must first open theirs, and all tasks share fixed budgets. */
 export function writePolicyOf(fileCount: number): WritePolicy {
-  if (fileCount <= MAPPINGS_MAX) return FEW_FILES;
+  if (fileCount <= OPEN_FILES_MAX) return FEW_FILES;
   return {
     isCrowded: true,
-    mappingsMax: fileCount > 4 * MAPPINGS_MAX ? MAPPINGS_AMONG_HUNDREDS : MAPPINGS_MAX,
+    openFilesMax: fileCount > 4 * OPEN_FILES_MAX ? OPEN_FILES_AMONG_HUNDREDS : OPEN_FILES_MAX,
     intervalMs: Math.min(60_000, Math.max(FEW_FILES.intervalMs, 50 * fileCount)),
     unwrittenBytesMax: (48 * MIB) / fileCount,
     mirrorBytesMax: (48 * MIB) / fileCount,

@@ -2,47 +2,42 @@ import { statSync, writeFileSync } from "node:fs";
 import type { KeyRange, StoreKey } from "@moldau/topology";
 import { ioError, messageOf, StateStoreError } from "../state-store-error";
 import type { Entry, ReadableStore } from "../stores/overlay-store";
-import { decodeEntry, encodeValue, keyEncoder, SHORT_KEY_BYTES_MAX, storedKeyOf } from "./entry-format";
+import { decodeEntry, encodeValue, SHORT_KEY_BYTES_MAX, storedKeyOf } from "./entry-format";
+import { OpenEnvironment } from "./environment";
 import { decodeJournal, encodeJournal, type Write } from "./journal";
-import type { Environment, LmdbModule, Table } from "./load-lmdb";
-import { mappedPages } from "./mapped-pages";
+import type { LmdbModule, Table } from "./load-lmdb";
+import { openFiles } from "./open-files";
 import { PAGE_BYTES } from "./verify-file";
 
 /** Holds the caller's metadata and the journal. The tables of stores are numbered from 1. */
 const SYSTEM_TABLE = 0;
 const METADATA_KEY = "metadata";
 const JOURNAL_KEY = "journal";
-/** A transaction holds a copy of each page that it changes, and nothing can be unmapped while it runs. */
+/** A transaction holds a copy of each page that it changes, and LMDB keeps that memory until the file is closed. */
 const TRANSACTION_WRITES_MAX = 256;
 const SCAN_ENTRIES_FIRST = 16;
 const SCAN_ENTRIES_MAX = 256;
 /** Sorts after the hashes of all long keys. */
 const AFTER_HASHES = "\xff".repeat(33);
 const UNREAD = new Uint8Array(0);
-/** MDB_PAGE_NOTFOUND, MDB_CORRUPTED, MDB_VERSION_MISMATCH and MDB_INVALID of lmdb.h. */
-const DAMAGE_CODES: readonly unknown[] = [-30797, -30796, -30794, -30793];
-
-/** lmdb-js passes a buffer that it reuses, with an overridden `length`. */
-const valueEncoder = {
-  encode: (value: Buffer): Buffer => value,
-  decode(bytes: Uint8Array): Buffer {
-    const copy = Buffer.allocUnsafe(bytes.length);
-    copy.set(new Uint8Array(bytes.buffer, bytes.byteOffset, copy.length));
-    return copy;
-  },
-};
+/**
+ * The errors of lmdb.h that mean an inconsistent file or allocator: MDB_NOTFOUND, which a missing key does not throw, MDB_PAGE_NOTFOUND,
+ * MDB_CORRUPTED, MDB_VERSION_MISMATCH, MDB_INVALID, MDB_CURSOR_FULL, MDB_PAGE_FULL, MDB_INCOMPATIBLE, MDB_BAD_TXN and MDB_PROBLEM.
+ */
+const DAMAGE_CODES: readonly unknown[] = [
+  -30798, -30797, -30796, -30794, -30793, -30787, -30786, -30784, -30782, -30779,
+];
 
 /**
  * The LMDB file of one task: numbered tables, and a metadata text that is written atomically with them. Nothing is synced; see
  * task-status.ts. An existing file must have passed `verifyFile`. No cursor or transaction outlives a call, so the file can be
- * unmapped between any two calls.
+ * released between any two calls.
  */
 export class LmdbFile {
   readonly #lmdb: LmdbModule;
   readonly #path: string;
   readonly #tablesMax: number;
-  #environment: Environment | undefined;
-  #tables: (Table | undefined)[] = [];
+  #environment: OpenEnvironment | undefined;
   /** Undefined until the first write creates the file. */
   #known: { ino: number; size: number } | undefined;
   #isClosed = false;
@@ -100,17 +95,15 @@ export class LmdbFile {
     this.#transact([[SYSTEM_TABLE, METADATA_KEY, Buffer.from(metadata)]], table);
   }
 
-  unmap(): void {
-    // Without asynchronous reads and writes, lmdb-js closes at once.
-    void this.#environment?.close();
+  release(): void {
+    this.#environment?.close();
     this.#environment = undefined;
-    this.#tables = [];
-    mappedPages.remove(this);
+    openFiles.remove(this);
   }
 
   close(): void {
     this.#isClosed = true;
-    this.unmap();
+    this.release();
   }
 
   damaged(reason: string): StateStoreError {
@@ -125,12 +118,12 @@ export class LmdbFile {
   #transact(writes: readonly Write[], tableToClear?: number): void {
     this.#assertUsable();
     try {
-      mappedPages.willAccess(writes.length);
+      const environment = this.#open();
       // Opening a table is a transaction of its own.
-      const tables = writes.map((write) => this.#open(write[0]));
-      const cleared = tableToClear === undefined ? undefined : this.#open(tableToClear);
+      const tables = writes.map((write) => environment.table(write[0]));
+      const cleared = tableToClear === undefined ? undefined : environment.table(tableToClear);
       this.#assertSameFile();
-      this.#environment!.transactionSync(() => {
+      environment.transact(() => {
         cleared?.clearSync();
         // An array pattern would allocate an iterator for each write.
         writes.forEach(({ 1: key, 2: value }, index) => {
@@ -194,12 +187,8 @@ export class LmdbFile {
       : { start: low, end: high, limit };
     const keys = needsValues ? undefined : (this.#read(table, (entries) => [...entries.getKeys(options)]) ?? []);
     // The rest of a long key is in its value.
-    if (keys?.every(({ length }) => length <= SHORT_KEY_BYTES_MAX)) {
-      mappedPages.willAccess(keys.length >>> 3);
-      return keys.map((key) => [key, UNREAD]);
-    }
+    if (keys?.every(({ length }) => length <= SHORT_KEY_BYTES_MAX)) return keys.map((key) => [key, UNREAD]);
     const stored = this.#read(table, (entries) => [...entries.getRange(options)]) ?? [];
-    mappedPages.willAccess(stored.length >>> 3);
     return stored.map(({ key, value }) => this.#decode(key, value));
   }
 
@@ -207,8 +196,7 @@ export class LmdbFile {
     this.#assertUsable();
     if (!this.#known) return undefined;
     try {
-      mappedPages.willAccess(1);
-      return read(this.#open(table));
+      return read(this.#open().table(table));
     } catch (error) {
       throw this.#fail(error);
     }
@@ -220,30 +208,14 @@ export class LmdbFile {
     return entry;
   }
 
-  #open(table: number): Table {
-    const open = this.#tables[table];
-    if (open) return open;
-    if (!this.#environment) {
-      this.#assertSameFile();
-      mappedPages.add(this);
-      this.#environment = this.#lmdb.open({
-        path: this.#path,
-        noSubdir: true,
-        noSync: true,
-        pageSize: PAGE_BYTES,
-        // lmdb-js doubles the mapping when the file outgrows it.
-        mapSize: 2 * (this.#known?.size ?? 0) + 2 ** 20,
-        maxDbs: this.#tablesMax,
-        maxReaders: 8,
-        encoding: "binary",
-        // The type declarations lack these options.
-        ...{ noReadAhead: true, permissionsMode: 0o600 },
-      });
-      this.#known ??= statSync(this.#path);
-    }
-    // The type declarations lack `encoder` and `keyEncoder` for a table.
-    const options = { name: String(table), keyEncoder, encoder: valueEncoder, encoding: undefined };
-    return (this.#tables[table] = this.#environment.openDB(options as { name: string }));
+  #open(): OpenEnvironment {
+    if (this.#environment) return this.#environment;
+    this.#assertSameFile();
+    openFiles.add(this);
+    const file = { path: this.#path, sizeBytes: this.#known?.size ?? 0, tablesMax: this.#tablesMax };
+    this.#environment = new OpenEnvironment(this.#lmdb, file);
+    this.#known ??= statSync(this.#path);
+    return this.#environment;
   }
 
   /** LMDB would silently replace a deleted file with an empty one, and raise SIGBUS for a truncated one. */

@@ -70,7 +70,6 @@ export class Preparations {
     const { applicationId, globalStores, subtopologies } = plan;
     if (settings.mode === "application") return directory;
     if (globalStores.length === 0 && subtopologies.every(({ stores }) => stores.length === 0)) return undefined;
-    // All directories of a process share one budget of mapped pages, and the group's directory has contributed it.
-    return openStateDirectory({ path: settings.stateDir, applicationId, storage: options.storage, mappedBytesMax: 0 });
+    return openStateDirectory({ path: settings.stateDir, applicationId, storage: options.storage });
   }
 }

@@ -1,19 +1,19 @@
-import { MappedPages } from "./mapped-pages";
+import { OpenFiles } from "./open-files";
 
 it("closes the oldest files after its limit was lowered", () => {
-  const pages = new MappedPages(() => 0);
+  const files = new OpenFiles();
   const closed: number[] = [];
   const open = (id: number) => {
-    const mapping = {
-      unmap() {
+    const file = {
+      release() {
         closed.push(id);
-        pages.remove(mapping);
+        files.remove(file);
       },
     };
-    pages.add(mapping);
+    files.add(file);
   };
   [1, 2, 3].forEach(open);
-  pages.mappingsMax = 2;
+  files.countMax = 2;
   open(4);
   expect(closed).toEqual([1, 2]);
 });

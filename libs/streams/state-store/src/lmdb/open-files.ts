@@ -1,0 +1,26 @@
+export interface OpenFile {
+  /** Closes the file. Its next use opens it again. */
+  release(): void;
+}
+
+/** An open file takes three descriptors, and about 3 MiB for LMDB's lists of pages. */
+export const OPEN_FILES_MAX = 32;
+
+/** Limits the number of LMDB files that are open at once. */
+export class OpenFiles {
+  countMax = OPEN_FILES_MAX;
+  readonly #files = new Set<OpenFile>();
+
+  /** Call it outside of transactions. It may close the files that have been open the longest. */
+  add(file: OpenFile): void {
+    while (this.#files.size >= this.countMax) this.#files.values().next().value!.release();
+    this.#files.add(file);
+  }
+
+  remove(file: OpenFile): void {
+    this.#files.delete(file);
+  }
+}
+
+/** Descriptors and memory belong to the process, so all state directories share the limit. */
+export const openFiles = new OpenFiles();
