@@ -1,4 +1,5 @@
-import { cpSync, renameSync, rmSync } from "node:fs";
+import { cpSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { until } from "@moldau/e2e-support";
 import { JoinWindows, type StreamsBuilder, TimeWindows } from "@moldau/streams";
 import { counting, eventually, Fixture, text, topologyOf } from "./testing/fixture";
@@ -174,4 +175,21 @@ test("files are rebuilt if their changelog was truncated and has grown past thei
   fixture.warnings.length = 0;
   expect(await fixture.run("regrown", topology, {})).toEqual({ k: 1, new: 9 });
   expect(fixture.warningCodes()).toEqual(["STATE_REBUILT"]);
+});
+
+test("a file is rebuilt when a query finds it damaged while its task is idle", async () => {
+  await fixture.createTopics(1, "queried.in");
+  const topology = counting("queried");
+  await fixture.run("queried", topology, {}, [["precious", "x"]]);
+  const streams = await fixture.start("queried", topology);
+  const entries = () => [...streams.getKeyValueStore("state").all()].map(({ key, value }) => [key, value]);
+  await eventually(entries, [["precious", 1]]);
+  const path = join(fixture.options().stateDir, "queried", "0_0.mdb");
+  const damaged = readFileSync(path, "latin1").replaceAll("precious", "PRECIOUS");
+  writeFileSync(path, damaged, { encoding: "latin1", flag: "r+" });
+  expect(entries).toThrow("is damaged");
+  await eventually(entries, [["precious", 1]]);
+  expect(fixture.warnings).toMatchObject([
+    { code: "STATE_REBUILT", message: expect.stringContaining("an entry does not match its checksum") },
+  ]);
 });

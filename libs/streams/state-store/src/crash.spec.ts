@@ -1,12 +1,14 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { cpSync, readFileSync, rmSync, truncateSync, writeFileSync } from "node:fs";
+import { constants } from "node:os";
 import { join } from "node:path";
 import { SeededRandom } from "@moldau/base";
 import { buildSync } from "esbuild";
 import { simulateDelay } from "@moldau/e2e-support";
 import { openStateDirectory } from "./directory/state-directory";
 import { readStatus, writeStatus } from "./directory/task-status";
+import { OpenEnvironment } from "./lmdb/environment";
 import { entriesOf, offsetOf, storePlan, temporaryDirectories } from "./testing/fixtures";
 
 const newDirectory = temporaryDirectories();
@@ -51,6 +53,26 @@ describe("a process that writes without pause", () => {
       expect(offset).toBeGreaterThanOrEqual(previous + 3);
       previous = offset;
     }
+  });
+
+  async function crash(path: string): Promise<void> {
+    const writer = spawn(process.execPath, [script, path, "crash"], { env, cwd: path, stdio: "inherit" });
+    expect(await once(writer, "exit")).not.toEqual([0, null]);
+  }
+
+  it("keeps the file after one crash in a write, and discards it after two in a row", async () => {
+    const path = newDirectory();
+    await crash(path);
+    expect(await expectOneCommit(path)).toBe(1);
+    await crash(path);
+    expect(await expectOneCommit(path)).toBe(2);
+    await crash(path);
+    await crash(path);
+    const directory = await open(path);
+    const state = await directory.openTask("0_0", plans);
+    expect(state.discarded).toContain("has crashed or was killed 2 times in a row");
+    expect([state.offsets().size, entriesOf(state.store("a"))]).toEqual([0, []]);
+    await directory.close();
   });
 
   (process.platform === "linux" ? it : it.skip)("reports a file that cannot grow, and leaves one commit", async () => {
@@ -134,6 +156,46 @@ describe("damage", () => {
       await state.close();
     }
     expect(discarded).toBeGreaterThan(5);
+    await directory.close();
+  });
+
+  function failNextTransaction(code: number, message: string): void {
+    const spy = jest.spyOn(OpenEnvironment.prototype, "transact").mockImplementation(() => {
+      spy.mockRestore();
+      throw Object.assign(new Error(message), { code });
+    });
+  }
+
+  it.each([
+    ["MDB_NOTFOUND", -30798],
+    ["MDB_BAD_TXN", -30782],
+  ])("discards a file in which a write fails with %s, without blaming the disk", async (name, code) => {
+    const directory = await open(copy().path);
+    const state = await directory.openTask("0_0", plans);
+    failNextTransaction(code, name);
+    expect(() => state.commit(offsetOf("a", 2000))).toThrow(expect.objectContaining({ code: "DAMAGED" }));
+    await state.close();
+    const again = await directory.openTask("0_0", plans);
+    expect(again.discarded).toMatch(new RegExp(`discarded: LMDB has found it inconsistent \\(${name}\\)\\.$`));
+    expect(entriesOf(again.store("b"))).toEqual([]);
+    await directory.close();
+  });
+
+  it("discards a file in which LMDB fails while the task is opened", async () => {
+    const directory = await open(copy().path);
+    failNextTransaction(-30798, "MDB_NOTFOUND");
+    const state = await directory.openTask("0_0", plans);
+    expect([state.discarded, state.offsets().size]).toEqual([expect.stringContaining("MDB_NOTFOUND"), 0]);
+    await directory.close();
+  });
+
+  it("keeps a file through repeated errors of the operating system", async () => {
+    const directory = await open(copy().path);
+    for (let attempt = 0; attempt < 3; attempt++) {
+      failNextTransaction(constants.errno.ENOSPC, "No space left on device");
+      await expect(directory.openTask("0_0", plans)).rejects.toThrow("Check the free space");
+    }
+    expect(entriesOf((await directory.openTask("0_0", plans)).store("b"))).toEqual(expected);
     await directory.close();
   });
 

@@ -1,3 +1,5 @@
+import { constants } from "node:os";
+
 /**
  * - IN_USE: another instance holds the state directory.
  * - FORMAT: a later release wrote the state directory.
@@ -25,6 +27,17 @@ export function messageOf(error: unknown): string {
 
 export function ioError(path: string, cause: unknown): StateStoreError {
   if (cause instanceof StateStoreError) return cause;
-  const remedy = "Check the free space and the permissions, or choose another stateDir.";
-  return new StateStoreError("IO", `Cannot use ${path}: ${messageOf(cause)}. ${remedy}`, { cause });
+  return new StateStoreError("IO", `Cannot use ${path}: ${messageOf(cause)}. ${remedyFor(cause)}`, { cause });
+}
+
+/** The errors of Node have the name of an errno as their code. Those of LMDB have its number, or a negative number of their own. */
+function remedyFor(cause: unknown): string {
+  const { code } = cause as { code?: unknown };
+  const is = (name: keyof typeof constants.errno): boolean =>
+    code === name || (code === constants.errno[name] && process.platform !== "win32");
+  if (is("EMFILE") || is("ENFILE")) return "Raise the limit of open files.";
+  if (is("ENOMEM")) return "Raise the limit of memory, or of address space (ulimit -v).";
+  const isFromSystem = typeof code === "number" ? code > 0 : /^E[A-Z]+$/.test(String(code));
+  if (isFromSystem) return "Check the free space and the permissions, or choose another stateDir.";
+  return "The operating system has reported no error. If it recurs, delete the file to restore the state from the changelogs.";
 }

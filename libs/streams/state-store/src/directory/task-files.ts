@@ -11,7 +11,7 @@ import { type ChangelogOffsets, filterOffsets, offsetsFromJson, type OffsetsJson
 import { ioError, StateStoreError } from "../state-store-error";
 import type { Change, ReadableStore } from "../stores/overlay-store";
 import { fileNameOf } from "./file-name";
-import { type Boot, isComplete, readStatus, STATUS_SUFFIX, writeStatus } from "./task-status";
+import { type Boot, isComplete, readStatus, STATUS_SUFFIX, type TaskStatus, writeStatus } from "./task-status";
 
 export interface TaskLocation {
   readonly directory: string;
@@ -22,11 +22,18 @@ export interface TaskLocation {
 /** The position of a store in this list, from 1, is the number of its table. Stores that leave the topology stay in the list. */
 type StoreList = { name: string; layout: string }[];
 
+/**
+ * A fault in LMDB can crash the process with a file that passes verification, and would do so again at each start. A crash cannot be
+ * told from a kill, so the file is discarded only if it happens again before a write has succeeded.
+ */
+const INTERRUPTED_WRITES_MAX = 2;
+
 /** The files of one task: the LMDB file with all its stores on disk, and the status file. */
 export class TaskFiles {
   readonly #location: TaskLocation;
   readonly #file: LmdbFile;
   readonly #stores: StoreList;
+  #interruptedWrites: number;
   /** The offsets that match the content of the file. */
   offsets: ChangelogOffsets;
 
@@ -34,11 +41,15 @@ export class TaskFiles {
     location: TaskLocation,
     file: LmdbFile,
     plans: readonly StorePlan[],
+    status: TaskStatus,
     readonly discarded: string | undefined,
   ) {
     this.#location = location;
     this.#file = file;
-    const metadata = JSON.parse(file.recover() ?? "{}") as { stores?: StoreList; offsets?: OffsetsJson };
+    this.#interruptedWrites = status.interruptedWrites ?? 0;
+    this.offsets = status.offsets;
+    const recovered = file.exists ? this.#whileWriting(() => file.recover()) : undefined;
+    const metadata = JSON.parse(recovered ?? "{}") as { stores?: StoreList; offsets?: OffsetsJson };
     this.#stores = metadata.stores ?? [];
     this.offsets = offsetsFromJson(metadata.offsets ?? []);
     for (const { name, layout } of plans) {
@@ -52,28 +63,30 @@ export class TaskFiles {
     const lmdb = loadLmdb();
     const { taskId, boot } = location;
     const paths = pathsOf(location);
-    const status = await readStatus(paths.status);
-    let damage: string | undefined;
-    if (!existsSync(paths.data)) damage = status?.offsets.size ? "it is missing" : undefined;
-    else if (!status) damage = "it was found to be damaged, or its status file is missing or invalid";
-    else if (!isComplete(status, boot)) damage = "the operating system stopped while it was in use";
-    else damage = await verifyFile(paths.data);
-
-    if (!status || damage !== undefined) {
-      await removeTaskFiles(location);
-      // No sync is necessary: without a valid status file, the LMDB file is discarded.
-      writeStatus(paths.status, { taskId, openIn: boot, offsets: new Map() }, { create: true });
-    } else if (status.openIn === undefined) {
-      writeStatus(paths.status, { taskId, openIn: boot, offsets: status.offsets });
-      await syncFile(paths.status);
+    const stored = await readStatus(paths.status);
+    let damage = await findDamage(paths.data, stored, boot);
+    if (stored && damage === undefined) {
+      if (stored.openIn === undefined) {
+        writeStatus(paths.status, { taskId, openIn: boot, offsets: stored.offsets });
+        await syncFile(paths.status);
+      }
+      const file = new LmdbFile(lmdb, paths.data, plans.length);
+      try {
+        return new TaskFiles(location, file, plans, stored, undefined);
+      } catch (error) {
+        damage = file.damage;
+        if (damage === undefined) throw error;
+      } finally {
+        // An idle task holds no descriptors.
+        file.release();
+      }
     }
-    const file = new LmdbFile(lmdb, paths.data, plans.length);
-    try {
-      return new TaskFiles(location, file, plans, damage && `The state file ${paths.data} was discarded: ${damage}.`);
-    } finally {
-      // An idle task holds no descriptors.
-      file.release();
-    }
+    await removeTaskFiles(location);
+    const status = { taskId, openIn: boot, offsets: new Map() };
+    // No sync is necessary: without a valid status file, the LMDB file is discarded.
+    writeStatus(paths.status, status, { create: true });
+    const discarded = damage && `The state file ${paths.data} was discarded: ${damage}.`;
+    return new TaskFiles(location, new LmdbFile(lmdb, paths.data, plans.length), plans, status, discarded);
   }
 
   /** Undefined if the file has never had the store. */
@@ -88,19 +101,24 @@ export class TaskFiles {
   /** Writes the changes and the offsets atomically. */
   write(changes: ReadonlyMap<string, readonly Change[]>, offsets: ChangelogOffsets): void {
     const writes = ([] as Write[]).concat(...[...changes].map(([name, ofStore]) => this.#writesOf(name, ofStore)));
-    this.#file.write(writes, this.#metadata(offsets));
-    this.#wrote(offsets);
+    this.#whileWriting(() => {
+      this.#file.write(writes, this.#metadata(offsets));
+      this.offsets = offsets;
+      this.#interruptedWrites = 0;
+    });
   }
 
   /** For changes of which a crash may leave any part. */
   writeInParts(name: string, changes: readonly Change[]): void {
-    this.#file.writeInParts(this.#writesOf(name, changes));
+    this.#whileWriting(() => this.#file.writeInParts(this.#writesOf(name, changes)));
   }
 
   clear(name: string): void {
     const offsets = filterOffsets(this.offsets, (store) => store !== name);
-    this.#file.clear(this.#tableOf(name), this.#metadata(offsets));
-    this.#wrote(offsets);
+    this.#whileWriting(() => {
+      this.#file.clear(this.#tableOf(name), this.#metadata(offsets));
+      this.offsets = offsets;
+    });
   }
 
   get failure(): StateStoreError | undefined {
@@ -109,12 +127,14 @@ export class TaskFiles {
 
   async close(): Promise<void> {
     const paths = pathsOf(this.#location);
+    const { taskId, boot } = this.#location;
+    const { damage } = this.#file;
     this.#file.close();
     try {
-      if (this.failure?.code === "DAMAGED") await rm(paths.status, { force: true });
+      if (damage !== undefined) writeStatus(paths.status, { taskId, openIn: boot, offsets: new Map(), damage });
       if (this.failure) return;
       if (this.#file.exists) await syncFile(paths.data);
-      writeStatus(paths.status, { taskId: this.#location.taskId, offsets: this.offsets });
+      writeStatus(paths.status, { taskId, offsets: this.offsets });
     } catch (error) {
       // The next start rebuilds state that was deleted.
       if (!isMissing(error)) throw ioError(paths.data, error);
@@ -134,16 +154,36 @@ export class TaskFiles {
     return JSON.stringify({ stores: this.#stores, offsets: offsetsToJson(offsets) });
   }
 
-  #wrote(offsets: ChangelogOffsets): void {
-    this.offsets = offsets;
+  /** If the process ends during `write`, the status file keeps the higher count. */
+  #whileWriting<T>(write: () => T): T {
+    this.#saveStatus(this.#interruptedWrites + 1);
+    try {
+      return write();
+    } finally {
+      this.#saveStatus(this.#interruptedWrites);
+    }
+  }
+
+  #saveStatus(interruptedWrites: number): void {
     const { taskId, boot } = this.#location;
     const path = pathsOf(this.#location).status;
     try {
-      writeStatus(path, { taskId, openIn: boot, offsets });
+      writeStatus(path, { taskId, openIn: boot, offsets: this.offsets, interruptedWrites });
     } catch (error) {
       throw isMissing(error) ? this.#file.damaged("its status file was deleted") : ioError(path, error);
     }
   }
+}
+
+/** Returns why the LMDB file at `path` must be discarded, or undefined if it is intact or was never written. */
+async function findDamage(path: string, status: TaskStatus | undefined, boot: Boot): Promise<string | undefined> {
+  if (status?.damage !== undefined) return status.damage;
+  if (!existsSync(path)) return status?.offsets.size ? "it is missing" : undefined;
+  if (!status) return "its status file is missing or invalid";
+  if (!isComplete(status, boot)) return "the operating system stopped while it was in use";
+  if ((status.interruptedWrites ?? 0) >= INTERRUPTED_WRITES_MAX)
+    return `the process has crashed or was killed ${INTERRUPTED_WRITES_MAX} times in a row while it wrote to the file`;
+  return verifyFile(path);
 }
 
 export async function removeTaskFiles(location: TaskLocation): Promise<void> {

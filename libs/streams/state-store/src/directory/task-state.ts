@@ -1,6 +1,7 @@
 import type { ByteStore, StorePlan } from "@moldau/topology";
 import { type ChangelogOffsets, filterOffsets, mergeOffsets } from "../offsets";
 import { openFiles } from "../lmdb/open-files";
+import type { StateStoreError } from "../state-store-error";
 import { MirroredTable } from "../stores/mirrored-table";
 import { type ByteSnapshot, type Change, OverlayStore } from "../stores/overlay-store";
 import type { TaskFiles } from "./task-files";
@@ -10,6 +11,8 @@ import { writePolicyOf } from "./write-policy";
 export interface TaskState {
   /** Why earlier state was discarded when the task was opened. */
   readonly discarded: string | undefined;
+  /** Set once the task's file has failed, also in a read whose caller has caught the error. */
+  readonly failure: StateStoreError | undefined;
   /** Writes are visible in this store at once, and can be rolled back until the next commit. */
   store(name: string): ByteStore;
   /** A read-only view of the store as of the last commit. */
@@ -81,6 +84,10 @@ export class OpenTaskState implements TaskState {
     return this.#files?.discarded;
   }
 
+  get failure(): StateStoreError | undefined {
+    return this.#files?.failure;
+  }
+
   store(name: string): OverlayStore {
     const store = this.#stores.get(name);
     if (!store) throw new TypeError(`The task has no store named "${name}".`);
@@ -107,7 +114,7 @@ export class OpenTaskState implements TaskState {
 
   commit(offsets: ChangelogOffsets): void {
     if (this.#closing) throw new TypeError("The task's state is closed.");
-    if (this.#files?.failure) throw this.#files.failure;
+    if (this.failure) throw this.failure;
     this.#offsets = mergeOffsets(this.#offsets, offsets);
     let unwrittenBytes = 0;
     for (const store of this.#stores.values()) {
@@ -139,10 +146,10 @@ export class OpenTaskState implements TaskState {
   async #close(): Promise<void> {
     try {
       this.rollback();
-      if (!this.#files?.failure) this.#write();
+      if (!this.failure) this.#write();
     } catch (error) {
       // Damaged state is rebuilt when the task is opened again.
-      if (this.#files?.failure?.code !== "DAMAGED") throw error;
+      if (this.failure?.code !== "DAMAGED") throw error;
     } finally {
       if (this.#files) countFiles(-1);
       await this.#files?.close();

@@ -19,6 +19,10 @@ export interface TaskStatus {
   readonly openIn?: Boot | undefined;
   /** A copy for the assignor, which must not wait until the LMDB file is verified. */
   readonly offsets: ChangelogOffsets;
+  /** How many processes in a row have ended during a write to the LMDB file. It counts the write that is in progress. */
+  readonly interruptedWrites?: number | undefined;
+  /** What was found to be wrong with the LMDB file while the task was open. */
+  readonly damage?: string | undefined;
 }
 
 export async function currentBoot(): Promise<Boot> {
@@ -38,21 +42,22 @@ export async function readStatus(path: string): Promise<TaskStatus | undefined> 
     throw error;
   });
   try {
-    const { taskId, openIn, offsets } = JSON.parse(text) as {
-      taskId: string;
+    const stored = JSON.parse(text) as Omit<TaskStatus, "openIn" | "offsets"> & {
       openIn: Boot | null;
       offsets: OffsetsJson;
     };
-    if (typeof taskId !== "string" || openIn === undefined) return undefined;
-    return { taskId, openIn: openIn ?? undefined, offsets: offsetsFromJson(offsets) };
+    if (typeof stored.taskId !== "string" || stored.openIn === undefined) return undefined;
+    return { ...stored, openIn: stored.openIn ?? undefined, offsets: offsetsFromJson(stored.offsets) };
   } catch {
     return undefined;
   }
 }
 
 /** Overwrites the file with one call, which a killed process cannot leave half done. Does not sync. */
-export function writeStatus(path: string, { taskId, openIn, offsets }: TaskStatus, { create = false } = {}): void {
-  const text = Buffer.from(JSON.stringify({ taskId, openIn: openIn ?? null, offsets: offsetsToJson(offsets) }));
+export function writeStatus(path: string, status: TaskStatus, { create = false } = {}): void {
+  const text = Buffer.from(
+    JSON.stringify({ ...status, openIn: status.openIn ?? null, offsets: offsetsToJson(status.offsets) }),
+  );
   const descriptor = openSync(path, create ? "w" : "r+");
   try {
     const padded = Buffer.alloc(Math.max(text.length, fstatSync(descriptor).size), " ");

@@ -21,11 +21,12 @@ const SCAN_ENTRIES_MAX = 256;
 const AFTER_HASHES = "\xff".repeat(33);
 const UNREAD = new Uint8Array(0);
 /**
- * The errors of lmdb.h that mean an inconsistent file or allocator: MDB_NOTFOUND, which a missing key does not throw, MDB_PAGE_NOTFOUND,
- * MDB_CORRUPTED, MDB_VERSION_MISMATCH, MDB_INVALID, MDB_CURSOR_FULL, MDB_PAGE_FULL, MDB_INCOMPATIBLE, MDB_BAD_TXN and MDB_PROBLEM.
+ * The errors of lmdb.h that mean an inconsistent file or allocator: MDB_NOTFOUND, MDB_PAGE_NOTFOUND, MDB_CORRUPTED, MDB_VERSION_MISMATCH,
+ * MDB_INVALID, MDB_CURSOR_FULL, MDB_PAGE_FULL, MDB_INCOMPATIBLE, MDB_BAD_TXN, MDB_BAD_VALSIZE and MDB_PROBLEM. A missing key throws
+ * no error, and entry-format.ts keeps the sizes of keys valid.
  */
 const DAMAGE_CODES: readonly unknown[] = [
-  -30798, -30797, -30796, -30794, -30793, -30787, -30786, -30784, -30782, -30779,
+  -30798, -30797, -30796, -30794, -30793, -30787, -30786, -30784, -30782, -30781, -30779,
 ];
 
 /**
@@ -43,6 +44,8 @@ export class LmdbFile {
   #isClosed = false;
   /** After a failure, every call throws it. */
   failure: StateStoreError | undefined;
+  /** The reason, if the failure is that the file is damaged. */
+  damage: string | undefined;
 
   constructor(lmdb: LmdbModule, path: string, storeCount: number) {
     this.#lmdb = lmdb;
@@ -107,6 +110,7 @@ export class LmdbFile {
   }
 
   damaged(reason: string): StateStoreError {
+    if (!this.failure) this.damage = reason;
     return (this.failure ??= new StateStoreError("DAMAGED", `The state file ${this.#path} is damaged: ${reason}.`));
   }
 
@@ -234,7 +238,8 @@ export class LmdbFile {
   }
 
   #fail(error: unknown): StateStoreError {
-    if (DAMAGE_CODES.includes((error as { code?: unknown }).code)) return this.damaged(messageOf(error));
+    if (DAMAGE_CODES.includes((error as { code?: unknown }).code))
+      return this.damaged(`LMDB has found it inconsistent (${messageOf(error)})`);
     return (this.failure ??= ioError(this.#path, error));
   }
 }

@@ -1,5 +1,7 @@
 // A process for crash.spec.ts. Commit n sets the keys 0 to 699 of two stores to n, and has the offset n.
+// With the argument "crash", the process dies in each journal, as it would of a fault in LMDB.
 import { openStateDirectory } from "../directory/state-directory";
+import { LmdbFile } from "../lmdb/lmdb-file";
 import { offsetOf, storePlan } from "./fixtures";
 
 async function main(path: string): Promise<void> {
@@ -16,4 +18,7 @@ async function main(path: string): Promise<void> {
   }
 }
 
+if (process.argv[3] === "crash")
+  LmdbFile.prototype.writeInParts = () =>
+    void process.kill(process.pid, process.platform === "win32" ? "SIGKILL" : "SIGSEGV");
 void main(process.argv[2]!);

@@ -320,7 +320,7 @@ export class ActiveTask extends LocalTask {
     this.task = task;
     this.counted = { ...task.counters };
     this.writer = new TaskWriter(subtopology, this.stores, context, (error, isCause) => {
-      if (isCause) this.failure = error;
+      if (isCause) this.reportedError = error;
       this.fail(error);
     });
     const onReceived = (records: readonly IncomingRecord[]): void => {

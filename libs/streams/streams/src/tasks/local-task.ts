@@ -37,8 +37,7 @@ export abstract class LocalTask {
   phase: Phase = "stopped";
   /** The next start loads this schema first. */
   missingSchema: SchemaNotLoaded | undefined;
-  /** An error from outside the processing loop, which the loop handles next. */
-  failure: Error | undefined;
+  protected reportedError: Error | undefined;
   protected attempt = new AbortController();
 
   constructor(
@@ -48,6 +47,14 @@ export abstract class LocalTask {
 
   get id(): string {
     return this.stores.taskId;
+  }
+
+  /**
+   * An error from outside the processing loop, which the loop handles next. That includes the failure of a store in a query, or in a
+   * step that has caught the error and whose results must not be committed.
+   */
+  get failure(): Error | undefined {
+    return this.stores.failure ?? this.reportedError;
   }
 
   /** Does a bounded amount of work. Returns whether there may be more. */
@@ -90,7 +97,7 @@ export abstract class LocalTask {
     this.stores.unfollow();
     this.stores.rollback();
     this.phase = "stopped";
-    this.failure = undefined;
+    this.reportedError = undefined;
   }
 
   /** Undefined until the store is complete. */
@@ -105,7 +112,7 @@ export abstract class LocalTask {
   }
 
   protected fail(error: Error): void {
-    this.failure ??= error;
+    this.reportedError ??= error;
     this.context.wake();
   }
 

@@ -86,6 +86,10 @@ export class TaskStores {
     return this.state?.uncommittedBytes ?? 0;
   }
 
+  get failure(): Error | undefined {
+    return this.state?.failure;
+  }
+
   /** The offsets between the followers and the ends of the changelogs. */
   get lag(): number {
     return this.followers.reduce((sum, { lag }) => sum + lag, 0);
