@@ -31,6 +31,7 @@ export const suites = {
   },
   "Are the results of Streams, SQL and Connect right?": {
     "streams-model": program("verify/streams/model/run.ts", "random applications under faults, against a model"),
+    "state-files": program("verify/streams/state-files/run.ts", "ten million keys under kills, against a model"),
     sql: suite("sql", "SQL under kill -9, with 200 queries, and with ksqlDB's and PostgreSQL's clients"),
     "sql-model": program("verify/sql/model/main.ts", "random queries against DuckDB, and views against PostgreSQL"),
     connect: suite("connect", "each connector against its real system, and beside Kafka's and Debezium"),
