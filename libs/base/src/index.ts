@@ -41,3 +41,4 @@ export * from "./version";
 export * from "./words";
 export * from "./prefixed-pattern";
 export { GENERATED_NODE_IDS, withNodeNames } from "./node-names";
+export { SizedCache } from "./sized-cache";

@@ -29,6 +29,7 @@ import { type ObjectStore, ObjectStoreError } from "@moldau/object-store";
 import { BucketError } from "@moldau/restore";
 import type { Logger, Metrics } from "@moldau/telemetry";
 import { MANIFESTS_PREFIX } from "@moldau/tiering";
+import { sleep } from "@moldau/timers";
 import type { LoadSql } from "@moldau/workloads";
 import { nameOf, type Owner } from "./owner";
 import { findOwner } from "./repair/find-owner";
@@ -141,7 +142,7 @@ export class BucketKeeper {
         if (signal.aborted) return;
         const failure = this.lastingFailureOf(error as Error);
         if (failure) return controller.fatal(failure);
-        await new Promise((resolve) => setTimeout(resolve, RETRY_MS).unref());
+        await sleep(RETRY_MS, { ref: false });
       }
     }
   }

@@ -21,6 +21,5 @@ export { nodeDisk } from "./node-disk";
 export { isProcessAlive } from "./lock/process-alive";
 export { type DiskReserve, RESERVE_FILE_PREFIX, type WriteKind } from "./resilient/disk-reserve";
 export { isWithin, ResilientDisk } from "./resilient/resilient-disk";
-export { Semaphore } from "./scheduling/semaphore";
 export { makeDurableDirectory, readText, replaceFile, syncName, writeFile } from "./small-files";
 export { FILES_AT_ONCE } from "./scheduling/sync-groups";

@@ -1,5 +1,6 @@
 import * as fs from "node:fs";
 import { dirname, join } from "node:path";
+import { Semaphore } from "@moldau/timers";
 import { lockDirectory } from "./lock/directory-lock";
 import type { Disk } from "./disk";
 import { spaceOf } from "./disk-space";
@@ -11,7 +12,6 @@ import { readDirtyPages, InlineWritePolicy } from "./scheduling/inline-write-pol
 import { kernel } from "./kernel";
 import { SyncGroups } from "./scheduling/sync-groups";
 import { idleFilesOf } from "./open-files";
-import { Semaphore } from "./scheduling/semaphore";
 
 type Done<T> = (error: NodeJS.ErrnoException | null, value: T) => void;
 

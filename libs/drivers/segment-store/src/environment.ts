@@ -1,9 +1,9 @@
-import type { BufferPool, Clock, Random } from "@moldau/base";
+import type { BufferPool, Clock, Random, SizedCache } from "@moldau/base";
 import type { FoundRecord, RecordCursor, RecordSearch } from "@moldau/record-batch";
 import type { RetentionReason, RollReason } from "@moldau/segments";
-import type { ByteLru } from "./caches/byte-lru";
 import type { DescriptorCache } from "./caches/descriptor-cache";
-import type { Disk, DiskReserve, ResilientDisk, Semaphore } from "@moldau/disk";
+import type { Disk, DiskReserve, ResilientDisk } from "@moldau/disk";
+import type { Semaphore } from "@moldau/timers";
 import type { OffsetRange } from "./damage/damaged-part";
 import type { IndexCache } from "./caches/index-cache";
 import type { StorageError } from "./storage-error";
@@ -83,7 +83,7 @@ export interface Environment {
   files: DescriptorCache;
   indexes: IndexCache;
   /** Recently used transaction indexes of closed segments, by the segment's SegmentTransactions. */
-  transactions: ByteLru<object, TransactionIndex>;
+  transactions: SizedCache<object, TransactionIndex>;
   buffers: BufferPool;
   tails: TailCache;
   /** Limits the large segments that are checked at a time, which needs the processor. */

@@ -1,3 +1,5 @@
 export { alignedDelayMs, repeatAligned, type Repetition } from "./aligned";
 export { forEachLimited } from "./for-each-limited";
+export { Semaphore } from "./semaphore";
+export { sleep } from "./sleep";
 export { within, withinOrThrow } from "./within";

@@ -11,6 +11,5 @@ export { compareNumbers, ExactNumber, isNumeric, numberIn } from "./numbers";
 export { fieldParametersOf } from "./protobuf/field-parameters";
 export { descriptorSchemaOf, type GeneratedMessage } from "./protobuf/generated";
 export { descriptorOf } from "./protobuf/protobuf-codec";
-export { SizedCache } from "./sized-cache";
 export { subjectName, type SubjectStrategy } from "./subject-names";
 export { typeScriptOf } from "./typescript/typescript-of";

@@ -12,6 +12,7 @@ import {
 import type { MetadataImage } from "@moldau/metadata";
 import { type Connection, createKafkaServer, type ExchangeMemory, type KafkaServer } from "@moldau/net";
 import { QuotaShares } from "@moldau/quotas";
+import { sleep } from "@moldau/timers";
 import { type AdvertisePolicy, type GatewayPolicy, isAddressable, placement, successorOf } from "./advertise";
 import {
   ClientListeners,
@@ -296,7 +297,7 @@ async function seeOwnShutdown({ observer, nodeId }: RoleContext<"gateway">): Pro
   const isSeen = () => observer.image.brokers.get(nodeId)?.inControlledShutdown !== false;
   for (let waitedMs = 0; !isSeen() && waitedMs < 1_000; waitedMs += 10) {
     // The global timer, which the simulation replaces.
-    await new Promise((resolve) => setTimeout(resolve, 10));
+    await sleep(10);
   }
   return isSeen();
 }

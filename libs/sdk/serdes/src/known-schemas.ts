@@ -1,4 +1,5 @@
-import { CodecError, type CompiledSchema, type SchemaId, SizedCache } from "@moldau/schema-codecs";
+import { SizedCache } from "@moldau/base";
+import { CodecError, type CompiledSchema, type SchemaId } from "@moldau/schema-codecs";
 import { type Compiled, compiledById } from "./compiled";
 import type { RegistryClient } from "./registry-client";
 import type { SchemaRegistryError } from "./registry-error";

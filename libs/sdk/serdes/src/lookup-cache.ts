@@ -1,4 +1,5 @@
-import { CodecError, SizedCache } from "@moldau/schema-codecs";
+import { SizedCache } from "@moldau/base";
+import { CodecError } from "@moldau/schema-codecs";
 import { SchemaRegistryError } from "./registry-error";
 
 /** A topic full of records with an unknown id must not become as many requests. */

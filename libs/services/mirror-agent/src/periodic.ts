@@ -1,18 +1,5 @@
 import { timerMs } from "@moldau/base";
-
-/** Ends early if `signal` is aborted. */
-export function pause(ms: number, signal?: AbortSignal): Promise<void> {
-  if (signal?.aborted) return Promise.resolve();
-  return new Promise((resolve) => {
-    const end = () => {
-      clearTimeout(timer);
-      signal?.removeEventListener("abort", end);
-      resolve();
-    };
-    const timer = setTimeout(end, timerMs(ms));
-    signal?.addEventListener("abort", end);
-  });
-}
+import { sleep } from "@moldau/timers";
 
 export interface Schedule {
   /** The pause after a round, unless `wake` ends it. */
@@ -44,7 +31,7 @@ export class Periodic {
     while (!signal.aborted) {
       this.#isDue = false;
       await round().catch((error: unknown) => signal.aborted || onError(error));
-      if (gapMs > 0) await pause(gapMs, signal);
+      if (gapMs > 0) await sleep(gapMs, { signal });
       if (this.#isDue || signal.aborted) continue;
       await new Promise<void>((resolve) => {
         const timer = setTimeout(resolve, timerMs(intervalMs - gapMs));

@@ -1,8 +1,8 @@
 import { emptied } from "@moldau/tiering";
 import type { ObjectStore } from "@moldau/object-store";
+import { Semaphore } from "@moldau/timers";
 import { appendOne, createLog, openStore } from "../../../../libs/drivers/segment-store/src/testing/harness";
 import { beginDownload, hasInterruptedDownload } from "../../../../libs/roles/broker/src/tiering/download-marker";
-import { Slots } from "../../../../libs/roles/broker/src/tiering/limits";
 import { ManifestWriter } from "../../../../libs/roles/broker/src/tiering/manifest-writer";
 import { PartitionObjects } from "../../../../libs/roles/broker/src/tiering/partition-objects";
 import type { SharedTiering } from "../../../../libs/roles/broker/src/tiering/shared";
@@ -34,7 +34,7 @@ function bucket() {
   const shared = {
     store,
     signal,
-    chores: new Slots(() => 1),
+    chores: new Semaphore(1),
     requireOwnBucket: async () => {},
     requireCurrentDisks: async () => {},
   } as SharedTiering;

@@ -1,9 +1,9 @@
 // Keeps a restore from taking the bucket of a running cluster. The restore watches for writes, so the clocks need not agree.
-import { offAbort, onAbort, timerMs } from "@moldau/base";
 import type { BucketClaim } from "@moldau/metadata";
 import type { CallOptions, ObjectStore } from "@moldau/object-store";
 import { BucketError } from "@moldau/restore";
 import { MANIFESTS_PREFIX } from "@moldau/tiering";
+import { sleep } from "@moldau/timers";
 import { DamagedDocument, decodeDocument, encodeDocument } from "../documents";
 import { isSameClaim, type Owner, OWNER_KEY, readOwner, swapOwner } from "../owner";
 import { FORCE_KEY, OVERLAY_KEY } from "../settings";
@@ -42,7 +42,7 @@ export async function sendHeartbeats(store: ObjectStore, options: HeartbeatOptio
     // A stalled request must not delay the next heartbeat.
     const deadline = new AbortController();
     send({ signal: deadline.signal }).catch(() => undefined);
-    await pause(intervalMs, signal);
+    await sleep(intervalMs, { signal });
     deadline.abort();
   }
 }
@@ -68,7 +68,7 @@ async function isWritten(
   let before = await fingerprintOf(store, { signal });
   // One change proves nothing, because the last request of a lost cluster can take effect late.
   for (let silentLooks = 0, changes = 0; changes < 2;) {
-    await pause(intervalMs / 2, signal);
+    await sleep(intervalMs / 2, { signal });
     const now = await fingerprintOf(store, { signal });
     if (now !== before) [before, silentLooks, changes] = [now, 0, changes + 1];
     else if (++silentLooks === SILENT_LOOKS) return false;
@@ -93,7 +93,7 @@ async function respondsToProbe(store: ObjectStore, { signal }: CallOptions): Pro
   const next = { ...former.owner, state: { ...state, offset: state.offset - 1 } };
   if (!(await swapOwner(store, { former, next, signal }))) return true;
   for (let waitedMs = 0; ; waitedMs += INTERVAL_MS_MIN) {
-    await pause(INTERVAL_MS_MIN, signal);
+    await sleep(INTERVAL_MS_MIN, { signal });
     const probed = await read();
     if (probed?.owner.state?.offset !== next.state.offset) return true;
     if (waitedMs >= PROBE_MS) return !(await swapOwner(store, { former: probed, next: former.owner, signal }));
@@ -118,17 +118,4 @@ function intervalOf(bytes: Buffer = Buffer.of()): number {
 
 function withinLimits(intervalMs: number): number {
   return Math.min(INTERVAL_MS_MAX, Math.max(INTERVAL_MS_MIN, intervalMs));
-}
-
-/** Ends early if the signal is aborted. It uses the global timer, which the simulation replaces. */
-function pause(ms: number, signal: AbortSignal | undefined): Promise<void> {
-  return new Promise((resolve) => {
-    const end = (): void => {
-      clearTimeout(timer);
-      if (signal) offAbort(signal, end);
-      resolve();
-    };
-    const timer = setTimeout(end, timerMs(ms));
-    if (signal) onAbort(signal, end);
-  });
 }

@@ -1,5 +1,6 @@
 import { join, resolve, sep } from "node:path";
-import { backoffMs, timerMs } from "@moldau/base";
+import { backoffMs } from "@moldau/base";
+import { sleep } from "@moldau/timers";
 import type { DirectoryEntry, Disk, DiskSpace, FileFacts, HeldLock } from "../disk";
 import { errnoOf, isOutOfSpace } from "../errno";
 import { FILE_SYSTEM_RULES, type FileSystemRules } from "../file-system-rules";
@@ -235,8 +236,4 @@ export class ResilientDisk implements Disk {
 export function isWithin(path: string, directory: string): boolean {
   if (!path.startsWith(directory)) return false;
   return path.length === directory.length || path[directory.length] === sep || directory.endsWith(sep);
-}
-
-function sleep(ms: number): Promise<void> {
-  return new Promise((resolve) => setTimeout(resolve, timerMs(ms)));
 }

@@ -1,7 +1,8 @@
 import { createHash } from "node:crypto";
 import { join, resolve } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { DirectoryInUseError, type Disk, errnoOf, type HeldLock, nodeDisk, Semaphore } from "@moldau/disk";
+import { DirectoryInUseError, type Disk, errnoOf, type HeldLock, nodeDisk } from "@moldau/disk";
+import { Semaphore } from "@moldau/timers";
 import { boundsOf, unlessAborted } from "../bodies";
 import { checkKey, checkPrefix, isPortable, isStorable } from "../keys";
 import {

@@ -1,7 +1,7 @@
 import * as fs from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { randomUuid, type NodeId, type Random, type Uuid } from "@moldau/base";
-import { type Disk, makeDurableDirectory, nodeDisk, Semaphore, writeFile } from "@moldau/disk";
+import { type Disk, makeDurableDirectory, nodeDisk, writeFile } from "@moldau/disk";
 import { type ImportPlan, type NodePlan, type ReplicaPlan, translate } from "@moldau/kafka-import";
 import { packEntry, writeMetadataRecord } from "@moldau/metadata";
 import {
@@ -11,7 +11,7 @@ import {
   writeCleanShutdown,
   writeMetaProperties,
 } from "@moldau/segment-store";
-import { forEachLimited } from "@moldau/timers";
+import { forEachLimited, Semaphore } from "@moldau/timers";
 import { OfflineError } from "../errors";
 import { CHECKPOINT_FILES, mergedCheckpoint } from "./checkpoints";
 import {

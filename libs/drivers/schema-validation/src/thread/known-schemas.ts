@@ -1,13 +1,7 @@
+import { SizedCache } from "@moldau/base";
 import { decompress } from "@moldau/compression";
 import { batchSizeAt, isControl, readBatchHeader, recordsOf } from "@moldau/record-batch";
-import {
-  CodecError,
-  compiledBytes,
-  type CompiledSchema,
-  compileSchema,
-  type SchemaId,
-  SizedCache,
-} from "@moldau/schema-codecs";
+import { CodecError, compiledBytes, type CompiledSchema, compileSchema, type SchemaId } from "@moldau/schema-codecs";
 import { changeOf, type RegisteredSchema, RegisteredSchemas } from "@moldau/schemas";
 
 const COMPILED_BYTES_MAX = 128 * 1024 * 1024;

@@ -1,8 +1,8 @@
 import { join } from "node:path";
+import { SizedCache } from "@moldau/base";
 import { segmentFileName } from "../files/file-names";
 import type { Disk } from "@moldau/disk";
 import { OffsetIndex } from "../files/offset-index";
-import { ByteLru } from "./byte-lru";
 import { isMissing } from "../storage-error";
 import { TimeIndex } from "../files/time-index";
 
@@ -23,11 +23,11 @@ interface IndexOwner {
  */
 export class IndexCache {
   readonly #disk: Disk;
-  readonly #loaded: ByteLru<IndexOwner, SegmentIndexes>;
+  readonly #loaded: SizedCache<IndexOwner, SegmentIndexes>;
 
   constructor(disk: Disk, limitBytes: number) {
     this.#disk = disk;
-    this.#loaded = new ByteLru(limitBytes, sizeOf);
+    this.#loaded = new SizedCache(limitBytes);
   }
 
   get(owner: IndexOwner): SegmentIndexes | Promise<SegmentIndexes> {
@@ -35,11 +35,11 @@ export class IndexCache {
   }
 
   put(owner: IndexOwner, indexes: SegmentIndexes): void {
-    this.#loaded.put(owner, indexes);
+    this.#loaded.set(owner, indexes, sizeOf(indexes));
   }
 
   drop(owner: IndexOwner): void {
-    this.#loaded.drop(owner);
+    this.#loaded.delete(owner);
   }
 
   async #load(owner: IndexOwner): Promise<SegmentIndexes> {

@@ -33,5 +33,5 @@ export function detachSegment(environment: Environment, segment: Segment): void 
   segment.removed = true;
   environment.files.forget(segment.logPath);
   environment.indexes.drop(segment);
-  environment.transactions.drop(segment.transactions);
+  environment.transactions.delete(segment.transactions);
 }

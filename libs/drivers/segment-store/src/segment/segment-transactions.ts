@@ -62,14 +62,14 @@ export class SegmentTransactions {
     const known = this.#held ?? environment.transactions.get(this);
     if (known) return known;
     const index = new TransactionIndex(this.#hasFile ? await environment.disk.readFile(this.path) : undefined);
-    environment.transactions.put(this, index);
+    environment.transactions.set(this, index, cachedBytes(index));
     return index;
   }
 
   /** Loads the index into memory, since the segment becomes the active one. */
   async hold(environment: Environment): Promise<void> {
     this.#held = await this.index(environment);
-    environment.transactions.drop(this);
+    environment.transactions.delete(this);
   }
 
   /** Call `hold` before. */
@@ -83,7 +83,7 @@ export class SegmentTransactions {
 
   /** Replaces all entries by those that were read from the batches. */
   replace(environment: Environment, index: TransactionIndex): void {
-    environment.transactions.drop(this);
+    environment.transactions.delete(this);
     this.#held = index;
     this.#count = index.count;
     this.#written = 0;
@@ -132,7 +132,13 @@ export class SegmentTransactions {
 
   /** The segment is closed and its file synced: from now on the cache keeps the index while it is used. */
   release(environment: Environment): void {
-    if (this.#held && this.#isDurable && this.#count > 0) environment.transactions.put(this, this.#held);
+    if (this.#held && this.#isDurable && this.#count > 0)
+      environment.transactions.set(this, this.#held, cachedBytes(this.#held));
     if (this.#isDurable) this.#held = undefined;
   }
+}
+
+/** The memory of a cached index, with an allowance for its objects. */
+function cachedBytes(index: TransactionIndex): number {
+  return index.sizeBytes + 256;
 }

@@ -30,9 +30,9 @@ import {
   makeDurableDirectory,
   readText,
   replaceFile,
-  Semaphore,
   writeFile,
 } from "@moldau/disk";
+import { Semaphore } from "@moldau/timers";
 import type { PartitionLog } from "../log/partition-log";
 import { LogStartCheckpoint, type LogStarts } from "./log-start-checkpoint";
 import { OffsetCheckpoint } from "./offset-checkpoint";

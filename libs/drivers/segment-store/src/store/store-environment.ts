@@ -1,7 +1,7 @@
-import { BufferPool } from "@moldau/base";
-import { nodeDisk, ResilientDisk, Semaphore } from "@moldau/disk";
+import { BufferPool, SizedCache } from "@moldau/base";
+import { nodeDisk, ResilientDisk } from "@moldau/disk";
+import { Semaphore } from "@moldau/timers";
 import { batchCodecs } from "../batch-codecs";
-import { ByteLru } from "../caches/byte-lru";
 import { DescriptorCache } from "../caches/descriptor-cache";
 import { IndexCache } from "../caches/index-cache";
 import { TailCache } from "../caches/tail-cache";
@@ -29,7 +29,7 @@ export function environmentOf(options: LogStoreOptions, onNoSpace: (path: string
     disk,
     files,
     indexes: new IndexCache(disk, options.indexCacheBytes ?? 16 * MB),
-    transactions: new ByteLru(options.transactionCacheBytes ?? 8 * MB, ({ sizeBytes }) => sizeBytes + 256),
+    transactions: new SizedCache(options.transactionCacheBytes ?? 8 * MB),
     buffers,
     tails: new TailCache(options.tailCacheBytes ?? 16 * MB, buffers),
     recoveries: new Semaphore(options.parallelLoads ?? 16),

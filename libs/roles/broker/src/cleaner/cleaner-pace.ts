@@ -1,5 +1,6 @@
 import type { Clock } from "@moldau/base";
 import type { CleaningPace, IoThrottle } from "@moldau/segment-store";
+import { sleep } from "@moldau/timers";
 
 /** How long compaction may keep the event loop. */
 const SLICE_MS = 0.5;
@@ -41,7 +42,7 @@ export class CleanerPace implements CleaningPace {
 
   async #rest(ms: number): Promise<void> {
     for (let left = ms; left > 0 && !this.#isAborted(); left -= REST_PIECE_MS) {
-      await new Promise((resolve) => setTimeout(resolve, Math.min(left, REST_PIECE_MS)));
+      await sleep(Math.min(left, REST_PIECE_MS));
     }
     this.#sliceStartMs = this.#clock.monotonicMs();
   }

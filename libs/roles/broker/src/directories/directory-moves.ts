@@ -1,10 +1,10 @@
 import { resolve } from "node:path";
 import { BoundedMap, KafkaError, type KafkaErrorCode } from "@moldau/base";
-import { Semaphore } from "@moldau/disk";
 import type { RoleContext } from "@moldau/host";
 import { ownMovesOf, partitionKey } from "@moldau/metadata";
 import { ReplicationThrottle, StrictThrottle } from "@moldau/partition";
 import { futureDirectory, rewindCopy, StorageError, type LogStore } from "@moldau/segment-store";
+import { Semaphore } from "@moldau/timers";
 import type { DirectoryAssignments } from "./directory-assignments";
 import type { HostedPartition } from "../partitions/hosted-partition";
 import type { Partitions } from "../partitions/partitions";

@@ -1,8 +1,8 @@
 import { timerMs } from "@moldau/base";
-import type { Semaphore } from "@moldau/disk";
 import type { RoleContext } from "@moldau/host";
 import type { ReplicationThrottle } from "@moldau/partition";
 import { copyProducerSnapshots, copyStep, StorageError, type LogStore, type PartitionLog } from "@moldau/segment-store";
+import type { Semaphore } from "@moldau/timers";
 import type { DirectoryAssignments } from "./directory-assignments";
 import type { HostedPartition } from "../partitions/hosted-partition";
 

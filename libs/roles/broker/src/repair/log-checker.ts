@@ -1,9 +1,8 @@
 import type { NodeId } from "@moldau/base";
-import { Semaphore } from "@moldau/disk";
 import { type RoleContext, within } from "@moldau/host";
 import { IoThrottle, type LogStore, type PartitionLog, StorageError } from "@moldau/segment-store";
+import { Semaphore, sleep } from "@moldau/timers";
 import { CleanerPace } from "../cleaner/cleaner-pace";
-import { pause } from "./pause";
 
 /** Opening a log's files costs about as much as reading this many bytes. */
 const LOG_COST_BYTES = 64 * 1024;
@@ -59,10 +58,10 @@ export class LogChecker {
         if (!(await this.#check(log, throttle))) interrupted.push(log);
       }
       // After a start, followers often truncate their logs.
-      if (interrupted.length > 0) await pause(RESPONSE_WAIT_MS, signal);
+      if (interrupted.length > 0) await sleep(RESPONSE_WAIT_MS, { signal, ref: false });
       for (const log of interrupted) await this.#check(log, throttle);
       this.lastPassMs = clock.nowMs();
-      await pause(intervalMs, signal);
+      await sleep(intervalMs, { signal, ref: false });
     }
   }
 

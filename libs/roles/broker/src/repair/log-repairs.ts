@@ -1,13 +1,12 @@
 import { backoffMs, type NodeId } from "@moldau/base";
-import { Semaphore } from "@moldau/disk";
 import type { NodeRegistration, RoleContext } from "@moldau/host";
 import { isReadOnly } from "@moldau/metadata";
 import { CleaningAborted, type PartitionLog, StorageError } from "@moldau/segment-store";
+import { Semaphore, sleep } from "@moldau/timers";
 import type { HostedPartition } from "../partitions/hosted-partition";
 import type { Partitions } from "../partitions/partitions";
 import { loadProducers } from "../partitions/producer-snapshots";
 import type { SetAsideFiles } from "../replication/set-aside-files";
-import { pause } from "./pause";
 import { RepairAttempt } from "./repair-attempt";
 
 const BACKOFF = { firstMs: 100, maxMs: 3_000 };
@@ -123,10 +122,10 @@ export class LogRepairs {
         );
         if (error instanceof CleaningAborted && !hosted.log.hasSpaceFor("client")) {
           telemetry.log.warn({ partition: hosted.name }, "the disk has no space to repair a log");
-          await pause(NO_SPACE_BACKOFF_MS, signal);
+          await sleep(NO_SPACE_BACKOFF_MS, { signal, ref: false });
         }
       }
-      if (this.#isDue(hosted)) await pause(backoffMs(BACKOFF, attempt, random.next()), signal);
+      if (this.#isDue(hosted)) await sleep(backoffMs(BACKOFF, attempt, random.next()), { signal, ref: false });
     }
     this.#repairs.delete(hosted);
     if (hosted.log.needsRepair) return;

@@ -1,7 +1,7 @@
 import { backoffMs, randomUuid } from "@moldau/base";
 import type { RoleContext } from "@moldau/host";
 import type { PartitionLog } from "@moldau/segment-store";
-import { pause } from "./pause";
+import { sleep } from "@moldau/timers";
 import { inspectPeer } from "./peer-calls";
 
 const BACKOFF = { firstMs: 50, maxMs: 2_000 };
@@ -38,6 +38,6 @@ export async function awaitIntactReplica(
         );
       isReported = true;
     }
-    await pause(backoffMs(BACKOFF, attempt, random.next()), signal);
+    await sleep(backoffMs(BACKOFF, attempt, random.next()), { signal, ref: false });
   }
 }

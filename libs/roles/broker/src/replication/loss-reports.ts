@@ -3,8 +3,8 @@ import type { ReportRecordLossRequest } from "@moldau/contracts";
 import type { RoleContext } from "@moldau/host";
 import { replicaDoubtsOf } from "@moldau/metadata";
 import { isUnknownMethod, noContext } from "@moldau/rpc";
+import { sleep } from "@moldau/timers";
 import type { HostedPartition } from "../partitions/hosted-partition";
-import { pause } from "../repair/pause";
 
 const DEADLINE_MS = 10_000;
 const RETRY_MS = 1_000;
@@ -19,7 +19,7 @@ export class LossReports {
   async report(loss: ReportRecordLossRequest): Promise<void> {
     const { peers, nodeId, telemetry } = this.context;
     const call = { ...noContext, deadlineMs: DEADLINE_MS, callerNodeId: nodeId };
-    for (const { signal } = this.#stopping; !signal.aborted; await pause(RETRY_MS, signal)) {
+    for (const { signal } = this.#stopping; !signal.aborted; await sleep(RETRY_MS, { signal, ref: false })) {
       try {
         const { errorCode } = await peers.controller().reportRecordLoss(loss, call);
         if (errorCode === KafkaError.NONE) return;

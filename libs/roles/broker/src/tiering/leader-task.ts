@@ -12,11 +12,11 @@ import {
   parseObjectName,
   relationTo,
 } from "@moldau/tiering";
+import { sleep } from "@moldau/timers";
 import type { HostedPartition } from "../partitions/hosted-partition";
 import { continueFromBucket } from "./catch-up";
 import { Expiry } from "./expiry";
 import type { LedPartition } from "./led-partition";
-import { sleep } from "./limits";
 import { ManifestWriter } from "./manifest-writer";
 import { BucketAhead, Fenced, PartitionObjects } from "./partition-objects";
 import { RemoteLog } from "./remote-log";
@@ -207,7 +207,7 @@ export class LeaderTask {
       } catch (error) {
         this.#problem = this.#report(error, "upload to remote storage");
         if (!this.mayLead || this.savedEndOffset >= replica.highWatermark) return;
-        await sleep(backoffMs(LAST_UPLOAD_BACKOFF, attempt, Math.random()));
+        await sleep(backoffMs(LAST_UPLOAD_BACKOFF, attempt, Math.random()), { ref: false });
       }
     }
   }
@@ -340,7 +340,7 @@ export class LeaderTask {
         if (error instanceof BucketAhead) throw error;
         if ((error as Error).name === "ObjectStoreError") break;
       }
-      await sleep(backoffMs(CLAIM_BACKOFF, attempt, Math.random()));
+      await sleep(backoffMs(CLAIM_BACKOFF, attempt, Math.random()), { ref: false });
     }
     return undefined;
   }

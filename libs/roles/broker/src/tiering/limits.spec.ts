@@ -1,5 +1,5 @@
 import { ChunkMemory } from "./chunk-memory";
-import { ByteQuota, Slots } from "./limits";
+import { ByteQuota } from "./limits";
 import { type Cacheable, ReadCache } from "./read-cache";
 
 afterEach(() => jest.useRealTimers());
@@ -16,19 +16,6 @@ it("a quota spreads transfers over time, and a new rate applies to those that wa
   bytesPerSecond = 2 ** 63;
   await jest.advanceTimersByTimeAsync(1_000);
   expect(begunMs).toEqual([0, 500, 1_000, 11_000]);
-});
-
-it("slots limit concurrent work, also after failures", async () => {
-  const slots = new Slots(() => 2);
-  let [running, most] = [0, 0];
-  const work = async () => {
-    most = Math.max(most, ++running);
-    await Promise.resolve();
-    running--;
-    throw new Error("failed");
-  };
-  await Promise.allSettled(Array.from({ length: 7 }, () => slots.run(work)));
-  expect([most, slots.hasFree]).toEqual([2, true]);
 });
 
 it("the cache stays within its limit, drops the least recently used value, and limits prefetching", async () => {

@@ -1,35 +1,7 @@
 /** Limits on the work for remote storage. Their keys may change at run time, so they read them at each use. */
-import { type Clock, timerMs } from "@moldau/base";
+import { type Clock } from "@moldau/base";
 import { within } from "@moldau/host";
-
-export function sleep(ms: number): Promise<void> {
-  return new Promise((resolve) => setTimeout(resolve, timerMs(ms)).unref());
-}
-
-/** Limits how many calls run at a time. The others wait in their order. */
-export class Slots {
-  readonly #limit: () => number;
-  readonly #waiting: (() => void)[] = [];
-  #running = 0;
-
-  constructor(limit: () => number) {
-    this.#limit = limit;
-  }
-
-  get hasFree(): boolean {
-    return this.#running < this.#limit();
-  }
-
-  async run<T>(work: () => Promise<T>): Promise<T> {
-    if (this.hasFree && this.#waiting.length === 0) this.#running++;
-    else await new Promise<void>((resolve) => this.#waiting.push(resolve));
-    try {
-      return await work();
-    } finally {
-      for (this.#running--; this.hasFree && this.#waiting.length > 0; this.#running++) this.#waiting.shift()!();
-    }
-  }
-}
+import { sleep } from "@moldau/timers";
 
 const QUOTA_CHECK_MS = 1_000;
 
@@ -47,7 +19,7 @@ export class ByteQuota {
 
   async spend(bytes: number, signal: AbortSignal): Promise<void> {
     for (let waitMs = this.#waitMs(); waitMs > 0; waitMs = this.#waitMs()) {
-      await sleep(Math.min(waitMs, QUOTA_CHECK_MS));
+      await sleep(Math.min(waitMs, QUOTA_CHECK_MS), { ref: false });
       signal.throwIfAborted();
     }
     this.#owedBytes += bytes;

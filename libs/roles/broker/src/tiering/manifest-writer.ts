@@ -1,6 +1,6 @@
 import { assert } from "@moldau/base";
-import { Semaphore } from "@moldau/disk";
 import { type Claimant, claimed, fencingOf, type Manifest } from "@moldau/tiering";
+import { Semaphore } from "@moldau/timers";
 import { BucketAhead, Fenced, type PartitionObjects, repairCode } from "./partition-objects";
 import type { SharedTiering } from "./shared";
 

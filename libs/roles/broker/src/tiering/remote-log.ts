@@ -11,9 +11,9 @@ import {
   manifestKey,
   type RemoteSegment,
 } from "@moldau/tiering";
+import { sleep } from "@moldau/timers";
 import type { LogRead, LogReadRequest } from "../partitions/log-read";
 import type { TopicSettings } from "../partitions/topic-settings";
-import { sleep } from "./limits";
 import type { ManifestWriter } from "./manifest-writer";
 import { DamagedObject } from "./partition-objects";
 import type { RemoteSegments } from "./remote-segments";
@@ -201,13 +201,13 @@ export class RemoteLog {
     if (failure?.isDamage && failure.offset === offset) throw this.#error(KafkaError.CORRUPT_MESSAGE, failure.message);
     const running = this.#loads.get(offset);
     if (running) return running;
-    if (this.#loads.size >= OFFSETS_MAX) return sleep(RETRY_MS);
+    if (this.#loads.size >= OFFSETS_MAX) return sleep(RETRY_MS, { ref: false });
     const load = this.#reporting(offset, async () => {
       const manifest = await this.#writer.read();
       if (offset >= this.logStartOffset && offset < manifest.endOffset) await this.#segments.load(manifest, offset);
     })
       .catch((error: unknown) =>
-        (error as StorageError).code === KafkaError.CORRUPT_MESSAGE ? undefined : sleep(RETRY_MS),
+        (error as StorageError).code === KafkaError.CORRUPT_MESSAGE ? undefined : sleep(RETRY_MS, { ref: false }),
       )
       .finally(() => this.#loads.delete(offset));
     this.#loads.set(offset, load);

@@ -111,7 +111,7 @@ export class RemoteSegments {
     );
     let offset = from;
     for (let count = 0; count <= ahead && offset < to; count++) {
-      if (!downloads.hasFree || !cache.hasRoomToPrefetch) return;
+      if (!downloads.hasFreeSlot || !cache.hasRoomToPrefetch) return;
       const page = extentAt(manifest.pages, offset);
       const segments = page ? cache.get(this.page(page)) : manifest.segments;
       if (!segments) return cache.prefetch(this.page(page!));

@@ -1,6 +1,6 @@
 import type { PartitionReader } from "@moldau/cluster-bucket";
-import { Semaphore } from "@moldau/disk";
 import { type Loss, type Manifest, parseObjectName, relationTo, type RemoteSegment, summaryOf } from "@moldau/tiering";
+import { Semaphore } from "@moldau/timers";
 import type { LedPartition } from "./led-partition";
 import { DamagedObject, repairCode } from "./partition-objects";
 import { uploadSegment } from "./upload-segment";

@@ -3,9 +3,10 @@ import type { NumberKey } from "@moldau/config";
 import type { RoleContext } from "@moldau/host";
 import { overlayMismatch } from "@moldau/metadata";
 import type { PartitionLog } from "@moldau/segment-store";
+import { Semaphore } from "@moldau/timers";
 import { ownershipProblem } from "./bucket-owner";
 import { ChunkMemory } from "./chunk-memory";
-import { ByteQuota, Slots } from "./limits";
+import { ByteQuota } from "./limits";
 import { DamagedObject, Fenced } from "./partition-objects";
 import { ReadCache } from "./read-cache";
 import { openConfiguredStore, Store, type StoreOpener } from "./store";
@@ -37,12 +38,12 @@ export interface SharedTiering {
   readonly signal: AbortSignal;
   readonly cache: ReadCache;
   readonly chunkMemory: ChunkMemory;
-  readonly uploads: Slots;
-  readonly downloads: Slots;
+  readonly uploads: Semaphore;
+  readonly downloads: Semaphore;
   /** For claims and sweeps, of which thousands may be due at once. */
-  readonly chores: Slots;
+  readonly chores: Semaphore;
   /** For reads of whole segments, which must not delay those of consumers. */
-  readonly verifications: Slots;
+  readonly verifications: Semaphore;
   readonly copyQuota: ByteQuota;
   readonly fetchQuota: ByteQuota;
   readonly counters: TieringCounters;
@@ -95,10 +96,10 @@ export function createSharedTiering(
     store,
     cache: new ReadCache(current("moldau.remote.storage.cache.bytes")),
     chunkMemory: new ChunkMemory(sizes.chunkBytes),
-    uploads: new Slots(current("remote.log.manager.copier.thread.pool.size")),
-    downloads: new Slots(current("remote.log.reader.threads")),
-    chores: new Slots(() => CHORES_AT_ONCE),
-    verifications: new Slots(current("remote.log.manager.copier.thread.pool.size")),
+    uploads: new Semaphore(current("remote.log.manager.copier.thread.pool.size")),
+    downloads: new Semaphore(current("remote.log.reader.threads")),
+    chores: new Semaphore(CHORES_AT_ONCE),
+    verifications: new Semaphore(current("remote.log.manager.copier.thread.pool.size")),
     copyQuota: new ByteQuota(clock, current("remote.log.manager.copy.max.bytes.per.second")),
     fetchQuota: new ByteQuota(clock, current("remote.log.manager.fetch.max.bytes.per.second")),
     requireCurrentDisks,

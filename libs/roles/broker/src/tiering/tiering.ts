@@ -19,6 +19,7 @@ import {
   uploadDelayOf,
   uploadLagOf,
 } from "@moldau/tiering";
+import { sleep } from "@moldau/timers";
 import type { HostedPartition } from "../partitions/hosted-partition";
 import type { Partitions } from "../partitions/partitions";
 import { readOwner } from "./bucket-owner";
@@ -27,7 +28,6 @@ import { catchUpOf, restartAtRemoteEnd } from "./catch-up";
 import { DiskGrowth } from "./disk-growth";
 import { isLastLeader, isStalled, uploadLast } from "./last-uploads";
 import { LeaderTask, type TaskMode, type TaskOptions, type UploadProgress } from "./leader-task";
-import { sleep } from "./limits";
 import { listObjects, PartitionObjects } from "./partition-objects";
 import { ProgressReports } from "./progress-reports";
 import { RemoteSegments } from "./remote-segments";
@@ -142,14 +142,16 @@ export class Tiering {
     // The controller's response to the shutdown can arrive before the metadata with the new leaders.
     const awaitsHandover = () =>
       config.boolean("controlled.shutdown.enable") && isActive(observer.image.brokers.get(nodeId));
-    for (let ms = 0; ms < HANDOVER_WAIT_MS && awaitsHandover(); ms += HANDOVER_POLL_MS) await sleep(HANDOVER_POLL_MS);
+    for (let ms = 0; ms < HANDOVER_WAIT_MS && awaitsHandover(); ms += HANDOVER_POLL_MS)
+      await sleep(HANDOVER_POLL_MS, { ref: false });
     const imageOf = ({ topicId, partition }: HostedPartition) => observer.image.partition(topicId, partition);
     // A replica may not have given up its role yet, although the metadata name its successor.
     for (const hosted of [...this.#tasks.keys()]) if (imageOf(hosted)?.leader !== nodeId) void this.#end(hosted);
     const isAhead = (hosted: HostedPartition) =>
       this.#handedOver?.has(hosted) === true && hosted.replica.highWatermark > this.#uploadedEnds.get(hosted)!;
     const all = [...this.#partitions.all()];
-    if (all.some((hosted) => isAhead(hosted) && imageOf(hosted)?.leader !== NO_NODE)) await sleep(SUCCESSOR_MS);
+    if (all.some((hosted) => isAhead(hosted) && imageOf(hosted)?.leader !== NO_NODE))
+      await sleep(SUCCESSOR_MS, { ref: false });
     const tasks = all.flatMap((hosted) => {
       const image = imageOf(hosted);
       if (!image) return [];

@@ -1,4 +1,5 @@
 import { timerMs } from "@moldau/base";
+import { sleep } from "@moldau/timers";
 import type { Call } from "../requests/call";
 
 /**
@@ -26,7 +27,7 @@ export class ConnectionPairs {
 
   /** Resolves when the response to this ApiVersions request may be sent. Closes the connection later. */
   async hold({ channel }: Handshake): Promise<void> {
-    await new Promise((resolve) => setTimeout(resolve, HOLD_MS));
+    await sleep(HOLD_MS);
     closeAfter(channel, HOLD_MS + REACTION_MS);
   }
 

@@ -1,4 +1,5 @@
 import type { Connection } from "@moldau/net";
+import { sleep } from "@moldau/timers";
 
 const STEP_MS = 50;
 /** Up to 200 handshakes and logins a second are little for the other gateways, so a few clients do not delay a stop. */
@@ -18,6 +19,6 @@ export async function dismissClients(
     for (const connection of connections.slice(step * perStep, (step + 1) * perStep)) {
       connection.leave("the gateway is stopping");
     }
-    await new Promise((resolve) => setTimeout(resolve, STEP_MS));
+    await sleep(STEP_MS);
   }
 }

@@ -1,5 +1,6 @@
 import type { Clock } from "@moldau/base";
 import type { Connection } from "@moldau/net";
+import { sleep } from "@moldau/timers";
 import type { Login } from "../logins/login";
 import type { ClientInformation } from "../requests/call";
 import { isLibrdkafka, keepsAddresses } from "./client-families";
@@ -7,7 +8,6 @@ import { dismissClients } from "./dismiss-clients";
 import type { Redirects } from "./redirects";
 
 const POLL_MS = 50;
-const pause = () => new Promise((resolve) => setTimeout(resolve, POLL_MS));
 
 interface Session {
   readonly client: ClientInformation;
@@ -55,7 +55,7 @@ async function finishAuthentications(options: HandoverOptions): Promise<void> {
       .connections()
       .some(({ label, data }) => listeners.has(label) && keepsAddresses(data.client) && data.login?.isInProgress);
   const untilMs = Math.min(deadlineMs, clock.monotonicMs() + clientsMs);
-  while (isAuthenticating() && clock.monotonicMs() < untilMs) await pause();
+  while (isAuthenticating() && clock.monotonicMs() < untilMs) await sleep(POLL_MS);
 }
 
 async function redirectClients(options: HandoverOptions): Promise<void> {
@@ -66,7 +66,7 @@ async function redirectClients(options: HandoverOptions): Promise<void> {
   // The other gateways may be stopping too.
   const leftMs = () => (options.listeners("other address").size === 0 ? 0 : deadlineMs - clock.monotonicMs());
   const waitWhile = async (condition: () => boolean) => {
-    while (condition() && leftMs() > 0) await pause();
+    while (condition() && leftMs() > 0) await sleep(POLL_MS);
   };
   const letClientsReact = () => {
     const untilMs = clock.monotonicMs() + clientsMs / 4;

@@ -2,6 +2,7 @@ import { KafkaError, type KafkaErrorCode, type NodeId } from "@moldau/base";
 import { type ShareRequest, ShareSessionEnd } from "@moldau/contracts";
 import type { RoleContext } from "@moldau/host";
 import type { Metrics } from "@moldau/telemetry";
+import { sleep } from "@moldau/timers";
 import type { ClientInformation } from "../requests/call";
 import { type SessionConnection, ShareSession } from "./share-session";
 
@@ -133,7 +134,7 @@ export class ShareSessions {
     const deadlineMs = clock.monotonicMs() + withinMs;
     this.#isStopping = true;
     while (this.#isAnyNeeded(this.#sessions.values()) && clock.monotonicMs() < deadlineMs) {
-      await new Promise((resolve) => setTimeout(resolve, POLL_MS));
+      await sleep(POLL_MS);
     }
   }
 

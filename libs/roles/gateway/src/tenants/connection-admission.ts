@@ -1,6 +1,7 @@
 import { KafkaError, timerMs } from "@moldau/base";
 import type { RoleContext } from "@moldau/host";
 import { admittedAlone, type ConnectionCount, COUNT_INTERVAL_MS } from "@moldau/tenants";
+import { sleep } from "@moldau/timers";
 import { countLiveNodes } from "../live-nodes";
 import type { TenantTraffic } from "./tenant-traffic";
 
@@ -50,7 +51,7 @@ export class ConnectionAdmission {
     this.isCalling = true;
     while (this.isReportDue || this.waiting.size > 0) {
       await this.decideWaiting();
-      await new Promise((resolve) => setTimeout(resolve, PAUSE_MS));
+      await sleep(PAUSE_MS);
     }
     this.isCalling = false;
   }

@@ -3,9 +3,10 @@
 // - One group has members with its client id and host, and one of them is assigned the partition.
 // - It does not read below the group's committed offset.
 // - No other connection with that client id and host fetches the partition, at this gateway or at another one.
-import { BoundedMap, timerMs } from "@moldau/base";
+import { BoundedMap } from "@moldau/base";
 import type { RoleContext } from "@moldau/host";
 import { hasRole, isActive } from "@moldau/metadata";
+import { sleep } from "@moldau/timers";
 import type { Call } from "../requests/call";
 import type { Fetched, Fetcher, TopicReading } from "./fetcher";
 
@@ -74,7 +75,7 @@ export class ClientGroups {
     // This request precedes the response to the consumer, and therefore its commit of these records.
     const holder = await this.#holderOf(call, delivery, partitions);
     if (reading.member || !holder || holder.isFetchedElsewhere || offset < holder.committedOffset) return;
-    await new Promise((resolve) => setTimeout(resolve, timerMs(SETTLE_MS)).unref());
+    await sleep(SETTLE_MS, { ref: false });
     if ((await this.#holderOf(call, delivery, partitions))?.isFetchedElsewhere) return;
     for (const other of fetcher.namesakes) others.add(other);
     others.delete(fetcher);

@@ -2,8 +2,8 @@ import { hasCode, KafkaError } from "@moldau/base";
 import type { MirrorAgent, NewTopic } from "@moldau/host";
 import { isPromoted, writesOffsetsBack } from "@moldau/metadata";
 import { selectsTopic } from "@moldau/mirror";
+import { sleep } from "@moldau/timers";
 import { messageOf } from "../mirror-error";
-import { pause } from "../periodic";
 import type { Session } from "../session";
 import { SOURCE_TIMEOUT_MS } from "../source/source";
 import { readSourceTopics } from "../supervise/source-topics";
@@ -21,7 +21,7 @@ export async function createAtSource(
     selectsTopic(mirror.options, name) &&
     !(mirror.promotion?.state === "done" && isPromoted(mirror, name));
   const session = name.startsWith("_") ? undefined : sessions.find(isForwarded);
-  while (session?.mirror.phase === "draining" && !session.signal.aborted) await pause(RETRY_MS);
+  while (session?.mirror.phase === "draining" && !session.signal.aborted) await sleep(RETRY_MS);
   if (session === undefined || !isForwarded(session)) return undefined;
   try {
     const errorCode = await create(session, topic);
@@ -68,7 +68,7 @@ async function addCopy({ source, local, name: mirror, signal }: Session, name: s
     const [topic] = (await readSourceTopics(source, local, [name])).topics;
     if (topic) await local.change(mirror, { kind: "add-topic", topic }).catch(() => undefined);
     if (local.image.topicsByName.has(name)) return;
-    await pause(RETRY_MS, signal);
+    await sleep(RETRY_MS, { signal });
   }
   throw new Error("its copy did not appear in time");
 }

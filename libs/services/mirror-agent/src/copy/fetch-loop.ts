@@ -11,10 +11,10 @@ import {
   nextFetch,
 } from "@moldau/mirror";
 import type { FetchResponse } from "@moldau/protocol";
+import { sleep } from "@moldau/timers";
 import { grantRemedy } from "../access/notes";
 import { calls } from "../calls";
 import { messageOf } from "../mirror-error";
-import { pause } from "../periodic";
 import type { Session } from "../session";
 import { SOURCE_TIMEOUT_MS } from "../source/source";
 import { APPEND_BYTES_MAX, appendPieces, type PartitionPiece } from "./append-pieces";
@@ -88,7 +88,7 @@ export class FetchLoop {
       const { bytes, delayMs } = this.owner.allowance();
       this.#buffers.resize(bytes);
       const asked = delayMs > 0 ? new Map() : this.#dueCursors();
-      if (asked.size === 0) await pause(Math.min(delayMs || IDLE_MS, FETCH_WAIT_MS), signal);
+      if (asked.size === 0) await sleep(Math.min(delayMs || IDLE_MS, FETCH_WAIT_MS), { signal });
       else await this.#round(asked, bytes);
     }
   }
@@ -140,7 +140,8 @@ export class FetchLoop {
     }
     if (outOfRange.length > 0) await this.#moveIntoRange(outOfRange, pieces);
     if (pieces.length > 0) this.#appending = this.#append(pieces, buffer);
-    if (response.throttleTimeMs > 0) await pause(Math.min(response.throttleTimeMs, SOURCE_TIMEOUT_MS), session.signal);
+    if (response.throttleTimeMs > 0)
+      await sleep(Math.min(response.throttleTimeMs, SOURCE_TIMEOUT_MS), { signal: session.signal });
   }
 
   async #fetch(asked: Asked, maxBytes: number, memoryFor: ResponseBuffers["take"]): Promise<FetchResponse> {

@@ -4,10 +4,10 @@ import type { ForwardedWrite, ForwardOptions } from "@moldau/host";
 import { mirroredTopicOf } from "@moldau/metadata";
 import type { ProduceResponse } from "@moldau/protocol";
 import { HEADER_BYTES } from "@moldau/record-batch";
+import { sleep } from "@moldau/timers";
 import { grantRemedy } from "../access/notes";
 import { calls } from "../calls";
 import { messageOf } from "../mirror-error";
-import { pause } from "../periodic";
 import type { Session } from "../session";
 import { SOURCE_TIMEOUT_MS } from "../source/source";
 import { FETCH_CONNECTIONS } from "./fetch-limits";
@@ -145,7 +145,7 @@ export class Forwarder {
         write.result = { ...newAppendResult(write, KafkaError.REQUEST_TIMED_OUT), errorMessage };
         return false;
       });
-      if (open.length > 0) await pause(RETRY_MS, signal);
+      if (open.length > 0) await sleep(RETRY_MS, { signal });
     }
   }
 }

@@ -1,8 +1,8 @@
 // Consumer groups and share groups under a mirror. See docs/internals/mirrored-groups.md.
 import type { MirrorNote, MirrorOptions } from "@moldau/extensions";
 import { listed } from "@moldau/problems";
+import { sleep } from "@moldau/timers";
 import { messageOf } from "../mirror-error";
-import { pause } from "../periodic";
 import type { Session, Task } from "../session";
 import type { Source } from "../source/source";
 import { jobStateNotes } from "./copy-job-states";
@@ -41,7 +41,7 @@ export async function finishGroups(session: Session, { isForced }: { isForced: b
       const reasons = reasonsIn(session, findings);
       if (isForced) return [];
       if (reasons.length === 0 || findings.activeAtSource.length > 0 || reviews === FINAL_REVIEWS_MAX) return reasons;
-      await pause(FINAL_PAUSE_MS);
+      await sleep(FINAL_PAUSE_MS);
     }
   } catch (error) {
     const cause = messageOf(error).replace(/\.$/, "");

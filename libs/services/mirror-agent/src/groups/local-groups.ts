@@ -6,9 +6,8 @@ import { GROUP_METADATA_TOPIC, groupCopyClientId, type MirroredGroup } from "@mo
 import type { GroupOffset } from "@moldau/mirror";
 import { Reader, Writer } from "@moldau/protocol";
 import { NODE_PRINCIPAL } from "@moldau/security";
-import { withinOrThrow } from "@moldau/timers";
+import { sleep, withinOrThrow } from "@moldau/timers";
 import type { LocalCluster } from "../local-cluster";
-import { pause } from "../periodic";
 import { coordinatorError, errorIn, groupCalls, isActiveState, isCommitted, offsetsIn } from "./group-calls";
 
 const TIMEOUT_MS = 10_000;
@@ -173,7 +172,7 @@ async function withRetries(attempt: () => Promise<number>): Promise<void> {
     const errorCode = await attempt();
     if (errorCode === KafkaError.NONE) return;
     if (!TRANSIENT.includes(errorCode) || attempts === ATTEMPTS_MAX) throw coordinatorError(errorCode);
-    await pause(RETRY_PAUSE_MS);
+    await sleep(RETRY_PAUSE_MS);
   }
 }
 

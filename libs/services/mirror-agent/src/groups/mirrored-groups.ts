@@ -3,10 +3,9 @@ import { BoundedMap } from "@moldau/base";
 import type { MirroredGroups } from "@moldau/host";
 import { isFollowing, isGroupHeld, writesOffsetsBack } from "@moldau/metadata";
 import { selectsGroup } from "@moldau/mirror";
-import { within } from "@moldau/timers";
+import { sleep, within } from "@moldau/timers";
 import type { LocalCluster } from "../local-cluster";
 import { messageOf } from "../mirror-error";
-import { pause } from "../periodic";
 import type { Session } from "../session";
 import { copyOffsets, entryOf, mirroredTopicsOf, readHighWatermarks } from "./copy-offsets";
 import { GroupReview } from "./group-review";
@@ -39,11 +38,11 @@ class GroupRequests implements MirroredGroups {
   readonly #writeBacks = this.#runsOf("offsets of a group were not written to the source", writeBack);
   readonly #moves = new GroupRuns(async (groupId) => {
     await this.#atSources(groupId, "group cannot move to this cluster yet", moveGroup);
-    if (isGroupHeld(this.local.image, groupId)) await pause(MOVE_PAUSE_MS);
+    if (isGroupHeld(this.local.image, groupId)) await sleep(MOVE_PAUSE_MS);
   });
   readonly #recordings = new GroupRuns(async (groupId) => {
     await this.#lookUps.join(groupId);
-    if (this.#isUnrecorded(groupId)) await pause(MOVE_PAUSE_MS);
+    if (this.#isUnrecorded(groupId)) await sleep(MOVE_PAUSE_MS);
   });
 
   constructor(

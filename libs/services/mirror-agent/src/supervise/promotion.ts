@@ -6,12 +6,11 @@ import { KafkaError } from "@moldau/base";
 import type { MirrorNote } from "@moldau/extensions";
 import { isPromoted, type Promotion } from "@moldau/metadata";
 import { PromotionChecks } from "@moldau/mirror";
-import { within } from "@moldau/timers";
+import { sleep, within } from "@moldau/timers";
 import { listed } from "@moldau/problems";
 import { finishGroups } from "../groups";
 import { messageOf } from "../mirror-error";
 import { followingTopics, nameOf, type NamedPartition, partitionsOf } from "../mirrored-partitions";
-import { pause } from "../periodic";
 import type { Session } from "../session";
 import { type Hindered, obstacleReasons, stopReasons, uncopiedReasons, workloadReasons } from "./decline-reasons";
 
@@ -70,7 +69,7 @@ async function check(
     return isForced ? [] : promotion.topics ? uncopiedReasons(session) : problems;
   };
   const awaitPartitions = async (): Promise<string[]> => {
-    for (; ; await pause(CHECK_INTERVAL_MS, signal)) {
+    for (; ; await sleep(CHECK_INTERVAL_MS, { signal })) {
       const { id, state } = session.mirror.promotion ?? {};
       if (id !== promotion.id || state !== "checking" || signal.aborted) return ["The promotion was interrupted."];
       const stops = stopReasons(local.image, name, (topic) => isPromoted(session.mirror, topic));
@@ -116,7 +115,7 @@ class Drain {
     const partitions = copiedPartitions(this.session);
     const where = (is: (i: number) => boolean) => listed(partitions.filter((_, i) => is(i)).map(nameOf));
     let before: (number | string)[] = [];
-    for (; !this.#isOver && !signal.aborted; await pause(SETTLE_MS, signal)) {
+    for (; !this.#isOver && !signal.aborted; await sleep(SETTLE_MS, { signal })) {
       const ends = await source.offsets(partitions, "end");
       const unknown = where((i) => typeof ends[i] === "string");
       if (unknown !== "") {

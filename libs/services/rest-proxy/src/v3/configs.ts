@@ -1,6 +1,7 @@
 // Version 3: the configuration of a topic, of a broker, and of all brokers. The three have the same operations.
 import type { ConfigEntry, ConfigResourceName } from "@moldau/client";
 import { HttpError, Reply } from "@moldau/services-kit";
+import { forEachLimited } from "@moldau/timers";
 import { nullish, type Static, strictObject, stringEnum, Type } from "@moldau/validation";
 import { found, httpErrorOf } from "../api/errors";
 import { type RequestContext, type Operation, operation } from "../api/operation";
@@ -156,7 +157,7 @@ async function alterTopics({ clients, body }: RequestContext<Static<typeof chang
   if (wanted.size < body.data.length)
     throw new HttpError(400, "a topic is named twice; specify its configs in one entry");
   const options = { validateOnly: body.validate_only ?? false };
-  const failures = await fewAtATime([...wanted], async ([topic, changes]) => {
+  const failures = await flatMapLimited([...wanted], async ([topic, changes]) => {
     try {
       await clients.admin.alterConfigs({ type: "topic", name: topic }, changes, options);
       return [];
@@ -180,16 +181,15 @@ async function entriesOfAllTopics(ctx: RequestContext): Promise<Entry[]> {
     if ([403, 404].includes(httpErrorOf(error, "v3").status)) return [];
     throw error;
   };
-  return fewAtATime(topics, ({ name }) => entriesOf(ctx, { type: "topic", name }).catch(skip));
+  return flatMapLimited(topics, ({ name }) => entriesOf(ctx, { type: "topic", name }).catch(skip));
 }
 
-async function fewAtATime<Item, Found>(
+/** Like `flatMap`, with a limited number of requests at a time. */
+async function flatMapLimited<Item, Found>(
   items: readonly Item[],
-  ask: (item: Item) => Promise<Found[]>,
+  request: (item: Item) => Promise<Found[]>,
 ): Promise<Found[]> {
-  const responseBody: Found[][] = [];
-  for (let at = 0; at < items.length; at += PARALLEL_MAX) {
-    responseBody.push(...(await Promise.all(items.slice(at, at + PARALLEL_MAX).map(ask))));
-  }
-  return responseBody.flat();
+  const found: Found[][] = items.map(() => []);
+  await forEachLimited(items.entries(), PARALLEL_MAX, async ([index, item]) => (found[index] = await request(item)));
+  return found.flat();
 }

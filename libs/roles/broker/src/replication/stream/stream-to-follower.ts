@@ -1,9 +1,9 @@
 import { type NodeId, timerMs } from "@moldau/base";
 import { codecs, type FollowerReport, type JoinedPartition, pushAround, type PushedPartition } from "@moldau/contracts";
-import { Semaphore } from "@moldau/disk";
 import { isActive } from "@moldau/metadata";
 import { StreamWindow } from "@moldau/partition";
 import { CoalescedWrite, type StreamReceiver, type StreamSender } from "@moldau/rpc";
+import { Semaphore } from "@moldau/timers";
 import type { BrokerCore } from "../../broker-core";
 import { endOfEpochIn } from "../../mirroring/local-access";
 import type { PushedBatch } from "./pushed-batch";

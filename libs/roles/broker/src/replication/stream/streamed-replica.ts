@@ -1,8 +1,8 @@
 import type { NodeId } from "@moldau/base";
 import type { PartitionProgress, PushedPartition } from "@moldau/contracts";
-import type { Semaphore } from "@moldau/disk";
 import type { BatchRange, Effects, FollowerStream, StreamEndReason } from "@moldau/partition";
 import { StorageError } from "@moldau/segment-store";
+import type { Semaphore } from "@moldau/timers";
 import type { BrokerCore } from "../../broker-core";
 import type { HostedPartition, StreamListener } from "../../partitions/hosted-partition";
 import type { PushedBatch } from "./pushed-batch";

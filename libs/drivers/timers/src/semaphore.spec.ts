@@ -51,3 +51,19 @@ it("lets no new call overtake waiting ones, and recovers all slots", async () =>
   await expect(failsAtOnce).rejects.toThrow("at once");
   expect(await semaphore.run(() => Promise.resolve(7))).toBe(7);
 });
+
+it("follows a limit that changes", async () => {
+  let limit = 1;
+  const semaphore = new Semaphore(() => limit);
+  const calls = Array.from({ length: 5 }, held);
+  for (const { start } of calls) void semaphore.run(start);
+  const begun = () => settled().then(() => calls.filter(({ started }) => started()).length);
+  limit = 3;
+  calls[0]!.end();
+  expect(await begun()).toBe(4);
+  limit = 2;
+  calls[1]!.end();
+  expect([await begun(), semaphore.hasFreeSlot]).toEqual([4, false]);
+  for (const { end } of calls) end();
+  expect([await begun(), semaphore.hasFreeSlot]).toEqual([5, true]);
+});
