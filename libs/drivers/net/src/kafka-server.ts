@@ -13,7 +13,7 @@ import { GatheredRequests } from "./gathered-requests";
 import { SharedTurn } from "./shared-turn";
 import { tuneSocket } from "./socket-handle";
 import { HandshakePace } from "./tls/handshake-pace";
-import { Handshakes, type TlsPort } from "./tls/handshakes";
+import { Handshakes, runtimeProblemOf, type TlsPort } from "./tls/handshakes";
 import { limitUnauthenticated } from "./unauthenticated";
 
 export interface KafkaServerOptions<D> {
@@ -170,6 +170,8 @@ class KafkaTcpServer<D> implements KafkaServer<D> {
   async listen({ host, port, label = "", tls, maxLoginBytes, proxies, source }: ListenOptions): Promise<number> {
     if (this.closing !== undefined)
       throw new Error(`cannot listen on ${formatAddress(host, port)}: the server is closing`);
+    const problem = tls && runtimeProblemOf(tls);
+    if (problem !== undefined) throw new Error(`cannot listen on ${formatAddress(host, port)}: ${problem}`);
     const open = (bound: number, listener: OpenPort["listener"]): ((socket: Socket) => void) => {
       const pending = this.pendingConnections({ port: bound, label, tls, maxLoginBytes });
       const proxied =

@@ -1,7 +1,7 @@
 import { Socket } from "node:net";
 import type { Arrived, StreamReader } from "./frame-reader";
 import type { Limits } from "./limits";
-import { takeHandle, type WithHandle } from "./native-handle";
+import { handleOf, takeHandle } from "./native-handle";
 import { remoteAddressOf } from "./remote-address";
 import { systemCalls } from "./system-calls";
 import { decryptInto } from "./tls/direct-reads";
@@ -12,7 +12,7 @@ const TLS_WRITE_BYTES = 160 * 1024;
 
 /** Written bytes that the system has not taken yet. Unlike the socket's own counters, it falls while a long write is in progress. */
 export function queuedInHandle(socket: Socket): number {
-  const handle = (socket as unknown as WithHandle)._handle;
+  const handle = handleOf(socket);
   const queued = handle?.writeQueueSize ?? 0;
   const below = handle?._parent?.writeQueueSize;
   // TLS counts what it has passed on until all of that is taken.
@@ -22,7 +22,7 @@ export function queuedInHandle(socket: Socket): number {
 /** The descriptor of a socket whose bytes leave as they are; undefined if there is none, if it is closed, or with TLS. */
 export function descriptorOf(socket: Socket): number | undefined {
   if (isSecure(socket)) return undefined;
-  const descriptor = (socket as unknown as WithHandle)._handle?.fd;
+  const descriptor = handleOf(socket)?.fd;
   return descriptor !== undefined && descriptor >= 0 ? descriptor : undefined;
 }
 

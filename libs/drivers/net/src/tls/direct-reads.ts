@@ -1,6 +1,6 @@
 import type { Socket } from "node:net";
 import type { StreamReader } from "../frame-reader";
-import type { WithHandle } from "../native-handle";
+import { handleOf } from "../native-handle";
 
 /**
  * Makes an established TLS socket decrypt into the reader's memory, as Node's option `onread` does for a socket that it
@@ -8,7 +8,7 @@ import type { WithHandle } from "../native-handle";
  * Returns false if bytes are already buffered, or if this version of Node has changed inside.
  */
 export function decryptInto(socket: Socket, reader: StreamReader, onRead: (bytes: number) => boolean): boolean {
-  const handle = (socket as unknown as WithHandle)._handle;
+  const handle = handleOf(socket);
   const symbols = Object.getOwnPropertySymbols(socket);
   const [buffer, nextBuffer, callback] = ["kBuffer", "kBufferGen", "kBufferCb"].map((name) =>
     symbols.find(({ description }) => description === name),

@@ -1,5 +1,5 @@
 import type { Socket } from "node:net";
-import type { WithHandle } from "../native-handle";
+import { handleOf } from "../native-handle";
 import { systemCalls } from "../system-calls";
 import { takesOverHandles } from "./secure-socket";
 
@@ -20,10 +20,10 @@ const noRoom = new Uint8Array(0);
  * if it reads them itself, else 1 KB, and a batch of 64 KB would take seven reads instead of two. Source: NodeBIO::TryAllocateForWrite.
  */
 export function onFirstBytes(accepted: Socket, arrived: (first: FirstBytes) => void): void {
-  const handle = (accepted as unknown as WithHandle)._handle;
-  const calls = systemCalls();
+  const handle = handleOf(accepted);
+  const calls = takesOverHandles ? systemCalls() : undefined;
   const isUntouched = accepted.bytesRead === 0 && handle?.useUserBuffer !== undefined;
-  if (!isUntouched || calls === undefined || !takesOverHandles) {
+  if (!isUntouched || calls === undefined) {
     accepted.once("readable", () => {
       const bytes = accepted.read() as Buffer | null;
       if (bytes !== null) arrived({ bytes, areRead: true });

@@ -2,6 +2,7 @@ import type { X509Certificate } from "node:crypto";
 import type { Socket } from "node:net";
 import type { SecureContext } from "node:tls";
 import type { Limits } from "../limits";
+import { handleOf } from "../native-handle";
 import { clientOf } from "../remote-address";
 import type { Unauthenticated } from "../unauthenticated";
 import { onFirstBytes } from "./first-bytes";
@@ -121,8 +122,20 @@ export class Handshakes {
 function certificateRefusal(socket: SecureSocket, port: TlsPort): string | undefined {
   const certificate = socket.getPeerX509Certificate();
   if (certificate === undefined) return undefined;
-  const handle = (socket as unknown as { _handle: { verifyError(): { code: string } | null | undefined } })._handle;
-  const error = handle.verifyError();
-  if (error?.code === "DEPTH_ZERO_SELF_SIGNED_CERT" && port.trustsNamesake?.(certificate)) return undefined;
-  return error ? certificateProblem(error.code) : undefined;
+  const code = verificationError(socket);
+  if (code === "DEPTH_ZERO_SELF_SIGNED_CERT" && port.trustsNamesake?.(certificate)) return undefined;
+  return code === undefined ? undefined : certificateProblem(code);
+}
+
+/** OpenSSL's code for what is wrong with the peer's certificate. Node sets `authorized` only for the sockets of a `tls.Server`. */
+function verificationError(socket: SecureSocket): string | undefined {
+  const handle = handleOf(socket);
+  if (handle?.verifyError !== undefined) return handle.verifyError()?.code;
+  return socket.authorized ? undefined : String(socket.authorizationError);
+}
+
+/** Why this runtime cannot serve a port. Deno requests a client's certificate on such sockets, but does not verify it. */
+export function runtimeProblemOf({ clientAuth }: TlsPort): string | undefined {
+  if (clientAuth === "none" || process.versions["deno"] === undefined) return undefined;
+  return "Deno does not verify the certificates of clients; set ssl.client.auth=none, or use Node";
 }

@@ -1,7 +1,7 @@
 import type { Socket } from "node:net";
 import { type SecureContext, TLSSocket, type TLSSocketOptions } from "node:tls";
 import type { Arrived, StreamReader } from "../frame-reader";
-import { type Handle, takeHandle } from "../native-handle";
+import { type Handle, hasNodeInternals, takeHandle } from "../native-handle";
 
 /** Up to this size pieces of an answer are joined, so that they share TLS records and system calls. */
 const JOIN_BYTES = 16 * 1024;
@@ -37,12 +37,12 @@ interface Internals {
 }
 const internals = TLSSocket.prototype as unknown as Partial<Internals>;
 /** Whether this version of Node lets a `SecureSocket` take over the handle of an accepted socket. */
-export const takesOverHandles = internals._wrapHandle !== undefined;
+export const takesOverHandles = hasNodeInternals && internals._wrapHandle !== undefined;
 
 /**
  * The server's side of TLS over an accepted connection. It decrypts straight into the memory of its requests, which takes a third of the
  * CPU less than `data` events. Node offers that (`onread`) only for sockets that it opens itself, so the accepted socket's handle moves into
- * this one. A version of Node that has changed inside gets the usual events.
+ * this one. Other runtimes, and a version of Node that has changed inside, get the usual events.
  */
 export class SecureSocket extends TLSSocket {
   private readonly target: Target;
@@ -60,11 +60,13 @@ export class SecureSocket extends TLSSocket {
       isServer: true,
       requestCert,
       rejectUnauthorized: requireCert,
-      handle: isDirect ? takeHandle(accepted) : undefined,
-      onread: {
-        buffer: () => target.reader?.space() ?? early,
-        callback: (bytes: number, buffer: Uint8Array) => arrived(target, bytes, buffer),
-      },
+      ...(isDirect && {
+        handle: takeHandle(accepted),
+        onread: {
+          buffer: () => target.reader?.space() ?? early,
+          callback: (bytes: number, buffer: Uint8Array) => arrived(target, bytes, buffer),
+        },
+      }),
     } as TLSSocketOptions);
     this.target = target;
     this.isDirect = isDirect;
