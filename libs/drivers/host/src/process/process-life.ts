@@ -153,6 +153,12 @@ export async function runUntilStopped(
 /** Runs a program's main function; an error becomes one line on standard error and an exit status. */
 export function runMain(program: string, main: () => Promise<void>): void {
   raiseFileThreads();
+  // A server uses `process.stdout` only for its help, whose reader may leave early, as `| head` does.
+  if (process.argv.includes("--help") || process.argv.includes("-h")) {
+    process.stdout.on("error", (error: NodeJS.ErrnoException) => {
+      if (error.code !== "EPIPE") throw error;
+    });
+  }
   main().catch((error: unknown) => {
     const message = error instanceof Error ? error.message : String(error);
     process.send?.({ type: "failed", message });
