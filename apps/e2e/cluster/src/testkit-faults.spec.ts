@@ -1,4 +1,4 @@
-import { quietPeriod, until } from "@moldau/e2e-support";
+import { eventually, quietPeriod, until } from "@moldau/e2e-support";
 import { splitAddress } from "@moldau/base";
 import {
   createAdmin,
@@ -62,6 +62,20 @@ it("waits for a group's last committed record, and ignores markers and aborted r
   expect(await timeoutOf((timeoutMs) => cluster.waitForGroup("g", { timeoutMs }))).toContain("offset 0 of a-0");
   await admin.commitOffsets("g", [{ topic: "a", partition: 0, offset: 1 }]);
   await cluster.waitForGroup("g");
+});
+
+it("makes a loop in this process commit what it has handled, and no more", async () => {
+  await cluster.createTopics({ a: { records: ["quick", "slow"] } });
+  await using consumer = createConsumer({ ...cluster.client, groupId: "g", offsetReset: "earliest" });
+  await consumer.subscribe(["a"]);
+  let finish = (): void => undefined;
+  const finished = new Promise<void>((resolve) => (finish = resolve));
+  const loop = consumer.each(({ offset }) => (offset === 0 ? undefined : finished), { commitEveryMs: 3_600_000 });
+  await eventually(() => expect(cluster.waitForGroup("g", { timeoutMs: 500 })).rejects.toThrow("offset 1 of a-0"));
+  finish();
+  await cluster.waitForGroup("g");
+  await consumer.close();
+  await loop;
 });
 
 it("fails exactly the chosen requests, with or without their effect", async () => {

@@ -5,6 +5,7 @@ export * from "./calls/job-requests";
 export * from "./calls/missing-topics";
 export * from "./capture-keys";
 export * from "./commit-marks";
+export * from "./commit-requests";
 export * from "./connect-records";
 export * from "./health-checks";
 export * from "./job-queues";

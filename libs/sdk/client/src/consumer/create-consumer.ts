@@ -23,6 +23,7 @@ import { tracePoll } from "../spans";
 import { type AssignedPartition, assignedPartition, rewind, seek } from "./assigned-partition";
 import { checkPartitions } from "./check-partitions";
 import { commitOffsets } from "./commit-offsets";
+import { onCommitRequest } from "../handling/commit-requests";
 import { Delivery, type DeliveryOptions } from "../handling/delivery";
 import { handleEach } from "../handling/handle-each";
 import { looping } from "../handling/looping";
@@ -73,6 +74,7 @@ class PollingConsumer implements Consumer {
   /** A loop is ending: `take` waits for no records. */
   private isHurried = false;
   private delivery: Delivery | undefined;
+  private stopCommitRequests: (() => void) | undefined;
   /** Functions of the program that run because partitions are given up. */
   private revoking = 0;
 
@@ -346,6 +348,10 @@ class PollingConsumer implements Consumer {
     const { groupId } = this.options;
     if (groupId !== undefined) checkMayCommitAutomatically(this.options);
     looping.add(this);
+    this.stopCommitRequests = onCommitRequest(
+      () => ({ groupId, memberId: this.membership?.memberId }),
+      () => this.delivery?.commitEarly(),
+    );
     return (this.delivery = new Delivery(
       {
         poll: (timeoutMs, demand) => this.takeThroughOutages(timeoutMs, demand),
@@ -377,6 +383,7 @@ class PollingConsumer implements Consumer {
     this.delivery = undefined;
     this.isHurried = false;
     looping.delete(this);
+    this.stopCommitRequests?.();
   }
 
   private rewind(offsets: readonly OffsetAt[], restMs = 0): void {

@@ -50,6 +50,7 @@ export class Delivery {
   private readonly polling: Promise<void>;
   private readonly timer: NodeJS.Timeout;
   private committing: Promise<void> = Promise.resolve();
+  private earlyCommit: Promise<void> | undefined;
   /** Resolve when something was done. */
   private watchers: (() => void)[] = [];
 
@@ -227,6 +228,13 @@ export class Delivery {
   private forget(partitions: readonly TopicPartition[]): void {
     this.work.forget(partitions);
     for (const each of partitions) this.committed.delete(partitionName(each));
+  }
+
+  /** Commits before the interval is over, unless such a commit is in progress. A failure is reported as for any other commit. */
+  commitEarly(): void {
+    this.earlyCommit ??= this.commit()
+      .catch(() => undefined)
+      .finally(() => (this.earlyCommit = undefined));
   }
 
   /** Commits what was handled since the last time, one commit after the other. */

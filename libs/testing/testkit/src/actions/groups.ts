@@ -1,4 +1,6 @@
+import { channel } from "node:diagnostics_channel";
 import type { Admin, GroupDescription, JobPosition, SharePartitionOffsets } from "@moldau/client";
+import { COMMIT_REQUESTS_CHANNEL, type CommitRequest } from "@moldau/extensions";
 import type { TestCluster } from "../api";
 import { committedRanges, readCommitted } from "./topics";
 import { waitUntil } from "./wait-until";
@@ -19,6 +21,7 @@ type Figures = Partial<
 >;
 
 interface Progress {
+  readonly memberIds: readonly string[];
   /** The topics that the group is assigned or has offsets for. */
   readonly topics: readonly string[];
   /** The first offset that the group has not processed. Undefined if it has none for the partition. */
@@ -34,6 +37,8 @@ export async function waitForGroup(
 ): Promise<void> {
   await waitUntil(async () => {
     const progress = await progressOf(admin, groupId);
+    // The loops of moldau/client would otherwise commit after 5 s, which is the default time limit of a test.
+    channel(COMMIT_REQUESTS_CHANNEL).publish({ groupId, memberIds: progress.memberIds } satisfies CommitRequest);
     const topics = options.topics ?? progress.topics;
     if (topics.length === 0) return `group ${groupId} has no assignment and no offsets`;
     for (const topic of topics) {
@@ -60,6 +65,7 @@ async function progressOf(admin: Admin, groupId: string): Promise<Progress> {
   ]);
   const assigned = members.flatMap(({ assignment }) => assignment);
   return {
+    memberIds: members.map(({ memberId }) => memberId),
     topics: [...new Set([...assigned, ...offsets].map(({ topic }) => topic))],
     offsetOf: (topic, partition) =>
       offsets.find((at) => at.topic === topic && at.partition === partition && at.offset >= 0)?.offset,
