@@ -1,6 +1,6 @@
 #!/usr/bin/env node
-// The `moldau` command. The commands that run a cluster or inspect its files are in the standalone program. All other
-// commands are Kafka clients, in the cli program. They are separate bundles, so that each starts fast.
+// The `moldau` command. The commands that run a cluster or inspect its files are in the standalone program, and test-cluster
+// is a program of its own. All other commands are Kafka clients, in the cli program. They are separate bundles, so that each starts fast.
 "use strict";
 const { spawnSync } = require("node:child_process");
 const { existsSync } = require("node:fs");
@@ -26,7 +26,8 @@ const server = [
 ];
 // Shell completion calls `moldau __complete -- WORDS`, and the flags are defined where the command is.
 const completesLocal = command === "__complete" && local.includes(process.argv[4]) && process.argv.length > 5;
-const program = server.includes(command) || completesLocal ? "standalone" : "cli";
+const programOf = new Map([...server.map((name) => [name, "standalone"]), ["test-cluster", "test-cluster"]]);
+const program = completesLocal ? "standalone" : (programOf.get(command) ?? "cli");
 // A checkout has its own bundles, and builds them if necessary. An installed package has all its bundles in one folder.
 const bootstrap = join(root, "tools", "build", "workspace", "bootstrap.mjs");
 const isCheckout = existsSync(bootstrap) && basename(dirname(root)) !== "node_modules";

@@ -56,6 +56,7 @@ const late = (Object.keys(lateFolders) as (keyof typeof lateFolders)[]).filter((
 /** All bundles use one copy of the client, which would otherwise be a third of the package. */
 const sharedClient = keptApart(/^@moldau\/client$/, "./client.js");
 const sharedSerdes = keptApart(/^@moldau\/serdes$/, "./serdes.js");
+const sharedTestkit = keptApart(/^@moldau\/testkit$/, "./testkit.js");
 
 /** Programs import the SQL language only for a restore, so they share one copy and do not parse it at each start. */
 const lateSql: Plugin = {
@@ -119,6 +120,7 @@ async function bundleTogether(
       lateSql,
       sharedClient,
       sharedSerdes,
+      sharedTestkit,
       ...plugins,
     ],
   });

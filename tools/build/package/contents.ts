@@ -17,6 +17,7 @@ export const programs = [
   "rest",
   "sql",
   "connect",
+  "test-cluster",
 ];
 
 /**
@@ -43,7 +44,7 @@ export const shared: readonly SharedPackages[] = [
   {
     // They add 1 MB to a bundle. The client, the broker, the gateway and the standalone program have them on their hot paths.
     folders: ["libs/base", "libs/wire/protocol", "libs/wire/contracts"],
-    usedBy: ["cli", "cluster-bucket", "controller", "coordinator", "mirror-agent", "testkit"],
+    usedBy: ["cli", "cluster-bucket", "controller", "coordinator", "mirror-agent", "test-cluster", "testkit"],
   },
   {
     folders: ["schema-language", "avro", "json-schema", "protobuf", "schema-codecs"].map(

@@ -72,13 +72,18 @@ function ensureBuilt({ sourceMaps = false } = {}) {
   );
   // The testkit's child processes need the files beside the standalone program.
   const testkit = ["libs/testing/testkit/src/index.ts", "apps/standalone/dist/testkit.cjs"];
+  // `moldau test-cluster` loads that bundle instead of containing the roles again.
+  const testCluster = ["apps/test-cluster/src/main.ts", relative(root, bundleOf("test-cluster"))];
+  const toTestkit = { ...toLate, "@moldau/testkit": "../../standalone/dist/testkit.cjs" };
   // Bundles of one build share the parsing of their sources.
   const builds = [
     [late.map((name) => [`${folders[name]}/src/index.ts`, lateBundleOf(name)])],
     [[...programs.map((app) => [`apps/${app}/src/main.ts`, relative(root, bundleOf(app))]), testkit], toLate],
     [threadBundles],
+    // A native import() would first scan the whole bundle for its exports.
+    [[testCluster], toTestkit, { "dynamic-import": false }],
   ];
-  for (const [bundles, alias] of builds) {
+  for (const [bundles, alias, supported] of builds) {
     buildSync({
       absWorkingDir: root,
       entryPoints: bundles.map(([source, file]) => ({ in: source, out: file.replace(/\.cjs$/, "") })),
@@ -90,7 +95,8 @@ function ensureBuilt({ sourceMaps = false } = {}) {
       format: "cjs",
       conditions: ["@moldau/source"],
       alias,
-      external: [...external, "*/zstd-binary.mjs", ...late.map((name) => `*/${name}.cjs`)],
+      supported,
+      external: [...external, "*/zstd-binary.mjs", "*/testkit.cjs", ...late.map((name) => `*/${name}.cjs`)],
       sourcemap: sourceMaps,
       logLevel: "warning",
     });

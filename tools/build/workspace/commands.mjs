@@ -41,6 +41,7 @@ export const suites = {
   },
   "Can it be installed, upgraded and operated?": {
     package: suite("package-test", "the package in empty projects, with each supported version of Node"),
+    "test-cluster": suite("test-cluster", "the guide's tests with moldau test-cluster (Python, Go, JDK)"),
     deploy: suite("deploy-test", "the chart, the image, compose.yaml and the systemd units"),
     docker: suite("docker", "the images under a real engine: Compose files, Testcontainers, separate roles"),
     releases: suite("releases", "the interfaces and results of each release against this checkout"),

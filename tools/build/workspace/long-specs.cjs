@@ -3,8 +3,9 @@
 exports.longSpecs = [
   // They start programs or clusters many times.
   "/apps/standalone/",
+  "/apps/test-cluster/",
   "/apps/e2e/backup/src/(?!backup\\.spec)",
-  "/apps/e2e/cluster/src/(idle-cluster|replica-comparison|testkit-processes)\\.spec",
+  "/apps/e2e/cluster/src/(idle-cluster|replica-comparison|testkit-external|testkit-processes)\\.spec",
   "/apps/e2e/connect/src/(?!worker\\.spec)",
   "/apps/e2e/mirror/src/(access|diverged-storage|groups|notes|one-writer|replaced-topics|restored-source|schemas|secrets|services|stale-coordinator|standby)\\.spec",
   "/apps/e2e/rest/src/(?!rest-proxy\\.spec)",

@@ -12,6 +12,7 @@ import { recoverQuorumCommand } from "../../../apps/standalone/src/offline/recov
 import { downCommand } from "../../../apps/standalone/src/up/background/down-command";
 import { statusCommand } from "../../../apps/standalone/src/up/background/status-command";
 import { parseUpArguments } from "../../../apps/standalone/src/up/up-options";
+import { testClusterCommand } from "../../../apps/test-cluster/src/command";
 import { anchorOf, code, codeBlock, generatedFrom, table } from "./markdown";
 
 interface ServerProgram {
@@ -20,11 +21,12 @@ interface ServerProgram {
   readonly subcommands?: readonly string[];
 }
 
-/** The commands of the standalone program. The CLI declares them without their options. */
+/** The commands of the other programs. The CLI declares them without their options. */
 const serverPrograms: Readonly<Record<string, ServerProgram>> = {
   up: { run: parseUpArguments },
   status: { run: statusCommand },
   down: { run: downCommand },
+  "test-cluster": { run: testClusterCommand },
   server: { run: (args) => serverCommand(args, { program: "moldau server", roles: allRoles, defaultRoles: [] }) },
   cert: { run: certCommand },
   import: { run: parseImportArguments },
@@ -50,7 +52,7 @@ export async function cliPage(): Promise<string> {
   }
   const summaryOf = (command: Command) => command.description().replace(/: moldau .* --help$/, "");
   const linkTo = (name: string) => `[${code(name)}](#${anchorOf(`moldau ${name}`)})`;
-  return `${generatedFrom("the help texts of apps/cli and apps/standalone")}
+  return `${generatedFrom("the help texts of apps/cli, apps/standalone and apps/test-cluster")}
 
 # Command-line reference
 

@@ -5,7 +5,6 @@ import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { definitionFiles, resourceSchema } from "@moldau/apply";
 import { apiTable } from "./apis";
-import { cliPage } from "./cli";
 import { configurationPage, keysWithoutEffectPage } from "./configuration";
 import { conflictingDefaultsTable } from "./conflicting-defaults";
 import { withKeys } from "./connector-keys";
@@ -15,6 +14,7 @@ import { performancePlot } from "./performance-plot";
 import { alertEntries, checksTable, problemsPage } from "./problems";
 import { sqlFunctionsPage } from "./sql-functions";
 import { serviceKeyTables } from "./service-keys";
+import { testClusterDefinition } from "./test-cluster";
 import { typeScriptPages } from "./typescript-api";
 
 const folder = "docs/reference";
@@ -29,6 +29,9 @@ function withSection(page: string, name: string, section: string): string {
 }
 
 async function main(check: boolean): Promise<void> {
+  // The command-line reference is made from this file, so it is written first and loaded afterwards.
+  write({ "../../apps/test-cluster/src/generated/testkit.ts": testClusterDefinition() }, check);
+  const { cliPage } = await import("./cli.js");
   const pages = {
     ...typeScriptPages(),
     "performance.svg": performancePlot(),
@@ -54,6 +57,10 @@ async function main(check: boolean): Promise<void> {
       ]),
     ),
   };
+  write(pages, check);
+}
+
+function write(pages: Readonly<Record<string, string>>, check: boolean): void {
   for (const [name, text] of Object.entries(pages)) {
     const file = join(root, folder, name);
     if (existsSync(file) && readFileSync(file, "utf8") === text) continue;

@@ -23,6 +23,7 @@
 //   npm run bench -- tenants …        workloads/tenants.ts: a tenant beside one at its limits, and a gateway with 1,000 tenants
 //   npm run bench -- power-loss …     power-loss/run.ts: how long librdkafka waits for a gateway or a Kafka broker that stops responding
 //   npm run bench -- testkit          workloads/testkit-reset.ts: how long the testkit's reset() takes
+//   npm run bench -- test-cluster …   workloads/test-cluster.ts: the start of moldau test-cluster with these flags, a reset, a new group
 //   npm run bench -- kafkajs …        kafkajs/run.ts: the same program with moldau/kafkajs and with kafkajs
 //   npm run bench -- inspection …     batch-inspection.ts: CPU time that the search for trace contexts adds to untraced traffic
 //   npm run bench -- discovery …      client-discovery.ts: the share of a gateway's CPU time that finding producers takes
@@ -62,6 +63,7 @@ const others = {
   tenants: "workloads/tenants.ts",
   "power-loss": "power-loss/run.ts",
   testkit: "workloads/testkit-reset.ts",
+  "test-cluster": "workloads/test-cluster.ts",
   kafkajs: "kafkajs/run.ts",
   inspection: "batch-inspection.ts",
   discovery: "client-discovery.ts",

@@ -11,6 +11,11 @@ import { rolesPage } from "./roles/roles-page";
 const parts: Record<string, Part> = {
   default: defaultImage,
   roles: rolesPage,
+import { testCluster } from "./test-cluster";
+
+const parts: Record<string, Part> = {
+  default: defaultImage,
+  "test-cluster": testCluster,
 };
 
 const usage = `Usage: npm run verify -- docker [PART...] [--brief] [--only=PATTERN] [--keep DIR]

@@ -12,7 +12,7 @@ export function withPnpm(url: string): Check {
   return {
     what: "pnpm add, after the allowBuilds entry that it prints",
     async run(place) {
-      const pnpm = await packageManager(place, "pnpm");
+      const pnpm = await installTool(place, "pnpm");
       const rejection = await failureOf(run(place, pnpm, ["add", url]));
       const entry = /"moldau@\S+": true/.exec(rejection)?.[0];
       expectThat(entry !== undefined, `pnpm printed no entry: ${rejection}`);
@@ -26,7 +26,7 @@ export function withBun(url: string): Check {
   return {
     what: "bun add, and the remedy that moldau prints",
     async run(place) {
-      const bun = await packageManager(place, "bun");
+      const bun = await installTool(place, "bun");
       await run(place, bun, ["add", url]);
       const message = await failureOf(run(place, "npx", ["moldau", "--version"]));
       expectThat(message.includes("bun pm trust moldau"), `moldau printed no remedy: ${message}`);
@@ -48,17 +48,17 @@ export const toolchain: Check = {
   },
 };
 
-/** Installs the latest version next to the project, and returns the path of its command. */
-async function packageManager(place: Place, name: string): Promise<string> {
-  const folder = `${place.folder}-tool`;
+/** Installs a package manager or a runtime next to the project, and returns the path of its command. */
+export async function installTool(place: Place, name: string, version = "latest"): Promise<string> {
+  const folder = `${place.folder}-${name}`;
   mkdirSync(folder);
   // Its install script puts the binary in place.
   writeFileSync(join(folder, "package.json"), JSON.stringify({ allowScripts: { [name]: true } }));
-  await run({ ...place, folder }, "npm", ["install", name]);
+  await run({ ...place, folder }, "npm", ["install", `${name}@${version}`]);
   return join(folder, "node_modules/.bin", name);
 }
 
-function failureOf(command: Promise<string>): Promise<string> {
+export function failureOf(command: Promise<string>): Promise<string> {
   return command.then(
     (output) => `it succeeded: ${output}`,
     (error: Error) => error.message,

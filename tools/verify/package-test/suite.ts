@@ -3,7 +3,8 @@ import { cpSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } fr
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { argumentsOf, check, isBrief } from "../../support/suites";
+import { argumentsOf, check, includesLong, isBrief, temporaryFolder } from "../../support/suites";
+import { declareGuide } from "../test-cluster/in-project";
 import { bundledClient, bundledTestkit, openTelemetry } from "./bundles";
 import {
   type Check,
@@ -24,6 +25,8 @@ import {
 import { endAll, type Place, run } from "./command";
 import { pipelineExample, serviceExamples } from "./examples";
 import { toolchain, withBun, withNpm, withPnpm } from "./installers";
+import { readme } from "./readme";
+import { runtimes } from "./runtimes";
 import { compileStreamsExamples, ordersExample, testDriver, wordCountExample } from "./streams";
 import { testingGuide } from "./testing-guide";
 
@@ -129,6 +132,17 @@ function fromTarball(): void {
   for (const version of isBrief ? [ownVersion] : values.node.split(",")) {
     inProject(`Node ${version}`, version, install, version === ownVersion ? [...all, ...once, openTelemetry] : all);
   }
+  // The test tools in the folder above would hide a step that the README omits.
+  describe("a new project", () => {
+    const place = { ...here, folder: temporaryFolder("new-project") };
+    beforeAll(async () => {
+      await run(place, "npm", ["init", "--yes"]);
+      await install().run(place);
+    });
+    check(readme.what, () => readme.run(place));
+    if (includesLong) describe("test-cluster", () => declareGuide(() => join(place.folder, "node_modules")));
+  });
+  if (includesLong) inProject("other runtimes", ownVersion, install, runtimes);
 }
 
 function fromGit(): void {

@@ -2,7 +2,7 @@ import type { Command } from "commander";
 import { examples, usageError } from "@moldau/admin-kit";
 
 /**
- * Commands of the standalone program, which bin/moldau.cjs starts if they come first on the command line. They are declared here
+ * Commands of other programs, which bin/moldau.cjs starts if they come first on the command line. They are declared here
  * for --help and completion; they run only if an option precedes them.
  */
 export function clusterPrograms(program: Command): void {
@@ -30,6 +30,14 @@ export function clusterPrograms(program: Command): void {
     .helpOption(false)
     .addHelpText("after", examples([["moldau down", "after moldau up --detach"]]))
     .action(() => rejectLeadingOptions("down"));
+  program
+    .command("test-cluster")
+    .description("run a cluster for tests in any language, and make it fail: moldau test-cluster --help")
+    .argument("[options...]")
+    .allowUnknownOption()
+    .helpOption(false)
+    .addHelpText("after", examples([["moldau test-cluster -- pytest", "a cluster for one test run"]]))
+    .action(() => rejectLeadingOptions("test-cluster"));
   program
     .command("server")
     .description("run one process of a deployment: moldau server --help")

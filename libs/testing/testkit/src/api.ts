@@ -10,6 +10,29 @@ export interface TestClusterOptions extends Partial<Omit<ClusterShape, "split" |
    * each in its own child process. Only the nodes of a `split` cluster can be stopped individually.
    */
   mode?: "embedded" | "child" | "split";
+  /** The number of brokers, whose node ids count from 1. Default: 1. */
+  brokers?: number;
+  /** The number of controllers: 1 (the default), 3 or 5. */
+  controllers?: number;
+  /** The number of coordinators. Default: 1. */
+  coordinators?: number;
+  /** The number of standalone gateways, if `advertise` is `ports`. Default: 1. */
+  gateways?: number;
+  /** Whether clients connect to the brokers (`self`, the default) or to standalone gateways (`ports`). */
+  advertise?: "self" | "ports";
+  /** The racks of the brokers and standalone gateways, which are assigned in turn. */
+  racks?: readonly string[];
+  /** The name and security protocol of a listener that `config` secures, instead of `tls` and `sasl`. Default: PLAINTEXT. */
+  clientListener?: string;
+  /** The data directory, which is kept. Default: a temporary directory, which is deleted. */
+  dataDir?: string;
+  /**
+   * Gives the brokers a second listener, for clients beyond loopback. This is the `host:port` of the first broker, and further
+   * brokers take the next ports. `advertiseExternally` changes the addresses that it advertises.
+   */
+  externalListener?: string;
+  /** What the external listener advertises at first: a `host:port` for each broker. Default: the addresses that it listens at. */
+  externalAddresses?: readonly string[];
   /** Configuration keys for all nodes. */
   config?: Readonly<Record<string, string>>;
   /** Only for an embedded cluster. */
@@ -113,6 +136,7 @@ export type ApiName =
   | "SaslAuthenticate";
 
 export interface RequestSelector {
+  /** The name of one of Kafka's APIs, such as Produce, Fetch or OffsetCommit. */
   api: ApiName;
   /** Only the requests of this client. Default: those of all clients. */
   clientId?: string;
@@ -150,7 +174,8 @@ export interface TestCluster {
   waitForRecords(topic: string, count: number, options?: WaitOptions): Promise<IncomingRecord[]>;
   /**
    * Waits until a group has processed every committed record of its topics, which are by default those that it is
-   * assigned or has offsets for. A consumer group must commit its offsets, and a share group must acknowledge.
+   * assigned or has offsets for. A consumer group must commit its offsets, and a share group must acknowledge. The loops
+   * of `moldau/client` in the same process commit at once.
    */
   waitForGroup(groupId: string, options?: WaitOptions & { topics?: readonly string[] }): Promise<void>;
   /**
@@ -183,7 +208,12 @@ export interface TestCluster {
    * imitates a write that succeeds although its client receives an error.
    */
   failRequests(
-    fault: RequestSelector & { error: Exclude<KafkaErrorName, "NONE">; applied?: boolean },
+    fault: RequestSelector & {
+      /** The name of one of Kafka's errors, such as NOT_ENOUGH_REPLICAS. */
+      error: Exclude<KafkaErrorName, "NONE">;
+      /** The request takes effect although it fails. */
+      applied?: boolean;
+    },
   ): Promise<RequestFault>;
   /** Holds the next requests of an API before they are handled. Later requests of the same connection wait too. */
   delayRequests(fault: RequestSelector & { delayMs: number }): Promise<RequestFault>;
@@ -193,6 +223,11 @@ export interface TestCluster {
    */
   expireMember(groupId: string, member?: { memberId?: string; clientId?: string }): Promise<string>;
 
+  /**
+   * Restarts the cluster with these addresses for its external listener: a `host:port` for each broker, in the order of their
+   * node ids. The mapped ports of a container are known only after its start.
+   */
+  advertiseExternally(addresses: readonly string[]): Promise<void>;
   /** Metrics of all roles, as Prometheus text. */
   metrics(): Promise<string>;
   /** Stops cleanly, then starts with the same data and ports. */

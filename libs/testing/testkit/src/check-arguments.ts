@@ -23,6 +23,8 @@ const CLUSTER_OPTIONS: Names<TestClusterOptions> = {
   advertise: true,
   racks: true,
   dataDir: true,
+  externalListener: true,
+  externalAddresses: true,
   config: true,
   telemetry: true,
   direct: true,

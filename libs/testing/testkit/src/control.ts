@@ -26,6 +26,7 @@ export interface ClusterControl {
   cutConnections(filter: { clientId?: string | undefined }): Promise<number>;
   /** Removes all faults, and starts the stopped nodes. */
   recover(): Promise<void>;
+  advertiseExternally(addresses: readonly string[]): Promise<void>;
   metrics(): Promise<string>;
   restart(): Promise<void>;
   stop(): Promise<void>;

@@ -5,6 +5,7 @@ import { mergeMetrics, type NodePlan } from "@moldau/host";
 import { applyFiles } from "./actions/apply-files";
 import type { TestClusterOptions } from "./api";
 import { type ClusterControl, type ClusterFacts, ownAdmin, ownClientOptions } from "./control";
+import { withExternalAddresses } from "./external-listener";
 import type { FaultRule } from "./faults/fault-rule";
 import { checkOptions, clientProblemOf, planNodes } from "./plan-cluster";
 import { ChildRunner } from "./processes/child-runner";
@@ -13,7 +14,7 @@ import { createScramUsers, planSecurity, type Security } from "./security";
 
 /** Nodes that run together. */
 interface NodeSet {
-  readonly plans: readonly NodePlan[];
+  plans: readonly NodePlan[];
   /** Undefined while the nodes are stopped or killed. */
   runner: Runner | undefined;
 }
@@ -91,6 +92,16 @@ export class LocalControl implements ClusterControl {
       await this.#sendFaults();
     }
     await this.#startSets(this.#sets.filter(({ runner }) => runner === undefined));
+  }
+
+  async advertiseExternally(addresses: readonly string[]): Promise<void> {
+    if (this.options.externalListener === undefined) {
+      throw new Error("the cluster has no external listener; start it with the option externalListener");
+    }
+    const before = this.#sets.flatMap(({ plans }) => plans);
+    const after = withExternalAddresses(before, addresses);
+    for (const set of this.#sets) set.plans = set.plans.map((plan) => after[before.indexOf(plan)]!);
+    await this.restart();
   }
 
   async metrics(): Promise<string> {

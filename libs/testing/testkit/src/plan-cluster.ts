@@ -2,6 +2,7 @@ import { entriesOf, fakeTimersProblem } from "@moldau/base";
 import { chooseFreePorts, type ClusterShape, type NodePlan, planTopology } from "@moldau/host";
 import type { TestClusterOptions } from "./api";
 import { warnOfUnknownOptions } from "./check-arguments";
+import { checkExternalListener, withExternalListener } from "./external-listener";
 import type { Security } from "./security";
 
 const MODES = ["embedded", "child", "split"];
@@ -20,6 +21,7 @@ export function checkOptions(options: TestClusterOptions): void {
   if (clientListener !== undefined && (options.tls || options.sasl)) {
     throw new Error("the options tls and sasl choose the listener; omit them, or clientListener");
   }
+  checkExternalListener(options);
   const needsClient = NEED_A_CLIENT.find((name) => options[name]);
   if (needsClient !== undefined && clientProblemOf(options) !== undefined) {
     throw new Error(
@@ -34,7 +36,11 @@ export function clientProblemOf({ clientListener = "" }: TestClusterOptions): st
   return `the testkit has no credentials for the listener ${clientListener}; use the options tls and sasl instead`;
 }
 
-export async function planNodes(options: TestClusterOptions, dataDir: string, security: Security): Promise<NodePlan[]> {
+export async function planNodes(
+  options: TestClusterOptions,
+  dataDir: string,
+  security: Security,
+): Promise<readonly NodePlan[]> {
   const shape = await chooseFreePorts<ClusterShape>({
     split: options.mode === "split",
     controllers: options.controllers ?? 1,
@@ -53,7 +59,7 @@ export async function planNodes(options: TestClusterOptions, dataDir: string, se
       ...entriesOf(options.config ?? {}).map(([key, value]): [string, string] => [key, textOf(value)]),
     ]),
   });
-  return planTopology(shape);
+  return withExternalListener(planTopology(shape), options);
 }
 
 /** Tests in JavaScript also pass numbers and booleans. */

@@ -1,8 +1,10 @@
 import { randomBytes } from "node:crypto";
-import { entriesOf } from "@moldau/base";
+import { isIP } from "node:net";
+import { entriesOf, splitAddress } from "@moldau/base";
 import type { Admin } from "@moldau/client";
 import { createAuthority, issueCertificate } from "@moldau/tls";
 import type { TestClientOptions, TestClusterOptions } from "./api";
+import { EXTERNAL_LISTENER } from "./external-listener";
 
 const SUPERUSER = "admin";
 const SCRAM_MECHANISMS = ["SCRAM-SHA-256", "SCRAM-SHA-512"] as const;
@@ -15,10 +17,14 @@ export interface Security {
   readonly passwords: ReadonlyMap<string, string>;
 }
 
-export async function planSecurity({ tls, sasl }: TestClusterOptions): Promise<Security> {
+export async function planSecurity(options: TestClusterOptions): Promise<Security> {
+  const { tls, sasl, externalListener, externalAddresses = [] } = options;
   if (!tls && !sasl) return { listener: undefined, settings: [], client: {}, passwords: new Map() };
   const listener = !sasl ? "SSL" : tls ? "SASL_SSL" : "SASL_PLAINTEXT";
-  const parts = [tls ? await planTls() : undefined, sasl ? planSasl(listener, sasl) : undefined] as const;
+  const listeners = externalListener === undefined ? [listener] : [listener, EXTERNAL_LISTENER];
+  const external = [externalListener ?? [], externalAddresses].flat().map((address) => splitAddress(address).host);
+  const hosts = [...new Set(["localhost", "127.0.0.1", ...external])];
+  const parts = [tls ? await planTls(hosts) : undefined, sasl ? planSasl(listeners, sasl) : undefined] as const;
   return {
     listener,
     // The nodes reach each other on loopback, and get no certificates of their own.
@@ -28,10 +34,14 @@ export async function planSecurity({ tls, sasl }: TestClusterOptions): Promise<S
   };
 }
 
-async function planTls() {
+async function planTls(hosts: readonly string[]) {
   const authority = await createAuthority("Moldau test CA");
   const [server, client] = await Promise.all([
-    issueCertificate(authority, { subject: "CN=localhost", dnsNames: ["localhost"], addresses: ["127.0.0.1"] }),
+    issueCertificate(authority, {
+      subject: "CN=localhost",
+      dnsNames: hosts.filter((host) => isIP(host) === 0),
+      addresses: hosts.filter((host) => isIP(host) !== 0),
+    }),
     issueCertificate(authority, { subject: `CN=${SUPERUSER}` }),
   ]);
   const settings: Security["settings"] = [
@@ -45,17 +55,17 @@ async function planTls() {
   return { settings, tls: { ca: authority.certificate, cert: client.certificate, key: client.key } };
 }
 
-function planSasl(listener: string, option: NonNullable<TestClusterOptions["sasl"]>) {
+function planSasl(listeners: readonly string[], option: NonNullable<TestClusterOptions["sasl"]>) {
   const users = typeof option === "object" ? entriesOf(option.users) : [];
   const passwords = new Map([[SUPERUSER, randomBytes(18).toString("base64url")], ...users]);
   const quoted = (text: string): string => `"${text.replace(/["\\]/g, "\\$&")}"`;
   const accounts = [...passwords].map(([name, password]) => `${quoted(`user_${name}`)}=${quoted(password)}`);
   const settings: Security["settings"] = [
     ["sasl.enabled.mechanisms", ["PLAIN", ...SCRAM_MECHANISMS].join()],
-    [
+    ...listeners.map((listener): [string, string] => [
       `listener.name.${listener.toLowerCase()}.plain.sasl.jaas.config`,
       `org.apache.kafka.common.security.plain.PlainLoginModule required ${accounts.join(" ")};`,
-    ],
+    ]),
     ["super.users", `User:${SUPERUSER}`],
   ];
   const sasl = { mechanism: "PLAIN", username: SUPERUSER, password: passwords.get(SUPERUSER)! } as const;

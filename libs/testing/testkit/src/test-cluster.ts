@@ -60,6 +60,7 @@ export function testClusterOf(facts: ClusterFacts, control: ClusterControl): Tes
     failRequests: async (fault) => addFault({ control, dataDir }, checked("failRequests", fault), failure(fault)),
     delayRequests: async (fault) => addFault({ control, dataDir }, checked("delayRequests", fault), delay(fault)),
     expireMember: async (groupId, member) => expireMember(admin(), groupId, checked("expireMember", member)),
+    advertiseExternally: (addresses) => control.advertiseExternally(addresses).then(() => stoppedNodes.clear()),
     metrics: () => control.metrics(),
     restart: () => control.restart().then(() => stoppedNodes.clear()),
     stop,

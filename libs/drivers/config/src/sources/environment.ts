@@ -29,6 +29,7 @@ const COMMAND_VARIABLES: ReadonlySet<string> = new Set([
   "MOLDAU_REST",
   "MOLDAU_SCHEMA_REGISTRY",
   "MOLDAU_SQL_SERVER",
+  "MOLDAU_TEST_CLUSTER",
 ]);
 
 const KAFKA = "KAFKA_";

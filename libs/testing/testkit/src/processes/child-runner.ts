@@ -107,7 +107,11 @@ export class ChildRunner implements Runner {
 /** This library's bundle: in the same folder in an installed package, and beside the standalone program in a checkout. */
 function programFile(): string {
   const installed = join(__dirname, "testkit.js");
-  const found = [installed, join(__dirname, "../../../../../apps/standalone/dist/testkit.cjs")].find(existsSync);
+  const inCheckout = [
+    join(__dirname, "testkit.cjs"),
+    join(__dirname, "../../../../../apps/standalone/dist/testkit.cjs"),
+  ];
+  const found = [installed, ...inCheckout].find(existsSync);
   if (found !== undefined) return found;
   throw new Error(`a child process needs ${installed}; install the moldau package where the tests run`);
 }

@@ -30,6 +30,7 @@ export function connectTo({ url, authorization, facts }: SharedAddress): TestClu
     removeFault: remote("removeFault"),
     cutConnections: remote("cutConnections"),
     recover: remote("recover"),
+    advertiseExternally: remote("advertiseExternally"),
     metrics: remote("metrics"),
     restart: remote("restart"),
     stop: () => Promise.resolve(),

@@ -1,0 +1,72 @@
+import type { IncomingMessage } from "node:http";
+import { nearestName } from "@moldau/base";
+import {
+  createHandler,
+  HttpError,
+  listen,
+  type Listener,
+  readJson,
+  type Route,
+  validateInput,
+} from "@moldau/services-kit";
+import type { Schema } from "./definition";
+import { withoutEnums } from "./json-values";
+import { openApiDescription } from "./openapi";
+import { type ApiOperation, operations } from "./operations";
+import type { RemoteCluster } from "./remote-cluster";
+
+const BODY_BYTES_MAX = 32 * 1024 * 1024;
+
+/** Opens the API's port. Requests wait for the cluster, so that a caller needs no retries once the port is open. */
+export function listenForOperations(
+  address: { host: string; port: number },
+  cluster: Promise<RemoteCluster>,
+): Promise<Listener> {
+  const routes: Route[] = [
+    { method: "GET", path: "/openapi.json", handle: openApiDescription },
+    { method: "GET", path: "/readyz", handle: () => cluster.then(() => ({})) },
+    ...operations.map((operation) => routeOf(operation, cluster)),
+  ];
+  const before = (request: IncomingMessage): void => {
+    rejectWebPages(request);
+    rejectUnknownPath(request, routes);
+  };
+  return listen({ ...address, handle: createHandler({ routes, before }) });
+}
+
+/** Throws an `HttpError` that names the first invalid field. */
+export function validate(schema: Schema, value: unknown): unknown {
+  return validateInput(schema as Parameters<typeof validateInput>[0], value);
+}
+
+function routeOf(operation: ApiOperation, cluster: Promise<RemoteCluster>): Route {
+  const schema = withoutEnums(operation.request);
+  return {
+    method: "POST",
+    path: `/${operation.name}`,
+    async handle({ request }) {
+      const fields = validate(schema, (await readJson(request, BODY_BYTES_MAX)) ?? {});
+      const started = await cluster;
+      return started.call(operation, fields).catch((error: Error) => Promise.reject(new HttpError(409, error.message)));
+    },
+  };
+}
+
+/**
+ * Every operation is a POST, to which a browser always adds `Origin` (Fetch standard, "append a request Origin header"). That
+ * also holds for a page that has pointed its own host name at this port, so the check needs no list of this machine's names.
+ */
+function rejectWebPages({ headers }: IncomingMessage): void {
+  const { origin, "sec-fetch-site": site = "none" } = headers;
+  if (origin !== undefined || site !== "none") throw new HttpError(403, "requests from web pages are not allowed");
+}
+
+function rejectUnknownPath({ url = "/" }: IncomingMessage, routes: readonly Route[]): void {
+  const paths = routes.map(({ path }) => path);
+  if (paths.includes(url)) return;
+  if (url.includes("?"))
+    throw new HttpError(400, "the API has no query parameters; send the arguments as a JSON object");
+  const nearest = nearestName(url, paths);
+  const remedy = nearest === undefined ? "GET /openapi.json lists the operations" : `did you mean ${nearest}?`;
+  throw new HttpError(404, `the API has no ${url}; ${remedy}`);
+}

@@ -1,0 +1,70 @@
+import { formatAddress } from "@moldau/base";
+import type { TestCluster, TestClusterOptions } from "@moldau/testkit";
+import { fromJson } from "./api/json-values";
+import { RemoteCluster } from "./api/remote-cluster";
+import { forwardServices } from "./forward-services";
+import { testkit } from "./generated/testkit";
+import { Lifetime } from "./life/lifetime";
+import { environmentOf, runCommand } from "./life/run-command";
+import { useTemporaryFolder } from "./life/temporary-folder";
+import { UsageError } from "./usage-error";
+
+export interface Launch {
+  readonly options: TestClusterOptions;
+  readonly api: { readonly host: string; readonly port: number };
+  /** Where the HTTP services accept connections besides loopback. */
+  readonly servicesHost?: string;
+  /** The program to run, and its arguments. Empty if there is none. */
+  readonly command: readonly string[];
+}
+
+/** Enough for the response to `stop`. Waits that are still in progress are cut off. */
+const RESPONSE_GRACE_MS = 200;
+
+/** Runs a cluster until its lifetime or the command ends, removes it, and resolves to the exit status. */
+export async function runCluster({ options, api, servicesHost, command }: Launch): Promise<number> {
+  const lifetime = new Lifetime({ ownsInput: command.length === 0 });
+  const callersEnvironment = { ...process.env };
+  await using _folder = useTemporaryFolder();
+  // The other commands need neither of these large modules.
+  const [{ startCluster }, { listenForOperations, validate }] = await Promise.all([
+    import("@moldau/testkit"),
+    import("./api/api-server.js"),
+  ]);
+  try {
+    // The other flags are checked when they are parsed.
+    if ([options.sasl, options.sql, options.connect].some(isObject)) validate(testkit.options, options);
+  } catch (error) {
+    throw new UsageError((error as Error).message);
+  }
+  let onStarted: (remote: RemoteCluster) => void;
+  const listener = await listenForOperations(api, new Promise((resolve) => (onStarted = resolve)));
+  await using cluster = await startCluster(fromJson(testkit.options, options) as TestClusterOptions);
+  if (servicesHost !== undefined) await forwardServices(cluster, servicesHost);
+
+  const apiUrl = `http://${formatAddress(reachable(api.host), listener.port)}`;
+  const remote = new RemoteCluster(endingAtStop(cluster, lifetime), apiUrl);
+  onStarted!(remote);
+  try {
+    const environment = { ...callersEnvironment, ...environmentOf(cluster, apiUrl) };
+    if (command.length > 0) return await runCommand(command, environment, lifetime);
+    process.stdout.write(`${JSON.stringify(remote.describe())}\n`);
+    lifetime.beginToWatchInput();
+    await lifetime.ended;
+    return 0;
+  } finally {
+    await listener.close(RESPONSE_GRACE_MS);
+  }
+}
+
+function endingAtStop(cluster: TestCluster, lifetime: Lifetime): TestCluster {
+  return { ...cluster, stop: () => cluster.stop().finally(() => lifetime.end()) };
+}
+
+function reachable(host: string): string {
+  return host === "0.0.0.0" || host === "::" ? "127.0.0.1" : host;
+}
+
+function isObject(option: unknown): boolean {
+  return option !== undefined && option !== true;
+}
