@@ -30,7 +30,7 @@ export * from "./nearest-name";
 export * from "./on-abort";
 export * from "./safe-integer";
 export * from "./secrets/config-secrets";
-export { isSecretKey, isSecretPluginKey, mayBeSecretField } from "./secrets/secret-names";
+export { isSecretKey, isSecretPluginKey, mayBeSecretKey, mayBeSecretField } from "./secrets/secret-names";
 export * from "./seeded-random";
 export * from "./steps";
 export type * from "./key-definition";

@@ -9,6 +9,7 @@ import { groupDriver, queueDriver } from "./groups";
 import { openJsonApi, type ServiceAddress } from "./json-api";
 import { OwnershipTopic } from "./ownership-topic";
 import { SchemaDriver } from "./schemas";
+import { type SecretKeys, secretKeysFrom } from "./secret-keys";
 import { SqlDriver } from "./sql";
 import { memberDriver, policyDriver, tenantDriver } from "./tenants";
 import { topicDriver } from "./topics";
@@ -29,6 +30,7 @@ export class Connection implements Target {
   readonly drivers: Target["drivers"] & { sql: SqlDriver };
   readonly ownerships: OwnershipTopic;
   readonly timeoutMs: number;
+  private readonly secretKeysOf: SecretKeys;
   private readonly declared = new Map<string, Resource>();
   private readonly opened: { close(): void }[] = [];
 
@@ -50,6 +52,8 @@ export class Connection implements Target {
       declared,
     );
     this.ownerships = new OwnershipTopic(admin, client, warn);
+    const connect = apiOf("connect");
+    this.secretKeysOf = secretKeysFrom(connect);
     this.drivers = {
       tenant: tenantDriver(admin),
       member: memberDriver(admin),
@@ -62,13 +66,22 @@ export class Connection implements Target {
       acl: aclDriver(admin, client),
       schema: schemas,
       sql: new SqlDriver(apiOf("sql"), { declared, schemas, timeoutMs, warn }),
-      connector: connectorDriver(apiOf("connect"), warn),
+      connector: connectorDriver(connect, warn),
     };
   }
 
   /** Lets the drivers resolve references between resources. */
   declare(resources: readonly Resource[]): void {
     for (const resource of resources) if (!resource.isUnmanaged) this.declared.set(keyOf(resource), resource);
+  }
+
+  /** Tells a plan which values of the connectors it must hide. */
+  withSecretKeys(resources: readonly Resource[]): Promise<Resource[]> {
+    const complete = async (each: Resource): Promise<Resource> =>
+      each.type === "connector" && !each.isUnmanaged
+        ? { ...each, secretKeys: await this.secretKeysOf(each.fields) }
+        : each;
+    return Promise.all(resources.map(complete));
   }
 
   async close(): Promise<void> {

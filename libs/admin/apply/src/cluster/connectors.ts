@@ -33,7 +33,7 @@ function configOf(change: Change): Fields {
   return fieldsFrom({ ...config, name: change.name, [STATE]: undefined });
 }
 
-/** Everybody who may run diff can read this hash, so it covers only what a plan shows. */
+/** Everybody who may run diff can read this hash, so it covers only the values that are known not to be secret. */
 function revisionOf(config: Fields): string {
   const shown = Object.entries(fieldsFrom(config)).map(([key, value]) => `${key}=${shownInPlan(key, value)}`);
   return createHash("sha256").update(shown.sort().join("\n")).digest("base64url");

@@ -105,7 +105,9 @@ async function withPlan(session: Session, flags: ApplyFlags, use: (run: Run) => 
   const declarations = readDeclarations(files, { env, secretsDir: flags.secrets, warn, failures });
   const connection = new Connection(await addressesOf(session, flags), warn);
   try {
-    const resources = await resolveResources(declarations, connection, { ...flags, warn });
+    const resources = await connection.withSecretKeys(
+      await resolveResources(declarations, connection, { ...flags, warn }),
+    );
     if (flags.prune && resources.length === 0)
       throw new ApplyError(["the input declares no resources, so --prune would delete everything"]);
     const planAgain = () =>

@@ -11,12 +11,12 @@ const SIGNS = { create: "+", update: "~", delete: "-", adopt: "=", forget: "=" }
 const LINE_LENGTH = 100;
 const RETAINED_MAX = 10;
 
-function shownDifferences({ type, differences }: Pick<Change, "type" | "differences">) {
+function shownDifferences({ type, differences, declared }: Pick<Change, "type" | "differences" | "declared">) {
   const shown = (key: string, value: string | undefined) => {
     if (value === undefined) return null;
     if (type === "schema" && key === "schema")
       return (JSON.parse(value) as SchemaField).schema.replace(/\s+/g, " ").trim();
-    return type === "connector" ? shownInPlan(key, value) : value;
+    return type === "connector" ? shownInPlan(key, value, declared?.secretKeys) : value;
   };
   return differences.map(({ key, from, to }) => ({ key, from: shown(key, from), to: shown(key, to) }));
 }
@@ -26,7 +26,7 @@ export function changeData({ action, type, name, declared, differences, risks, o
   return {
     ...{ action, type, name, risks, obstacle },
     source: declared && placeText(declared.at),
-    differences: shownDifferences({ type, differences }),
+    differences: shownDifferences({ type, differences, declared }),
     passwordFile: action === "create" ? declared?.passwordFile : undefined,
   };
 }

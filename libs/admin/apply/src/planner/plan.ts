@@ -12,7 +12,14 @@ import {
   type ResourceName,
   STATE,
 } from "./resource";
-import { obstacleOfTopic, risksOfDeletion, risksOfTopic, topicsInUse } from "./risks";
+import {
+  obstacleOfConnector,
+  obstacleOfTopic,
+  risksOfConnector,
+  risksOfDeletion,
+  risksOfTopic,
+  topicsInUse,
+} from "./risks";
 import { isKept, isSame, wantedValue } from "./values";
 
 export interface PlanInput {
@@ -120,19 +127,31 @@ function writeOf(declared: Resource, input: PlanInput): Change | undefined {
     record.keys.join() === keys.join();
   if (isRecorded && differences.length === 0) return undefined;
   const isForeign = record !== undefined && record.owner !== owner && !input.takeOver;
+  const { risks, obstacle } = hazardsOf(declared, observed, differences);
   const common = { type, name, owner, document, id: observed?.id, origin: observed?.origin };
   return {
     ...{ type, name, declared, observed, differences },
     action: observed === undefined ? "create" : differences.length > 0 ? "update" : "adopt",
-    risks: type === "topic" && observed ? risksOfTopic(differences, observed) : [],
+    risks,
     obstacle: isForeign
       ? `it belongs to the owner ${record.owner}; pass --owner ${record.owner}, or --take-over`
-      : type === "topic"
-        ? obstacleOfTopic(differences)
-        : observed?.obstacle,
+      : obstacle,
     claim: { ...common, keys: allKeys, isPending: observed === undefined },
     result: { ...common, keys, fingerprint },
   };
+}
+
+function hazardsOf(
+  declared: Resource,
+  observed: Observed | undefined,
+  differences: readonly Difference[],
+): Pick<Change, "risks" | "obstacle"> {
+  if (observed === undefined) return { risks: [] };
+  if (declared.type === "topic")
+    return { risks: risksOfTopic(differences, observed), obstacle: obstacleOfTopic(differences) };
+  if (declared.type === "connector")
+    return { risks: risksOfConnector(declared, observed), obstacle: obstacleOfConnector(declared, observed) };
+  return { risks: [], obstacle: observed.obstacle };
 }
 
 /** Apache Kafka and the records of earlier releases lack these values. */

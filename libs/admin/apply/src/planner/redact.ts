@@ -1,11 +1,11 @@
 // Secrets that are written into a connector's configuration. Kafka's workers return them as they are.
-import { isSecretPluginKey } from "@moldau/base";
+import { isSecretPluginKey, mayBeSecretKey, replaceSecrets } from "@moldau/base";
 import { type Fields, HIDDEN } from "./resource";
 
 const SECRET_PART =
   /(?<=:\/\/[^\s/:@]*:)[^\s/]+(?=@)|(?<=(?:password|pwd|secret|token|api[_-]?key)"?[=:] ?"?)[^\s&;"]+|(?<=\b(?:Bearer|Basic) )[^\s,"]+/gi;
 const isReference = (text: string): boolean => /^\$\{[^}]*\}$/.test(text);
-/** The keys whose values a plan shows. A plug-in can keep a secret under any other key. */
+/** The keys that are known not to be secret. A plug-in can keep a secret under any other key. */
 const PUBLIC_KEY =
   /^\(state\)$|(^|\.)(class|max|topics?|regex|prefix|converter|type|format|mode|enabled?|size|ms|list|hostname|port|dbname|file|transforms|tolerance)$/;
 
@@ -15,8 +15,19 @@ export function redacted(key: string, value: string): string {
   return value.replace(SECRET_PART, (part) => (isReference(part) ? part : HIDDEN));
 }
 
-export function shownInPlan(key: string, value: string): string {
-  return PUBLIC_KEY.test(key) || isReference(value) ? redacted(key, value) : HIDDEN;
+/** `secretKeys` are those that the plug-ins declare. Some vendors declare a secret as a string, so its name counts too. */
+export function shownInPlan(key: string, value: string, secretKeys?: readonly string[]): string {
+  if (isReference(value)) return value;
+  if (secretKeys?.includes(key)) return HIDDEN;
+  if (PUBLIC_KEY.test(key)) return redacted(key, value);
+  if (secretKeys === undefined) return HIDDEN;
+  if (/^(true|false)$/i.test(value)) return value;
+  return mayBeSecretKey(key)
+    ? HIDDEN
+    : redacted(
+        key,
+        replaceSecrets({ key, value }, () => HIDDEN),
+      );
 }
 
 /** A worker's message can quote the configuration. */

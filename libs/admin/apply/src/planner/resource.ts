@@ -50,6 +50,8 @@ export interface Resource extends ResourceName {
   /** A value that the cluster may not return, and its slow hash. */
   readonly secret?: string | undefined;
   readonly fingerprint?: string | undefined;
+  /** The keys that a connector's plug-ins declare as passwords. Without it, any key may be one. */
+  readonly secretKeys?: readonly string[] | undefined;
   /** Where a generated password is saved. */
   readonly passwordFile?: string | undefined;
   /** The kind and name of its document. */

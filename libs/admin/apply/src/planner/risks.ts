@@ -1,4 +1,5 @@
 // The changes that need consent, and those that are impossible.
+import { isCapture } from "@moldau/extensions";
 import type { Difference, Observed, Resource, ResourceName, Risk } from "./resource";
 
 const loss = (reason: string): Risk => ({ consent: "data-loss", reason });
@@ -54,6 +55,27 @@ export function risksOfTopic(differences: readonly Difference[], { fields, inher
 export function obstacleOfTopic(differences: readonly Difference[]): string | undefined {
   const fewer = differences.find(({ key, from, to }) => key === "partitions" && Number(to) < Number(from));
   return fewer && `partitions cannot be removed; declare ${fewer.from}, or use a new topic`;
+}
+
+/** Whether a change capture connector that exists would become a capture. A custom connector may have a key of that name too. */
+function becomesCapture({ fields }: Resource, observed: Observed): boolean {
+  const readsChanges = /(Postgres|MySql|MariaDb)(Connector)?$/i.test(fields["connector.class"] ?? "");
+  return readsChanges && isCapture(fields) && !isCapture(observed.fields);
+}
+
+export function risksOfConnector(declared: Resource, observed: Observed): Risk[] {
+  const reason =
+    "as a capture, it compacts its topics, and deletes the rows that only they and their copies still have";
+  return becomesCapture(declared, observed) ? [loss(reason)] : [];
+}
+
+/** The files of a copy are generated, so a newer `moldau connect copy --print` can declare a capture that no user has chosen. */
+export function obstacleOfConnector(declared: Resource, observed: Observed): string | undefined {
+  const { name, fields, document } = declared;
+  const isOfCopy = name === `${fields["topic.prefix"]}-source` && !document?.startsWith("KafkaCapture ");
+  return isOfCopy && becomesCapture(declared, observed)
+    ? `only moldau capture adopt ${name} makes the source of a copy a capture; to keep it as it is, repeat moldau connect copy --print with the worker's --url`
+    : undefined;
 }
 
 /** Why each topic that a declared stream, table or connector names cannot be deleted. */
