@@ -7,7 +7,7 @@ import {
   type Struct,
   type StructSchema,
 } from "@moldau/connect";
-import { COPIES_TABLE, Placeholder, placeholderKey } from "@moldau/connectors-kit";
+import { COPIES_TABLE, namingGeneratedFields, Placeholder, placeholderKey } from "@moldau/connectors-kit";
 import { columnMappers } from "./column-mappers";
 import type { ChangeCaptureConfig } from "./config";
 import { anyOf, includedNames, keyColumnFilters, type NameFilter, snapshotOverrides } from "./filters";
@@ -194,7 +194,12 @@ export class ChangeCapture {
       adjustSchemaName(config["schema.name.adjustment.mode"], `${topic}.${suffix}`);
     const plain = (fields: readonly ColumnField[]) => fields.map(({ name, schema }) => ({ name, schema }));
     const keySchema = keyFields.length > 0 ? Schemas.struct(plain(keyFields), { name: schemaName("Key") }) : undefined;
-    const rowSchema = Schemas.struct(plain(valueFields), { name: schemaName("Value"), optional: true });
+    const generated = valueFields.filter(({ index }) => table.columns[index]!.isComputed).map((field) => field.name);
+    const rowSchema = Schemas.struct(plain(valueFields), {
+      name: schemaName("Value"),
+      optional: true,
+      ...namingGeneratedFields(generated),
+    });
     const time = Schemas.int64({ optional: true });
     const envelopeSchema = Schemas.struct(
       {

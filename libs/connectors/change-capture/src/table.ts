@@ -19,6 +19,8 @@ export interface Column {
   readonly scale?: number | undefined;
   /** What an event has in place of a value that the server did not send. */
   readonly placeholder?: Value;
+  /** A generated column that the log lacks, and that the connector adds. */
+  readonly isComputed?: boolean;
   /** For a type in which different values can be the same key. */
   readonly asKey?: { readonly schema: Schema; readonly map: (value: Value) => Value } | undefined;
 }

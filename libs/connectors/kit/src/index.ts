@@ -5,6 +5,7 @@ export * from "./database-tls";
 export { forEachLimited } from "@moldau/timers";
 export * from "./connector-http";
 export * from "./former-defaults";
+export * from "./generated-fields";
 export * from "./logical-values";
 export * from "./sockets";
 export * from "./tls";

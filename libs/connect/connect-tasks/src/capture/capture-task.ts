@@ -4,12 +4,13 @@ import { timerMs } from "@moldau/base";
 import type { CapturedTables, Position, SourceConnector, SourceState, TableTopics } from "@moldau/connect";
 import type { CommitMark } from "@moldau/extensions";
 import { isExactlyOnce } from "../connector/connector";
-import { messageOf } from "../connector/failures";
+import { messageOf, unlessForbidden } from "../connector/failures";
 import type { Task } from "../connector/task";
 import { type Range, rangesOf } from "../connector/topics";
 import type { Commits } from "../source/commits";
 import { openQuietly } from "../verify/compare-in-task";
-import { createMarksTopic, lastMark, marksTopicOf, prepareTopics, warnOfMissingMarks } from "./capture-topics";
+import { createMarksTopic, lastMark, marksTopicOf, prepareTopics } from "./capture-topics";
+import { warnOfFixedSettings, warnOfMissingMarks } from "./capture-topics";
 import { CommitCuts } from "./commit-cuts";
 import { MarkWriter } from "./mark-writer";
 import { findDifference } from "./topic-difference";
@@ -103,8 +104,9 @@ export class CaptureTask implements TableTopics {
     if (hasMarks) connector.scope.usesTopic(marksTopicOf(connector));
     else if (isStart) warnOfMissingMarks(connector);
     const adopted = new Set([...topics].flatMap(([name, topic]) => (known.has(name) ? [] : topic)));
-    await prepareTopics(connector, { topics: names, adopted });
-    const marked = isStart && hasMarks ? await lastMark(connector) : undefined;
+    const unchanged = await prepareTopics(connector, { topics: names, adopted });
+    for (const topic of unchanged) if (isStart || adopted.has(topic)) warnOfFixedSettings(connector, topic);
+    const marked = isStart && hasMarks ? await unlessForbidden(lastMark(connector)) : undefined;
     const described = await this.describe(names);
 
     const origins = new Map<string, string>();

@@ -52,34 +52,48 @@ export function warnOfMissingMarks(connector: Connector): void {
   );
 }
 
+export function warnOfFixedSettings({ scope }: Connector, topic: string): void {
+  scope.log.warn(
+    `The capture may not change the settings of the topic ${topic}, so its records may expire. Give its principal the permissions DescribeConfigs and AlterConfigs on that topic.`,
+  );
+}
+
 /**
  * Creates the topics that are missing. Those in `adopted`, and any that is not compacted, get the settings of a capture.
- * A retention of tombstones that was shortened is restored.
+ * A retention of tombstones that was shortened is restored. Returns the topics whose settings the principal may not change.
  */
 export async function prepareTopics(
   connector: Connector,
   { topics, adopted }: { topics: readonly string[]; adopted: ReadonlySet<string> },
-): Promise<void> {
+): Promise<string[]> {
   const { admin, scope } = connector;
   const existing = new Set((await admin.listTopics()).map(({ name }) => name));
   const present = topics.filter((name) => existing.has(name));
   const policies = await unlessForbidden(admin.topicConfigValues(present, "cleanup.policy"));
   const retentions = await unlessForbidden(admin.topicConfigValues(present, DELETE_RETENTION));
+  const unchanged: string[] = [];
+  const alter = async (name: string, configs: Record<string, string>): Promise<boolean> => {
+    const isAllowed = await unlessForbidden(admin.alterConfigs({ type: "topic", name }, configs).then(() => true));
+    if (!isAllowed) unchanged.push(name);
+    return isAllowed ?? false;
+  };
   await forEachLimited(topics, TOPICS_AT_ONCE, async (name) => {
     const settings = settingsOf(connector, name);
     scope.usesTopic(name);
     if (!existing.has(name)) return ensureTopic(admin, settings);
     // A principal that may not see the settings can still run the topics that it has created.
     if ((policies?.get(name) ?? "compact") !== "compact" || adopted.has(name))
-      return admin.alterConfigs({ type: "topic", name }, settings.configs);
+      return void (await alter(name, settings.configs));
     const [found, wanted] = [retentions?.get(name), settings.configs[DELETE_RETENTION]];
     if (Number(found) < Number(wanted)) {
-      await admin.alterConfigs({ type: "topic", name }, { [DELETE_RETENTION]: wanted });
-      scope.log.warn(
-        `The capture has restored ${DELETE_RETENTION} of ${name}, which was ${found}. A sink that was behind may have missed deletes; check it with moldau connect verify --sink. To keep a shorter time, set topic.creation.default.${DELETE_RETENTION} in the capture.`,
-      );
+      const isRestored = await alter(name, { [DELETE_RETENTION]: wanted });
+      if (isRestored)
+        scope.log.warn(
+          `The capture has restored ${DELETE_RETENTION} of ${name}, which was ${found}. A sink that was behind may have missed deletes; check it with moldau connect verify --sink. To keep a shorter time, set topic.creation.default.${DELETE_RETENTION} in the capture.`,
+        );
     }
   });
+  return unchanged;
 }
 
 /** Undefined if the capture has written none. */

@@ -10,6 +10,7 @@ import {
 } from "@moldau/connect";
 import type { ConnectorOffset } from "../api";
 import { type Connector, isSource } from "../connector/connector";
+import { rangesOf } from "../connector/topics";
 import { isState, OffsetStore } from "../source/offset-store";
 import { withinTimeLimit } from "./task-configs";
 
@@ -57,7 +58,7 @@ export async function alterOffsets(connector: Connector, given: unknown): Promis
 export async function resetOffsets(connector: Connector): Promise<void> {
   if (!isSource(connector)) {
     await informSink(connector);
-    return withEmptyGroup(connector, () => connector.admin.deleteGroup(connector.clients.consumer.groupId));
+    return withEmptyGroup(connector, () => resetGroup(connector));
   }
   const store = await new OffsetStore(connector).load();
   await alterSource(
@@ -68,6 +69,22 @@ export async function resetOffsets(connector: Connector): Promise<void> {
       .filter((each) => !isState(each))
       .map(({ partition }) => ({ partition, offset: null })),
   );
+}
+
+/** A consumer's permissions do not include Delete on its group. They do allow the commit of the offsets at which a new group starts. */
+async function resetGroup({ admin, clients: { consumer } }: Connector): Promise<void> {
+  try {
+    await admin.deleteGroup(consumer.groupId);
+  } catch (error) {
+    if (!hasCode(error, KafkaError.GROUP_AUTHORIZATION_FAILED)) throw error;
+    const committed = await admin.committedOffsets(consumer.groupId);
+    const partitions = committed.map(({ topic, partition }) => ({ topic, partition }));
+    const offsets = (await rangesOf(admin, partitions, "read_uncommitted")).map(({ start, end, ...partition }) => ({
+      ...partition,
+      offset: consumer.offsetReset === "latest" ? end : start,
+    }));
+    if (offsets.length > 0) await admin.commitOffsets(consumer.groupId, offsets);
+  }
 }
 
 async function alterSource(

@@ -18,6 +18,7 @@ import {
 import {
   announcedCascades,
   type ForeignKey,
+  generatedFieldsOf,
   isSuperseded,
   lacksField,
   type Placeholder,
@@ -84,6 +85,11 @@ export function sourceTableOf({ source }: Change): string | undefined {
 
 export function rowBefore({ event, valueSchema, keys }: Change): readonly FieldValue[] {
   return fieldsOf(event?.before ?? null, fieldSchema(valueSchema, "before")) ?? keys;
+}
+
+/** The fields that the source has computed from the others. A copy can do without them. */
+export function generatedFields({ valueSchema }: Change): string[] {
+  return generatedFieldsOf(fieldSchema(valueSchema, "after"));
 }
 
 /** All fields of the change. The schema of a key lacks the parameters that the same column has in the event's row. */

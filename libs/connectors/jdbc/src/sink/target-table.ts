@@ -15,7 +15,7 @@ import {
   type Ties,
 } from "../database/database";
 import { cellOf, columnTypeOf, withoutAvroTypes } from "./cells";
-import { type Change, fieldsWithParameters, type FieldValue } from "./changes";
+import { type Change, fieldsWithParameters, type FieldValue, generatedFields } from "./changes";
 import { acceptanceOf, type Misfit } from "./column-fit";
 import type { SinkSettings } from "./config";
 import { isUnknownType, sourceTypeOf, SourceTypes } from "./source-types";
@@ -44,6 +44,8 @@ export class TargetTable {
   /** By field: SQL for the source's types of the columns that `adapt` is adding. */
   private readonly newTypes = new Map<string, string | undefined>();
   private readonly rounding = new Set<string>();
+  /** The generated fields for which the table cannot get a column. */
+  private readonly omitted = new Set<string>();
   private columns: Column[] = [];
   private readonly columnsByField = new Map<string, TargetColumn>();
 
@@ -90,6 +92,7 @@ export class TargetTable {
   /** Creates or extends the table. It runs outside a transaction, because MySQL commits on DDL. */
   async adapt(change: Change): Promise<void> {
     await this.describe();
+    if (!this.evolves) this.omitGenerated(change, "the sink is not configured to add columns.");
     // A table that does not exist has no rows to delete.
     if (this.fits(change) || (!this.exists && change.kind !== "write")) return;
     if (!this.exists) await this.prepareCreation();
@@ -114,7 +117,12 @@ export class TargetTable {
       // Another task may have made the change first.
       const columnCount = this.columns.length;
       await this.describe();
-      if (this.columns.length === columnCount) throw error;
+      if (this.columns.length === columnCount) {
+        const isDenied = errorKindOf(error) === "config";
+        const canContinue =
+          isDenied && this.omitGenerated(change, `the sink cannot add it. ${(error as Error).message}`);
+        if (!canContinue) throw error;
+      }
     }
     await this.adapt(change);
   }
@@ -242,6 +250,17 @@ export class TargetTable {
     await this.describe();
   }
 
+  /** A table that was prepared for the source's own data need not have its generated columns. Returns whether any are missing. */
+  private omitGenerated(change: Change, reason: string): boolean {
+    const generated = this.exists ? generatedFields(change) : [];
+    const missing = change.others.filter((field) => generated.includes(field.name) && this.isMissing(field));
+    for (const { name } of missing) {
+      this.omitted.add(name);
+      this.log.warn(`The generated column ${name} is left out of ${displayName(this.name)}, because ${reason}`);
+    }
+    return missing.length > 0;
+  }
+
   private hasOtherKey(keys: readonly FieldValue[]): boolean {
     if (!this.followsSource || keys.length === 0) return false;
     return !this.ties.uniqueIndexes.some(
@@ -265,7 +284,7 @@ export class TargetTable {
 
   /** A null without a schema has no type, and needs no column. */
   private isMissing({ name, schema, value }: FieldValue): boolean {
-    return !this.columnOf(name) && (schema !== undefined || value !== null);
+    return !this.columnOf(name) && !this.omitted.has(name) && (schema !== undefined || value !== null);
   }
 
   private createStatement({ keys, others }: Change): string {

@@ -1,7 +1,7 @@
 // Reads the sink's table for `moldau connect verify`. It takes only the names of tables and columns from the sink.
 import { type ComparableRow, ConfigError, type CopyReader, type SinkRecord } from "@moldau/connect";
 import { connect, type ConnectionContext } from "../database/connect";
-import { type Change, changeOf } from "../sink/changes";
+import { type Change, changeOf, generatedFields } from "../sink/changes";
 import type { SinkSettings } from "../sink/config";
 import { TargetTable } from "../sink/target-table";
 import { comparerOf } from "./comparers";
@@ -26,7 +26,9 @@ export async function openCopy(
   if (database.dialect === "postgresql") await database.execute("SET IntervalStyle = iso_8601");
   const table = new TargetTable(database, first.table, settings, context.log);
   await table.describe();
-  const compared = first.others.filter(({ name }) => fields.includes(name));
+  // The sink leaves out a generated column that it cannot add.
+  const omitted = generatedFields(first).filter((name) => table.exists && !table.columnOf(name));
+  const compared = first.others.filter(({ name }) => fields.includes(name) && !omitted.includes(name));
   const all = [...first.keys, ...compared].map(({ name, schema }) => {
     const column = table.columnOf(name);
     return {

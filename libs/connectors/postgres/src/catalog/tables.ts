@@ -136,9 +136,10 @@ export async function describeTable(scope: TableScope, connection: Connection, o
      FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace WHERE c.oid = $1`,
     [oid],
   );
-  const all = await connection.query<CatalogColumn & { isStored: boolean }>(
+  const all = await connection.query<CatalogColumn & { isStored: boolean; isDenied: boolean }>(
     `SELECT attname AS name, atttypid AS "typeOid", atttypmod AS "typeModifier", attnotnull AS "isRequired", attnum AS number,
        attgenerated <> '' AS "isGenerated", attgenerated = 's' AS "isStored", attmissingval::text AS "initialValues",
+       NOT has_column_privilege(attrelid, attnum, 'SELECT') AS "isDenied",
        CASE WHEN attgenerated = '' THEN pg_get_expr(adbin, adrelid) END AS "defaultExpression",
        CASE WHEN pg_type_is_visible(atttypid) THEN '::' || format_type(atttypid, atttypmod)
          || CASE WHEN attcollation = 0 THEN '' ELSE ' COLLATE ' || attcollation::regcollation::text END END AS cast
@@ -169,7 +170,13 @@ export async function describeTable(scope: TableScope, connection: Connection, o
       numbers?.includes(number) ?? (!isStreamed || !isGenerated || (isStored && hasStored)),
   );
   // A column list may be meant to withhold the values from which a column is generated.
-  const columns = scope.config.capture && !numbers ? all : sent;
+  const wanted = scope.config.capture && !numbers ? all : sent;
+  const denied = wanted.filter((column) => column.isDenied && !sent.includes(column));
+  for (const { name } of location ? denied : [])
+    scope.warnOnce(
+      `The generated column ${name} of ${location!.namespace}.${location!.name} is left out, because the role may not select it.`,
+    );
+  const columns = wanted.filter((column) => !denied.includes(column));
   // A part of a key would not be unique.
   const ifPublished = (names: string[] = []) =>
     names.every((name) => sent.some((each) => each.name === name)) ? names : [];

@@ -196,10 +196,11 @@ export class CapturedTable {
   }
 
   private createEvents(): TableEvents {
-    const { namespace, name, ancestors, key } = this.table;
+    const { namespace, name, ancestors, key, current } = this.table;
     const columns = this.columns.map(({ name, schema, typeName, placeholder, type: { length, scale, asKey } }) => {
       const key = asKey && { ...asKey, schema: { ...asKey.schema, optional: schema.optional } };
-      return { name, schema, typeName, placeholder, length, scale, asKey: key };
+      const isComputed = current.unsent.some((each) => each.name === name);
+      return { name, schema, typeName, placeholder, length, scale, isComputed, asKey: key };
     });
     return this.scope.capture.table({ namespace, name, ancestors, columns, primaryKey: key });
   }
