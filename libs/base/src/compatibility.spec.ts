@@ -32,6 +32,8 @@ it.each(["0.2", "3", "true", "0.3,0.2", "0.3,"])("rejects the value %s with the 
   );
 });
 
-it("has no row for a change after 0.5, because such a change keeps its default", () => {
-  expect(new Set(Object.values(CONFLICTING_DEFAULTS).map(({ release }) => release))).toEqual(new Set(["0.3", "0.4"]));
+it("has no row for a change after 0.6, because such a change keeps its default", () => {
+  expect(new Set(Object.values(CONFLICTING_DEFAULTS).map(({ release }) => release))).toEqual(
+    new Set(["0.3", "0.4", "0.5"]),
+  );
 });

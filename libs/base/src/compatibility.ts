@@ -1,11 +1,11 @@
-// Releases 0.4 and 0.5 each changed defaults, so that no single behavior suits the programs of all releases. This table gets no row
+// Releases 0.4 to 0.6 each changed defaults, so that no single behavior suits the programs of all releases. This table gets no row
 // for a later release: a change of behavior gets an option of its own, and keeps the default.
 
 type Variables = Readonly<Record<string, string | undefined>>;
 
 const VARIABLE = "MOLDAU_COMPATIBILITY";
 
-/** The releases that the variable can list. The last one has no rows. */
+/** The releases that the variable can list. */
 export const COMPATIBILITY_RELEASES = ["0.3", "0.4", "0.5"] as const;
 
 /** The upgrade guide prints this table. `former` is the behavior up to and including `release`, and `readers` are the processes that decide. */
@@ -83,6 +83,15 @@ export const CONFLICTING_DEFAULTS = {
     current: "Captured dates, times and decimals get the format's types.",
     former: "They stay encoded as in the topic, with a warning.",
     readers: "Connect workers",
+  },
+  copies: {
+    release: "0.5",
+    subject: "A new `moldau connect copy` into a database",
+    current:
+      "Its source is a capture, with compacted topics, tombstones and generated columns. From PostgreSQL to PostgreSQL, columns keep their types. A rejected row stops only its table.",
+    former:
+      "Its topics expire, and have truncate events but neither tombstones nor PostgreSQL's generated columns. Columns get the types of their events. A rejected row fails the sink.",
+    readers: "The `moldau` command",
   },
 } as const;
 

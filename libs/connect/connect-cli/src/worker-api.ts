@@ -41,7 +41,11 @@ export class WorkerApi {
 
   /** For requests whose duration depends on the amount of data. The worker limits them itself. */
   withoutTimeout(): WorkerApi {
-    return new WorkerApi(this.api, { ...this.options, stallMs: 0 });
+    return this.withTimeout(0);
+  }
+
+  withTimeout(stallMs: number): WorkerApi {
+    return new WorkerApi(this.api, { ...this.options, stallMs });
   }
 
   call<T>(method: string, path: string, body?: unknown): Promise<T> {

@@ -3,6 +3,7 @@ export type { ExtensionCall, NeededAcl } from "./calls/call";
 export * from "./calls/extension-calls";
 export * from "./calls/job-requests";
 export * from "./calls/missing-topics";
+export * from "./capture-conflicts";
 export * from "./capture-keys";
 export * from "./commit-marks";
 export * from "./commit-requests";

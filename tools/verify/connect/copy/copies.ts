@@ -90,6 +90,12 @@ export function copyTests(site: Site): void {
             resourceName: `own${clients.length}.`,
           })),
         );
+        const group = `connect-own${clients.length}-sink`;
+        await admin.createAcls([{ ...rule, resourceType: "group", operation: "read", resourceName: group }]);
+        // An earlier copy has left a topic that the principal may not alter, and offsets that it may not delete.
+        const topic = `own${clients.length}.public.users`;
+        await admin.createTopic({ name: topic, partitions: 1 });
+        await admin.commitOffsets(group, [{ topic, partition: 0, offset: 1 }]);
         const login = `override.sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required username="copier" password="copier-secret";`;
         const words = [
           from.url,
@@ -97,6 +103,7 @@ export function copyTests(site: Site): void {
           "--name",
           `own${clients.length}`,
           ...clients.flatMap((client) => ["--source-config", `${client}.${login}`]),
+          ...clients.flatMap((client) => ["--sink-config", `${client}.${login}`]),
           "--url",
           await secured.serviceUrl("connect"),
         ];
@@ -105,6 +112,7 @@ export function copyTests(site: Site): void {
           readFileSync(join(secured.data, "log", name), "utf8"),
         );
         assert.match(logs.join(""), /may not use the topic own\d-commits/);
+        assert.equal(/may not change the settings of the topic/.test(logs.join("")), clients.includes("admin"));
       } finally {
         await secured.stop("SIGKILL");
       }

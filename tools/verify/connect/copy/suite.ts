@@ -7,6 +7,7 @@ import { cascadeTests } from "./cascades";
 import { copyTests } from "./copies";
 import { failoverTests } from "./failovers";
 import { repairTests } from "./repairs";
+import { settingTests } from "./settings";
 import { Site } from "./site";
 import { sourceTests } from "./sources";
 import { typeTests } from "./types";
@@ -18,6 +19,7 @@ describeUnless(!(findPostgres() && findMysql("mariadb")) && "PostgreSQL or Maria
 
   describe("failovers", () => failoverTests(site));
   describe("copies", () => copyTests(site));
+  describe("settings", () => settingTests(site));
   describe("types", () => typeTests(site));
   describe("cascades", () => cascadeTests(site));
   describe("repairs", () => repairTests(site));

@@ -9,6 +9,8 @@ import {
   plural,
 } from "@moldau/admin-kit";
 import { type Session, sourceKeys, table, tableList, usageError } from "@moldau/admin-kit";
+import { isTrue } from "@moldau/base";
+import { keysThatKeepRows, overriddenInSinkOfCapture } from "@moldau/extensions";
 import { asCapture, type CaptureFormat, convertersOf, isCapture } from "@moldau/extensions";
 import { rejectedByCapture, replacedByCapture, SOURCE_CONNECTOR_KEY } from "@moldau/extensions";
 import { connectorPath } from "@moldau/http-client";
@@ -39,6 +41,7 @@ export interface CaptureOptions {
   readonly wait?: boolean;
   readonly keepTopics?: boolean;
   readonly force?: boolean;
+  readonly allowDataLoss?: boolean;
 }
 
 export interface CaptureCall {
@@ -164,17 +167,29 @@ export async function adopt(call: CaptureCall): Promise<void> {
     throw new CliError(
       `with ${rejected.join(" and ")}, the topics of ${name} cannot equal their tables; remove that, or run moldau capture create for a capture beside it`,
     );
+  const sink = await sinkOfCopy(api, name, stored["topic.prefix"]);
   if (!isCapture(stored)) {
+    if (!call.options.allowDataLoss) rejectLossOfKeptRows(stored, sink);
     const config = asCapture({ ...stored, "topic.prefix": stored["topic.prefix"] ?? stored["database.server.name"]! });
     await store(call, config);
     for (const key of replacedByCapture(stored)) await note(session, `Changed ${key} to ${(config as Config)[key]}`);
   }
-  const sink = await sinkOfCopy(api, name, stored["topic.prefix"]);
   if (sink?.["insert.mode"] === "upsert" && sink[SOURCE_CONNECTOR_KEY] === undefined) {
     await api.call("PUT", `${connectorPath(sink.name!)}/config`, { ...sink, [SOURCE_CONNECTOR_KEY]: name });
     await note(session, `Set ${SOURCE_CONNECTOR_KEY} in ${sink.name}`);
   }
   await report(call, name, `${name} is a capture. Its topics are compacted, and it keeps them equal to their tables.`);
+}
+
+/** A capture deletes every row that its table no longer has, also one that the user has kept on purpose. */
+function rejectLossOfKeptRows(source: Config, sink: Config | undefined): void {
+  // A sink that skips deletes keeps its rows anyway.
+  if (sink && !isTrue(sink["delete.enabled"])) return;
+  const keys = [...keysThatKeepRows(source), ...(sink ? overriddenInSinkOfCapture(sink) : [])];
+  if (keys.length > 0)
+    throw new CliError(
+      `with ${keys.join(" and ")}, the copies of ${source.name} keep rows that the database has removed, and a capture would delete them; confirm this with --allow-data-loss, or run moldau capture create for a capture beside it`,
+    );
 }
 
 export async function restart(call: CaptureCall): Promise<void> {

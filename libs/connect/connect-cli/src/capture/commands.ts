@@ -77,5 +77,5 @@ export function captureCommands(program: Command, session: Session): void {
     add("adopt <connector>", adopt, "make a capture of a change capture connector or of an earlier copy", [
       ["adopt shop", "compacts its topics, and writes the rows that they lack"],
     ]),
-  );
+  ).option("--allow-data-loss", "also if that deletes the rows that a setting such as skipped.operations=t has kept");
 }

@@ -1,55 +1,52 @@
-// Completes the plan of a copy for the worker at hand, and creates the connectors that are missing.
+// Creates or prints the connectors of a copy, with regard to those that exist.
+import { join } from "node:path";
 import { CliError, type Session } from "@moldau/admin-kit";
-import { asCapture, type CaptureFormat, convertersOf, isCapture, isConverterKey } from "@moldau/extensions";
-import { rejectedByCapture, replacedByCapture, SOURCE_CONNECTOR_KEY } from "@moldau/extensions";
+import { asCapture, type CaptureFormat, isCapture, isConverterKey } from "@moldau/extensions";
 import { connectorPath } from "@moldau/http-client";
 import { capturesOf, differingKey } from "../capture/actions";
 import { note } from "../capture/waiting";
+import { parseConnectorFile } from "../connector-file";
 import { optional, problemsOf, validatedValues } from "../requests";
 import { problemText } from "../views";
-import type { WorkerApi } from "../worker-api";
+import { WorkerApi } from "../worker-api";
+import { configsOf, keysAgainstCapture, nameOf, type Sides, wantsCapture, type Wishes } from "./configs";
 import type { Config } from "./plan";
 
 type Keys = Readonly<Record<string, string>>;
-type Sides<T> = Record<"source" | "sink", T>;
+type Stored = Sides<Config | undefined>;
 
-export interface Wishes {
-  readonly plan: Sides<Config>;
-  /** From `--source-config` and `--sink-config`. */
-  readonly given: Sides<Keys>;
-  readonly format: CaptureFormat | undefined;
+/** Printing needs no worker, so it does not wait long for one. */
+const PRINT_STALL_MS = 10_000;
+
+async function storedIn(api: WorkerApi, wishes: Wishes): Promise<Stored> {
+  const read = (name: string) => optional(api.call<Config>("GET", `${connectorPath(name)}/config`));
+  return { source: await read(nameOf(wishes, "source")), sink: await read(nameOf(wishes, "sink")) };
 }
 
-function configsOf({ plan, given }: Wishes, as: { isCapture: boolean; format: CaptureFormat }): Sides<Config> {
-  const converters = convertersOf(as.format);
-  const { "insert.mode": insertMode, "pk.mode": keyMode } = { ...plan.sink, ...given.sink } as Keys;
-  const isRepaired = as.isCapture && insertMode === "upsert" && keyMode !== "kafka";
-  const origin = isRepaired && { [SOURCE_CONNECTOR_KEY]: given.source.name ?? plan.source.name };
-  return {
-    source: { ...(as.isCapture ? asCapture(plan.source) : plan.source), ...converters, ...given.source },
-    sink: { ...plan.sink, ...origin, ...converters, ...given.sink },
+/** The connectors that an earlier run has printed. A file that cannot be read is replaced. */
+async function printedIn({ terminal }: Session, wishes: Wishes, folder: string | undefined): Promise<Stored> {
+  if (folder === undefined) return { source: undefined, sink: undefined };
+  const read = async (name: string): Promise<Config | undefined> => {
+    const path = join(folder, `${name}.yaml`);
+    const file = terminal.readFile(path).then((text) => parseConnectorFile(path, text));
+    return (await file.catch(() => undefined))?.config as Config | undefined;
   };
+  return { source: await read(nameOf(wishes, "source")), sink: await read(nameOf(wishes, "sink")) };
 }
 
-/** Keys that a capture cannot have keep their effect, so the source is then an ordinary connector. */
-async function mayCapture(session: Session, { plan, given }: Wishes): Promise<boolean> {
-  const keys = [
-    ...replacedByCapture(given.source),
-    ...rejectedByCapture({ ...plan.source, ...given.source }),
-    ...expiryKeys(given.source),
-  ];
-  if (keys.length > 0 && !keys.includes("capture"))
-    await note(session, `warning: with ${keys.join(" and ")}, the source is not a capture, and its topics expire`);
-  return keys.length === 0;
-}
-
-/** The keys that ask for the deletion of old records, which a capture's topics keep. */
-function expiryKeys(given: Keys): string[] {
-  return Object.keys(given).filter((key) => {
-    const [, group, setting] = /^(topic\.creation\.[^.]+)\.(cleanup\.policy|retention\.(ms|bytes))$/.exec(key) ?? [];
-    const isCompacted = given[`${group}.cleanup.policy`]?.trim() === "compact";
-    return setting !== undefined && !isCompacted && given[key]!.trim() !== "-1";
-  });
+async function warnOfConflicts(session: Session, wishes: Wishes, capturing: boolean): Promise<void> {
+  const keys = keysAgainstCapture(wishes).join(" and ");
+  if (keys === "") return;
+  if (capturing)
+    await note(
+      session,
+      `warning: the source is a capture, which overrides ${keys}; to end that, change it with --print, --source-config capture=false and moldau apply`,
+    );
+  else if (!wishes.given.source.capture && !wishes.hasFormerDefaults)
+    await note(
+      session,
+      `warning: with ${keys}, the source is not a capture, so it does not compact and repair its topics`,
+    );
 }
 
 /** The keys of a converter that the user gives are meant for JSON, unless they replace it. */
@@ -59,9 +56,18 @@ function chosenFormat({ plan, given, format }: Wishes): CaptureFormat | undefine
   return format ?? (namesConverter || "transforms" in plan.source ? "json" : undefined);
 }
 
-/** For files, which must not depend on a worker. */
-export async function printedConfigs(session: Session, wishes: Wishes): Promise<Sides<Config>> {
-  return configsOf(wishes, { isCapture: await mayCapture(session, wishes), format: wishes.format ?? "json" });
+/** The files keep the form of the copy that the worker has or, if no worker responds, of the files that they replace. */
+export async function printedConfigs(
+  session: Session,
+  wishes: Wishes,
+  { url, folder }: Record<"url" | "folder", string | undefined>,
+): Promise<Sides<Config>> {
+  const stored = await WorkerApi.of(session, url)
+    .then((api) => storedIn(api.withTimeout(PRINT_STALL_MS), wishes))
+    .catch(() => printedIn(session, wishes, folder));
+  const capturing = wantsCapture(wishes, stored.source);
+  await warnOfConflicts(session, wishes, capturing);
+  return configsOf(wishes, { isCapture: capturing, format: wishes.format ?? "json", stored });
 }
 
 const formatOf = (converter: string | null | undefined): CaptureFormat =>
@@ -75,18 +81,18 @@ async function prefersAvro(api: WorkerApi, { plan, given }: Wishes): Promise<boo
 
 /** Nothing is created unless both databases pass their checks. A copy that exists stays as it is. */
 export async function ensureConnectors(session: Session, api: WorkerApi, wishes: Wishes): Promise<Sides<Config>> {
-  const storedOf = (side: "source" | "sink") =>
-    optional(api.call<Config>("GET", `${connectorPath(wishes.given[side].name ?? wishes.plan[side].name)}/config`));
-  const stored = { source: await storedOf("source"), sink: await storedOf("sink") };
+  const stored = await storedIn(api, wishes);
   const capturing = stored.source
     ? isCapture(stored.source)
-    : (await capturesOf(api)) !== undefined && (await mayCapture(session, wishes));
+    : wantsCapture(wishes, undefined) && (await capturesOf(api)) !== undefined;
+  if (capturing || !stored.source) await warnOfConflicts(session, wishes, capturing);
   const existing = stored.source ?? stored.sink;
   const chosen = chosenFormat(wishes);
   // Programs read the topics of a copy, so JSON stays the default, as in release 0.5.
   const configs = configsOf(wishes, {
     isCapture: capturing,
     format: chosen ?? formatOf(existing?.["value.converter"]),
+    stored,
   });
   if (capturing && !chosen && !existing && (await prefersAvro(api, wishes)))
     await note(session, "The topics will be in JSON. For a new copy, --format avro is smaller and faster.");

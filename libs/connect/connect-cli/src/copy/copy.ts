@@ -1,6 +1,7 @@
 // `moldau connect copy`. Running it again continues to watch and verify the same connectors.
 import { join } from "node:path";
 import { parseConfigs, parseDatabaseUrl, plural, type Session, table, usageError } from "@moldau/admin-kit";
+import { usesFormerDefault } from "@moldau/base";
 import { type CaptureFormat, isCapture } from "@moldau/extensions";
 import { connectorPath } from "@moldau/http-client";
 import { Progress, type TableProgress } from "../capture/progress";
@@ -55,9 +56,13 @@ export async function copy(
     throw usageError("--repair needs a database as the target, and cannot be combined with --print or --no-wait");
   const plan = planCopy({ source: origin, target, name: options.name, tables: wanted });
   const given = { source: parseConfigs(options.sourceConfig ?? []), sink: parseConfigs(options.sinkConfig ?? []) };
-  const wishes = { plan, given, format: options.format };
-  if (options.print !== undefined)
-    return print(session, Object.values(await printedConfigs(session, wishes)), options.print);
+  // Release 0.5 had no targets of files.
+  const hasFormerDefaults = target.kind !== "files" && usesFormerDefault("copies", env);
+  const wishes = { plan, given, format: options.format, hasFormerDefaults };
+  if (options.print !== undefined) {
+    const folder = options.print === true ? undefined : options.print;
+    return print(session, Object.values(await printedConfigs(session, wishes, { url: options.url, folder })), folder);
+  }
 
   const api = await WorkerApi.of(session, options.url);
   const { source, sink } = await ensureConnectors(session, api, wishes);
@@ -92,7 +97,7 @@ export async function copy(
   });
 }
 
-async function print(session: Session, configs: readonly Config[], folder: string | true): Promise<void> {
+async function print(session: Session, configs: readonly Config[], folder: string | undefined): Promise<void> {
   const files = await Promise.all(configs.map(resourceOf));
   const isSecret = ([key, value]: [string, string]): boolean => key.endsWith("password") && !value.startsWith("${");
   if (configs.some((config) => Object.entries(config).some(isSecret)))
@@ -100,7 +105,7 @@ async function print(session: Session, configs: readonly Config[], folder: strin
       session,
       "warning: the files contain passwords; before you share them, replace each with a reference such as ${env:NAME}",
     );
-  if (folder === true) return session.terminal.output.write(files.join("---\n"));
+  if (folder === undefined) return session.terminal.output.write(files.join("---\n"));
   const paths = configs.map(({ name }) => join(folder, `${name}.yaml`));
   for (const [index, path] of paths.entries()) await session.terminal.saveFile(path, files[index]!);
   await session.print({ data: { files: paths }, text: () => `Wrote ${paths.join(" and ")}.` });

@@ -18,7 +18,7 @@ export interface CopyRequest {
   readonly tables: readonly string[];
 }
 
-/** The source is as release 0.5 made it, which `asCapture` completes. Both lack their converters. */
+/** The source is an ordinary connector, and both lack their converters. `configsOf` completes them. */
 export function planCopy(request: CopyRequest): Record<"source" | "sink", Config> {
   const { source, target } = request;
   const isFiles = target.kind === "files";

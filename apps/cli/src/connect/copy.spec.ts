@@ -1,0 +1,140 @@
+// Which connectors `moldau connect copy` and `moldau capture adopt` store or print. The suite `connect copy` runs them.
+import { once } from "node:events";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import { text } from "node:stream/consumers";
+import { run } from "../run";
+import { FakeCluster } from "../testing/fake-cluster";
+import { fakeTerminal } from "../testing/fake-terminal";
+
+type Keys = Record<string, string>;
+
+const [POSTGRES, MYSQL] = ["postgresql://app@db/shop", "mysql://app@db/shop"];
+const FORMER = { MOLDAU_COMPATIBILITY: "0.5" };
+const ADDED_KEYS = /capture|source\.connector|propagate|source\.types|isolate/;
+
+const stored = new Map<string, Keys>();
+let isReachable = true;
+
+function respond(method: string, path: string, body: string): unknown {
+  if (path === "/captures") return [];
+  if (path.endsWith("/validate")) return { configs: [] };
+  if (method === "POST") {
+    const { name, config } = JSON.parse(body) as { name: string; config: Keys };
+    stored.set(name, config);
+    return {};
+  }
+  const name = /^\/connectors\/(.+)\/config$/.exec(path)?.[1];
+  if (name === undefined) return {};
+  if (method === "PUT") stored.set(name, JSON.parse(body) as Keys);
+  return stored.get(name);
+}
+
+const worker = createServer((request, response) => {
+  if (!isReachable) return void request.destroy();
+  void text(request).then((body) => {
+    const found = respond(request.method!, request.url!, body);
+    response.writeHead(found ? 200 : 404).end(JSON.stringify(found ?? { message: "Unknown connector" }));
+  });
+});
+
+async function moldau(args: string[], env: Keys = {}, files: Keys = {}) {
+  const MOLDAU_CONNECT = `127.0.0.1:${(worker.address() as AddressInfo).port}`;
+  const terminal = fakeTerminal(new FakeCluster(), { env: { MOLDAU_CONNECT, ...env }, files });
+  const exitCode = await run(args, terminal);
+  return { exitCode, out: terminal.out().toString(), err: terminal.err() };
+}
+
+async function copy(options: string, { source = POSTGRES, env = {} as Keys, files = {} as Keys } = {}) {
+  const words = ["connect", "copy", source, "postgresql://app@dw/reports", "--name", "c", "--no-wait"];
+  const result = await moldau([...words, ...(options.match(/\S+/g) ?? [])], env, files);
+  expect(result).toMatchObject({ exitCode: 0 });
+  return result;
+}
+
+const isCapture = () => stored.get("c-source")!.capture === "true";
+const adopt = (...options: string[]) => moldau(["capture", "adopt", "c", "--no-wait", ...options]);
+
+beforeAll(() => once(worker.listen(0, "127.0.0.1"), "listening"));
+afterAll(() => void worker.close());
+beforeEach(() => {
+  stored.clear();
+  isReachable = true;
+});
+
+it.each([
+  ["--source-config", "skipped.operations", "t"],
+  ["--source-config", "skipped.operations", "none"],
+  ["--source-config", "tombstones.on.delete", "false"],
+  ["--source-config", "offset.mismatch.strategy", "trust_offset"],
+  ["--source-config", "errors.tolerance", "none"],
+  ["--source-config", "topic.creation.default.retention.ms", "-1"],
+  ["--source-config", "provide.cascade.metadata", "false"],
+  ["--sink-config", "truncate.enabled", "false"],
+  ["--sink-config", "transforms=u --sink-config transforms.u.type", "io.debezium.transforms.ExtractNewRecordState"],
+])("creates and prints no capture with %s %s=%s", async (option, key, value) => {
+  const source = key.includes("cascade") ? MYSQL : POSTGRES;
+  const options = `${option} ${key}=${value}`;
+  expect((await copy(`${options} --print`, { source })).out).not.toContain("capture");
+  expect((await copy(options, { source })).err).toContain(`with ${key.split(" ").at(-1)}, the source is not a capture`);
+  expect(isCapture()).toBe(false);
+});
+
+it.each([
+  ["", true],
+  ["--sink-config delete.enabled=false", true],
+  ["--sink-config delete.enabled=false --sink-config truncate.enabled=false", true],
+  ["--sink-config delete.enabled=false --sink-config truncate.enabled=true", false],
+  ["--source-config topic.creation.default.cleanup.policy=compact", true],
+  ["--source-config capture=true --source-config skipped.operations=t", true],
+])("with the options %j, whether the source is a capture is %s", async (options, expected) => {
+  await copy(options);
+  expect(isCapture()).toBe(expected);
+});
+
+it("warns of a key that an existing capture overrides", async () => {
+  await copy("");
+  expect((await copy("--source-config skipped.operations=t")).err).toContain("overrides skipped.operations");
+});
+
+it("creates the connectors of release 0.5 with MOLDAU_COMPATIBILITY=0.5", async () => {
+  await copy("", { env: FORMER });
+  expect(JSON.stringify([...stored])).not.toMatch(ADDED_KEYS);
+  expect(stored.get("c-source")).toMatchObject({ "skipped.operations": "none", "tombstones.on.delete": "false" });
+});
+
+it.each([
+  [FORMER, {}],
+  [{}, FORMER],
+])("a copy that was created with %j keeps its form with %j", async (first, second) => {
+  const files: Keys = {};
+  await copy("--print resources", { env: first, files });
+  const printed = { ...files };
+  isReachable = false;
+  await copy("--print resources", { env: second, files });
+  expect(files).toEqual(printed);
+
+  isReachable = true;
+  await copy("", { env: first });
+  await copy("", { env: second });
+  expect((await copy("--print", { env: second })).out).toBe(Object.values(printed).join("---\n"));
+});
+
+it("prints a capture for a copy that was adopted, and keeps the types of its columns", async () => {
+  await copy("", { env: FORMER });
+  expect((await adopt()).exitCode).toBe(0);
+  const { out } = await copy("--print", { env: FORMER });
+  expect(out).toMatch(/capture: "true"[^]*source\.connector: c-source/);
+  expect(out).not.toContain("source.types.enabled");
+});
+
+it.each(["--source-config skipped.operations=t", "--sink-config truncate.enabled=false"])(
+  "adopts a copy with %s only with --allow-data-loss",
+  async (options) => {
+    await copy(options);
+    const { exitCode, err } = await adopt();
+    expect([exitCode, isCapture()]).toEqual([1, false]);
+    expect(err).toContain("--allow-data-loss");
+    expect([(await adopt("--allow-data-loss")).exitCode, isCapture()]).toEqual([0, true]);
+  },
+);

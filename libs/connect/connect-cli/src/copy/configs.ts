@@ -1,0 +1,69 @@
+// Decides whether the source of a copy is a capture, and completes the plan accordingly. Three rules apply, in this order:
+// an explicit setting is obeyed, a copy that exists keeps its form, and a new copy follows `MOLDAU_COMPATIBILITY`.
+import { asCapture, type CaptureFormat, convertersOf, isCapture, overriddenByCapture } from "@moldau/extensions";
+import { overriddenInSinkOfCapture, rejectedByCapture, SOURCE_CONNECTOR_KEY } from "@moldau/extensions";
+import type { Config } from "./plan";
+
+type Keys = Readonly<Record<string, string>>;
+export type Sides<T> = Record<"source" | "sink", T>;
+
+export interface Wishes {
+  readonly plan: Sides<Config>;
+  /** From `--source-config` and `--sink-config`. */
+  readonly given: Sides<Keys>;
+  readonly format: CaptureFormat | undefined;
+  /** Whether a new copy gets the connectors of release 0.5. */
+  readonly hasFormerDefaults: boolean;
+}
+
+export interface Form {
+  readonly isCapture: boolean;
+  readonly format: CaptureFormat;
+  /** The connectors that exist. */
+  readonly stored: Sides<Keys | undefined>;
+}
+
+/** The keys of a plan that release 0.5 did not set. They change the events, the types of new columns, and how a sink fails. */
+const LATER_KEYS: Sides<readonly string[]> = {
+  source: ["datatype.propagate.source.type"],
+  sink: ["source.types.enabled", "errors.isolate.partitions"],
+};
+
+export function nameOf({ plan, given }: Wishes, side: "source" | "sink"): string {
+  return given[side].name ?? plan[side].name;
+}
+
+/** The given keys that a capture would reject or override. */
+export function keysAgainstCapture({ plan, given }: Wishes): string[] {
+  return [
+    ...overriddenByCapture(given.source),
+    ...rejectedByCapture({ ...plan.source, ...given.source }),
+    ...overriddenInSinkOfCapture({ "delete.enabled": plan.sink["delete.enabled"] ?? "", ...given.sink }),
+  ];
+}
+
+/** `stored` is the source, if it exists. */
+export function wantsCapture(wishes: Wishes, stored: Keys | undefined): boolean {
+  if (wishes.given.source.capture) return isCapture(wishes.given.source);
+  if (keysAgainstCapture(wishes).length > 0) return false;
+  return stored ? isCapture(stored) : !wishes.hasFormerDefaults;
+}
+
+export function configsOf(wishes: Wishes, form: Form): Sides<Config> {
+  const { given } = wishes;
+  const [source, sink] = [plannedKeys(wishes, form, "source"), plannedKeys(wishes, form, "sink")];
+  const converters = convertersOf(form.format);
+  const { "insert.mode": insertMode, "pk.mode": keyMode } = { ...sink, ...given.sink } as Keys;
+  const isRepaired = form.isCapture && insertMode === "upsert" && keyMode !== "kafka";
+  const origin = isRepaired && { [SOURCE_CONNECTOR_KEY]: nameOf(wishes, "source") };
+  return {
+    source: { ...(form.isCapture ? asCapture(source) : source), ...converters, ...given.source },
+    sink: { ...sink, ...origin, ...converters, ...given.sink },
+  };
+}
+
+function plannedKeys({ plan, hasFormerDefaults }: Wishes, { stored }: Form, side: "source" | "sink"): Config {
+  const existing = stored[side];
+  const omitted = LATER_KEYS[side].filter((key) => (existing ? !Object.hasOwn(existing, key) : hasFormerDefaults));
+  return Object.fromEntries(Object.entries(plan[side]).filter(([key]) => !omitted.includes(key))) as Config;
+}

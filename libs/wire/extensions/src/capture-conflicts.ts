@@ -1,0 +1,46 @@
+// The explicit settings that a capture would not obey. The commands check them before they make a connector a capture.
+// The worker accepts them, because a capture stores some of these values itself.
+import { isTrue } from "@moldau/base";
+import { replacedByCapture } from "./capture-keys";
+
+type Keys = Readonly<Record<string, string>>;
+
+const isFalse = (value: string | undefined): boolean => value?.trim().toLowerCase() === "false";
+
+/** The keys of a source that lose their effect. `config` has only the keys that the user has set. */
+export function overriddenByCapture(config: Keys): string[] {
+  const keys = [
+    ...replacedByCapture(config).filter((key) => key !== "capture"),
+    ...keysThatKeepRows(config),
+    // A capture always repairs its topics after a gap in the log, and skips a row that no event can hold.
+    ...(config["offset.mismatch.strategy"] ? ["offset.mismatch.strategy"] : []),
+    ...(config["errors.tolerance"]?.trim().toLowerCase() === "none" ? ["errors.tolerance"] : []),
+    ...retentionKeys(config),
+  ];
+  return [...new Set(keys)];
+}
+
+/** The keys with which a source's topics keep rows that its tables have lost. A capture writes delete events for these rows. */
+export function keysThatKeepRows(config: Keys): string[] {
+  return [
+    ...(/\b[dt]\b/i.test(config["skipped.operations"] ?? "") ? ["skipped.operations"] : []),
+    ...(isFalse(config["provide.cascade.metadata"]) ? ["provide.cascade.metadata"] : []),
+  ];
+}
+
+/** The keys of a sink that treat truncations differently from deletes. A capture turns a truncation into deletes. */
+export function overriddenInSinkOfCapture(config: Keys): string[] {
+  const truncates = config["truncate.enabled"];
+  if (!isTrue(config["delete.enabled"])) return isTrue(truncates) ? ["truncate.enabled"] : [];
+  const dropsTruncations = (key: string) => config[key]?.trim().endsWith("ExtractNewRecordState");
+  const transforms = (config.transforms?.match(/[^,\s]+/g) ?? []).map((name) => `transforms.${name}.type`);
+  return [...(isFalse(truncates) ? ["truncate.enabled"] : []), ...transforms.filter(dropsTruncations)];
+}
+
+/** The keys that keep all events, for a time or without limit. A capture's topics keep the last event of each row. */
+function retentionKeys(config: Keys): string[] {
+  return Object.keys(config).filter((key) => {
+    const group = /^(topic\.creation\.[^.]+)\.(cleanup\.policy|retention\.(ms|bytes))$/.exec(key)?.[1];
+    return group !== undefined && config[`${group}.cleanup.policy`]?.trim() !== "compact";
+  });
+}
