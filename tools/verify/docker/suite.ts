@@ -7,14 +7,11 @@ import { Images } from "./engine/images";
 import { prepareEngine } from "./engine/start-engine";
 import type { Docker, Part } from "./part";
 import { rolesPage } from "./roles/roles-page";
-
-const parts: Record<string, Part> = {
-  default: defaultImage,
-  roles: rolesPage,
 import { testCluster } from "./test-cluster";
 
 const parts: Record<string, Part> = {
   default: defaultImage,
+  roles: rolesPage,
   "test-cluster": testCluster,
 };
 
