@@ -85,6 +85,8 @@ it.each([
   ["--sink-config delete.enabled=false", true],
   ["--sink-config delete.enabled=false --sink-config truncate.enabled=false", true],
   ["--sink-config delete.enabled=false --sink-config truncate.enabled=true", false],
+  ["--sink-config delete.enabled=false --source-config topic.creation.default.retention.ms=-1", true],
+  ["--sink-config delete.enabled=false --source-config topic.creation.default.retention.ms=1000", false],
   ["--source-config topic.creation.default.cleanup.policy=compact", true],
   ["--source-config capture=true --source-config skipped.operations=t", true],
 ])("with the options %j, whether the source is a capture is %s", async (options, expected) => {

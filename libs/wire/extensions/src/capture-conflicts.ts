@@ -7,17 +7,24 @@ type Keys = Readonly<Record<string, string>>;
 
 const isFalse = (value: string | undefined): boolean => value?.trim().toLowerCase() === "false";
 
-/** The keys of a source that lose their effect. `config` has only the keys that the user has set. */
+/** The keys that select other events than a capture has, or let them expire. `config` has only the keys that the user has set. */
 export function overriddenByCapture(config: Keys): string[] {
   const keys = [
     ...replacedByCapture(config).filter((key) => key !== "capture"),
-    ...keysThatKeepRows(config),
-    // A capture always repairs its topics after a gap in the log, and skips a row that no event can hold.
-    ...(config["offset.mismatch.strategy"] ? ["offset.mismatch.strategy"] : []),
-    ...(config["errors.tolerance"]?.trim().toLowerCase() === "none" ? ["errors.tolerance"] : []),
-    ...retentionKeys(config),
+    ...(config["skipped.operations"] ? ["skipped.operations"] : []),
+    ...retentionKeys(config).filter((key) => config[key]!.trim() !== "-1"),
   ];
   return [...new Set(keys)];
+}
+
+/** The keys that have no effect, because a capture repairs gaps and cascades, skips a bad row, and compacts its topics. */
+export function ignoredByCapture(config: Keys): string[] {
+  return [
+    ...(config["offset.mismatch.strategy"] ? ["offset.mismatch.strategy"] : []),
+    ...(isFalse(config["provide.cascade.metadata"]) ? ["provide.cascade.metadata"] : []),
+    ...(config["errors.tolerance"]?.trim().toLowerCase() === "none" ? ["errors.tolerance"] : []),
+    ...retentionKeys(config).filter((key) => config[key]!.trim() === "-1"),
+  ];
 }
 
 /** The keys with which a source's topics keep rows that its tables have lost. A capture writes delete events for these rows. */

@@ -1,7 +1,13 @@
 // Decides whether the source of a copy is a capture, and completes the plan accordingly. Three rules apply, in this order:
 // an explicit setting is obeyed, a copy that exists keeps its form, and a new copy follows `MOLDAU_COMPATIBILITY`.
+import { isTrue } from "@moldau/base";
 import { asCapture, type CaptureFormat, convertersOf, isCapture, overriddenByCapture } from "@moldau/extensions";
-import { overriddenInSinkOfCapture, rejectedByCapture, SOURCE_CONNECTOR_KEY } from "@moldau/extensions";
+import {
+  ignoredByCapture,
+  overriddenInSinkOfCapture,
+  rejectedByCapture,
+  SOURCE_CONNECTOR_KEY,
+} from "@moldau/extensions";
 import type { Config } from "./plan";
 
 type Keys = Readonly<Record<string, string>>;
@@ -33,8 +39,12 @@ export function nameOf({ plan, given }: Wishes, side: "source" | "sink"): string
   return given[side].name ?? plan[side].name;
 }
 
-/** The given keys that a capture would reject or override. */
-export function keysAgainstCapture({ plan, given }: Wishes): string[] {
+/** The given keys that a capture would reject, override or ignore. */
+export function keysAgainstCapture(wishes: Wishes): string[] {
+  return [...keysWithOtherEvents(wishes), ...ignoredByCapture(wishes.given.source)];
+}
+
+function keysWithOtherEvents({ plan, given }: Wishes): string[] {
   return [
     ...overriddenByCapture(given.source),
     ...rejectedByCapture({ ...plan.source, ...given.source }),
@@ -45,7 +55,9 @@ export function keysAgainstCapture({ plan, given }: Wishes): string[] {
 /** `stored` is the source, if it exists. */
 export function wantsCapture(wishes: Wishes, stored: Keys | undefined): boolean {
   if (wishes.given.source.capture) return isCapture(wishes.given.source);
-  if (keysAgainstCapture(wishes).length > 0) return false;
+  // A sink that skips deletes keeps all rows of a capture. A truncate event would delete them, which is worse than an ignored key.
+  const skipsDeletes = !isTrue(wishes.given.sink["delete.enabled"] ?? "true");
+  if ((skipsDeletes ? keysWithOtherEvents(wishes) : keysAgainstCapture(wishes)).length > 0) return false;
   return stored ? isCapture(stored) : !wishes.hasFormerDefaults;
 }
 
