@@ -42,8 +42,8 @@ export function commitsOf({ seed, keys }: Workload): Commit[] {
   const commits: Commit[] = [];
   for (let created = 0; created < keys;) {
     const kind = created === 0 ? "insert" : random.pick(KINDS);
-    // Most commits are one transaction of LMDB, and most changes go through the journal.
-    const size = 1 + random.below(1 + random.below(random.chance(0.85) ? 500 : 20_000));
+    // Most commits are one transaction of LMDB, whose list of freed pages may fill half a leaf. The others go through the journal.
+    const size = 1 + random.below(random.chance(0.98) ? 256 : 1 + random.below(20_000));
     const sizeMax = kind === "insert" ? keys - created : created;
     const commit = { number: commits.length + 1, kind, created, size: Math.min(size, sizeMax) };
     commits.push(commit);
