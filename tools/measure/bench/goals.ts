@@ -181,7 +181,7 @@ export const goals: readonly Goal[] = [
     at(workloads.start, points.restart, "one", "toFirstAckMs"),
     kafka,
   ),
-  ratio(one, "RSS after the run, MB", "≤", 0.3, at(workloads.memory, points.afterAll, "one", "rssMb"), kafka),
+  ratio(one, "Memory after the run, MB", "≤", 0.3, at(workloads.memory, points.afterAll, "one", "memoryMb"), kafka),
   ...overTls("one-tls", groups.oneTls),
   ...overTls("cores-tls", groups.coresTls),
   ...threeBrokers("self-3", three),

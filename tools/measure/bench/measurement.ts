@@ -1,11 +1,11 @@
-/** The result of one run of one workload, by name with the unit at the end (`mbPerSecond`, `p99Ms`, `rssMb`). */
+/** The result of one run of one workload, by name with the unit at the end (`mbPerSecond`, `p99Ms`, `memoryMb`). */
 export type Figures = Readonly<Record<string, number>>;
 
 /** CPU time and memory of one process of the measured system. */
 export interface ProcessFigures {
   name: string;
   cpuSeconds: number;
-  rssMb: number;
+  memoryMb: number;
 }
 
 /** One run: an entry of the JSON. */

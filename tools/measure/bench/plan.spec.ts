@@ -6,7 +6,7 @@ import { secondsOf } from "./workloads/step";
 
 /** All figures that the goals use, for every system and point of a plan. */
 const figures = Object.fromEntries(
-  ["mbPerSecond", "cpuSecondsPerGb", "p99Ms", "rssMb", "ackP50Ms", "requestsPerSecond"].map((name) => [name, 1]),
+  ["mbPerSecond", "cpuSecondsPerGb", "p99Ms", "memoryMb", "ackP50Ms", "requestsPerSecond"].map((name) => [name, 1]),
 );
 
 /** The goals whose points a plan does not have. */

@@ -6,7 +6,6 @@ import { isMainThread } from "node:worker_threads";
 
 /** Unit: bytes, except for `cpuMs`. */
 export interface Probed {
-  resident: number;
   /** V8's spaces, with their garbage and their free room. */
   heap: number;
   /** What the last full collection left of the heap, and of the memory outside it (buffers). */
@@ -29,7 +28,6 @@ if (isMainThread) {
   process.on("message", () => {
     const { user, system } = process.cpuUsage();
     const probed: Probed = {
-      resident: process.memoryUsage.rss(),
       heap: getHeapStatistics().total_physical_size,
       collectedHeap: collected.used_heap_size,
       external,

@@ -3,10 +3,13 @@ import { once } from "node:events";
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { buildSync } from "esbuild";
+import { anonymousMb } from "../bench/figures/memory";
 import { Program, startLocalCluster } from "../../support/cluster";
 import type { Probed } from "./probe";
 
 export interface Sample extends Probed {
+  /** Unit: bytes. */
+  anonymous: number;
   descriptors: number;
   series: number;
 }
@@ -46,7 +49,12 @@ export async function startServer(options: {
       child.send({});
       const [probed] = (await once(child, "message", { signal: ended.signal })) as [Probed];
       const descriptors = readdirSync(`/proc/${child.pid}/fd`).length;
-      return { ...probed, descriptors, series: metrics.match(/^[a-z]/gm)!.length };
+      return {
+        ...probed,
+        anonymous: 1e6 * anonymousMb(child.pid!),
+        descriptors,
+        series: metrics.match(/^[a-z]/gm)!.length,
+      };
     },
   };
 }

@@ -14,7 +14,7 @@ const FIGURES = [
   { key: "collectedHeap", title: "collected heap, MB", unit: MB, growthMax: 5 },
   { key: "heap", title: "whole heap, MB", unit: MB, growthMax: 12 },
   { key: "external", title: "external, MB", unit: MB, growthMax: 8 },
-  { key: "resident", title: "resident, MB", unit: MB, growthMax: 15 },
+  { key: "anonymous", title: "anonymous, MB", unit: MB, growthMax: 15 },
 ] as const;
 
 /** The medians of `count` equal parts. */

@@ -1,10 +1,11 @@
 // A run with hostile clients: well-behaved clients work alone first, then beside hostile ones, and both phases are compared.
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
-import { closeSync, existsSync, openSync, readFileSync, writeFileSync } from "node:fs";
+import { closeSync, existsSync, openSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { createAdmin } from "@moldau/client";
 import type { HistoryEvent } from "@moldau/history";
+import { anonymousMb } from "../../measure/bench/figures/memory";
 import { ClientFleet } from "./client-fleet";
 import { finalReads, statusLines, topics } from "./fault-run";
 import { packedTopic } from "./hostile/frames";
@@ -117,7 +118,7 @@ export async function hostileRun(run: Run): Promise<number> {
         ),
         "",
         table(
-          [`resident MB, at most (bound ${memoryBoundMb})`, "alone", "among hostile clients"],
+          [`memory MB, at most (bound ${memoryBoundMb})`, "alone", "among hostile clients"],
           peaks.map(({ name, calmMb, hostileMb }) => [name, Math.round(calmMb), Math.round(hostileMb)]),
         ),
         "",
@@ -162,7 +163,7 @@ function watchMemory(cluster: Cluster): { take(): Map<string, number>; stop(): v
   let peaks = new Map<string, number>();
   const timer = setInterval(() => {
     for (const { name, pid } of cluster.nodes) {
-      if (pid !== undefined) peaks.set(name, Math.max(peaks.get(name) ?? 0, residentMb(pid)));
+      if (pid !== undefined) peaks.set(name, Math.max(peaks.get(name) ?? 0, anonymousMb(pid)));
     }
   }, 250);
   return {
@@ -174,12 +175,4 @@ function watchMemory(cluster: Cluster): { take(): Map<string, number>; stop(): v
     },
     stop: () => clearInterval(timer),
   };
-}
-
-function residentMb(pid: number): number {
-  try {
-    return Number(/VmRSS:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, "utf8"))?.[1] ?? 0) / 1024;
-  } catch {
-    return 0;
-  }
 }

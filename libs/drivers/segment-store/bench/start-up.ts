@@ -26,8 +26,9 @@ async function timed<T>(what: string, work: () => Promise<T>): Promise<T> {
   const ms = (performance.now() - started).toFixed(0);
   loop.disable();
   const [p99, max] = [loop.percentile(99), loop.max].map((ns) => (ns / 1e6).toFixed(1));
-  const rss = (process.memoryUsage().rss / 1e6).toFixed(0);
-  console.log(`${what}: ${ms} ms; event loop p99 ${p99} ms, longest pause ${max} ms; rss ${rss} MB`);
+  const { heapTotal, arrayBuffers } = process.memoryUsage();
+  const memoryMb = ((heapTotal + arrayBuffers) / 1e6).toFixed(0);
+  console.log(`${what}: ${ms} ms; event loop p99 ${p99} ms, longest pause ${max} ms; heap and buffers ${memoryMb} MB`);
   return result;
 }
 

@@ -6,7 +6,8 @@ import { parseArgs } from "node:util";
 import { freePorts, launcher, Program, startLocalCluster, until } from "../../../support/cluster";
 import { ConnectApi } from "../../../support/connect/connect-api";
 import { findPostgres, PostgresServer } from "../../../support/connect/postgres-server";
-import { cpuSeconds, rssMb } from "../figures/process";
+import { PeakMemory } from "../figures/memory";
+import { cpuSeconds } from "../figures/process";
 import { wholeNumber } from "../options";
 import { markdown } from "../report/table";
 
@@ -16,7 +17,6 @@ const usage = `Copies one table from PostgreSQL to PostgreSQL, and verifies the 
   --format FORMAT    avro, which is the default here, or json
   --release FOLDER   measure this built checkout of Moldau instead`;
 
-const SAMPLE_MS = 100;
 const WAIT = { timeoutMs: 1_800_000, intervalMs: 500 };
 
 const tableOf = (rows: number): string => `
@@ -27,10 +27,9 @@ const tableOf = (rows: number): string => `
 
 async function measure(pid: number, work: () => Promise<unknown>): Promise<string[]> {
   const [startMs, startSeconds] = [performance.now(), cpuSeconds(pid)];
-  let peakMb = 0;
-  const timer = setInterval(() => (peakMb = Math.max(peakMb, rssMb(pid))), SAMPLE_MS);
-  await work().finally(() => clearInterval(timer));
-  return [cpuSeconds(pid) - startSeconds, (performance.now() - startMs) / 1000, peakMb].map((each) => each.toFixed(0));
+  const peak = new PeakMemory(pid);
+  await work().finally(() => peak.stop());
+  return [cpuSeconds(pid) - startSeconds, (performance.now() - startMs) / 1000, peak.mb].map((each) => each.toFixed(0));
 }
 
 async function main(): Promise<void> {
@@ -84,7 +83,7 @@ async function main(): Promise<void> {
       "Verifying the topic": () => connect("verify", "c-source", "public.orders"),
     };
     console.log(`${cpus()[0]?.model}, ${cpus().length} cores, Node ${process.version}, ${rows} rows`);
-    const table = [["Phase", "CPU time, s", "Duration, s", "Peak RSS, MB"]];
+    const table = [["Phase", "CPU time, s", "Duration, s", "Peak memory, MB"]];
     for (const [name, work] of Object.entries(phases)) {
       table.push([name, ...(await measure(cluster.program.child.pid!, work))]);
       console.log(`${name} took ${table.at(-1)![1]} s of CPU time, with up to ${table.at(-1)![3]} MB.`);

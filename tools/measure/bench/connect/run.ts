@@ -93,7 +93,9 @@ async function measureTogether(sides: readonly Side[], setup: Setup, options: Op
 function printDetails(title: string, { start, snapshots, streams, peakMb }: Figures): void {
   const rate = (each: Round): string => `${whole(each.rowsPerCpuSecond)} (${whole(100 * each.compilerShare)}%)`;
   const time = (each: Duration): string => `${each.seconds.toFixed(2)} s (${each.cpuSeconds.toFixed(2)} s)`;
-  console.log(`${title}: start ${time(start)}; peak RSS ${whole(peakMb)} MB; load average ${loadavg()[0]!.toFixed(1)}`);
+  console.log(
+    `${title}: start ${time(start)}; peak memory ${whole(peakMb)} MB; load average ${loadavg()[0]!.toFixed(1)}`,
+  );
   console.log(`  snapshot, rows per CPU second (compilers' share), warm-up first: ${snapshots.map(rate).join(", ")}`);
   console.log(`  streaming, likewise: ${streams.map(rate).join(", ")}`);
   console.log(`  first event (CPU time): ${snapshots.map((each) => time(each.firstEvent)).join(", ")}`);
@@ -113,7 +115,7 @@ function rowsOf(title: string, sides: readonly Figures[], { rounds }: Options): 
     row("The same, without compiler threads", 0, (side) => warm(side.snapshots, rateWithoutCompilers)),
     row("Streaming, rows per CPU second", 0, (side) => warm(side.streams, rate)),
     row("The same, without compiler threads", 0, (side) => warm(side.streams, rateWithoutCompilers)),
-    row("Peak RSS, MB", 0, (side) => side.peakMb),
+    row("Peak memory, MB", 0, (side) => side.peakMb),
     row("Start of the worker, s", 2, (side) => side.start.seconds),
     row("First event of the first connector, s", 2, (side) => side.snapshots[0]!.firstEvent.seconds),
     row("First event of a later connector, s", 2, (side) => warm(side.snapshots, (each) => each.firstEvent.seconds)),

@@ -3,7 +3,8 @@ import { type Admin, createConsumer } from "@moldau/client";
 import { until } from "../../../support/cluster";
 import { type JavaWorker, startJavaWorker } from "../../../support/connect/java-worker";
 import { startMoldauWorker } from "../../../support/connect/moldau-worker";
-import { compilerSeconds, cpuSeconds, peakRssMb } from "../figures/process";
+import { PeakMemory } from "../figures/memory";
+import { compilerSeconds, cpuSeconds } from "../figures/process";
 import type { Database } from "./databases";
 
 export const SIDES = ["moldau", "debezium"] as const;
@@ -38,13 +39,16 @@ export class Trial {
   private static count = 0;
   private connector: { readonly name: string; readonly topic: string } | undefined;
   private expectedEvents = 0;
+  private readonly peak: PeakMemory;
 
   private constructor(
     private readonly setup: Setup,
     private readonly worker: JavaWorker,
     /** From the launch until the worker serves requests. */
     readonly start: Duration,
-  ) {}
+  ) {
+    this.peak = new PeakMemory(this.pid);
+  }
 
   static async start(side: Side, setup: Setup): Promise<Trial> {
     const properties = {
@@ -63,7 +67,7 @@ export class Trial {
   }
 
   get peakMb(): number {
-    return peakRssMb(this.pid);
+    return this.peak.mb;
   }
 
   /** Replaces the previous connector with a new one. Everything is measured from the request that creates it. */

@@ -1,6 +1,7 @@
 import type { ProcessFigures } from "../measurement";
 import type { System } from "../systems/system";
-import { compilerSeconds, cpuSeconds, rssMb } from "./process";
+import { anonymousMb } from "./memory";
+import { compilerSeconds, cpuSeconds } from "./process";
 
 /** CPU time and memory used during a run, by the system and by the generator. */
 export interface Metered<T> {
@@ -12,7 +13,7 @@ export interface Metered<T> {
   compilerShare: number;
   /** This process: the load generator. */
   generatorCpuSeconds: number;
-  rssMb: number;
+  memoryMb: number;
 }
 
 /** Measures CPU time of the system's processes and of this one while `work` runs, and memory at its end. */
@@ -27,7 +28,7 @@ export async function metered<T>(system: System, work: () => Promise<T>): Promis
   const figures = processes.map(({ name, pid }, i) => ({
     name,
     cpuSeconds: cpuSeconds(pid) - before[i]!,
-    rssMb: rssMb(pid),
+    memoryMb: anonymousMb(pid),
   }));
   const systemCpuSeconds = figures.reduce((sum, { cpuSeconds }) => sum + cpuSeconds, 0);
   return {
@@ -37,12 +38,13 @@ export async function metered<T>(system: System, work: () => Promise<T>): Promis
     // A JVM ends idle compiler threads, whose time is then missing.
     compilerShare: systemCpuSeconds && Math.max(0, compiling() - compiledBefore) / systemCpuSeconds,
     generatorCpuSeconds: (user + kernel) / 1e6,
-    rssMb: figures.reduce((sum, { rssMb }) => sum + rssMb, 0),
+    memoryMb: figures.reduce((sum, { memoryMb }) => sum + memoryMb, 0),
   };
 }
 
 /** Current memory of all processes of a system. */
-export const rssOf = (system: System): number => system.processes().reduce((sum, { pid }) => sum + rssMb(pid), 0);
+export const memoryOf = (system: System): number =>
+  system.processes().reduce((sum, { pid }) => sum + anonymousMb(pid), 0);
 
 /** CPU time of all processes of a system so far. */
 export const cpuOf = (system: System): number => system.processes().reduce((sum, { pid }) => sum + cpuSeconds(pid), 0);

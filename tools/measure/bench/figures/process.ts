@@ -53,21 +53,6 @@ export function pidOfRole(dataDirectory: string, role: string): number {
   return Number(readFileSync(join(dataDirectory, "run", `${role}.pid`), "utf8"));
 }
 
-/** Current memory of a process. Unit: MB (10^6 bytes). */
-export function rssMb(pid: number): number {
-  return statusMb(pid, "VmRSS");
-}
-
-/** The highest `rssMb` since the process started. */
-export function peakRssMb(pid: number): number {
-  return statusMb(pid, "VmHWM");
-}
-
-function statusMb(pid: number, field: string): number {
-  const match = new RegExp(`${field}:\\s+(\\d+) kB`).exec(readFileSync(`/proc/${pid}/status`, "utf8"));
-  return match ? (Number(match[1]) * 1024) / 1e6 : 0;
-}
-
 /** The read and write calls of these processes so far, and how often one of their threads has slept. */
 export function eventCounts(pids: readonly number[]): { reads: number; writes: number; wakeUps: number } {
   const counts = { reads: 0, writes: 0, wakeUps: 0 };

@@ -89,7 +89,7 @@ async function heartbeats(): Promise<void> {
       `load average ${fixed(loadavg()[0]!, 1)}`,
   );
   console.log(
-    `all joined after ${fixed(result.joinedMs / 1000, 1)} s; RSS of the coordinator ${fixed(result.rssMb)} MB`,
+    `all joined after ${fixed(result.joinedMs / 1000, 1)} s; memory of the coordinator ${fixed(result.memoryMb)} MB`,
   );
   console.log(
     `heartbeats/s ${fixed(result.perSecond)}  p50 ${fixed(result.p50Ms, 2)} ms  p99 ${fixed(result.p99Ms, 2)} ms  ` +

@@ -3,6 +3,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { KafkaError } from "@moldau/base";
 import { build as buildHistogram } from "hdr-histogram-js";
+import { anonymousMb } from "../figures/memory";
 import type { Cluster } from "../../../verify/conformance/cluster.mjs";
 import { coordinatorOf, inGroupsOf } from "./coordinators";
 import { LoadMember } from "./group-member";
@@ -27,7 +28,7 @@ export interface HeartbeatResult {
   generatorP99Ms: number;
   /** Cores used by each process, including the load generator. */
   cores: Map<string, number>;
-  rssMb: number;
+  memoryMb: number;
   /** Number of failed heartbeats by error code. */
   errors: Map<number, number>;
   profile: string | undefined;
@@ -102,7 +103,7 @@ export async function measureHeartbeats(cluster: Cluster, plan: HeartbeatPlan): 
     await delay(3_000);
     profile = readFileSync(join(plan.profileDirectory, `${coordinator}.cpuprofile`), "utf8");
   }
-  const rssMb = Number(/VmRSS:\s+(\d+) kB/.exec(readFileSync(`/proc/${coordinator}/status`, "utf8"))![1]) / 1024;
+  const memoryMb = anonymousMb(coordinator);
   for (const member of members) member.close();
   const ms = (histogram: typeof times, percentile: number) => histogram.getValueAtPercentile(percentile) / 1000;
   return {
@@ -113,7 +114,7 @@ export async function measureHeartbeats(cluster: Cluster, plan: HeartbeatPlan): 
     maxMs: times.maxValue / 1000,
     generatorP99Ms: ms(lateness, 99),
     cores,
-    rssMb,
+    memoryMb,
     errors,
     profile,
   };

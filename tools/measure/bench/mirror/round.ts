@@ -1,7 +1,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { createProtocolClient } from "@moldau/client";
 import { calls } from "../../../../libs/services/mirror-agent/src/calls";
-import { cpuOf, rssOf } from "../figures/meter";
+import { cpuOf, memoryOf } from "../figures/meter";
 import { withPages } from "../figures/pages";
 import { compilerSeconds } from "../figures/process";
 import type { Outcome } from "../workloads/step";
@@ -53,7 +53,7 @@ export function copyOnce(copier: Copier, backlog: Backlog): Promise<Outcome> {
         mbPerCpuSecond: backlog.bytes / 1e6 / cpuSeconds,
         // A JVM ends idle compiler threads, whose time is then missing.
         compilerShare: Math.max(0, last.compilerSeconds - first.compilerSeconds) / cpuSeconds,
-        rssMb: rssOf(copier),
+        memoryMb: memoryOf(copier),
       };
       return { figures };
     } finally {

@@ -111,7 +111,7 @@ async function cost(): Promise<string[][]> {
   return [
     compared(`MB per CPU second, ${reference}`, "mbPerCpuSecond", { ours, theirs }, "≥ 3"),
     compared(`MB/s, ${reference}`, "mbPerSecond", { ours, theirs }),
-    compared(`RSS after a copy, MB, ${reference}`, "rssMb", { ours, theirs }),
+    compared(`Memory after a copy, MB, ${reference}`, "memoryMb", { ours, theirs }),
   ];
 }
 

@@ -27,7 +27,8 @@ test("a row has both sides and the range of the ratio, and a baseline if one was
 });
 
 test("the headings, columns and rows are those of the performance page", () => {
-  const names = "mbPerSecond cpuSecondsPerGb requestsPerSecond p99Ms ackP50Ms toFirstAckMs rssMb".split(" ");
+  // The page has no figure of memory.
+  const names = "mbPerSecond cpuSecondsPerGb requestsPerSecond p99Ms ackP50Ms toFirstAckMs".split(" ");
   const figures = Object.fromEntries(names.map((name) => [name, 1]));
   const measurements = Object.values(workloads).flatMap((workload) =>
     [...Object.values(points), ...realClients].flatMap((point) =>

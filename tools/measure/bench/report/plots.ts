@@ -147,10 +147,10 @@ const wanted: readonly Wanted[] = [
   },
   {
     file: "memory",
-    title: "Resident memory",
+    title: "Anonymous memory",
     unit: `MB, ${less}`,
     kind: "bars",
-    figure: "rssMb",
+    figure: "memoryMb",
     systems: shapes,
     categories: memory,
   },

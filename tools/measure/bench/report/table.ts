@@ -18,7 +18,7 @@ export const shownFigures: readonly { figure: string; heading: string; digits: n
   { figure: "kbPerPartition", heading: "KB/partition", digits: 1 },
   { figure: "kbPerConnection", heading: "KB/connection", digits: 1 },
   { figure: "idleCorePercent", heading: "idle % of a core", digits: 2 },
-  { figure: "rssMb", heading: "RSS MB", digits: 0 },
+  { figure: "memoryMb", heading: "memory MB", digits: 0 },
 ];
 
 /** Aligns columns: the first ones to the left, numbers to the right. */

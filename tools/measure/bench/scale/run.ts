@@ -3,7 +3,8 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSyn
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { cpuSeconds, rssMb } from "../figures/process";
+import { anonymousMb } from "../figures/memory";
+import { cpuSeconds } from "../figures/process";
 import { endChildrenOnExit, killAll } from "../systems/children";
 import { untilReady } from "../systems/ready";
 import type { System } from "../systems/system";
@@ -54,7 +55,7 @@ async function runPhase(system: System, name: string, work: () => Promise<void>)
     .processes()
     .map(
       ({ name, pid }) =>
-        `${name} ${(cpuSeconds(pid) - (before.get(pid) ?? 0)).toFixed(1)} s ${rssMb(pid).toFixed(0)} MB`,
+        `${name} ${(cpuSeconds(pid) - (before.get(pid) ?? 0)).toFixed(1)} s ${anonymousMb(pid).toFixed(0)} MB`,
     );
   console.error(`  ${name}: ${((performance.now() - startedMs) / 1_000).toFixed(1)} s; ${costs.join(", ")}`);
 }

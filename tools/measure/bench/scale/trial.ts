@@ -2,7 +2,8 @@ import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { type Admin, createAdmin, createProducer, type Producer } from "@moldau/client";
-import { cpuSeconds, peakRssMb, rssMb } from "../figures/process";
+import { anonymousMb, PeakMemory } from "../figures/memory";
+import { cpuSeconds } from "../figures/process";
 import { BROKERS, RESTART_DELAY_MS, type ScaledCluster } from "./clusters";
 import type { Figures } from "./report";
 
@@ -23,6 +24,8 @@ export class Trial {
   readonly #admin: Admin;
   readonly #producer: Producer;
   readonly #closing = new AbortController();
+  /** Of each broker's process since the trial began, including those that were killed. */
+  readonly #peaks: PeakMemory[] = [];
 
   constructor(cluster: ScaledCluster, partitions: number) {
     this.#cluster = cluster;
@@ -34,6 +37,7 @@ export class Trial {
 
   /** Loads the code of topic creation and replication, and gets a producer id. */
   async prepare(): Promise<void> {
+    this.#peaks.push(...this.#pidsOf(BROKERS).map((pid) => new PeakMemory(pid)));
     await this.#create("first");
     await this.#write(["first"]);
   }
@@ -51,7 +55,7 @@ export class Trial {
     const used = this.#meter(BROKERS);
     const seconds = await secondsOf(() => this.#sleep(IDLE.forMs));
     this.figures.idlePercent = (100 * used()) / seconds;
-    this.figures.memoryMb = Math.max(...this.#pidsOf(BROKERS).map(rssMb));
+    this.figures.memoryMb = Math.max(...this.#pidsOf(BROKERS).map(anonymousMb));
   }
 
   /** Each partition takes a write meanwhile, so the broker has to catch up in all of them. */
@@ -60,10 +64,12 @@ export class Trial {
     const used = this.#meter(BROKERS.filter((id) => id !== victim));
     this.figures.inSyncSeconds = await secondsOf(async () => {
       await Promise.all([this.#restart(victim, "SIGKILL"), this.#write(this.#topics)]);
+      this.#peaks.push(new PeakMemory(this.#pidsOf([victim])[0]!));
       await this.#untilInSync();
     });
     this.figures.otherCpuSeconds = used();
-    this.figures.peakMemoryMb = Math.max(...this.#pidsOf(BROKERS).map(peakRssMb));
+    this.figures.peakMemoryMb = Math.max(...this.#peaks.map(({ mb }) => mb));
+    for (const peak of this.#peaks) peak.stop();
   }
 
   async monitor(): Promise<void> {

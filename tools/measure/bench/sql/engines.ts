@@ -3,6 +3,7 @@ import { spawn, spawnSync } from "node:child_process";
 import { mkdirSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { pathToFileURL } from "node:url";
+import { PeakMemory } from "../figures/memory";
 import { Program } from "../../../support/cluster";
 import { ServerProcess } from "../../../verify/sql/deployment/server-process";
 import { columnsOf } from "./events";
@@ -19,6 +20,7 @@ const OPENED_PACKAGES = ["java.lang", "java.util", "java.util.concurrent.atomic"
 export interface Engine {
   readonly name: "moldau" | "flink";
   readonly program: Program;
+  readonly peak: PeakMemory;
   /** Starts a query that reads the topics `QUERY-bid` and `QUERY-auction`, and writes `QUERY-ENGINE`. */
   start(query: Query): Promise<void>;
   /** Whether the running query commits its offsets in this group. */
@@ -52,6 +54,7 @@ export function moldauEngine(server: ServerProcess): Engine {
   return {
     name: "moldau",
     program: server.program,
+    peak: new PeakMemory(server.program.child.pid!),
     async start(query) {
       sink = `RESULT_${query.name.toUpperCase()}`;
       for (const kind of query.reads) {
@@ -119,6 +122,7 @@ export function flinkEngine({ bootstrap, dir }: Place, classPath: string): Engin
   return {
     name: "flink",
     program,
+    peak: new PeakMemory(program.child.pid!),
     async start(query) {
       groupId = `flink-${query.name}`;
       const isUsed = (column: string): boolean => new RegExp(`\\b${nameOf(column)}\\b`).test(query.flink);

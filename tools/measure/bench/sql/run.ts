@@ -5,7 +5,6 @@ import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { createAdmin } from "@moldau/client";
 import { eventually, startLocalCluster } from "../../../support/cluster";
-import { peakRssMb } from "../figures/process";
 import { notWarm } from "../figures/steady";
 import { median } from "../figures/statistics";
 import { oneOf, wholeNumber } from "../options";
@@ -59,7 +58,7 @@ async function measure(cluster: Cluster, engines: Engine[], query: Query, option
   for (const [i, engine] of engines.entries()) {
     const rates = rounds[i]!.map((each) => `${whole(each.recordsPerCpuSecond)} (${whole(100 * each.compilerShare)}%)`);
     console.log(`  ${engine.name}, records per CPU second (compilers' share), warm-up first: ${rates.join(", ")}`);
-    console.log(`  ${engine.name}, peak RSS so far: ${whole(peakRssMb(pidOf(engine)))} MB`);
+    console.log(`  ${engine.name}, peak memory so far: ${whole(engine.peak.mb)} MB`);
   }
   const problem = coldness();
   if (problem) console.log(problem);
@@ -101,8 +100,8 @@ async function compare(cluster: Cluster, engines: Engine[], chosen: Query[], opt
   }
   if (engines.length === 1) return;
   console.log(["", ...markdown(rows, 1)].join("\n"));
-  const [ours, theirs, ratio] = compared(engines.map((engine) => peakRssMb(pidOf(engine))));
-  console.log(`Peak RSS: Moldau ${ours} MB, Flink ${theirs} MB, ratio ${ratio}`);
+  const [ours, theirs, ratio] = compared(engines.map((engine) => engine.peak.mb));
+  console.log(`Peak memory: Moldau ${ours} MB, Flink ${theirs} MB, ratio ${ratio}`);
 }
 
 async function main(): Promise<void> {

@@ -8,7 +8,8 @@ import { bundleOf, type LocalCluster, startLocalCluster, until } from "../../../
 import { ConnectApi } from "../../../support/connect/connect-api";
 import { findPostgres, PostgresServer } from "../../../support/connect/postgres-server";
 import { ServerProcess } from "../../../verify/sql/deployment/server-process";
-import { cpuSeconds, peakRssMb } from "../figures/process";
+import { PeakMemory } from "../figures/memory";
+import { cpuSeconds } from "../figures/process";
 import { median } from "../figures/statistics";
 import { dir, runParts, say } from "../parts";
 import { topOfProfile } from "../profile-summary";
@@ -158,7 +159,9 @@ async function create(
 
 async function measureBuild(shop: Shop): Promise<string[][]> {
   const startedMs = performance.now();
+  const peak = new PeakMemory(shop.server.program.child.pid!);
   const [server, cluster] = await metered(shop, () => create(shop, Object.entries(BUILT_VIEWS), "total"));
+  peak.stop();
   const rowOf = (name: string, value: number, goal = "") => [
     `Four views of ${values.rows} rows: ${name}`,
     value.toFixed(1),
@@ -171,7 +174,7 @@ async function measureBuild(shop: Shop): Promise<string[][]> {
     rowOf("CPU seconds", server! + cluster!, "20"),
     rowOf("of these in the SQL server", server!),
     rowOf("seconds", (performance.now() - startedMs) / 1000),
-    rowOf("peak RSS of the SQL server, MB", peakRssMb(shop.server.program.child.pid!)),
+    rowOf("peak memory of the SQL server, MB", peak.mb),
   ];
 }
 

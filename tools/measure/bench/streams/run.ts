@@ -5,7 +5,6 @@ import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { createAdmin } from "@moldau/client";
 import { eventually, startLocalCluster } from "../../../support/cluster";
-import { peakRssMb } from "../figures/process";
 import { notWarm } from "../figures/steady";
 import { median } from "../figures/statistics";
 import { oneOf, wholeNumber } from "../options";
@@ -78,7 +77,7 @@ async function measure(cluster: Cluster, libraries: Library[], workload: Workloa
     }
     if (options.profiles !== undefined) await printProfile(trials[0]!, options.profiles);
     for (const [i, trial] of trials.entries()) {
-      figures[i]!.peakMb = peakRssMb(trial.pid);
+      figures[i]!.peakMb = trial.peakMb;
       await trial.verify();
       printDetails(`${workload.title}, ${trial.library.name}`, figures[i]!);
     }
@@ -102,7 +101,7 @@ async function printProfile({ pid }: Trial, { kind, directory }: Profiles): Prom
 function printDetails(title: string, { starts, rounds, peakMb }: Figures): void {
   const rates = rounds.map((each) => `${whole(each.recordsPerCpuSecond)} (${whole(100 * each.compilerShare)}%)`);
   const times = starts.map((each) => `${each.seconds.toFixed(2)} s (${each.cpuSeconds.toFixed(2)} s)`);
-  console.log(`${title}: output verified; peak RSS ${whole(peakMb)} MB; load average ${loadavg()[0]!.toFixed(1)}`);
+  console.log(`${title}: output verified; peak memory ${whole(peakMb)} MB; load average ${loadavg()[0]!.toFixed(1)}`);
   console.log(`  records per CPU second (compilers' share), warm-up first: ${rates.join(", ")}`);
   console.log(`  first result (CPU time): ${times.join(", ")}`);
 }
@@ -120,7 +119,7 @@ function rowsOf(title: string, sides: readonly Figures[], { rounds }: Options): 
   return [
     row("Records per CPU second", 0, (side) => rate(side, () => 1)),
     row("Records per CPU second, without compiler threads", 0, (side) => rate(side, (each) => 1 - each.compilerShare)),
-    row("Peak RSS, MB", 0, (side) => [side.peakMb]),
+    row("Peak memory, MB", 0, (side) => [side.peakMb]),
     row("Time to the first result, s", 2, (side) => side.starts.map((each) => each.seconds)),
     row("CPU time to the first result, s", 2, (side) => side.starts.map((each) => each.cpuSeconds)),
   ];
@@ -133,7 +132,7 @@ async function measureState(cluster: Cluster, library: Library, keys: number): P
   try {
     await trial.start();
     for (let sent = 0; sent < Math.max(...STATE_KEYS); sent += workload.roundRecords) await trial.round();
-    const peakMb = peakRssMb(trial.pid);
+    const peakMb = trial.peakMb;
     await trial.verify();
     return [keys, (keys * STATE_VALUE_BYTES) / 1e6, peakMb].map(whole);
   } finally {
@@ -179,7 +178,7 @@ async function main(): Promise<void> {
     }
     if (rows.length > 1) console.log(["", ...markdown(rows, 2)].join("\n"));
     if (!chosen.includes("state")) return;
-    const stateRows = [["Keys", "Values, MB", "Peak RSS, MB"]];
+    const stateRows = [["Keys", "Values, MB", "Peak memory, MB"]];
     for (const keys of STATE_KEYS) stateRows.push(await measureState(cluster, moldau, keys));
     console.log(["", ...markdown(stateRows, 0)].join("\n"));
   } finally {

@@ -11,6 +11,7 @@ import {
   type ProducerQueue,
 } from "@moldau/client";
 import { type Program, until } from "../../../support/cluster";
+import { PeakMemory } from "../figures/memory";
 import { compilerSeconds, cpuSeconds } from "../figures/process";
 import type { Library } from "./libraries";
 import type { Workload } from "./workloads";
@@ -51,6 +52,7 @@ export class Trial {
   private readonly id = `trial${++Trial.count}`;
   private readonly dir = mkdtempSync(join(tmpdir(), "moldau-bench-streams-"));
   private program: Program | undefined;
+  private peak: PeakMemory | undefined;
   private sent = 0;
 
   constructor(
@@ -61,6 +63,10 @@ export class Trial {
 
   get pid(): number {
     return this.program!.child.pid!;
+  }
+
+  get peakMb(): number {
+    return this.peak!.mb;
   }
 
   /** Launches the process with input waiting, and measures until a `read_committed` consumer has the first result. */
@@ -74,6 +80,7 @@ export class Trial {
     try {
       const launchedMs = performance.now();
       this.program = this.library.launch([this.workload.topology, this.id, bootstrap.join(",")], this.dir);
+      this.peak = new PeakMemory(this.pid);
       await this.until("the first result is committed", async () => (await consumer.poll(200, 1)).length > 0, 0);
       return { seconds: (performance.now() - launchedMs) / 1000, cpuSeconds: cpuSeconds(this.pid) };
     } finally {

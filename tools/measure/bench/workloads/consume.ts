@@ -37,7 +37,7 @@ export function consume(filled: FilledTopic, { cold = false, groups = 1 } = {}):
     const { topic, batches } = await filled.on(bench);
     if (cold) dropFromPageCache(foldersOf(bench.system, topic.name));
     const plan = { connections: base.connections };
-    const { result, systemCpuSeconds, generatorCpuSeconds, rssMb, processes } = await metered(
+    const { result, systemCpuSeconds, generatorCpuSeconds, memoryMb, processes } = await metered(
       bench.system,
       async () => {
         const started = performance.now();
@@ -55,7 +55,7 @@ export function consume(filled: FilledTopic, { cold = false, groups = 1 } = {}):
       recordsPerSecond: result.records / result.seconds,
       cpuSecondsPerGb: systemCpuSeconds / gb,
       generatorCpuSecondsPerGb: generatorCpuSeconds / gb,
-      rssMb,
+      memoryMb,
     };
     return { figures, processes };
   };

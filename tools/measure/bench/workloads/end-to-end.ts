@@ -46,7 +46,7 @@ export function peak(point: ProducePoint): (bench: Bench) => Promise<Outcome> {
           await within(Promise.race([all, failure]), () => `${expected - read} batches were not read`);
         return { load, seconds: (performance.now() - startedMs) / 1_000 };
       };
-      const { result, systemCpuSeconds, generatorCpuSeconds, rssMb, processes } = await withPages(
+      const { result, systemCpuSeconds, generatorCpuSeconds, memoryMb, processes } = await withPages(
         bench.system.dir,
         writesAtPeak(bench, point),
         () => metered(bench.system, atPeak),
@@ -61,7 +61,7 @@ export function peak(point: ProducePoint): (bench: Bench) => Promise<Outcome> {
         requestsPerSecond,
         cpuSecondsPerGb: systemCpuSeconds / gb,
         generatorCpuSecondsPerGb: generatorCpuSeconds / gb,
-        rssMb,
+        memoryMb,
       };
       return { figures, processes };
     });
@@ -133,7 +133,7 @@ export function atRate(bench: Bench, point: ProducePoint, requestsPerSecond: num
       return load;
     };
     try {
-      const { result, systemCpuSeconds, generatorCpuSeconds, rssMb, processes } = await withPagesAtPace(
+      const { result, systemCpuSeconds, generatorCpuSeconds, memoryMb, processes } = await withPagesAtPace(
         bench.system.dir,
         pages,
         () => metered(bench.system, atThatRate),
@@ -150,7 +150,7 @@ export function atRate(bench: Bench, point: ProducePoint, requestsPerSecond: num
         mbPerSecond: bytesPerSecond / 1e6,
         cpuSecondsPerGb: systemCpuSeconds / gb,
         generatorCpuSecondsPerGb: generatorCpuSeconds / gb,
-        rssMb,
+        memoryMb,
       };
       return { figures, processes };
     } finally {

@@ -3,7 +3,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { ApiKey, writeApiVersionsRequest } from "@moldau/protocol";
 import { WireConnection } from "../generator/connection";
 import { frameOf } from "../generator/requests";
-import { cpuOf, rssOf } from "../figures/meter";
+import { cpuOf, memoryOf } from "../figures/meter";
 import { connectionsPoint, partitionsPoint, points } from "../points";
 import { untilReady } from "../systems/ready";
 import type { System } from "../systems/system";
@@ -12,9 +12,10 @@ import type { Bench, Outcome } from "./step";
 import { benchTopic, withTopic } from "./topic";
 
 /** The lowest memory usage during this time, since garbage is returned meanwhile. Unit: MB. */
-async function settledRssMb(system: System, forMs: number): Promise<number> {
+async function settledMemoryMb(system: System, forMs: number): Promise<number> {
   let least = Infinity;
-  for (const until = Date.now() + forMs; Date.now() < until; await delay(200)) least = Math.min(least, rssOf(system));
+  for (const until = Date.now() + forMs; Date.now() < until; await delay(200))
+    least = Math.min(least, memoryOf(system));
   return least;
 }
 
@@ -47,32 +48,35 @@ export async function idle(bench: Bench): Promise<Outcome[]> {
     await untilReady(system);
     await delay(1_000);
     const outcomes: Outcome[] = [
-      { point: points.empty, figures: { idleCorePercent: await idlePercent(system, idleMs), rssMb: rssOf(system) } },
+      {
+        point: points.empty,
+        figures: { idleCorePercent: await idlePercent(system, idleMs), memoryMb: memoryOf(system) },
+      },
     ];
     // First let heaps and pools grow to their working size, which would otherwise count for the connections.
     await withTopic(own, base.partitions, (topic) => produceInto(own, topic, base));
     await openAndClose(system, 50);
-    const beforeMb = await settledRssMb(system, idleMs / 2);
+    const beforeMb = await settledMemoryMb(system, idleMs / 2);
     const connections = await openIdle(system, idleConnections);
-    const openMb = await settledRssMb(system, idleMs / 2);
+    const openMb = await settledMemoryMb(system, idleMs / 2);
     outcomes.push({
       point: connectionsPoint(idleConnections),
       figures: {
         kbPerConnection: ((openMb - beforeMb) * 1_000) / idleConnections,
         idleCorePercent: await idlePercent(system, idleMs),
-        rssMb: openMb,
+        memoryMb: openMb,
       },
     });
     for (const connection of connections) connection.close();
-    const closedMb = await settledRssMb(system, idleMs / 2);
+    const closedMb = await settledMemoryMb(system, idleMs / 2);
     await benchTopic(own, idlePartitions);
-    const heldMb = await settledRssMb(system, idleMs);
+    const heldMb = await settledMemoryMb(system, idleMs);
     outcomes.push({
       point: partitionsPoint(idlePartitions),
       figures: {
         kbPerPartition: ((heldMb - closedMb) * 1_000) / idlePartitions,
         idleCorePercent: await idlePercent(system, idleMs),
-        rssMb: heldMb,
+        memoryMb: heldMb,
       },
     });
     return outcomes;

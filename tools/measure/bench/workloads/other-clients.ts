@@ -17,9 +17,9 @@ export function otherClient(client: OtherClient, part: number): (bench: Bench) =
       const task = { bootstrap, topic: topic.name, records, recordBytes, batchBytes, group: topic.name };
       const outcomes: Outcome[] = [];
       for (const role of ["produce", "consume"] as const) {
-        const { result, systemCpuSeconds, rssMb, processes } = await metered(bench.system, () => client[role](task));
+        const { result, systemCpuSeconds, memoryMb, processes } = await metered(bench.system, () => client[role](task));
         const gb = ((result.records ?? records) * recordBytes) / GB;
-        const figures: Figures = { ...result, cpuSecondsPerGb: systemCpuSeconds / gb, rssMb };
+        const figures: Figures = { ...result, cpuSecondsPerGb: systemCpuSeconds / gb, memoryMb };
         outcomes.push({ point: role, figures, processes });
       }
       return outcomes;

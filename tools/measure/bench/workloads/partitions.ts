@@ -75,7 +75,7 @@ export function consumeFrom(partitions: number): (bench: Bench) => Promise<Outco
         recordsPerSecond: records / seconds,
         cpuSecondsPerGb: read.systemCpuSeconds / (bytes / GB),
         cpuUsPerRecord: (read.systemCpuSeconds * 1e6) / records,
-        rssMb: read.rssMb,
+        memoryMb: read.memoryMb,
       };
       return { figures, processes: read.processes };
     } finally {

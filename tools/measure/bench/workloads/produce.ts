@@ -41,7 +41,13 @@ export function produceInto(
   return metered(bench.system, () => produceAtPeak(topic, batchOf(point), point, limits));
 }
 
-export function produceFigures({ result, systemCpuSeconds, generatorCpuSeconds, compilerShare, rssMb }: Metered<Load>) {
+export function produceFigures({
+  result,
+  systemCpuSeconds,
+  generatorCpuSeconds,
+  compilerShare,
+  memoryMb,
+}: Metered<Load>) {
   return {
     mbPerSecond: result.payloadBytes / 1e6 / result.seconds,
     recordsPerSecond: result.records / result.seconds,
@@ -51,7 +57,7 @@ export function produceFigures({ result, systemCpuSeconds, generatorCpuSeconds, 
     cpuUsPerRequest: (systemCpuSeconds * 1e6) / result.requests,
     generatorCpuSecondsPerGb: generatorCpuSeconds / (result.payloadBytes / GB),
     compilerShare,
-    rssMb,
+    memoryMb,
   };
 }
 

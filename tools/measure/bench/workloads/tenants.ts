@@ -18,7 +18,8 @@ import {
   type Producer,
 } from "@moldau/client";
 import { startLocalCluster } from "../../../support/cluster";
-import { cpuSeconds, pidOfRole, rssMb } from "../figures/process";
+import { anonymousMb } from "../figures/memory";
+import { cpuSeconds, pidOfRole } from "../figures/process";
 import { median, ratioOf } from "../figures/statistics";
 import { endChildrenOnExit, start } from "../systems/children";
 
@@ -165,7 +166,7 @@ async function gatewayFigures(pid: number, quiet: Producer) {
   const afterIdling = cpuSeconds(pid);
   const { p50, p99, count } = await latencies(quiet);
   return {
-    "memory MB": Math.round(rssMb(pid)),
+    "memory MB": Math.round(anonymousMb(pid)),
     "idle CPU %": Number(((100_000 * (afterIdling - atStart)) / MEASURED_MS).toFixed(1)),
     "CPU µs/request": Math.round((1e6 * (cpuSeconds(pid) - afterIdling)) / count),
     "p50 ms": Number(p50.toFixed(2)),

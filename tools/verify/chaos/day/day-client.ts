@@ -12,6 +12,7 @@ import {
   text,
   typed,
 } from "@moldau/client";
+import { anonymousMb } from "../../../measure/bench/figures/memory";
 
 /** Passed as JSON in the first argument. */
 export interface DayTask {
@@ -34,7 +35,7 @@ export type DayLine =
   | { kind: "committed"; partition: number; offset: number }
   /** What the member has handled and not committed may be handled again. */
   | { kind: "unclean"; why: string; atMs: number }
-  | { kind: "memory"; residentMb: number };
+  | { kind: "memory"; memoryMb: number };
 
 interface Value {
   isBad: boolean;
@@ -55,7 +56,7 @@ const nowMs = () => Number(process.hrtime.bigint()) / 1e6;
 const noteUnclean = (why: string) => note({ kind: "unclean", why, atMs: nowMs() });
 const ending = terminationSignal();
 
-setInterval(() => note({ kind: "memory", residentMb: Math.round(process.memoryUsage.rss() / 1e6) }), 2_000).unref();
+setInterval(() => note({ kind: "memory", memoryMb: Math.round(anonymousMb(process.pid)) }), 2_000).unref();
 
 /** Each key's records one after the other; some of them make their handlers fail. */
 async function produce(): Promise<void> {

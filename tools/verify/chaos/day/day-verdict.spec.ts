@@ -53,7 +53,7 @@ it("lost partitions explain the repetition of what was begun before, not of what
 });
 
 it("finds memory that grows", () => {
-  const lines = Array.from({ length: 100 }, (_, i): DayLine => ({ kind: "memory", residentMb: 100 + 2 * i }));
+  const lines = Array.from({ length: 100 }, (_, i): DayLine => ({ kind: "memory", memoryMb: 100 + 2 * i }));
   expect(
     judgeDay([{ ...written, lines: [...written.lines, ...lines] }, member("a", handled(0, 1, 2))]).violations,
   ).toEqual(["producer: memory grew from 174 to 274 MB"]);

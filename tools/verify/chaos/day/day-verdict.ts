@@ -21,7 +21,7 @@ export interface DayVerdict {
     unexplained: number;
     disordered: number;
   }[];
-  /** Resident memory in the second and in the last quarter of a process's life, for those that lived for long. */
+  /** Anonymous memory in the second and in the last quarter of a process's life, for those that lived for long. */
   memory: { name: string; earlyMb: number; lateMb: number }[];
   violations: string[];
 }
@@ -111,7 +111,7 @@ function inDoubtOf({ lines, wasKilled }: DayFile): Handled[] {
 }
 
 function memoryOf({ name, lines }: DayFile): DayVerdict["memory"] {
-  const samples = lines.flatMap((line) => (line.kind === "memory" ? [line.residentMb] : []));
+  const samples = lines.flatMap((line) => (line.kind === "memory" ? [line.memoryMb] : []));
   if (samples.length < SAMPLES_MIN) return [];
   const quarter = samples.length >> 2;
   const middle = (from: number) => samples.slice(from, from + quarter).sort((a, b) => a - b)[quarter >> 1]!;

@@ -8,15 +8,15 @@ export interface Phase {
   toMs: number;
 }
 
-/** Peak resident memory of a process, without and with hostile clients. */
+/** Peak anonymous memory of a process, without and with hostile clients. */
 export interface MemoryPeaks {
   name: string;
   calmMb: number;
   hostileMb: number;
 }
 
-/** Limit for the resident memory of each process. Unit: MB. */
-export const memoryBoundMb = 1_024;
+/** Limit for the anonymous memory of each process. Unit: MB. */
+export const memoryBoundMb = 1_000;
 /** A lower p99 counts as this value, because such short times vary with the machine's other work. Unit: ms. */
 const leastMs = 25;
 

@@ -3,6 +3,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { closeSync, openSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { holdsWithin } from "@moldau/e2e-support";
+import { anonymousMb } from "../../../measure/bench/figures/memory";
 import { delay, monotonicMs } from "../cluster/machine";
 import type { Node } from "../cluster/nodes";
 import type { Run } from "../cluster/prepare";
@@ -50,7 +51,7 @@ export async function scalingRun(run: Run, clients: number): Promise<number> {
         gateway.name,
         fleet.at(cluster.bootstrap[at]!),
         cpu.toFixed(1),
-        Math.round(after.residentMb),
+        Math.round(after.memoryMb),
         p99Ms.toFixed(0),
       ]);
     });
@@ -68,7 +69,7 @@ export async function scalingRun(run: Run, clients: number): Promise<number> {
   await cluster.stop();
   const lines = [
     "",
-    table(["", "gateway", "connections", "CPU, % of a core", "resident MB", "answers: p99, ms"], rows),
+    table(["", "gateway", "connections", "CPU, % of a core", "memory MB", "answers: p99, ms"], rows),
     "",
     `${answered} requests of ${clients} clients answered; ${interrupted} connections closed before an answer`,
     "",
@@ -154,13 +155,12 @@ function ofGateway(bootstrap: string, byAddress: Record<string, number>): number
 
 const sum = (values: readonly number[]) => values.reduce((total, value) => total + value, 0);
 
-function usageOf({ pid }: Node): { cpuMs: number; residentMb: number } | undefined {
+function usageOf({ pid }: Node): { cpuMs: number; memoryMb: number } | undefined {
   if (pid === undefined) return undefined;
   const stat = readFileSync(`/proc/${pid}/stat`, "utf8");
   const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
-  const status = readFileSync(`/proc/${pid}/status`, "utf8");
   return {
     cpuMs: ((Number(fields[11]) + Number(fields[12])) * 1000) / ticks,
-    residentMb: Number(/VmRSS:\s+(\d+)/.exec(status)?.[1] ?? 0) / 1024,
+    memoryMb: anonymousMb(pid),
   };
 }

@@ -3,7 +3,7 @@ import { mkdtempSync, realpathSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { rssMb } from "../../../measure/bench/figures/process";
+import { anonymousMb } from "../../../measure/bench/figures/memory";
 import { median } from "../../../measure/bench/figures/statistics";
 import { freePorts, launcher, Program, startLocalCluster } from "../../../support/cluster";
 import { hasCommit, releaseTree } from "../../releases/releases";
@@ -12,7 +12,7 @@ const RELEASE = "43dd64d";
 const PAIRS = 9;
 const SETTLE_MS = 1000;
 
-async function measure(command: string, services: readonly string[]): Promise<{ readyMs: number; rssMb: number }> {
+async function measure(command: string, services: readonly string[]): Promise<{ readyMs: number; memoryMb: number }> {
   const ports = await freePorts(services.length);
   const cluster = await startLocalCluster({
     args: services.flatMap((service, i) => [`--${service}-port`, String(ports[i])]),
@@ -20,7 +20,7 @@ async function measure(command: string, services: readonly string[]): Promise<{ 
   });
   try {
     await delay(SETTLE_MS);
-    return { readyMs: cluster.readyMs, rssMb: rssMb(cluster.program.child.pid!) };
+    return { readyMs: cluster.readyMs, memoryMb: anonymousMb(cluster.program.child.pid!) };
   } finally {
     await cluster.stop();
   }
@@ -36,7 +36,7 @@ async function main(): Promise<void> {
       const before = await measure(earlier, ["registry", "rest"]);
       pairs.push({ before, now: await measure(launcher, ["registry", "rest", "sql", "connect"]) });
     }
-    for (const figure of ["readyMs", "rssMb"] as const) {
+    for (const figure of ["readyMs", "memoryMb"] as const) {
       const before = median(pairs.map((pair) => pair.before[figure]));
       const now = median(pairs.map((pair) => pair.now[figure]));
       console.log(

@@ -1,22 +1,20 @@
 // `moldau query` as a process: its memory over many records, and its results on Apache Kafka.
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs, promisify } from "node:util";
 import { createAdmin, createProducer, createTransactionalProducer } from "@moldau/client";
+import { PeakMemory } from "../../../measure/bench/figures/memory";
 import { prepareReference } from "../../../support/apache-kafka/reference.mjs";
 import { launcher } from "../../../support/cluster";
 import { describeUnless, isBrief } from "../../../support/suites";
 import { type ClusterKind, startCluster } from "../deployment/clusters";
 
-const RSS_MB_MAX = 1000;
+const MEMORY_MB_MAX = 950;
 const USERS = 100_000;
 const BATCH = 10_000;
-
-/** Runs in the command's process, because the peak of a process cannot be read after its end. */
-const REPORT_PEAK = `process.on("exit", () => require("node:fs").writeFileSync(process.env.PEAK_FILE, String(process.resourceUsage().maxRSS)));`;
 
 interface Subject {
   readonly bootstrap: string[];
@@ -24,19 +22,19 @@ interface Subject {
 }
 
 async function query({ bootstrap, folder }: Subject, ...args: string[]) {
-  const [preload, peakFile] = [join(folder, "report-peak.cjs"), join(folder, "peak")];
-  writeFileSync(preload, REPORT_PEAK);
   const output = args.includes("--into") ? [] : ["--output", "json"];
-  const { stdout } = await promisify(execFile)(
+  const running = promisify(execFile)(
     process.execPath,
-    ["--require", preload, launcher, "query", "--bootstrap", bootstrap.join(), ...output, ...args],
-    { cwd: folder, env: { ...process.env, PEAK_FILE: peakFile } },
+    [launcher, "query", "--bootstrap", bootstrap.join(), ...output, ...args],
+    { cwd: folder },
   );
+  const peak = new PeakMemory(running.child.pid!);
+  const { stdout } = await running;
   const rows = stdout
     .split("\n")
     .slice(0, -1)
     .map((line) => Object.values(JSON.parse(line) as object) as unknown[]);
-  return { rows, peakMb: Number(readFileSync(peakFile, "utf8")) / 1024 };
+  return { rows, peakMb: peak.mb };
 }
 
 async function onCluster(kind: ClusterKind, topics: readonly string[], check: (subject: Subject) => Promise<void>) {
@@ -90,7 +88,7 @@ async function checkMemory(subject: Subject): Promise<void> {
   const totals = `count(*), sum(id), count(DISTINCT _key), count_if(step = ${USERS}), max(coupon), max(address.city)`;
   const { rows } = await query(subject, `SELECT ${totals} FROM 'orders.parquet'`);
   assert.deepEqual(rows, [[count, (count * (count - 1)) / 2, USERS, count - USERS, 5, "city-999"]]);
-  assert.ok(peakMb < RSS_MB_MAX, `the command has used more than ${RSS_MB_MAX} MB`);
+  assert.ok(peakMb < MEMORY_MB_MAX, `the command has used more than ${MEMORY_MB_MAX} MB`);
 }
 
 async function checkResults(subject: Subject): Promise<void> {

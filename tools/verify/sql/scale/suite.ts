@@ -5,13 +5,14 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { createAdmin, createProducer } from "@moldau/client";
-import { cpuSeconds, peakRssMb, rssMb } from "../../../measure/bench/figures/process";
+import { anonymousMb, PeakMemory } from "../../../measure/bench/figures/memory";
+import { cpuSeconds } from "../../../measure/bench/figures/process";
 import { eventually, startLocalCluster, until } from "../../../support/cluster";
 import { describeUnless } from "../../../support/suites";
 import { readCommitted } from "../deployment/read-committed";
 import { ServerProcess } from "../deployment/server-process";
 
-const RSS_MB_MAX = 500;
+const MEMORY_MB_MAX = 450;
 const USERS = 1_000;
 const PARTITIONS = 4;
 
@@ -72,9 +73,10 @@ async function checkScale(): Promise<void> {
   try {
     const running = (server = await ServerProcess.start(bootstrap, folder));
     const pid = running.program.child.pid!;
+    const peak = new PeakMemory(pid);
     const report = (phase: string): void =>
       console.log(
-        `${phase}: ${rssMb(pid).toFixed()} MB, peak ${peakRssMb(pid).toFixed()} MB, ${cpuSeconds(pid)} s of CPU, at ${process.uptime().toFixed(1)} s`,
+        `${phase}: ${anonymousMb(pid).toFixed()} MB, peak ${peak.mb.toFixed()} MB, ${cpuSeconds(pid)} s of CPU, at ${process.uptime().toFixed(1)} s`,
       );
     await running.run(`CREATE STREAM views (person STRING KEY, page STRING, ms INT, referrer STRING)
       WITH (kafka_topic='views', partitions=${PARTITIONS}, value_format='JSON');`);
@@ -95,7 +97,7 @@ async function checkScale(): Promise<void> {
       await eventually(() => checkResult(i, count, running, (topic) => readCommitted(admin, topic)));
     report("all results are exact");
     console.log(`the source topic was read ${reads.toFixed(1)} times`);
-    assert.ok(peakRssMb(pid) <= RSS_MB_MAX, `the server has used more than ${RSS_MB_MAX} MB`);
+    assert.ok(peak.mb <= MEMORY_MB_MAX, `the server has used more than ${MEMORY_MB_MAX} MB`);
     assert.ok(reads <= queryCount / 10, "the queries do not share their reads");
   } finally {
     console.log(server?.program.output);

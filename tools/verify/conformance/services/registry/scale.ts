@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { execFileSync } from "node:child_process";
+import { anonymousMb } from "../../../../measure/bench/figures/memory";
 import { type Result, runSteps } from "../results";
 import type { Stage } from "../stage";
 import { ok, record } from "./ask";
@@ -15,8 +15,7 @@ export async function scale(stage: Stage): Promise<Result[]> {
   let node = await cluster.registry();
   const nameOf = (i: number): string => `S${Math.floor(i / VERSIONS)}`;
   const requests = Array.from({ length: SCHEMAS }, (_, i) => record(nameOf(i), 15 + (i % VERSIONS)));
-  const memory = (): string =>
-    `${Math.round(Number(execFileSync("ps", ["-o", "rss=", "-p", `${node.pid}`])) / 1024)} MiB resident`;
+  const memory = (): string => `${anonymousMb(node.pid).toFixed()} MB`;
   const whenEmpty = memory();
   return runSteps({
     async register() {

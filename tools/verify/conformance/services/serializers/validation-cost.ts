@@ -2,7 +2,8 @@
 import { existsSync } from "node:fs";
 import { createAdmin, createProducer } from "@moldau/client";
 import { createRegistryClient, writerFor } from "@moldau/serdes";
-import { cpuSeconds, rssMb } from "../../../../measure/bench/figures/process";
+import { anonymousMb } from "../../../../measure/bench/figures/memory";
+import { cpuSeconds } from "../../../../measure/bench/figures/process";
 import { type Result, skipped } from "../results";
 import type { Stage } from "../stage";
 import { orders } from "./orders";
@@ -47,7 +48,7 @@ export async function validationCost(stage: Stage): Promise<Result[]> {
       timesMs.push(performance.now() - startMs);
     }
     const medianMs = timesMs.sort((a, b) => a - b)[SINGLE_RECORDS / 2]!;
-    const detail = `${microseconds.toFixed(1)} µs of CPU a record, ${medianMs.toFixed(2)} ms one by one, ${rssMb(pid).toFixed(0)} MB`;
+    const detail = `${microseconds.toFixed(1)} µs of CPU a record, ${medianMs.toFixed(2)} ms one by one, ${anonymousMb(pid).toFixed(0)} MB`;
     results.push({
       name: `validation=${level}, ${schema.schemaType}, ${record.value.length} B`,
       outcome: "passed",
