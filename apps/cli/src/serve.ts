@@ -1,5 +1,5 @@
 import type { Command } from "commander";
-import { type Session, targetFlags, usageError } from "@moldau/admin-kit";
+import { type Session, targetFlags, usageError, waitsForCluster } from "@moldau/admin-kit";
 import type { ServiceDefinition } from "@moldau/services-kit";
 
 interface ServiceFlags {
@@ -21,10 +21,12 @@ export async function serve(session: Session, definition: ServiceDefinition, giv
   const service = await definition
     .configure({ text: file && (await terminal.readFile(file)), env: terminal.env, client, flags })
     .catch((error: Error) => Promise.reject(usageError(error.message)));
-  await terminal.reach(service.client.bootstrap);
+  const reach = () => terminal.reach(service.client.bootstrap);
+  const waitFor = waitsForCluster(terminal.env) ? reach : undefined;
+  if (waitFor === undefined) await reach();
   const { runService } = await import("@moldau/service-host");
   const announce = (line: string, url: string) => session.print({ data: { url }, text: () => line });
-  process.exitCode = await runService(definition, service, announce).catch((error: NodeJS.ErrnoException) => {
+  process.exitCode = await runService(definition, service, announce, waitFor).catch((error: NodeJS.ErrnoException) => {
     if (error.name === "ConfigError" || error.name === "TlsError") throw usageError(error.message);
     if (error.code !== "EADDRINUSE") throw error;
     throw usageError(

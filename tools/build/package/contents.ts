@@ -18,6 +18,7 @@ export const programs = [
   "sql",
   "connect",
   "test-cluster",
+  "kafka-image",
 ];
 
 /**

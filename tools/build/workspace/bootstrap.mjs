@@ -46,6 +46,7 @@ export const programs = [
   "rest",
   "sql",
   "connect",
+  "kafka-image",
 ];
 export const bundleOf = (app) => join(root, "apps", app, "dist", `${app}.cjs`);
 

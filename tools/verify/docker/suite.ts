@@ -5,6 +5,9 @@ import { argumentsOf, describeUnless, temporaryFolder } from "../../support/suit
 import { defaultImage } from "./default-image";
 import { Images } from "./engine/images";
 import { prepareEngine } from "./engine/start-engine";
+import { composeFiles } from "./kafka/compose-files";
+import { firstRecord } from "./kafka/first-record";
+import { testcontainers } from "./kafka/testcontainers";
 import type { Docker, Part } from "./part";
 import { rolesPage } from "./roles/roles-page";
 import { testCluster } from "./test-cluster";
@@ -13,6 +16,9 @@ const parts: Record<string, Part> = {
   default: defaultImage,
   roles: rolesPage,
   "test-cluster": testCluster,
+  kafka: composeFiles,
+  "kafka-start": firstRecord,
+  testcontainers,
 };
 
 const usage = `Usage: npm run verify -- docker [PART...] [--brief] [--only=PATTERN] [--keep DIR]

@@ -14,6 +14,7 @@ import {
 import { MOLDAU_VERSION } from "@moldau/base";
 import { messageOf } from "./java-error";
 import { declareOptions, Options, usageErrorOf } from "./options";
+import { reachCluster } from "./reach-cluster";
 import type { ClientSettings, KafkaTool, ToolCommand, ToolRun } from "./tool";
 import { ToolError, ToolUsageError } from "./tool-error";
 
@@ -136,7 +137,7 @@ function toolRun(options: Options, terminal: Terminal, print: Printer): ToolRun 
       return clientOptionsOf(options, properties, settings, terminal);
     },
     async client(client) {
-      const [loaded] = await Promise.all([terminal.client(), terminal.reach(client.bootstrap)]);
+      const [loaded] = await Promise.all([terminal.client(), reachCluster(client, terminal)]);
       return loaded;
     },
     async withAdmin<T>(work: (admin: Admin) => Promise<T>, settings?: ClientSettings) {
@@ -187,7 +188,8 @@ async function clientOptionsOf(
 
 function addressesOf(text: string): string[] {
   try {
-    return parseBootstrap(text);
+    // Java's client ignores the name of a listener before an address. Source: Utils.getHost.
+    return parseBootstrap(text.replace(/[\w.%-]*:\/\//g, ""));
   } catch (error) {
     throw new ToolUsageError(
       error instanceof Error ? error.message.replace("--bootstrap ", "--bootstrap-server ") : String(error),

@@ -6,6 +6,7 @@ export * from "./connection/profiles";
 export * from "./connection/properties";
 export * from "./connection/registry-target";
 export * from "./connection/target";
+export * from "./connection/waits-for-cluster";
 export * from "./errors";
 export * from "./input/as-utf8";
 export * from "./input/lines";

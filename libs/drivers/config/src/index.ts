@@ -13,10 +13,10 @@ export {
 export { type ClientAttributes, type ClientMatch, readClientMatch } from "./client-match";
 export { compileNamePattern } from "./linear-pattern";
 export { nearestName } from "@moldau/base";
-export { joinDirectories } from "./directory-lists";
-export { withoutSettings } from "./sources/environment";
-export { mountedJaasFile } from "./sources/mounted-files";
-export { textOf } from "./sources/read-config-file";
+export { joinDirectories, splitDirectories } from "./directory-lists";
+export { settingsOfEnvironment, withoutSettings } from "./sources/environment";
+export { mountedConfigFile, mountedJaasFile } from "./sources/mounted-files";
+export { readConfigFile, textOf } from "./sources/read-config-file";
 export { inHomeDirectory } from "./sources/home-directory";
 export { resourceProblem, validateClientMetricsConfig } from "./resource-problem";
 export { seal, type Sealed, unseal } from "./sealing";

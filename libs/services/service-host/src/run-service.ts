@@ -2,7 +2,8 @@ import { hostname } from "node:os";
 import { setTimeout as delay } from "node:timers/promises";
 import { isatty } from "node:tty";
 import { loadTelemetryConfig } from "@moldau/config";
-import type { ConfiguredService, ServiceDefinition } from "@moldau/services-kit";
+import { announceReady, serveStatus } from "@moldau/container";
+import type { ConfiguredService, RunningService, ServiceDefinition } from "@moldau/services-kit";
 import {
   auditServiceLine,
   createTelemetry,
@@ -10,6 +11,7 @@ import {
   type OwnedTelemetry,
   ServiceTracing,
 } from "@moldau/telemetry";
+import { startWhenClusterIsUp } from "./wait-for-cluster";
 
 /** A start may wait for the cluster without end, and has no work to hand over. */
 const UNFINISHED_START_MS = 2_000;
@@ -19,12 +21,14 @@ const FAILED_STOP_MS = 30_000;
 /**
  * Runs a service until a signal or a failure ends it, and returns the status with which the caller must exit.
  * @param announce prints the ready line, for which scripts wait
+ * @param waitFor if given, the start waits until this resolves, and is repeated while the cluster is unavailable
  * @throws errors of the start, which the user can correct
  */
 export async function runService(
   { name, title }: ServiceDefinition,
   service: ConfiguredService,
   announce: (line: string, url: string) => unknown,
+  waitFor?: () => Promise<void>,
 ): Promise<number> {
   const level = service.telemetryKeys["moldau.log.level"]?.toLowerCase() || "info";
   const { config, warnings } = loadTelemetryConfig(
@@ -39,18 +43,32 @@ export async function runService(
   const audit = openAuditLog(config, 0);
   const life = watchProcess(telemetry);
   const abandoned = life.ended.then(() => delay(UNFINISHED_START_MS));
-  const starting = service.start({
-    tracing,
-    log: (level, message, fields = {}) => {
-      auditServiceLine(audit, fields);
-      log[level](fields, message);
-    },
+  let running: RunningService | void = undefined;
+  const shortName = name.replace(/^moldau-/, "");
+  await serveStatus(process.env, {
+    name: shortName,
+    status: () => ({
+      addresses: running ? { [shortName]: running.url } : {},
+      problems: running && life.isRunning() ? [] : [`the ${title} is ${life.isRunning() ? "starting" : "stopping"}`],
+    }),
+    warn: (text) => log.warn(text),
   });
-  const running = await Promise.race([starting, abandoned]);
+  const start = () =>
+    service.start({
+      tracing,
+      log: (level, message, fields = {}) => {
+        auditServiceLine(audit, fields);
+        log[level](fields, message);
+      },
+    });
+  const report = (reason: string) => log.info(`waiting for the cluster: ${reason}`);
+  const starting = waitFor ? startWhenClusterIsUp({ reach: waitFor, start, report }) : start();
+  running = await Promise.race([starting, abandoned]);
   if (running) {
     running.failed.catch(life.fail);
     log.info({ url: running.url }, "ready");
     await announce(`${title} ready: ${running.url}`, running.url);
+    announceReady();
     await life.ended;
     await running.close({ hasFailed: life.hasFailed() }).catch(life.fail);
   }
@@ -80,5 +98,5 @@ function watchProcess(telemetry: OwnedTelemetry) {
   const hasTerminal = [0, 1, 2].some((fd) => isatty(fd));
   process.on("SIGINT", stop).on("SIGTERM", stop).on("uncaughtException", fail);
   process.on("SIGHUP", hasTerminal ? stop : () => telemetry.reopenLog());
-  return { ended, fail, hasFailed: () => state === "failed" };
+  return { ended, fail, isRunning: () => state === "running", hasFailed: () => state === "failed" };
 }

@@ -27,12 +27,14 @@ interface Bases {
   readonly build: string;
   /** The name of the distroless image. */
   readonly base: string;
+  /** The name of Debian's slim image. */
+  readonly shell: string;
   /** The build has no network, so npm's cache gets the dependencies of this package. */
   readonly tarball: string;
   readonly scratch: string;
 }
 
-export async function importBaseImages(engine: Engine, { build, base, tarball, scratch }: Bases): Promise<void> {
+export async function importBaseImages(engine: Engine, { build, base, shell, tarball, scratch }: Bases): Promise<void> {
   const nodeMajor = /node:(\d+)/.exec(build)![1]!;
   const slim = await cached(`node-${nodeMajor}-slim`, (files) => fillSlim(files, nodeMajor));
   const install = ["install", "--ignore-scripts", "--no-audit", "--no-fund", "--no-update-notifier"];
@@ -46,6 +48,10 @@ export async function importBaseImages(engine: Engine, { build, base, tarball, s
       'ENTRYPOINT ["docker-entrypoint.sh"]',
       'CMD ["node"]',
     ],
+  });
+  await importImage(engine, shell, {
+    contents: ["-C", await cached("debian-slim", fillDebian), "."],
+    changes: ['CMD ["bash"]'],
   });
   await importImage(engine, base, {
     contents: ["-C", await cached("distroless", fillDistroless), "."],
@@ -88,7 +94,7 @@ async function fillDistroless(files: string): Promise<void> {
   addHome(files, "nonroot", 65532);
 }
 
-async function fillSlim(files: string, nodeMajor: string): Promise<void> {
+async function fillDebian(files: string): Promise<void> {
   for (const folder of ["bin", "sbin", "lib", "lib64"]) {
     mkdirSync(join(files, "usr", folder), { recursive: true });
     symlinkSync(`usr/${folder}`, join(files, folder));
@@ -104,7 +110,10 @@ async function fillSlim(files: string, nodeMajor: string): Promise<void> {
   symlinkSync("mawk", join(files, "usr/bin/awk"));
   symlinkSync("which.debianutils", join(files, "usr/bin/which"));
   for (const folder of ["opt", "mnt", "srv"]) mkdirSync(join(files, folder), { recursive: true });
+}
 
+async function fillSlim(files: string, nodeMajor: string): Promise<void> {
+  await sh("cp", "-a", `${await cached("debian-slim", fillDebian)}/.`, files);
   appendFileSync(join(files, "etc/passwd"), "node:x:1000:1000::/home/node:/bin/bash\n");
   appendFileSync(join(files, "etc/group"), "node:x:1000:\n");
   addHome(files, "node", 1000);

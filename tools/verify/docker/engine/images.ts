@@ -48,10 +48,10 @@ export class Images {
     if (this.engine.host.hasRegistry) return;
     const containerfile = readFileSync(join(context, "Containerfile"), "utf8");
     const defaultOf = (argument: string) => new RegExp(`^ARG ${argument}=(.+)`, "m").exec(containerfile)![1]!;
-    const [build, base] = [defaultOf("BUILD_IMAGE"), defaultOf("BASE_IMAGE")];
+    const [build, base, shell] = [defaultOf("BUILD_IMAGE"), defaultOf("BASE_IMAGE"), defaultOf("SHELL_IMAGE")];
     // A kept engine has them from an earlier run.
-    if ((await this.engine.attempt(["docker", "image", "inspect", build, base])).status === 0) return;
+    if ((await this.engine.attempt(["docker", "image", "inspect", build, base, shell])).status === 0) return;
     const tarball = join(context, packed.trim().split("\n").at(-1)!);
-    await importBaseImages(this.engine, { build, base, tarball, scratch: this.directory });
+    await importBaseImages(this.engine, { build, base, shell, tarball, scratch: this.directory });
   }
 }

@@ -1,4 +1,5 @@
 import { type Command, Option } from "commander";
+import { readStatuses } from "@moldau/container";
 import { UsageError } from "@moldau/host";
 import { parseCommand } from "@moldau/offline";
 import { type Addresses, readAddresses } from "./addresses-file";
@@ -6,7 +7,7 @@ import { clusterCommand, clusterPidOf, dataDirOf } from "./find-cluster";
 
 interface Status extends Partial<Addresses> {
   readonly state: "ready" | "not ready" | "stopped";
-  readonly dataDir: string;
+  readonly dataDir: string | undefined;
   readonly pid?: number;
   readonly problems: readonly string[];
 }
@@ -17,7 +18,9 @@ const PROBE_MS = 5_000;
 
 export function statusDefinition(): Command {
   return clusterCommand("status")
-    .description("Shows the state and addresses of a local cluster. Exit status: 0 ready, 1 not ready, 3 stopped.")
+    .description(
+      "Shows the state and addresses of a local cluster, or of the server in this container. Exit status: 0 ready, 1 not ready, 3 stopped.",
+    )
     .addOption(new Option("--output <format>", "output format").choices(["table", "json"]).default("table"))
     .addHelpText(
       "after",
@@ -31,7 +34,9 @@ Examples:
 export async function statusCommand(args: readonly string[]): Promise<void> {
   const command = statusDefinition();
   if (!parseCommand(command, args, (message) => new UsageError(message))) return;
-  const status = await statusOf(dataDirOf(command));
+  const local = await statusOf(dataDirOf(command));
+  const mayBeServer = local.state === "stopped" && command.getOptionValueSource("data") === "default";
+  const status = mayBeServer ? await statusOfContainer(local) : local;
   const isJson = command.opts<{ output: string }>().output === "json";
   process.stdout.write(`${isJson ? JSON.stringify(status, null, 2) : textOf(status)}\n`);
   process.exitCode = EXIT_STATUSES[status.state];
@@ -43,6 +48,17 @@ async function statusOf(dataDir: string): Promise<Status> {
   const addresses = readAddresses(dataDir);
   const problems = addresses === undefined ? ["the cluster is starting"] : await problemsOf(addresses.admin);
   return { state: problems.length === 0 ? "ready" : "not ready", dataDir, pid, ...addresses, problems };
+}
+
+/** The servers of this container as one. Where they have addresses of the same name, the first server's counts. */
+async function statusOfContainer(otherwise: Status): Promise<Status> {
+  const servers = await readStatuses(process.env);
+  if (servers[0] === undefined) return otherwise;
+  const { pid, dataDir } = servers[0];
+  const addresses = servers.toReversed().flatMap((server) => Object.entries(server.addresses));
+  const { bootstrap, admin, ...services } = Object.fromEntries(addresses);
+  const problems = servers.flatMap((server) => server.problems);
+  return { state: problems.length === 0 ? "ready" : "not ready", dataDir, pid, bootstrap, admin, services, problems };
 }
 
 async function problemsOf(admin: string): Promise<string[]> {

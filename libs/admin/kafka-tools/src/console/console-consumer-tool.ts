@@ -48,7 +48,7 @@ export const consoleConsumerTool: KafkaTool = {
     options: [
       bootstrapServer,
       { flag: "topic", value: "topic", help: "the topic" },
-      { flag: "include", value: "regex", help: "topics that match a regular expression" },
+      { flag: "include", also: "whitelist", value: "regex", help: "topics that match a regular expression" },
       {
         flag: "partition",
         value: "n",

@@ -44,7 +44,8 @@ export const consoleProducerTool: KafkaTool = {
   ],
   command: {
     options: [
-      bootstrapServer,
+      // Kafka 3 also has this name.
+      { ...bootstrapServer, also: "broker-list" },
       { flag: "topic", value: "topic", help: "the topic" },
       { flag: "sync", help: "send one record at a time" },
       {

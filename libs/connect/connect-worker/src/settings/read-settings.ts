@@ -128,7 +128,7 @@ function endpointsOf(properties: Properties, keys: Keys): Endpoint[] {
   // As in Kafka, the `ssl.` keys of the cluster connection apply unless the listener has any of its own (KIP-208).
   const own = properties.under("listeners.https.", /^ssl\./);
   const ssl = Object.fromEntries(own.length > 0 ? own : properties.under("", /^ssl\./));
-  const host = keys["rest.host.name"] ?? (keys["rest.advertised.host.name"] ? "" : "127.0.0.1");
+  const host = keys["rest.host.name"] ?? (keys["rest.advertised.host.name"] ? "" : properties.defaultHost);
   const listeners = keys.listeners?.join() || `http://${host}:${keys["rest.port"]}`;
   const endpoints = listenersOf(new Properties("", { env: {}, flags: { ...ssl, listeners } }), keys["rest.port"]);
   const scheme = keys["rest.advertised.listener"];

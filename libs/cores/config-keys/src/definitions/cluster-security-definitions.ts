@@ -19,4 +19,11 @@ export const clusterSecurityRows = {
       "kinds of connections, so that a running cluster can migrate.",
     importance: "high",
   },
+  "moldau.cluster.insecure.warning": {
+    type: "boolean",
+    default: true,
+    documentation:
+      "Whether a node without a certificate that other machines can reach logs this as a warning. If false, the level is info.",
+    importance: "low",
+  },
 } as const satisfies KeyDeclarations;

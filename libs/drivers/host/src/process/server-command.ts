@@ -1,15 +1,19 @@
 import { parseArgs } from "node:util";
 import { loadConfig, settingsForOtherRoles } from "@moldau/config";
+import { mountPoints, unusedVolumeWarnings } from "@moldau/container";
 import { createTelemetry, querySpans } from "@moldau/telemetry";
 import { startAdminServer, type AdminServer } from "../admin-server";
 import { type LoadConsole, mountConsole } from "../console/mount-console";
 import { startHost } from "../host";
 import { adminAddress } from "../protection/decide";
+import { directoriesOf } from "../protection/earlier-data";
 import { refuseDataOfKafka } from "../kafka-data";
 import { isOfKafka, nodeOfKafka } from "../kafka-node";
 import { linkToParent } from "./parent-link";
 import { runUntilStopped, UsageError } from "./process-life";
 import { reportWaiting } from "./report-waiting";
+import { serverHelp } from "./server-help";
+import { reportStatus } from "./server-status";
 import { stopTimes } from "./stop-times";
 import { withBalancingDefault, withNodeId } from "../registration/ephemeral-node";
 import type { Role } from "../role";
@@ -24,20 +28,6 @@ export interface ServerCommandOptions {
   /** Loads the console, at the first request for it. */
   console?: LoadConsole;
 }
-
-const help = (options: ServerCommandOptions) =>
-  "Runs one process of a Moldau deployment.\n\n" +
-  `Usage: ${options.program} --config FILE [--roles ${options.roles.map((role) => role.name).join(",")}] [-o ` +
-  "key=value]…\n" +
-  "\n  --config FILE   .properties or YAML file with Kafka's configuration keys\n  --roles LIST    roles of this " +
-  "process; default: process.roles of the " +
-  `file${options.defaultRoles.length > 0 ? `, else ${options.defaultRoles.join(",")}` : ""}\n  -o key=value    ` +
-  "one configuration key; overrides the environment (MOLDAU_…, KAFKA_…) and the file\n  --strict        fail at " +
-  "startup on unknown or duplicate keys\n  --shared-config all roles share this configuration: do not warn about " +
-  "keys that other roles read\n" +
-  `${options.roles.length === 4 ? "  --processes N   run N nodes from this file, each in a separate process; auto: one per core\n" : ""}\n` +
-  `Examples:\n  ${options.program} --config broker-1.properties\n  ${options.program} --config node.yaml -o ` +
-  "node.id=2 -o log.dirs=/var/lib/moldau\n";
 
 /**
  * Runs one process of a deployment until it is stopped. Exit status 0 after a clean stop, 1 if a role failed, 2 if configuration,
@@ -66,7 +56,7 @@ export async function serverCommand(args: string[], options: ServerCommandOption
     }
   })();
   if (values.help) {
-    process.stdout.write(help(options));
+    process.stdout.write(serverHelp(options));
     return;
   }
   const file = values.config ?? positionals.shift();
@@ -110,7 +100,13 @@ export async function serverCommand(args: string[], options: ServerCommandOption
         "run an Apache Kafka configuration file, use moldau server",
     );
   }
+  const directories = names.includes("broker") || names.includes("controller") ? directoriesOf(config) : [];
+  // The images set this variable, as Podman and systemd do. On a whole machine, such a volume may belong to Kafka itself.
+  if (process.env["container"] && directories.length > 0) {
+    for (const warning of unusedVolumeWarnings(mountPoints(), directories)) telemetry.log.warn(warning);
+  }
   await runUntilStopped(telemetry, stopTimes(config), async (life) => {
+    const reportStarted = await reportStatus({ config, dataDir: directories[0], log: telemetry.log, life });
     const host = await startHost({
       nodes: [{ nodeId, config, roles }],
       telemetry,
@@ -155,6 +151,7 @@ export async function serverCommand(args: string[], options: ServerCommandOption
       await stop();
       throw error;
     }
+    reportStarted({ host, admin });
     const link = linkToParent({
       status: () => ({ notReady: host.notReady(), addresses: host.kafkaAddresses(), warnings: host.settingWarnings() }),
       metrics: () => telemetry.metrics.render(),

@@ -52,7 +52,7 @@ export async function openClusterSecurity(options: ClusterSecurityOptions): Prom
   };
   const onRefused = refusalLog(log, () => performance.now());
   if (protection.kind === "open") {
-    log.warn(
+    log[config.boolean("moldau.cluster.insecure.warning") ? "warn" : "info"](
       `INSECURE: ${protection.where} without certificates, since ${protection.because}. Anyone who can ` +
         "reach the RPC ports can read and change all data. Create certificates with moldau cert node",
     );

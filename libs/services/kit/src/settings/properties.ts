@@ -21,6 +21,8 @@ const notKeys = /^(?:SERVICE_|PORT_\d|LOG4J_|JMX_|CUB_)|OPTS$/;
 export class Properties {
   /** `config.providers` and the keys of its providers. */
   readonly providerKeys: ReadonlyMap<string, string>;
+  /** The address of a service whose keys name none: loopback, or that in `MOLDAU_LISTEN_HOST`. */
+  readonly defaultHost: string;
   private readonly values: Map<string, string>;
   /** Why a reference to a config provider was not replaced, by key. */
   private readonly problems: ReadonlyMap<string, string>;
@@ -30,6 +32,7 @@ export class Properties {
 
   /** Later sources take precedence. `prefix`: of the variables. */
   constructor(prefix: string, { text = "", env, flags = {} }: SettingSources) {
+    this.defaultHost = env["MOLDAU_LISTEN_HOST"] || "127.0.0.1";
     const given = new Map(parseProperties(text).map(({ key, value }) => [key, value.trim()]));
     for (const [variable, value = ""] of Object.entries(env)) {
       const name = variable.slice(prefix.length);

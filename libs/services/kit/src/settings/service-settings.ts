@@ -1,5 +1,6 @@
 // The keys that Confluent's HTTP services have in common. Source: RestConfig of rest-utils.
 import { networkInterfaces } from "node:os";
+import { formatAddress } from "@moldau/base";
 import { type ClientOptions, optionsFromProperties } from "@moldau/client";
 import { registryCredentials } from "@moldau/http-client";
 import { type TlsSettings, tlsSettingsOf } from "@moldau/tls";
@@ -93,7 +94,8 @@ export function listenersOf(properties: Properties, usualPort: number): Endpoint
   const tls = tlsOf(properties);
   const declared = properties.declared(HTTP_KEYS);
   const given = declared.get("listeners");
-  return (given.length > 0 ? given : [`127.0.0.1:${declared.get("port") ?? usualPort}`]).map((listener) => {
+  const otherwise = formatAddress(properties.defaultHost, declared.get("port") ?? usualPort);
+  return (given.length > 0 ? given : [otherwise]).map((listener) => {
     const [, scheme, address] = /^(?:(https?):\/\/)?(.*?)\/?$/is.exec(listener)!;
     const endpoint = endpointOf(address!);
     if (endpoint === undefined) {

@@ -1,0 +1,48 @@
+import { KAFKA_VOLUMES } from "@moldau/container";
+import { type Given, isForBitnami, Rejection } from "./given";
+
+/** What is at the path of a data directory. */
+export interface DirectoryFacts {
+  readonly kafkaMode: "KRaft" | "ZooKeeper" | undefined;
+  readonly hasData: boolean;
+  /** The directory, or its nearest existing parent, if this user cannot write there. */
+  readonly unwritable: { readonly path: string; readonly owner: number } | undefined;
+}
+
+export type Inspect = (directory: string) => DirectoryFacts;
+
+/** The image declares this volume. One at Kafka's path would hide a user's volume at the parent of that path. */
+const OWN_DIRECTORY = "/var/lib/moldau/data";
+
+/** The data directory of a node without `log.dirs`: that of the original image if a volume is mounted there. */
+export function defaultDirectory({ env }: Given, mounted: ReadonlySet<string>, inspect: Inspect): string {
+  const directories = KAFKA_VOLUMES.filter(({ mountPoint }) => mounted.has(mountPoint)).map((each) => each.directory);
+  const withData = directories.find((directory) => inspect(directory).hasData);
+  if (withData !== undefined) return withData;
+  if (!isForBitnami(env)) return directories[0] ?? OWN_DIRECTORY;
+  // Bitnami's image ignores the other paths, so it starts even if they are not writable.
+  const own = directories.find((directory) => directory.startsWith("/bitnami/"));
+  return own ?? directories.find((directory) => inspect(directory).unwritable === undefined) ?? OWN_DIRECTORY;
+}
+
+/** @throws Rejection if the node must not or cannot write to the directory */
+export function checkDirectory(directory: string, { kafkaMode, unwritable }: DirectoryFacts): void {
+  if (kafkaMode !== undefined) throw new Rejection(dataOfKafka(directory, kafkaMode));
+  if (unwritable === undefined) return;
+  throw new Rejection(
+    `${unwritable.path} belongs to user ${unwritable.owner}, and this container's user cannot write there. ` +
+      `Add the line\n\n  user: "${unwritable.owner}"\n\nto the service, or use a named volume.`,
+  );
+}
+
+function dataOfKafka(directory: string, mode: "KRaft" | "ZooKeeper"): string {
+  const precondition =
+    mode === "ZooKeeper" ? "first migrate the cluster from ZooKeeper to KRaft with Kafka 3.9. Then " : "";
+  return `${directory} contains Apache Kafka's data, which Moldau does not use in place. Nothing was changed.
+To start with an empty cluster, mount a new volume there. To keep the records, ${precondition}stop Kafka, and copy them to a new volume:
+
+  docker compose run --rm --volume NEW_VOLUME:/var/lib/moldau SERVICE \\
+    moldau import --kafka-data ${directory} --data-dir /var/lib/moldau/imported --keep-node-ids --copy
+
+The page "Replace a Kafka image" of the manual has the remaining steps.`;
+}

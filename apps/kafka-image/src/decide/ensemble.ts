@@ -1,0 +1,134 @@
+// Decides how brokers with the same `zookeeper.connect` become one cluster without ZooKeeper. Each announces itself to the others.
+//
+//   candidate → member   "resume": its directory has the metadata of a cluster
+//                        "join":   it hears a member
+//                        "create": it hears no member, and has the lowest id
+//   candidate → exit     its id or its cluster conflicts with a member's, or it is alone although its id is not a first one
+//
+// A broker that cannot hear the others, for example on another machine, therefore exits instead of creating a second cluster.
+import { splitList } from "@moldau/config";
+import { isLoopback } from "./listeners";
+
+/** The ZooKeeper servers of `zookeeper.connect`, each followed by the chroot path. */
+export type Ensemble = readonly string[];
+
+export interface Announcement {
+  /** A random text that identifies the process. */
+  readonly token: string;
+  /** The id is absent while a broker without `broker.id` is a candidate. */
+  readonly nodeId?: number;
+  /** Only members have it. `isNew`: this process has just created the cluster. */
+  readonly cluster?: { readonly id: string; readonly address: string; readonly isNew: boolean };
+}
+
+export interface Candidate {
+  readonly token: string;
+  readonly nodeId: number | undefined;
+  /** The id of the stored cluster, or the id for a new one. */
+  readonly clusterId: string;
+  readonly hasMetadata: boolean;
+  readonly expectsOthers: boolean;
+  readonly address: string;
+}
+
+export interface Membership {
+  readonly kind: "resume" | "join" | "create";
+  readonly nodeId: number;
+  readonly clusterId: string;
+  /** The addresses of the members that were heard. */
+  readonly others: readonly string[];
+  /** The number of brokers that are known, including this one. */
+  readonly brokers: number;
+}
+
+export type Step = Membership | { readonly kind: "wait" } | { readonly kind: "reject"; readonly reason: string };
+
+/** How long a broker listens if nothing suggests other brokers, if something does, and before it gives up. */
+const BRIEF_MS = 100;
+const THOROUGH_MS = 2_000;
+const PATIENCE_MS = 30_000;
+/** Kafka generates ids above reserved.broker.max.id. */
+const FIRST_GENERATED_ID = 1_001;
+
+export function ensembleOf(connect: string): Ensemble {
+  const [, servers = "", chroot = ""] = /^([^/]*)(.*?)\/?$/s.exec(connect.trim())!;
+  return splitList(servers.toLowerCase()).map((server) => {
+    const [, host = "", port = "2181"] = /^(.*?)(?::(\d+))?$/s.exec(server)!;
+    return `${isLoopback(host) ? "localhost" : host}:${port}${chroot}`;
+  });
+}
+
+/** Whether the ensemble is in the container's own network namespace. Other containers' `localhost` is a different one. */
+export function isLocal(ensemble: Ensemble): boolean {
+  return ensemble.every((server) => server.startsWith("localhost:"));
+}
+
+/** @param peers the latest announcement of each other process of the ensemble */
+export function nextStep(self: Candidate, peers: readonly Announcement[], waitedMs: number): Step {
+  const nodeId = self.nodeId ?? generatedId(self.token, peers);
+  const members = peers.flatMap(({ cluster }) => cluster ?? []);
+  if (peers.some((peer) => peer.nodeId === nodeId)) {
+    return reject(`another broker of this ZooKeeper has the id ${nodeId}; give each broker its own KAFKA_BROKER_ID`);
+  }
+  const clusterId = self.hasMetadata ? self.clusterId : (members[0]?.id ?? self.clusterId);
+  const stranger = members.find(({ id }) => id !== clusterId);
+  if (stranger) return reject(separateClusters(stranger.address, self.address));
+
+  const others = members.map(({ address }) => address);
+  const after = (ms: number, kind: Membership["kind"]): Step =>
+    waitedMs < ms ? { kind: "wait" } : { kind, nodeId, clusterId, others, brokers: peers.length + 1 };
+  const listenMs = self.expectsOthers || peers.length > 0 ? THOROUGH_MS : BRIEF_MS;
+  if (self.hasMetadata) return after(members.length > 0 ? BRIEF_MS : listenMs, "resume");
+  // Brokers without an id must hear each other before they choose one.
+  if (members.length > 0) return after(self.nodeId === undefined ? THOROUGH_MS : BRIEF_MS, "join");
+  const idOf = (peer: Announcement) => peer.nodeId ?? generatedId(peer.token, [...peers, self]);
+  if (peers.some((peer) => idOf(peer) < nodeId)) return { kind: "wait" };
+  if (isFirstId(nodeId)) return after(listenMs, "create");
+  if (peers.length > 0) return after(2 * THOROUGH_MS, "create");
+  return waitedMs < PATIENCE_MS ? { kind: "wait" } : reject(aloneWithLaterId(nodeId, self.address));
+}
+
+/** Whether a running member must exit because it hears a member of another cluster. The newer cluster yields. */
+export function mustYield(self: Announcement, peer: Announcement): boolean {
+  if (!self.cluster?.isNew || peer.cluster === undefined || peer.cluster.id === self.cluster.id) return false;
+  return !peer.cluster.isNew || self.token > peer.token;
+}
+
+export function separateClusters(otherAddress: string, address: string): string {
+  return (
+    `the broker at ${otherAddress} has the same zookeeper.connect, but belongs to another cluster. ` +
+    `To join the two, remove the data of one of them. ${listControllers(`ID@${address}`)}`
+  );
+}
+
+function aloneWithLaterId(nodeId: number, address: string): string {
+  return (
+    `broker ${nodeId} has found no other broker of its ZooKeeper in this network, and will not create a separate cluster. ` +
+    `If it is the only broker, add this line to its environment:\n\n  KAFKA_CONTROLLER_QUORUM_VOTERS: ${nodeId}@${address}\n\n` +
+    listControllers(`${nodeId}@${address}`)
+  );
+}
+
+function listControllers(own: string): string {
+  return (
+    "For several brokers, add this line to the environment of each, with the id and the inter-broker address of every broker:" +
+    `\n\n  KAFKA_CONTROLLER_QUORUM_VOTERS: ${own},ID@HOST:PORT,…\n`
+  );
+}
+
+/** People count their brokers from 0, 1, 100, 101, 1001 and the like. */
+export function isFirstId(nodeId: number): boolean {
+  return nodeId % 100 <= 1;
+}
+
+/** The brokers without an id take the free ids in the order of their tokens. */
+function generatedId(token: string, all: readonly Pick<Announcement, "token" | "nodeId">[]): number {
+  const taken = new Set(all.map(({ nodeId }) => nodeId));
+  const rank = all.filter((other) => other.nodeId === undefined && other.token < token).length;
+  const ids = Array.from({ length: all.length + 1 }, (_, index) => FIRST_GENERATED_ID + index);
+  return ids.filter((id) => !taken.has(id))[rank]!;
+}
+
+function reject(reason: string): Step {
+  return { kind: "reject", reason };
+}

@@ -1,0 +1,48 @@
+// Confluent's images all have the command /etc/confluent/docker/run, so only the variables say which one this image replaces.
+import { type Environment, hasVariable, Rejection } from "./given";
+
+export type Service = "broker" | "registry" | "rest" | "connect" | "sql";
+
+const BROKER = /^KAFKA_(CFG_)?((ADVERTISED_)?LISTENERS|PROCESS_ROLES|ADVERTISED_HOST_NAME)$/;
+
+const OTHERS: readonly { service: Service; variables: RegExp; command: string }[] = [
+  {
+    service: "registry",
+    variables: /^SCHEMA_REGISTRY_(KAFKASTORE_|HOST_NAME$|LISTENERS$)/,
+    command: "schema-registry-start",
+  },
+  {
+    service: "rest",
+    variables: /^KAFKA_REST_(BOOTSTRAP_SERVERS|ZOOKEEPER_CONNECT|HOST_NAME|LISTENERS)$/,
+    command: "kafka-rest-start",
+  },
+  { service: "connect", variables: /^CONNECT_BOOTSTRAP_SERVERS$/, command: "moldau connect worker" },
+  { service: "sql", variables: /^KSQL_BOOTSTRAP_SERVERS$/, command: "moldau sql server" },
+];
+
+/** @throws Rejection if the variables are for several services, or for ZooKeeper */
+export function serviceOf(env: Environment): Service {
+  const found = OTHERS.filter(({ variables }) => hasVariable(env, variables));
+  const isBroker = hasVariable(env, BROKER);
+  if (!isBroker && found.length === 0 && hasVariable(env, /^(ZOOKEEPER_CLIENT_PORT|ZOO_MY_ID)$/)) {
+    throw new Rejection("this image does not replace ZooKeeper, and its brokers need none; remove this service");
+  }
+  // The brokers of confluent-local, which Testcontainers for Go configures, have variables for a built-in REST proxy.
+  const choices = isBroker
+    ? [{ service: "broker" as const, command: "kafka-server-start" }, ...found.filter((x) => x.service !== "rest")]
+    : found;
+  if (choices.length <= 1) return choices[0]?.service ?? "broker";
+  const commands = choices.map(({ command }) => `"command: ${command}"`).join(" or ");
+  throw new Rejection(`the variables configure several services; choose one with ${commands}`);
+}
+
+/**
+ * Whether a container is meant to run a server. One that runs only tools must stay healthy, because the original images have no health
+ * check.
+ * @param command the command line of the container's first process
+ */
+export function expectsServer(env: Environment, command: string): boolean {
+  const startScript = /\/docker\/(run|launch)\b|\/run\.sh\b|(kafka-server|schema-registry|kafka-rest)-start\b/;
+  // A start script that Testcontainers copies into the container has an unknown name.
+  return startScript.test(command) || (hasVariable(env, BROKER) && /(testcontainers_|tc-)start\.sh/.test(command));
+}

@@ -1,0 +1,54 @@
+import { givenOf } from "../testing/given";
+import type { Membership } from "./ensemble";
+import type { Environment } from "./given";
+import { expectsOtherBrokers, zooKeeperSettings } from "./zookeeper-node";
+
+const alone: Membership = { kind: "create", nodeId: 1, clusterId: "id", others: [], brokers: 1 };
+const brokerOf = (env: Environment) => givenOf({ KAFKA_ZOOKEEPER_CONNECT: "zookeeper:2181", ...env });
+const settingsOf = (env: Environment, membership?: Membership) =>
+  Object.fromEntries(zooKeeperSettings(brokerOf(env), membership));
+
+const confluent = {
+  KAFKA_ADVERTISED_LISTENERS: "HOST://localhost:9092,INSIDE://kafka:29092",
+  KAFKA_INTER_BROKER_LISTENER_NAME: "INSIDE",
+};
+
+test("the first broker is the only voter, at its inter-broker listener", () => {
+  expect(settingsOf(confluent, alone)).toMatchObject({
+    listeners: "HOST://:9092,INSIDE://:29092,RPC://:29092",
+    "advertised.listeners": "HOST://localhost:9092,INSIDE://kafka:29092,RPC://kafka:29092",
+    "moldau.controller.initial.voters": "1@kafka:29092",
+    "offsets.topic.replication.factor": "1",
+  });
+});
+
+test.each(["join", "resume"] as const)("a broker that is to %s can create no cluster", (kind) => {
+  const settings = settingsOf(confluent, { ...alone, kind, others: ["other:29092"], brokers: 5 });
+  expect(settings["moldau.controller.initial.voters"]).toBeUndefined();
+  expect(settings["controller.quorum.bootstrap.servers"]).toContain("other:29092");
+  expect(settings).toMatchObject({ "offsets.topic.replication.factor": "3", "transaction.state.log.min.isr": "2" });
+});
+
+test("listed voters take the place of the search", () => {
+  const settings = settingsOf({ ...confluent, KAFKA_CONTROLLER_QUORUM_VOTERS: "1@kafka:29092,2@other:29092" });
+  expect(settings["controller.quorum.bootstrap.servers"]).toBeUndefined();
+  expect(settings["offsets.topic.replication.factor"]).toBe("2");
+});
+
+test("the host name and port of Kafka 2 become listeners", () => {
+  expect(settingsOf({ KAFKA_ADVERTISED_HOST_NAME: "kafka", KAFKA_ADVERTISED_PORT: "19092" }, alone)).toMatchObject({
+    listeners: "PLAINTEXT://:9092,RPC://:9092",
+    "advertised.listeners": "PLAINTEXT://kafka:19092,RPC://kafka:19092",
+  });
+});
+
+test.each([
+  [confluent, false],
+  [{ KAFKA_ADVERTISED_LISTENERS: "PLAINTEXT://3fa9c1d07b42:9092" }, false],
+  [{ KAFKA_ADVERTISED_LISTENERS: "PLAINTEXT://127.0.0.1:9092" }, false],
+  [{ KAFKA_ADVERTISED_LISTENERS: "PLAINTEXT://kafka-1:9092" }, true],
+  [{ ...confluent, KAFKA_DEFAULT_REPLICATION_FACTOR: "2" }, true],
+  [{}, true],
+])("%j suggests other brokers: %s", (env, expected) => {
+  expect(expectsOtherBrokers(brokerOf(env))).toBe(expected);
+});

@@ -1,0 +1,58 @@
+// The program of the image that replaces Kafka's images. Links give it the names of their scripts and tools, and the name chooses the
+// command. Each command loads only its own code, because health checks start this program every few seconds.
+import { basename } from "node:path";
+import { serviceOf } from "./decide/service";
+import { runMoldau } from "./start/run-moldau";
+
+const name = basename(process.argv[1]!).replace(/\.sh$/, "");
+const args = process.argv.slice(2);
+
+/** Resolves with the exit status if the command is over, and with nothing if the process is to end by itself. */
+async function run(): Promise<number | void> {
+  switch (name) {
+    case "launch":
+    case "server": {
+      const service = serviceOf(process.env);
+      if (service === "broker") return (await import("./start/start-broker.js")).startBroker(args);
+      return (await import("./start/start-service.js")).startService(service);
+    }
+    case "kafka-server-start":
+      return (await import("./start/start-broker.js")).startBroker(args);
+    case "schema-registry-start":
+      return (await import("./start/start-service.js")).startService("registry", args[0]);
+    case "kafka-rest-start":
+      return (await import("./start/start-service.js")).startService("rest", args[0]);
+    case "healthcheck":
+      return (await import("./commands/health-check.js")).healthCheck();
+    case "cub":
+    case "dub":
+    case "ub":
+      return (await import("./commands/utility-belt.js")).utilityBelt(name, args);
+    case "nc":
+      return (await import("./commands/network-tools.js")).netcat(args);
+    case "curl":
+    case "wget":
+      return (await import("./commands/network-tools.js"))[name](args);
+    case "test-cluster":
+      return runMoldau([name, ...args]);
+    default:
+      return (await import("./commands/kafka-tool.js")).kafkaTool(name, args);
+  }
+}
+
+// The first process of a container gets only the signals that it handles. A server or tool has its own handlers once it runs.
+const exitAtSignal = (signal: string): void => {
+  if (process.listenerCount(signal) === 1) process.exit(signal === "SIGINT" ? 130 : 143);
+};
+process.on("SIGINT", exitAtSignal).on("SIGTERM", exitAtSignal);
+
+run().then(
+  (status) => {
+    // Standard input may still be open.
+    if (typeof status === "number") process.stdout.write("", () => process.exit(status));
+  },
+  (error: Error) => {
+    console.error(`${name === "launch" ? "moldau" : name}: ${error.message}`);
+    process.exit(1);
+  },
+);

@@ -1,0 +1,72 @@
+// Carries the announcements of an ensemble as UDP broadcasts in the container's networks.
+import { createSocket } from "node:dgram";
+import { once } from "node:events";
+import { networkInterfaces } from "node:os";
+import { type Announcement, type Ensemble, isLocal } from "../decide/ensemble";
+
+/** ZooKeeper uses this port only for TCP. */
+const PORT = 2181;
+const LOOPBACK_BROADCAST = "127.255.255.255";
+
+/** A message without an announcement asks the members to announce themselves. */
+export interface Message {
+  readonly ensemble: Ensemble;
+  readonly from?: Announcement;
+}
+
+export interface EnsembleSocket {
+  send(from?: Announcement): void;
+  close(): void;
+}
+
+/** The socket does not keep the process alive. `receive` also gets the messages of this process. */
+export async function openEnsemble(
+  ensemble: Ensemble,
+  receive: (from: Announcement | undefined) => void,
+): Promise<EnsembleSocket> {
+  // Containers in the host's network share the port, and each gets every broadcast.
+  const socket = createSocket({ type: "udp4", reuseAddr: true }).unref();
+  await once(socket.bind(PORT, isLocal(ensemble) ? LOOPBACK_BROADCAST : "0.0.0.0"), "listening");
+  socket.setBroadcast(true);
+  // A lost message is repeated.
+  socket.on("error", () => undefined);
+  socket.on("message", (bytes) => {
+    const message = parseMessage(bytes.toString());
+    if (message?.ensemble.some((server) => ensemble.includes(server))) receive(message.from);
+  });
+  return {
+    send(from) {
+      const text = JSON.stringify({ ensemble, from } satisfies Message);
+      const outer = isLocal(ensemble) ? [] : broadcastAddresses();
+      for (const address of outer.length > 0 ? outer : [LOOPBACK_BROADCAST]) socket.send(text, PORT, address);
+    },
+    close: () => void socket.close(),
+  };
+}
+
+/** Returns undefined for anything but a well-formed message. */
+export function parseMessage(text: string): Message | undefined {
+  try {
+    const message = JSON.parse(text) as Message;
+    const { ensemble, from = { token: "" } } = message;
+    const { token, nodeId = 0, cluster = { id: "", address: "none:0" } } = from;
+    const texts: unknown[] = [token, cluster.id, cluster.address, ...ensemble.values()];
+    const hasTypes = Number.isSafeInteger(nodeId) && texts.every((each) => typeof each === "string");
+    return hasTypes && /^[^\s,@]+:\d+$/.test(cluster.address) ? message : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+function broadcastAddresses(): string[] {
+  const own = Object.values(networkInterfaces()).flatMap((addresses) => addresses ?? []);
+  return own
+    .filter(({ family, internal }) => family === "IPv4" && !internal)
+    .map(({ address, netmask }) => {
+      const mask = netmask.split(".").map(Number);
+      return address
+        .split(".")
+        .map((byte, index) => Number(byte) | (255 - mask[index]!))
+        .join(".");
+    });
+}

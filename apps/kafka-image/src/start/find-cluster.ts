@@ -1,0 +1,111 @@
+// Drives the decisions of `decide/ensemble.ts` with a clock and a socket.
+import { setTimeout as delay } from "node:timers/promises";
+import { timerMs } from "@moldau/base";
+import {
+  type Announcement,
+  type Candidate,
+  type Ensemble,
+  type Membership,
+  mustYield,
+  nextStep,
+  separateClusters,
+} from "../decide/ensemble";
+import { Rejection } from "../decide/given";
+import { openEnsemble } from "./ensemble-socket";
+import { say } from "./run-moldau";
+
+const ROUND_MS = 50;
+/** A process that is silent for this long has exited. */
+const SILENCE_MS = 5_000;
+const MEMBER_ROUND_MS = 1_000;
+/** After this time, no message can end a running broker. */
+const NEW_CLUSTER_MS = 60_000;
+const PEERS_MAX = 256;
+/** Node takes about this long to get here on an idle machine. */
+const USUAL_START_MS = 150;
+const SLOWDOWN_MAX = 5;
+
+/** Waits until the broker knows its cluster, and from then on announces it to others. @throws Rejection */
+export async function findCluster(ensemble: Ensemble, self: Candidate): Promise<Membership> {
+  const { token, address } = self;
+  const stored = self.hasMetadata ? { id: self.clusterId, address, isNew: false } : undefined;
+  let own: Announcement = { token, nodeId: self.nodeId, cluster: stored };
+  let hear = (peer: Announcement): void => {
+    if (peers.size < PEERS_MAX || peers.has(peer.token)) peers.set(peer.token, { peer, heardMs: performance.now() });
+  };
+  const peers = new Map<string, { peer: Announcement; heardMs: number }>();
+  let sentMs = -Infinity;
+  const announce = (): void => {
+    sentMs = performance.now();
+    socket.send(own);
+  };
+  const socket = await openEnsemble(ensemble, (peer) => {
+    if (peer?.token === token) return;
+    if (peer !== undefined) hear(peer);
+    // Members do not respond to each other, so no exchange continues by itself.
+    if (own.cluster && !peer?.cluster && performance.now() - sentMs >= ROUND_MS / 2) announce();
+  });
+
+  // On a busy machine, the other brokers start and respond more slowly too.
+  const startMs = performance.now();
+  const slowdown = Math.min(SLOWDOWN_MAX, Math.max(1, startMs / USUAL_START_MS));
+  const membership = await decide(self, () => {
+    announce();
+    if (stored) socket.send();
+    const nowMs = performance.now();
+    const alive = [...peers.values()].filter(({ heardMs }) => nowMs - heardMs < SILENCE_MS * slowdown);
+    return { peers: alive.map(({ peer }) => peer), waitedMs: (nowMs - startMs) / slowdown };
+  });
+
+  const { kind, nodeId, clusterId } = membership;
+  const announceAs = (isNew: boolean) => (own = { token, nodeId, cluster: { id: clusterId, address, isNew } });
+  announceAs(kind === "create");
+  hear = conflictWatcher(() => own);
+  announce();
+  const rounds = setInterval(announce, timerMs(MEMBER_ROUND_MS)).unref();
+  setTimeout(() => {
+    clearInterval(rounds);
+    announceAs(false);
+  }, timerMs(NEW_CLUSTER_MS)).unref();
+  return membership;
+}
+
+async function decide(self: Candidate, round: () => { peers: Announcement[]; waitedMs: number }): Promise<Membership> {
+  for (let rounds = 0; ; rounds++) {
+    const { peers, waitedMs } = round();
+    const step = nextStep(self, peers, waitedMs);
+    if (step.kind === "reject") throw new Rejection(step.reason);
+    if (step.kind !== "wait") return step;
+    if (rounds * ROUND_MS === MEMBER_ROUND_MS) say("Looking for the other brokers of this ZooKeeper.");
+    await delay(timerMs(ROUND_MS));
+  }
+}
+
+/** Two brokers that have missed each other's announcements have created two clusters. */
+function conflictWatcher(own: () => Announcement): (peer: Announcement) => void {
+  let isReported = false;
+  return (peer) => {
+    const { cluster } = own();
+    if (cluster === undefined || peer.cluster === undefined || peer.cluster.id === cluster.id) return;
+    const mustExit = mustYield(own(), peer);
+    if (mustExit || !isReported) say(`ERROR: ${separateClusters(peer.cluster.address, cluster.address)}`);
+    isReported = true;
+    if (mustExit) process.exit(2);
+  };
+}
+
+/** The inter-broker address of a broker with this `zookeeper.connect`, for clients that name ZooKeeper. @throws Rejection */
+export async function findBroker(ensemble: Ensemble, timeoutMs: number): Promise<string> {
+  const addresses: string[] = [];
+  const socket = await openEnsemble(ensemble, (peer) => {
+    if (peer?.cluster && addresses.length === 0) addresses.push(peer.cluster.address);
+  });
+  const deadlineMs = performance.now() + timeoutMs;
+  while (addresses.length === 0 && performance.now() < deadlineMs) {
+    socket.send();
+    await delay(timerMs(ROUND_MS));
+  }
+  socket.close();
+  if (addresses[0] !== undefined) return addresses[0];
+  throw new Rejection(`no broker in this network has zookeeper.connect=${ensemble.join()}; name a bootstrap server`);
+}

@@ -1,0 +1,74 @@
+// Reads what the decisions need to know about a broker: its settings, and its directories.
+import { accessSync, constants, existsSync, readdirSync, readFileSync, statSync } from "node:fs";
+import { hostname } from "node:os";
+import { dirname, join } from "node:path";
+import { parseProperties } from "@moldau/base";
+import { mountedConfigFile, readConfigFile, settingsOfEnvironment, splitDirectories } from "@moldau/config";
+import { holdsDataOfKafka, mountPoints } from "@moldau/container";
+import { checkDirectory, defaultDirectory, type DirectoryFacts } from "../decide/data-directory";
+import type { Given, Settings } from "../decide/given";
+
+/** The original images write these files from their variables, or contain them as samples. */
+const FILES_OF_IMAGES = /^\/(etc|opt|opt\/bitnami)\/kafka\/(config\/)?(kraft\/)?(kafka|server)\.properties$/;
+
+export interface Node {
+  readonly given: Given;
+  readonly file: string | undefined;
+  readonly logDirs: readonly string[];
+  readonly metadataDir: string;
+}
+
+/** Whether a path stands for the image's own configuration, which exists only in memory here. */
+export function isFileOfImage(path: string): boolean {
+  return FILES_OF_IMAGES.test(path) && !existsSync(path);
+}
+
+/** @throws Rejection if a data directory cannot be used, or ConfigError */
+export function readNode(namedFile: string | undefined, overrides: Settings = new Map()): Node {
+  const { env } = process;
+  const file = namedFile === undefined || isFileOfImage(namedFile) ? mountedConfigFile(env) : namedFile;
+  const entries = [...(file === undefined ? [] : readConfigFile(file).entries), ...settingsOfEnvironment(env).settings];
+  const all = new Map([...entries.map(({ key, value }) => [key, value.trim()] as const), ...overrides]);
+  const given = { env, settings: new Map([...all].filter(([, value]) => value !== "")), hostName: hostname() };
+  const named = given.settings.get("log.dirs") ?? given.settings.get("log.dir");
+  const logDirs = named === undefined ? [defaultDirectory(given, mountPoints(), inspect)] : splitDirectories(named);
+  const metadataDir = given.settings.get("metadata.log.dir") ?? logDirs[0]!;
+  // The server resolves a reference to a config provider, and then checks the directory itself.
+  const paths = [...logDirs, metadataDir].filter((path) => !path.includes("${"));
+  for (const directory of new Set(paths)) checkDirectory(directory, inspect(directory));
+  return { given, file, logDirs, metadataDir };
+}
+
+/** What an earlier start has left in the metadata directory. */
+export function storedIdentity(directory: string): { nodeId?: number; clusterId?: string; hasMetadata: boolean } {
+  const meta = join(directory, "meta.properties");
+  const entries = existsSync(meta) ? parseProperties(readFileSync(meta, "utf8")) : [];
+  const valueOf = (name: string) => entries.findLast(({ key }) => key === name)?.value.trim();
+  const [nodeId, clusterId] = [valueOf("node.id"), valueOf("cluster.id")];
+  const log = join(directory, "__cluster_metadata-0");
+  return {
+    nodeId: nodeId === undefined ? undefined : Number(nodeId),
+    clusterId,
+    hasMetadata: clusterId !== undefined && existsSync(log) && readdirSync(log).length > 0,
+  };
+}
+
+function inspect(directory: string): DirectoryFacts {
+  let path = directory;
+  while (!existsSync(path) && dirname(path) !== path) path = dirname(path);
+  return {
+    kafkaMode: holdsDataOfKafka(directory),
+    hasData: existsSync(join(directory, "meta.properties")),
+    unwritable: isWritable(path) ? undefined : { path, owner: statSync(path).uid },
+  };
+}
+
+/** The server reports other causes than permissions, such as a read-only file system. */
+function isWritable(path: string): boolean {
+  try {
+    accessSync(path, constants.W_OK | constants.X_OK);
+    return true;
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).code !== "EACCES";
+  }
+}

@@ -1,0 +1,14 @@
+import { createRequire } from "node:module";
+import { join } from "node:path";
+
+/** Runs a `moldau` command in this process, so that a start launches Node only once. It works only in the installed package. */
+export function runMoldau(args: readonly string[]): void {
+  const launcher = join(__dirname, "../apps/cli/bin/moldau.cjs");
+  process.argv.splice(1, Infinity, launcher, ...args);
+  createRequire(__filename)(launcher);
+}
+
+/** Prints a line of the start script. Like the scripts of Kafka's images, it ignores the log level. */
+export function say(line: string): void {
+  process.stdout.write(`===> ${line}\n`);
+}

@@ -1,0 +1,118 @@
+import { spawnSync } from "node:child_process";
+import { randomBytes } from "node:crypto";
+import { existsSync, readdirSync } from "node:fs";
+import { createServer } from "node:net";
+import { join } from "node:path";
+import { parseArgs } from "node:util";
+import { randomUuid, splitAddress } from "@moldau/base";
+import { joinDirectories } from "@moldau/config";
+import { onReady } from "@moldau/container";
+import { type Ensemble, ensembleOf, isLocal } from "../decide/ensemble";
+import { nodeIdOf, Rejection, type Settings } from "../decide/given";
+import { kraftSettings, modeOf, VOTERS } from "../decide/kraft-node";
+import { isUnsecured, listenersIn } from "../decide/listeners";
+import { sortVariables } from "../decide/variables";
+import { expectsOtherBrokers, interBrokerAddress, zooKeeperSettings } from "../decide/zookeeper-node";
+import { findCluster } from "./find-cluster";
+import { type Node, readNode, storedIdentity } from "./read-node";
+import { runMoldau, say } from "./run-moldau";
+
+const BITNAMI_INIT_SCRIPTS = "/docker-entrypoint-initdb.d";
+
+/** Starts a broker or controller. The arguments are those of `kafka-server-start`: `[FILE] [--override key=value]…`. */
+export async function startBroker(args: string[]): Promise<void> {
+  const { file, overrides } = parseStartArguments(args);
+  const node = readNode(file, overrides);
+  const { given } = node;
+  const { ignored, removed, logLevel } = sortVariables(process.env);
+  if (ignored.length > 0) say(`Moldau needs neither Java nor ZooKeeper, and ignores ${ignored.join(", ")}.`);
+  if (!storedIdentity(node.metadataDir).hasMetadata) runInitScripts();
+
+  const completed = await completeSettings(node);
+  const defaults = new Map([["log.dirs", joinDirectories(node.logDirs)]]);
+  if (logLevel !== undefined) defaults.set("moldau.log.level", logLevel);
+  const listeners = listenersIn({ ...given, settings: completed }, "listeners");
+  if (listeners.length > 0 && isUnsecured(given, listeners)) defaults.set("moldau.cluster.insecure.warning", "false");
+  const settings = new Map([...overrides, ...[...defaults].filter(([key]) => !given.settings.has(key)), ...completed]);
+
+  for (const name of removed) delete process.env[name];
+  const nodeId = settings.get("node.id") ?? given.settings.get("node.id") ?? given.settings.get("broker.id") ?? 1;
+  onReady(() => say(readyLineOfKafka(nodeId)));
+  // The server names the origin of a wrong value, which should be the user's variable.
+  const changed = [...settings].filter(([key, value]) => overrides.has(key) || given.settings.get(key) !== value);
+  const options = changed.flatMap(([key, value]) => ["-o", `${key}=${value}`]);
+  // Kafka's controllers and brokers often share their variables.
+  runMoldau(["server", "--shared-config", ...(node.file === undefined ? [] : ["--config", node.file]), ...options]);
+}
+
+/** Testcontainers and many scripts wait for one of these texts in the log. */
+function readyLineOfKafka(nodeId: number | string): string {
+  return (
+    "Moldau is ready. In Kafka's words: Transitioning from RECOVERY to RUNNING; Kafka Server started; " +
+    `[KafkaServer id=${nodeId}] started (kafka.server.KafkaServer)`
+  );
+}
+
+function parseStartArguments(args: string[]): { file: string | undefined; overrides: Settings } {
+  const options = { override: { type: "string", multiple: true } } as const;
+  const { values, positionals } = parseArgs({ args, options, allowPositionals: true, strict: false });
+  const pairs = [values.override ?? []].flat().map((pair) => /^([^=]+)=(.*)$/s.exec(String(pair)));
+  const hasOtherOptions = Object.keys(values).some((name) => name !== "override");
+  if (hasOtherOptions || positionals.length > 1 || pairs.includes(null)) {
+    throw new Rejection("usage: kafka-server-start [FILE] [--override key=value]…; moldau server has more options");
+  }
+  return { file: positionals[0], overrides: new Map(pairs.map((pair) => [pair![1]!, pair![2]!])) };
+}
+
+function completeSettings(node: Node): Settings | Promise<Settings> {
+  switch (modeOf(node.given)) {
+    case "Moldau":
+      return new Map();
+    case "KRaft":
+      return kraftSettings(node.given);
+    case "ZooKeeper":
+      return replaceZooKeeper(node);
+  }
+}
+
+async function replaceZooKeeper({ given, metadataDir }: Node): Promise<Settings> {
+  if (given.settings.has(VOTERS)) return zooKeeperSettings(given, undefined);
+  const ensemble = ensembleOf(given.settings.get("zookeeper.connect")!);
+  const stored = storedIdentity(metadataDir);
+  const random = { next: () => randomBytes(4).readUInt32BE() / 2 ** 32 };
+  const membership = await findCluster(ensemble, {
+    token: randomUuid(random),
+    nodeId: nodeIdOf(given) ?? stored.nodeId,
+    // As in Kafka with ZooKeeper, CLUSTER_ID has no effect. A random id tells two new clusters apart.
+    clusterId: stored.clusterId ?? randomUuid(random),
+    hasMetadata: stored.hasMetadata,
+    expectsOthers: expectsOtherBrokers(given),
+    address: interBrokerAddress(given),
+  });
+  const { kind, nodeId, clusterId, brokers } = membership;
+  const verb = { create: "creates", join: "joins", resume: "returns to" }[kind];
+  say(`Broker ${nodeId} ${verb} cluster ${clusterId}, with a controller in place of ZooKeeper.`);
+  const settings = zooKeeperSettings(given, membership);
+  const replicas = settings.get("offsets.topic.replication.factor");
+  if (replicas) say(`Brokers found: ${brokers}. New internal topics get a replication factor of ${replicas}.`);
+  openPortOfEmbeddedZooKeeper(ensemble);
+  return settings;
+}
+
+/** Testcontainers for Node writes this file for a ZooKeeper in the broker's container. Before version 12, it waits for that port. */
+function openPortOfEmbeddedZooKeeper(ensemble: Ensemble): void {
+  if (!isLocal(ensemble) || !existsSync("zookeeper.properties")) return;
+  const server = createServer((socket) => socket.destroy());
+  server.on("error", ({ message }) => say(`ZooKeeper's port stays closed: ${message}`));
+  server.listen(splitAddress(ensemble[0]!).port).unref();
+}
+
+/** Bitnami's image runs these scripts before its first start. Source: kafka_custom_init_scripts in libkafka.sh. */
+function runInitScripts(): void {
+  const names = existsSync(BITNAMI_INIT_SCRIPTS) ? readdirSync(BITNAMI_INIT_SCRIPTS).sort() : [];
+  for (const script of names.filter((name) => name.endsWith(".sh")).map((name) => join(BITNAMI_INIT_SCRIPTS, name))) {
+    say(`Running ${script}.`);
+    const { status } = spawnSync("bash", [script], { stdio: "inherit" });
+    if (status !== 0) throw new Rejection(`${script} failed with status ${status}`);
+  }
+}

@@ -1,0 +1,26 @@
+import { readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+
+/** Whether a node of Apache Kafka has written the directory, and in which mode it ran. */
+export function holdsDataOfKafka(directory: string): "KRaft" | "ZooKeeper" | undefined {
+  if (hasMetadataOfKafka(directory)) return "KRaft";
+  return isOfZooKeeper(directory) ? "ZooKeeper" : undefined;
+}
+
+/** Version 0 of meta.properties is that of brokers with ZooKeeper. */
+function isOfZooKeeper(directory: string): boolean {
+  try {
+    return /^version\s*=\s*0\s*$/m.test(readFileSync(join(directory, "meta.properties"), "utf8"));
+  } catch {
+    return false;
+  }
+}
+
+/** Every node of Kafka has the cluster's metadata as a log with segments; Moldau's have another ending. */
+function hasMetadataOfKafka(directory: string): boolean {
+  try {
+    return readdirSync(join(directory, "__cluster_metadata-0")).some((name) => /^\d{20}\.log$/.test(name));
+  } catch {
+    return false;
+  }
+}
