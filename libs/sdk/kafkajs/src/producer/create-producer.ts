@@ -25,14 +25,16 @@ export function createProducer(context: KafkaContext, given: ProducerConfig | un
   const partitioner = (config.createPartitioner ?? Partitioners.DefaultPartitioner)();
   let dispatcher: Dispatcher | undefined;
   let disconnecting: Promise<void> | undefined;
-  let isTextReported = false;
+  const reportedTexts = new Set<"complete" | "incomplete">();
   const inTransaction = new WeakSet<Dispatcher>();
 
-  function reportText(kind: string): void {
-    if (isTextReported) return;
-    isTextReported = true;
+  function reportText(kind: string, isComplete: boolean): void {
+    const form = isComplete ? "complete" : "incomplete";
+    if (reportedTexts.has(form)) return;
+    reportedTexts.add(form);
+    const loss = isComplete ? "can omit" : "omits";
     session.logger.warn(
-      `A key, value or header is ${kind}, and is stored as its text. A send fails if the text would omit a part, such as ` +
+      `A key, value or header is ${kind}, and is stored as its text. That text ${loss} a part, such as ` +
         "milliseconds or the boundaries of elements with commas, so convert it to a string or a Buffer",
     );
   }

@@ -20,7 +20,7 @@ import { integerOf } from "../arguments";
 import { partitionMetadataOf } from "../partitions";
 import { Partitioners } from "./partitioners";
 import type { Send } from "./read-send";
-import { recordOf } from "./record-of";
+import { type OnText, recordOf } from "./record-of";
 import { type LatestResponse, SendResult } from "./send-result";
 
 /** Partitions the messages of a connected producer, and passes them to the client's producers in the order of the calls. */
@@ -41,7 +41,7 @@ export class Dispatcher {
     private readonly parts: ClientParts,
     private readonly config: ProducerConfig,
     private readonly partitioner: ReturnType<ICustomPartitioner>,
-    private readonly onText: (kind: string) => void,
+    private readonly onText: OnText,
   ) {
     this.leavesKeysToClient = [undefined, Partitioners.DefaultPartitioner].includes(config.createPartitioner);
     this.hooks = {

@@ -5,7 +5,7 @@ it.each([[["a"]], [['{"a":1,"b":2}']], [["a", 2, true]], [[Buffer.from("é")]], 
   (given) => {
     const onText = jest.fn();
     expect(dataOf(given, onText)).toBe(String(given));
-    expect(onText).toHaveBeenCalledTimes(1);
+    expect(onText.mock.calls).toEqual([[expect.any(String), true]]);
   },
 );
 
@@ -13,11 +13,21 @@ it.each([
   [["a,b", "c"]],
   [["a", null]],
   [[["a"], "b"]],
-  [[{}]],
   [[Buffer.of(255)]],
   [[new Date(1)]],
   [new Date(1)],
   [new Date(NaN)],
-])("rejects %j, whose text would lose a part", (given) => {
-  expect(() => dataOf(given)).toThrow(/is (an array|a Date); convert it/);
+  [Symbol("a")],
+  [Math.abs],
+])("stores %p as its text, and reports that the text omits a part", (given) => {
+  const onText = jest.fn();
+  expect(dataOf(given, onText)).toBe(String(given));
+  expect(onText.mock.calls).toEqual([[expect.any(String), false]]);
 });
+
+it.each([[{}], [[{}]], [new Map()], [Object.create(null)], [[Symbol("a")]]])(
+  "rejects %p, whose text has nothing of its content",
+  (given) => {
+    expect(() => dataOf(given)).toThrow(/is an (array|object); convert it/);
+  },
+);

@@ -9,8 +9,8 @@ type Header = { name: string; value: Data };
 
 const NO_HEADERS: readonly Header[] = [];
 
-/** Is told of an array or a Date that is stored as its text, which kafkajs would not do. */
-type OnText = (kind: string) => void;
+/** Receives the kind of a value that is stored as its text although kafkajs would reject it, and whether the text has all of it. */
+export type OnText = (kind: string, isComplete: boolean) => void;
 
 /** Converts a message, so that the client cannot reject it after it has accepted other messages of the same call. */
 export function recordOf(topic: string, message: Message, nowMs: number, onText: OnText): RecordToSend {
@@ -36,12 +36,22 @@ export function dataOf(given: unknown, onText?: OnText): Data {
   if (given === undefined || given === null) return null;
   if (ArrayBuffer.isView(given)) return new Uint8Array(given.buffer, given.byteOffset, given.byteLength);
   if (types.isAnyArrayBuffer(given)) return new Uint8Array(given);
-  if (!isTextComplete(given))
+  const isComplete = isTextComplete(given);
+  if (!isComplete && !hasOwnText(given))
     throw new KafkaJSNonRetriableError(
       `A key, value or header is ${kindOf(given)}; convert it to a string or a Buffer`,
     );
-  if (Array.isArray(given) || types.isDate(given)) onText?.(kindOf(given));
+  if (!isComplete || Array.isArray(given) || types.isDate(given)) onText?.(kindOf(given), isComplete);
   return String(given);
+}
+
+/** False for a plain object, whose text says nothing about its content, and for a value that cannot be converted. */
+function hasOwnText(given: unknown): boolean {
+  try {
+    return !String(given).includes("[object ");
+  } catch {
+    return false;
+  }
 }
 
 /** Whether a reader gets all of the value from its text, as for a number, or a class with its own `toString`. */
@@ -56,7 +66,7 @@ function isTextComplete(given: unknown): boolean {
     const isSeparable = (each: unknown) => given.length === 1 || !String(each).includes(",");
     return [...given].every((each) => !Array.isArray(each) && isTextComplete(each) && isSeparable(each));
   }
-  return typeof given.toString === "function" && !String(given).includes("[object ");
+  return hasOwnText(given);
 }
 
 function kindOf(given: NonNullable<unknown>): string {
