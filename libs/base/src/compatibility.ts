@@ -93,6 +93,28 @@ export const CONFLICTING_DEFAULTS = {
       "Its topics expire, and have truncate events but neither tombstones nor PostgreSQL's generated columns. Columns get the types of their events. A rejected row fails the sink.",
     readers: "The `moldau` command",
   },
+  capturedTypes: {
+    release: "0.5",
+    subject: "SQL on a captured `citext`, `json`, `uuid` or `interval`",
+    current:
+      "Values are compared as in PostgreSQL, and literals get its spelling. `EXTRACT` rejects an interval without a cast.",
+    former: "They are plain text, and an interval is a number.",
+    readers: "SQL servers",
+  },
+  standardTexts: {
+    release: "0.5",
+    subject: "A `timestamptz` or an array as text in a pull query or a new view, and `AT TIME ZONE` in a new view",
+    current: "They have PostgreSQL's meaning, such as `2026-01-01 04:00:00+00` and `{a,b}`.",
+    former: "The text has no offset, an array is `[a, b]`, and time zones are those of Java.",
+    readers: "SQL servers",
+  },
+  laterStatements: {
+    release: "0.5",
+    subject: "A SQL statement that a server of 0.5 could not read, before `moldau cluster finalize`",
+    current: "It is stored with a warning, and ends the rollback of the SQL servers to 0.5.",
+    former: "It is rejected. With Apache Kafka, that lasts while the variable is set.",
+    readers: "SQL servers",
+  },
 } as const;
 
 export type ConflictingDefault = keyof typeof CONFLICTING_DEFAULTS;

@@ -286,16 +286,23 @@ describe("a view of columns whose values differ from PostgreSQL's", () => {
   }
 
   it.each([
+    "SELECT placed + term FROM t",
+    "SELECT id FROM t WHERE term > INTERVAL '3 days'",
+    "SELECT id FROM t WHERE term > '3 days'",
+  ])("rejects %s", (select) => expect(resultOf(select)).rejects.toThrow("::INTERVAL"));
+
+  it.each([
     ["SELECT SUM(term) FROM t", "::INTERVAL"],
     ["SELECT term * 2 FROM t", "::INTERVAL"],
-    ["SELECT placed + term FROM t", "::INTERVAL"],
     ["SELECT term::TEXT FROM t", "::INTERVAL"],
-    ["SELECT id FROM t WHERE term > INTERVAL '3 days'", "::INTERVAL"],
-    ["SELECT id FROM t WHERE term > '3 days'", "::INTERVAL"],
     ["SELECT id FROM t WHERE ip > '9.0.0.1'", "no order"],
     ["SELECT MAX(opens) FROM t", "no order"],
     ["SELECT id FROM t ORDER BY ip LIMIT 1", "no order"],
-  ])("rejects %s", (select, remedy) => expect(resultOf(select)).rejects.toThrow(remedy));
+  ])("warns of %s", async (select, remedy) => {
+    const bench = await new Bench().send(event("r", row, fields));
+    await bench.run(`CREATE ${TABLE} CREATE VIEW v AS ${select};`);
+    expect(bench.warnings).toEqual([expect.stringContaining(remedy)]);
+  });
 
   it.each([
     ["SELECT EXTRACT(EPOCH FROM SUM(term::INTERVAL)) FROM t WHERE term::INTERVAL < INTERVAL '3 days'", "3600.000000"],

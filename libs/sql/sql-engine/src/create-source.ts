@@ -76,7 +76,10 @@ export async function draftSource(statement: CreateSource, text: string, session
   const shape = found ?? { partitions: requested.partitions!, replicas: requested.replicas ?? 1 };
   const parts = { name: name.text, kind, topic, ...shape, columns, keyFormat, valueFormat, readOnly, statement: text };
   const format = changeFormat && { ...changeFormat, keySinceMs: captured!.keySinceMs };
-  const source = defineSource({ ...parts, changeFormat: format, window: clause.window() }, clause, properties, at);
+  const source = {
+    ...defineSource({ ...parts, changeFormat: format, window: clause.window() }, clause, properties, at),
+    hasFormerMeanings: existing?.hasFormerMeanings,
+  };
   if (existing) {
     checkReplacement(existing, source, at);
     checkHasNoQuery(existing, session, statement);

@@ -1,4 +1,5 @@
 // CREATE VIEW. In the catalog, a view is a table that only its query writes.
+import { usesFormerDefault } from "@moldau/base";
 import {
   type CatalogChange,
   checkedTopic,
@@ -11,19 +12,22 @@ import {
   formatOf,
   formatStatement,
   materializerOf,
+  MeaningError,
   parseStatement,
   planView,
   quoteName,
   type Source,
   SqlError,
   type StatementOf,
+  type ViewPlan,
   WithClause,
   withNullableKey,
 } from "@moldau/sql";
+import { keepsEarlierFormat } from "./command-formats";
 import { checkNoLoop, definitionOf } from "./create-query";
 import { type Draft, planStorage, precedentOf, requestedShape } from "./draft";
 import { resolveSources } from "./infer-source";
-import { contextOf, type Session } from "./session";
+import { contextOfView, type Session } from "./session";
 
 export async function draftView(statement: StatementOf<"createView">, text: string, session: Session): Promise<Draft> {
   const { catalog, ports, properties = {} } = session;
@@ -36,7 +40,7 @@ export async function draftView(statement: StatementOf<"createView">, text: stri
   const clause = new WithClause(statement);
   const sources = await resolveSources(statement.query, session);
   if (existing) checkNoCycle(existing, sources, session, at);
-  const plan = planView(statement, sources, contextOf(session, "standard"));
+  const { plan, hasFormerMeanings } = planWithMeanings(statement, sources, session);
   const topic =
     clause.topic() ??
     existing?.topic ??
@@ -69,15 +73,22 @@ export async function draftView(statement: StatementOf<"createView">, text: stri
     valueFormat,
   } as const;
   const obstacle = await obstacleToCommits(sources, shape.partitions, session);
+  const canFollow = readsCapture(sources) && obstacle === undefined;
+  const isRepeated = existing !== undefined && materializerOf(catalog, name.text)?.select === select;
+  const fitsFormerFormat = (isRepeated || !existing) && !plan.hasLaterForms();
+  // A capture is a later form. The commits of another connector are only estimated, which is not worth the end of a rollback.
+  const keepsFormat = canFollow && fitsFormerFormat && (await keepsEarlierFormat(session, 4));
   const view = {
     ownsTopic: existing?.view?.ownsTopic ?? !found,
-    followsCommits: readsCapture(sources) && obstacle === undefined,
+    followsCommits: canFollow && !keepsFormat,
     generation: existing && (existing.view?.generation ?? 0) + 1,
   };
-  const sink = withNullableKey(defineSource({ ...parts, view, readOnly: false, statement: text }, clause, {}, at), at);
+  const sink = {
+    ...withNullableKey(defineSource({ ...parts, view, readOnly: false, statement: text }, clause, {}, at), at),
+    hasFormerMeanings: sources.some((source) => source.hasFormerMeanings) || undefined,
+  };
   if (existing) {
-    const running = materializerOf(catalog, name.text);
-    if (running?.select === select && !hasGain(existing, sink))
+    if (isRepeated && !hasGain(existing, sink))
       return { change: { kind: "none", message: `View ${quoteName(name.text)} is unchanged, and keeps its columns.` } };
     checkReplacement(existing, sink, at);
     if (!view.followsCommits)
@@ -85,6 +96,10 @@ export async function draftView(statement: StatementOf<"createView">, text: stri
   }
   if (readsCapture(sources) && obstacle !== undefined && !(requested.partitions! > 1))
     session.warn?.(`${quoteName(name.text)} can show a part of a database transaction, because ${obstacle}.`);
+  if (keepsFormat)
+    session.warn?.(
+      `${quoteName(name.text)} can show a part of a database transaction, because servers of release 0.5 must be able to run it. Create it again with OR REPLACE after the upgrade is finalized.`,
+    );
   plan.into(sink);
   // Operators are stored as calls, which nest deeper. A text that servers could not parse must not be stored.
   parseStatement(select);
@@ -97,11 +112,44 @@ export async function draftView(statement: StatementOf<"createView">, text: stri
       sink: created,
       ...definitionOf(select, sources, session),
       dialect: "standard",
-      viewVersion: 2,
+      viewVersion: hasFormerMeanings ? undefined : 2,
+      hasLaterForms: plan.hasLaterForms() || undefined,
     },
     replaces: existing?.statement,
   });
   return { change: changeOf(sink), complete: async () => changeOf(await create()) };
+}
+
+/** A query that is valid only with the texts and time zones of release 0.5 gets those, with a warning. */
+function planWithMeanings(
+  statement: StatementOf<"createView">,
+  sources: readonly Source[],
+  session: Session,
+): { plan: ViewPlan; hasFormerMeanings: boolean } {
+  const planned = (hasFormerMeanings: boolean) => ({
+    plan: planView(statement, sources, contextOfView(session, hasFormerMeanings)),
+    hasFormerMeanings,
+  });
+  if (usesFormerDefault("standardTexts", process.env) || sources.some((source) => source.hasFormerMeanings))
+    return planned(true);
+  try {
+    return planned(false);
+  } catch (error) {
+    if (!(error instanceof SqlError) || error instanceof MeaningError) throw error;
+    const former = unlessInvalid(() => planned(true));
+    if (former === undefined || former.plan.hasLaterForms()) throw error;
+    session.warn?.(`${error.reason} This view has the time zones of Java, and the texts of ksqlDB.`);
+    return former;
+  }
+}
+
+function unlessInvalid<T>(plan: () => T): T | undefined {
+  try {
+    return plan();
+  } catch (error) {
+    if (error instanceof SqlError && !(error instanceof MeaningError)) return undefined;
+    throw error;
+  }
 }
 
 /** Whether the same statement now follows commits, or has further columns because `*` reads a source that has gained some. */

@@ -20,6 +20,7 @@ import {
 import { type Ports, type Sample, subjectOf } from "./ports";
 import type { Role } from "./row-serde";
 import { columnsOfSchema, inUpperCase } from "./schemas";
+import { withPlainTypes } from "./plain-types";
 import type { Session } from "./session";
 
 interface Inferred {
@@ -30,7 +31,7 @@ interface Inferred {
 /** The sources of FROM and of each JOIN. A name that the catalog lacks is a topic, whose case does not matter. */
 export async function resolveSources(
   query: Query | ViewQuery,
-  { catalog, ports }: Pick<Session, "catalog" | "ports">,
+  { catalog, ports, plainMeanings }: Pick<Session, "catalog" | "ports" | "plainMeanings">,
 ): Promise<Source[]> {
   const resolve = async (name: Name) => {
     const topics = await ports.topics.list();
@@ -51,7 +52,7 @@ export async function resolveSources(
       catalog.sources.get(name.text) ?? (upper && !(await ports.topics.list()).includes(name.text) ? upper : undefined);
     if (!upper || !sources.includes(declared!)) sources.push(declared ?? (await resolve(name)));
   }
-  return sources;
+  return sources.map((source) => withPlainTypes(source, { plainMeanings }));
 }
 
 /**

@@ -22,10 +22,12 @@ import {
   topicsOf,
   unknownName,
 } from "@moldau/sql";
+import { checkFormatOf } from "./command-formats";
 import { draftCreateAs, draftInsert } from "./create-query";
 import { draftAlteration, draftSource } from "./create-source";
 import { draftView } from "./create-view";
 import type { Draft } from "./draft";
+import { withPlainFallback } from "./plain-types";
 import { subjectOf } from "./ports";
 import { formatOfRole } from "./row-serde";
 import { hasSchemas } from "./schemas";
@@ -66,14 +68,11 @@ export async function prepare(statement: Statement, session: Session, options: P
   const { text = formatStatement(statement) } = options;
   // The errors of a plan name columns and types, so the sources are authorized before they are analyzed.
   await options.authorize?.(declaredTopicsOf(statement, session));
-  const draft = await draftOf(statement, text.trim(), session);
+  const draft = await withPlainFallback(session, (reading) => draftOf(statement, text.trim(), reading));
   await options.authorize?.(topicsOf(draft.change));
   const command = commandOf(draft.change, text);
   applyCommand(session.catalog, command);
-  if (command.version > 2 && (await session.hasOlderServers?.(command.version)))
-    throw new SqlError(
-      "A server of an earlier release is running, and would stop at this statement. Upgrade all servers of the service first.",
-    );
+  await checkFormatOf(command, session);
   return commandOf(draft.complete && !options.dryRun ? await draft.complete() : draft.change, text);
 }
 

@@ -1,6 +1,6 @@
 import { createHash, randomUUID } from "node:crypto";
 import { usesFormerDefault } from "@moldau/base";
-import type { DataType } from "@moldau/rows";
+import type { DatabaseMeaning, DataType } from "@moldau/rows";
 import type {
   Catalog,
   Environment,
@@ -22,6 +22,10 @@ export interface Session {
   readonly properties?: Properties | undefined;
   /** Whether a running server of the service would stop at a command of this version. */
   readonly hasOlderServers?: ((version: number) => Promise<boolean>) | undefined;
+  /** Whether the service can still return to a release that would stop at a command of this version. */
+  readonly allowsRollback?: ((version: number) => Promise<boolean>) | undefined;
+  /** The statement reads the columns with these meanings as plain text or numbers. */
+  readonly plainMeanings?: readonly DatabaseMeaning[] | undefined;
   /** The processing log. */
   readonly log?: ((entry: LogEntry) => void) | undefined;
   /** Receives the warnings about a statement while it is planned, possibly several times each. */
@@ -71,6 +75,7 @@ export function planContext(
       isStandard: dialect === "standard",
       isStrict: dialect === "standard",
       hasFormerMeanings,
+      hasFormerTexts: usesFormerDefault("standardTexts", process.env),
       keepsKsqlNulls: dialect !== "standard" && usesFormerDefault("nullInPullQueries", process.env),
       properties: new Map(Object.entries(properties)),
       warn,
@@ -94,6 +99,11 @@ export function planContext(
 /** That of new push and persistent queries. */
 export function dialectOf({ properties }: Pick<Session, "properties">): Dialect {
   return properties?.["moldau.sql.dialect"] === "standard" ? "standard" : undefined;
+}
+
+export function contextOfView(session: Session, hasFormerMeanings: boolean): PlanContext {
+  const { catalog, ports } = session;
+  return planContext(session, catalog.types, ports.registry, { dialect: "standard", hasFormerMeanings });
 }
 
 /** Without `dialect`, it is for a query with ksqlDB's plan, whose stored form has no version for later meanings. */

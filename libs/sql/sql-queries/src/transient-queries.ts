@@ -16,7 +16,15 @@ import {
   type StatementOf,
   type ViewQuery,
 } from "@moldau/sql";
-import { contextOf, recordOfValues, resolveSources, type Session } from "@moldau/sql-engine";
+import {
+  COLUMN_MEANINGS,
+  contextOf,
+  recordOfValues,
+  resolveSources,
+  type Session,
+  withPlainFallback,
+  withPlainTypes,
+} from "@moldau/sql-engine";
 import type { CatalogNeeds, QueryHost } from "./host";
 import { insertsStream } from "./http/inserts-stream";
 import {
@@ -256,12 +264,10 @@ export class TransientQueries {
     const stale = sources.flatMap((source) => host.checkFreshness(source, isPull));
     const { authorization } = request.headers;
     const errors = new RecordErrors((entry) => host.onRecordError(entry, topics));
-    const query = prepare({
-      caller,
-      authorization,
-      session: { ...session, log: errors.log, warn: (message) => errors.note(message) },
-      settings,
-      sources,
+    const reporting: Session = { ...session, log: errors.log, warn: (message) => errors.note(message) };
+    const query = await withPlainFallback(reporting, (reading) => {
+      const read = sources.map((source) => withPlainTypes(source, reading));
+      return prepare({ caller, authorization, session: reading, settings, sources: read });
     });
     if (stale.length > 0) addWarningHeader(response, stale.join(" "));
     const formatOf = (id: string) => {
@@ -276,13 +282,16 @@ export class TransientQueries {
   private async tableRows({ request, response }: Exchange): Promise<void> {
     const { host } = this;
     const caller = await host.authenticate(request);
-    const { sql, partition, dialect = "ksql", pin } = await this.bodies.withBody(request, parseTableRowsRequest);
+    const body = await this.bodies.withBody(request, parseTableRowsRequest);
+    const { sql, partition, dialect = "ksql", pin } = body;
+    const plainMeanings = COLUMN_MEANINGS.filter((meaning) => body.plainMeanings?.includes(meaning));
     const statement = parseStatement(sql);
     if (statement.kind !== "query" || !statement.from)
       throw new HttpError(400, "The statement must be a query on a table.");
     const session = await this.session(caller, { "moldau.sql.dialect": dialect });
-    const source = session.catalog.sources.get(statement.from.name.text);
-    if (source === undefined) throw new HttpError(503, "this server does not know the table yet");
+    const declared = session.catalog.sources.get(statement.from.name.text);
+    if (declared === undefined) throw new HttpError(503, "this server does not know the table yet");
+    const source = withPlainTypes(declared, { plainMeanings });
     await host.authorize(caller, "READ", [source.topic]);
     const scan = scanOf(statement, source, pullContext(contextOf(this.withLog(session, [source.topic])), [source]));
     const columns = rowFieldsOf(source);

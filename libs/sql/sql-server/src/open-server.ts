@@ -38,7 +38,7 @@ import { AclWatch } from "./security/acl-watch";
 import { Authorizer } from "./security/authorizer";
 import { CallerClients } from "./security/caller-clients";
 import type { SqlNode } from "./sql-node";
-import { defineProcessingLog, rebuildView } from "./statements/run-command";
+import { canRebuildViews, defineProcessingLog, rebuildView } from "./statements/run-command";
 
 export interface OpenSqlServer {
   readonly handle: Handler;
@@ -176,6 +176,7 @@ async function openNode(settings: NodeSettings): Promise<SqlNode> {
       incidents,
       internalTopicConfigs,
       awaitRelease: (sequence) => node.cleaner.awaitRelease(sequence),
+      canRebuild: () => canRebuildViews(node),
       rebuild: async (id, followsCommits) =>
         store.election.isLeader ? rebuildView(node, id, followsCommits) : undefined,
     }),

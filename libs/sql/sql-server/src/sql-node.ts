@@ -4,6 +4,7 @@ import type { Session } from "@moldau/sql-engine";
 import type { StreamsRuntime } from "@moldau/streams";
 import type { CaptureWatch } from "./captures/capture-watch";
 import type { CommandStore } from "./commands/command-store";
+import { formatLimitsOf } from "./commands/format-limits";
 import type { ConnectClient } from "./connectors/connect-client";
 import type { NodeSettings } from "./options";
 import type { ClusterCleaner } from "./persistent/clean-up";
@@ -39,12 +40,7 @@ export function sessionOf(node: SqlNode, caller: Caller, properties: Readonly<Re
     catalog: node.store.state.catalog,
     ports: node.clients.of(caller).ports,
     functions: node.functions,
-    hasOlderServers: (version) => hasOlderServers(node, version),
+    ...formatLimitsOf(node.store),
     properties: { ...node.settings.properties, ...properties },
   };
-}
-
-/** Whether a running server of the service would stop at a command of this version. */
-export async function hasOlderServers({ store }: SqlNode, version: number): Promise<boolean> {
-  return (await store.liveServers()).some(({ commandVersion = 2 }) => commandVersion < version);
 }

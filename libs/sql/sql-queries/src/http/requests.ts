@@ -29,6 +29,7 @@ const TableRowsBody = Type.Object({
   partition: Type.Integer({ minimum: 0 }),
   dialect: Type.Optional(Type.String()),
   pin: Type.Optional(Type.String()),
+  plainMeanings: Type.Optional(Type.Array(Type.String())),
 });
 const PinnedViewsBody = Type.Object({ views: Type.Array(Type.String(), { minItems: 1, maxItems: 1000 }) });
 

@@ -29,7 +29,13 @@ export class PeerClient {
     visit: RowVisitor,
   ): Promise<void> {
     const dialect = session.properties?.["moldau.sql.dialect"];
-    const body = { sql: formatStatement(filterOf(query)), partition, dialect, pin };
+    const body = {
+      sql: formatStatement(filterOf(query)),
+      partition,
+      dialect,
+      pin,
+      plainMeanings: session.plainMeanings,
+    };
     const response = await this.open({ url, path: TABLE_ROWS_PATH, authorization }, body, run);
     try {
       const read = jsonReader(Types.struct(rowFieldsOf(source)));

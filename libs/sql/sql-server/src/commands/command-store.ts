@@ -16,6 +16,8 @@ import {
   commandRecord,
   type IncidentRecord,
   incidentRecord,
+  type OriginRecord,
+  originRecord,
   parseRecord,
   type ServerRecord,
   serverRecord,
@@ -34,6 +36,8 @@ export interface StoreEvents {
 const CATCH_UP_MS = 5_000;
 const SIGN_OFF_MS = 1_000;
 const ELECTION_POLL_MS = 100;
+/** The `commandVersion` of release 0.5. */
+const FORMER_VERSION = 3;
 
 /** The command topic: the service's statements, which only the leader writes, one record of each server, and incidents. */
 export class CommandStore {
@@ -52,6 +56,9 @@ export class CommandStore {
   private readonly producer: Producer;
   private failure: Error | undefined;
   private isClosed = false;
+  private hasOrigin = false;
+  /** The `commandVersion` of each server record that has been read. */
+  private readonly serverVersions = new Set<number>();
   private onFailure: ((error: Error) => void) | undefined;
 
   private constructor(private readonly settings: NodeSettings) {
@@ -125,6 +132,7 @@ export class CommandStore {
 
   /** Writes this server's record. The write proves to the other servers that it belongs to the service. */
   async announce(released: number): Promise<void> {
+    await this.recordOrigin();
     await this.send(
       serverRecord(this.settings.nodeName, {
         url: this.settings.url,
@@ -177,12 +185,31 @@ export class CommandStore {
     try {
       if (record.kind === "command") this.applyCommand(record.value);
       else if (record.kind === "incident") setOrDelete(this.incidents, stored.key, record.value);
-      else setOrDelete(this.servers, record.name, record.value);
+      else if (record.kind === "origin") this.applyOrigin(record.value);
+      else this.applyServer(record.name, record.value);
     } finally {
       this.changed.notify();
     }
     if (record.kind === "server") this.events?.onServer();
     return record.kind === "command";
+  }
+
+  /** It precedes this server's own record, which would count as that of a later release. */
+  private async recordOrigin(): Promise<void> {
+    if (this.hasOrigin || Math.min(...this.serverVersions) > FORMER_VERSION) return;
+    const hasFormerMeanings = Math.max(this.state.highestVersion, ...this.serverVersions) <= FORMER_VERSION;
+    await this.send(originRecord({ hasFormerMeanings }));
+    await this.changed.until(() => this.hasOrigin, CATCH_UP_MS);
+  }
+
+  private applyOrigin({ hasFormerMeanings }: OriginRecord): void {
+    this.hasOrigin = true;
+    if (hasFormerMeanings) this.state.keepFormerMeanings();
+  }
+
+  private applyServer(name: string, server: ServerRecord | null): void {
+    if (server) this.serverVersions.add(server.commandVersion ?? 2);
+    setOrDelete(this.servers, name, server);
   }
 
   /** The number is taken before the command is decided. If a former leader uses it meanwhile, this command is ignored. */

@@ -45,6 +45,16 @@ export interface ServerRecord {
   readonly commandVersion?: number;
 }
 
+/**
+ * The commands of releases 0.5 and 0.6 look alike, but the records of their servers differ. Compaction removes those, so the first
+ * later server that finds one of 0.5 stores what it has found. Earlier releases ignore this record.
+ */
+export interface OriginRecord {
+  readonly version: number;
+  /** Only servers of release 0.5 or earlier have run before this record. */
+  readonly hasFormerMeanings: boolean;
+}
+
 export const INCIDENT_KINDS = [
   "lost_input",
   "misplaced_key",
@@ -70,6 +80,7 @@ export type ParsedRecord =
   | { readonly kind: "command"; readonly value: CommandRecord }
   | { readonly kind: "server"; readonly name: string; readonly value: ServerRecord | null }
   | { readonly kind: "incident"; readonly value: IncidentRecord | null }
+  | { readonly kind: "origin"; readonly value: OriginRecord }
   | { readonly kind: "unknown" };
 
 export function commandRecord(value: Omit<CommandRecord, "version">): StoredRecord {
@@ -78,6 +89,10 @@ export function commandRecord(value: Omit<CommandRecord, "version">): StoredReco
 
 export function serverRecord(name: string, value: Omit<ServerRecord, "version"> | null): StoredRecord {
   return { key: `server/${name}`, value: value && JSON.stringify({ version: COMMAND_LOG_VERSION, ...value }) };
+}
+
+export function originRecord(value: Omit<OriginRecord, "version">): StoredRecord {
+  return { key: "origin", value: JSON.stringify({ version: COMMAND_LOG_VERSION, ...value }) };
 }
 
 export function incidentKey(applicationId: string, kind: IncidentKind): string {
@@ -99,5 +114,6 @@ export function parseRecord({ key, value }: StoredRecord): ParsedRecord {
   if (kind === "server") return { kind, name, value: JSON.parse(value ?? "null") as ServerRecord | null };
   if (kind === "incident") return { kind, value: JSON.parse(value ?? "null") as IncidentRecord | null };
   if (kind === "command" && value !== null) return { kind, value: JSON.parse(value) as CommandRecord };
+  if (kind === "origin" && value !== null) return { kind, value: JSON.parse(value) as OriginRecord };
   return { kind: "unknown" };
 }

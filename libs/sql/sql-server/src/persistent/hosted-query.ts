@@ -38,6 +38,7 @@ export interface QueryServices {
   readonly internalTopicConfigs: Readonly<Record<string, string>>;
   /** Resolves when no server runs a query that the commands up to this number have ended. */
   awaitRelease(sequence: number): Promise<void>;
+  canRebuild(this: void): Promise<boolean>;
   /** Does nothing unless this server is the leader. */
   rebuild(queryId: string, followsCommits: boolean): Promise<void>;
 }
@@ -272,7 +273,7 @@ export class HostedQuery {
       return this.running?.topology.pause();
     }
     if (this.isDueForCheck) {
-      const warning = await this.stoppingIfRejected(checkView(this.services.admin, this.query));
+      const warning = await this.stoppingIfRejected(checkView(this.query, this.services));
       if (warning !== undefined && !this.hasIncident("lost_input")) this.onLoss(warning);
       this.checkedMs = performance.now();
     }

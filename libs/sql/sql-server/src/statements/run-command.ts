@@ -12,15 +12,16 @@ import {
   type Statement,
   topicsOf,
 } from "@moldau/sql";
-import { deleteTopicOf, prepare } from "@moldau/sql-engine";
+import { deleteTopicOf, keepsEarlierFormat, prepare } from "@moldau/sql-engine";
 import type { Append } from "../commands/command-store";
+import { formatLimitsOf } from "../commands/format-limits";
 import type { CommandRecord, Launch } from "../commands/records";
 import { newApplicationId } from "../persistent/clean-up";
 import { requireExactlyOnce } from "../persistent/hosted-query";
 import { topicIdsOf } from "../persistent/recreated-topics";
 import { commitStartOffsets } from "../persistent/start-offsets";
 import { type Access, type Grant, grantsOf } from "../security/acl-grants";
-import { hasOlderServers, sessionOf, type SqlNode } from "../sql-node";
+import { sessionOf, type SqlNode } from "../sql-node";
 import { OFFSET_RESET } from "./query-properties";
 import type { Entity, StatementContext } from "./statement-context";
 
@@ -57,6 +58,11 @@ export async function runCommand(statement: Statement, context: StatementContext
   };
 }
 
+/** Release 0.5 would stop at the command, and the server must not end a rollback by itself. */
+export async function canRebuildViews({ store }: SqlNode): Promise<boolean> {
+  return !(await keepsEarlierFormat(formatLimitsOf(store), 4));
+}
+
 /** On the leader: replaces the query of a view with one that reads its sources from the beginning, with the same owner and permissions. */
 export async function rebuildView(node: SqlNode, queryId: string, followsCommits: boolean): Promise<void> {
   const { store } = node;
@@ -64,7 +70,7 @@ export async function rebuildView(node: SqlNode, queryId: string, followsCommits
     const former = store.state.queries.get(queryId);
     if (former === undefined) return;
     const command = commandOf({ kind: "rebuildView", queryId, followsCommits }, former.statement);
-    if (await hasOlderServers(node, command.version)) throw new Error("a server of an earlier release is running");
+    if (!(await canRebuildViews(node))) throw new Error("the upgrade of the servers is not finished");
     const launch = await launchOf(applyCommand(store.state.catalog, command).started!, undefined, node);
     const { owner: principal, grants } = former;
     await append({ commandId: `rebuild/${queryId}/execute`, principal, grants, ...launch, command });

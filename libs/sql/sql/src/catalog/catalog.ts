@@ -29,8 +29,10 @@ export interface QueryDefinition {
   readonly dialect?: "standard" | undefined;
   /** Absent: version 1. */
   readonly plan?: PlanChoices | undefined;
-  /** Of a view. Absent: release 0.5 has created it. */
+  /** Of a view. Absent: it has the texts and time zones of release 0.5. */
   readonly viewVersion?: 2 | undefined;
+  /** Of a view that release 0.5 would reject, or compute in another way. */
+  readonly hasLaterForms?: true | undefined;
   /** How often CREATE OR REPLACE has changed the query's SELECT. */
   readonly revision?: number | undefined;
 }

@@ -61,13 +61,17 @@ export function commandOf(change: CatalogChange, statement: string): Command {
 
 function versionOf(change: CatalogChange): Command["version"] {
   if (change.kind === "rebuildView" || (change.kind === "dropSource" && change.cascade)) return 4;
-  if (change.kind === "createQuery" && change.query.viewVersion) return 4;
+  if (change.kind === "createQuery" && isLaterView(change.query)) return 4;
   if (change.kind === "createSource" && change.source.changeFormat) return 3;
   // These types can be in columns, in custom types and in the formatted text of a query.
   if (/\bTIME(?:STAMP)?\(6\)/.test(JSON.stringify(change))) return 3;
   if (change.kind !== "createQuery") return 1;
   const { plan, dialect, sink } = change.query;
   return plan?.version === 4 || dialect || sink.changeFormat ? 3 : 2;
+}
+
+function isLaterView({ hasLaterForms, sink: { view } }: QueryDefinition): boolean {
+  return Boolean(hasLaterForms || view?.followsCommits || view?.generation);
 }
 
 export interface Applied {

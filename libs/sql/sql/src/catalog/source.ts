@@ -57,6 +57,8 @@ export interface Source {
         readonly generation?: number | undefined;
       }
     | undefined;
+  /** Release 0.5 has declared this captured table or view, or one that it reads. Queries on it have that release's texts and time zones. */
+  readonly hasFormerMeanings?: true | undefined;
   /** CREATE SOURCE. */
   readonly readOnly: boolean;
   /** It was derived from a topic for one query, and is not in the catalog. */

@@ -101,9 +101,12 @@ function compilePlain(node: Expression, context: Context): Operand {
 
 /** In PostgreSQL, it turns an instant into a local time, and a local time into an instant. */
 function compileAtTimeZone({ operand, zone, at }: ExpressionOf<"atTimeZone">, context: Context): Operand {
-  const { isStrict, hasFormerMeanings, warn } = context.scope.environment;
-  if (isStrict && !hasFormerMeanings)
+  const { isStrict, hasFormerMeanings, warn, onLaterForm } = context.scope.environment;
+  if (isStrict && !hasFormerMeanings) {
+    // Java also chooses another instant for a local time that occurs twice.
+    if (onLaterForm && (!isPlainZone(zone) || isLocalTime(context.compile(operand, context).type))) onLaterForm();
     return compileScalarCall(callOf("TIMEZONE", [stringLiteral(zone), operand], at), context);
+  }
   if (isStrict && !isPlainZone(zone))
     warn?.(
       `The time zone '${abbreviate(zone)}' has Java's meaning here, which can differ from PostgreSQL's. Name a region, such as Europe/Paris.`,

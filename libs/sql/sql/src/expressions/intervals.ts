@@ -16,7 +16,7 @@ import { type Call, type Expression, type ExpressionOf, intervalOf, NO_SPAN, typ
 import { addInterval } from "../values/calendar";
 import { isNumeric, LOCAL_TIMESTAMP, typeName, withZoneOf } from "../values/common-type";
 import { roundToEven } from "../values/convert";
-import { isInterval, meaningOf, rejectStoredInterval, withMeaning } from "../values/meanings";
+import { isInterval, LOST_MONTHS, meaningOf, rejectStoredInterval, withMeaning } from "../values/meanings";
 import { coerce, constant, mismatch, type Operand } from "./operand";
 
 export const INTERVAL: DataType = withMeaning(Types.BIGINT, "interval");
@@ -149,7 +149,8 @@ const PARTS: Readonly<Record<string, readonly [(micros: bigint) => bigint, numbe
 /** PostgreSQL keeps the days and the hours of an interval apart, and only in a difference of times do they follow from its length. */
 export function compileIntervalPart({ name, at }: Call, unit: Operand, length: Operand): Operand {
   const [part, meaning] = [unitName(unit.constant), meaningOf(length.type)];
-  rejectStoredInterval(length.type, at);
+  // A plain BIGINT would be taken for a time in milliseconds, which gives a wrong result.
+  if (meaning === "storedInterval") throw new SqlError(LOST_MONTHS, at);
   if (!Object.hasOwn(PARTS, part) || (part !== "epoch" && meaning !== "difference"))
     throw new SqlError(
       "An interval has only the part EPOCH. A difference of two times also has DAY, HOUR, MINUTE and SECOND.",

@@ -1,6 +1,6 @@
 // Expressions on the types of values/meanings.ts. Each either gets PostgreSQL's result or is rejected. The other rules of the
 // compiler never see these marks: they receive plain operands that compare in the right way.
-import { type DatabaseMeaning, type DataType, Types, type Value } from "@moldau/rows";
+import { type DatabaseMeaning, type DataType, Types, type Value, ValueError } from "@moldau/rows";
 import {
   type Call,
   childrenOf,
@@ -18,10 +18,12 @@ import {
   comparableText,
   hasLooseEquality,
   isInterval,
+  MeaningError,
   meaningOf,
   parseArrayText,
   rejectStoredInterval,
   rejectUnordered,
+  unorderedJson,
   uuidText,
   withMeaning,
 } from "../values/meanings";
@@ -70,7 +72,9 @@ export function compileWithMeanings(node: Expression, context: Context, compile:
     };
     return compile(other, { ...context, compile: compileChild });
   };
-  return special(node, { context, operandOf, plain }) ?? plain(node);
+  const result = special(node, { context, operandOf, plain }) ?? plain(node);
+  if (isInterval(result.type)) context.scope.environment.onLaterForm?.();
+  return result;
 }
 
 function special(node: Expression, site: Site): Operand | undefined {
@@ -80,7 +84,7 @@ function special(node: Expression, site: Site): Operand | undefined {
     case "interval":
       return intervalConstant(node);
     case "arithmetic":
-      return compileIntervalValues(node, operandOf);
+      return asLaterForm(compileIntervalValues(node, operandOf), site);
     case "sign":
       return isInterval(operandOf(node.operand).type)
         ? { ...asTheyAre(), type: operandOf(node.operand).type }
@@ -105,12 +109,17 @@ function special(node: Expression, site: Site): Operand | undefined {
       return marked(plain(node, new Map([...operands, ...tests])), meaning);
     }
     case "cast":
-      return compileCast(node, site);
+      return castOfStoredInterval(node, site) ?? asLaterForm(compileCast(node, site), site);
     case "call":
       return compileCall(node, site);
     default:
       return undefined;
   }
+}
+
+function asLaterForm(operand: Operand | undefined, { context }: Site): Operand | undefined {
+  if (operand) context.scope.environment.onLaterForm?.();
+  return operand;
 }
 
 function marked(operand: Operand, meaning: DatabaseMeaning | undefined): Operand {
@@ -126,8 +135,16 @@ function mapped(operand: Operand, type: DataType, convert: (value: never) => Val
 const isText = (node: Expression): node is Expression & { value: string } =>
   node.kind === "literal" && typeof node.value === "string";
 
+function canonicalLiteral({ value, at }: Expression & { value: string }, meaning: "uuid" | "json"): string {
+  try {
+    return meaning === "uuid" ? uuidText(value) : jsonbText(checkedJson(value));
+  } catch (error) {
+    throw error instanceof ValueError ? new MeaningError(meaning, `Invalid value: ${error.message}.`, at) : error;
+  }
+}
+
 /** A literal takes the type of the other operands. */
-function unified(nodes: readonly Expression[], { operandOf }: Site) {
+function unified(nodes: readonly Expression[], { context, operandOf }: Site) {
   const meaning = commonMeaning(
     nodes.flatMap((node) => (isText(node) ? [] : (operandOf(node).type ?? []))),
     nodes[0]!.at,
@@ -137,10 +154,10 @@ function unified(nodes: readonly Expression[], { operandOf }: Site) {
     if (!isText(node) || !meaning || meaning === "citext" || meaning === "unordered") return operandOf(node);
     if (meaning === "storedInterval") rejectStoredInterval(withMeaning(Types.BIGINT, meaning), node.at);
     hasLiteral = true;
-    if (meaning === "uuid") return mapped(operandOf(node), Types.STRING, uuidText);
-    if (meaning === "json")
-      return mapped(operandOf(node), Types.STRING, (text: string) => jsonbText(checkedJson(text)));
-    return intervalConstant(intervalOf(node.value, node.at));
+    if (meaning !== "uuid" && meaning !== "json") return intervalConstant(intervalOf(node.value, node.at));
+    const text = canonicalLiteral(node, meaning);
+    if (text !== node.value) context.scope.environment.onLaterForm?.();
+    return constant(Types.STRING, text, node.at);
   };
   const operands = new Map(nodes.map((node) => [node, read(node)]));
   return { meaning: hasLiteral && meaning === "difference" ? ("interval" as const) : meaning, operands };
@@ -148,15 +165,16 @@ function unified(nodes: readonly Expression[], { operandOf }: Site) {
 
 function comparable(operand: Operand, meaning: DatabaseMeaning | undefined, { context }: Site): Operand {
   const isLoose = operand.type !== null && hasLooseEquality(withMeaning(operand.type, meaning));
-  return isLoose
-    ? mapped(metered(operand, context), Types.STRING, (text: string) => comparableText(text, meaning))
-    : operand;
+  if (!isLoose) return operand;
+  context.scope.environment.onLaterForm?.();
+  const convert = (text: string) => comparableText(text, meaning);
+  return mapped(metered(operand, context), Types.STRING, convert);
 }
 
 function compared(nodes: readonly Expression[], site: Site, isOrdered: boolean): Map<Expression, Operand> {
   const { meaning, operands } = unified(nodes, site);
   if (isOrdered) for (const { type, at } of operands.values()) rejectUnordered(type, at);
-  if (isOrdered && meaning === "json") throw new SqlError("JSON has no order here. Use ->> and CAST.", nodes[0]!.at);
+  if (isOrdered && meaning === "json") throw unorderedJson(nodes[0]!.at);
   return new Map([...operands].map(([node, operand]) => [node, comparable(operand, meaning, site)]));
 }
 
@@ -184,15 +202,13 @@ function compileCall(node: Call, site: Site): Operand | undefined {
       : undefined;
   }
   const has = (meaning: DatabaseMeaning) => (arg: Expression) => meaningOf(operandOf(arg).type) === meaning;
-  if (
-    COMPARES.test(name.text)
-      ? args.some(has("citext")) || args.some(has("json"))
-      : HAS_CITEXT_VARIANT.test(name.text) && args.some(has("citext"))
-  )
-    throw new SqlError(`${name.text} does not accept CITEXT or JSON. Cast the value to TEXT.`, at);
+  const needsText = `${name.text} does not accept CITEXT or JSON. Cast the value to TEXT.`;
+  if ((COMPARES.test(name.text) || HAS_CITEXT_VARIANT.test(name.text)) && args.some(has("citext")))
+    throw new MeaningError("citext", needsText, at);
+  if (COMPARES.test(name.text) && args.some(has("json"))) throw new MeaningError("json", needsText, at);
   if (/^(?:GREATEST|LEAST)$/.test(name.text)) for (const arg of args) rejectUnordered(operandOf(arg).type, arg.at);
   if (name.text === "TEXTCAT" && args.some(has("json")) && args.every((arg) => isText(arg) || has("json")(arg)))
-    throw new SqlError("The operator || does not accept JSON. Use ->>, or cast the value to TEXT.", at);
+    throw new MeaningError("json", "The operator || does not accept JSON. Use ->>, or cast the value to TEXT.", at);
   if (name.text === "TEXTREGEXEQ" && meaningOf(operandOf(first).type) === "citext")
     return plain({ ...node, name: { ...name, text: "TEXTICREGEXEQ" } });
   if (!/^(?:COALESCE|GREATEST|LEAST|NULLIF)$/.test(name.text)) return undefined;
@@ -208,6 +224,18 @@ function compileCall(node: Call, site: Site): Operand | undefined {
     evaluate: (row) => (isEqual.evaluate(row) ? null : value.evaluate(row)),
     at,
   };
+}
+
+/** The cast to a number says that microseconds are meant. */
+function castOfStoredInterval(node: ExpressionOf<"cast">, { context, operandOf, plain }: Site): Operand | undefined {
+  const { type: written } = node;
+  const { customTypes } = context.scope;
+  const operand = operandOf(node.operand);
+  if (meaningOf(operand.type) !== "storedInterval") return undefined;
+  if (written.kind === "CUSTOM" && /^(?:INTERVAL|VARCHAR)$/.test(written.name) && !customTypes?.has(written.name))
+    return undefined;
+  const isNumber = isNumeric(resolveDatabaseType(written, customTypes));
+  return isNumber ? plain(node, new Map([[node.operand, operand]])) : undefined;
 }
 
 function compileCast(node: ExpressionOf<"cast">, { context, operandOf, plain }: Site): Operand | undefined {
@@ -236,7 +264,6 @@ function compileCast(node: ExpressionOf<"cast">, { context, operandOf, plain }: 
   }
   const type = resolveDatabaseType(written, customTypes);
   const meaning = meaningOf(type);
-  if (isStored && isNumeric(type)) return plain(node, new Map([[node.operand, operand]]));
   if (type.kind === "STRING" && hasVariableScale(operand.type) && !context.scope.substitute?.(node.operand)) {
     const choice = withCastResults(node, operandOf);
     if (choice) return context.compile(choice, context);

@@ -26,6 +26,10 @@ export interface Environment {
   readonly keepsKsqlNulls?: boolean;
   /** With `isStrict`, time zones, quoted aliases and some texts are as in release 0.5, because stored rows depend on them. */
   readonly hasFormerMeanings?: boolean;
+  /** With `hasFormerMeanings`, those texts also apply in a query that ends. */
+  readonly hasFormerTexts?: boolean;
+  /** Called while a statement is compiled, for each part that release 0.5 would reject or compute in another way. */
+  onLaterForm?(this: void): void;
   /** The result of NOW() in a query that ends. In other queries, it is the time at which a record is processed. */
   readonly startMs?: number;
   /** Called while a statement is compiled, possibly several times with one message. */

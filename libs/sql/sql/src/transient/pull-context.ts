@@ -12,6 +12,7 @@ export function pullContext<Context extends QueryContext>(context: Context, sour
   const dialect = sources.some(({ view, changeFormat }) => view ?? changeFormat) && {
     isStrict: true,
     keepsKsqlNulls: false,
+    hasFormerTexts: environment.hasFormerTexts || sources.some(({ hasFormerMeanings }) => hasFormerMeanings),
   };
   return { ...context, environment: { ...environment, ...dialect, isStandard: true, startMs: environment.now() } };
 }

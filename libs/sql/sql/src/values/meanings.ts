@@ -4,6 +4,17 @@ import { type Span, SqlError } from "../syntax";
 import { checkedJson, jsonbText } from "./json-text";
 import { simpleLowerCase } from "./letter-case";
 
+/** Release 0.5 knew no meanings, so the statement may be valid if the columns with this one are read as plain text or numbers. */
+export class MeaningError extends SqlError {
+  constructor(
+    readonly meaning: DatabaseMeaning,
+    reason: string,
+    at: Span,
+  ) {
+    super(reason, at);
+  }
+}
+
 export function meaningOf(type: DataType | null): DatabaseMeaning | undefined {
   return type !== null && "meaning" in type ? type.meaning : undefined;
 }
@@ -18,19 +29,41 @@ export function isInterval(type: DataType | null): boolean {
   return meaningOf(type) === "interval" || meaningOf(type) === "difference";
 }
 
+export const LOST_MONTHS =
+  "An interval of a table has lost its months. To compute with 30.4375 days for each, write column::INTERVAL, or column::BIGINT for microseconds.";
+
 /** For an operation whose result would differ from PostgreSQL's for an interval with months. @throws SqlError */
 export function rejectStoredInterval(type: DataType | null, at: Span): void {
   if (meaningOf(type) !== "storedInterval") return;
-  throw new SqlError(
-    "An interval of a table has lost its months. To compute with 30.4375 days for each, write column::INTERVAL, or column::BIGINT for microseconds.",
-    at,
-  );
+  throw new MeaningError("storedInterval", LOST_MONTHS, at);
 }
 
 /** For an operation that needs the order of the values. @throws SqlError */
 export function rejectUnordered(type: DataType | null, at: Span): void {
   if (meaningOf(type) !== "unordered") return;
-  throw new SqlError("An inet, cidr or timetz has no order here. To order it as text, cast it to TEXT.", at);
+  throw new MeaningError(
+    "unordered",
+    "An inet, cidr or timetz has no order here. To order it as text, cast it to TEXT.",
+    at,
+  );
+}
+
+export function unorderedJson(at: Span): MeaningError {
+  return new MeaningError("json", "JSON has no order here. Use ->> and CAST.", at);
+}
+
+/** Removes these meanings, also from the types within a container. */
+export function withoutMeanings(type: DataType, meanings: readonly DatabaseMeaning[]): DataType {
+  switch (type.kind) {
+    case "ARRAY":
+      return { ...type, element: withoutMeanings(type.element, meanings) };
+    case "MAP":
+      return { ...type, value: withoutMeanings(type.value, meanings) };
+    case "STRUCT":
+      return { ...type, fields: type.fields.map((each) => ({ ...each, type: withoutMeanings(each.type, meanings) })) };
+    default:
+      return meanings.some((meaning) => meaning === meaningOf(type)) ? withMeaning(type, undefined) : type;
+  }
 }
 
 /** Whether equal values can have different texts. */

@@ -25,11 +25,14 @@ const REAL_DIGITS = 6;
 
 interface Meanings {
   readonly hasFormerMeanings?: boolean | undefined;
+  readonly hasFormerTexts?: boolean | undefined;
   readonly startMs?: number | undefined;
+  readonly onLaterForm?: (() => void) | undefined;
 }
 
-/** A query that ends has no stored rows that depend on the text of release 0.5. */
-const keepsFormerText = ({ hasFormerMeanings, startMs }: Meanings) => hasFormerMeanings && startMs === undefined;
+/** A query that ends has no stored rows that depend on the text of release 0.5, so it has that text only on request. */
+const keepsFormerText = ({ hasFormerMeanings, hasFormerTexts, startMs }: Meanings) =>
+  hasFormerMeanings && (hasFormerTexts || startMs === undefined);
 
 /** Undefined if there is no such CAST. @throws ValueError if its result would differ from PostgreSQL's */
 export function standardConverterOf(from: DataType, to: DataType, meanings: Meanings = {}): Converter | undefined {
@@ -53,23 +56,27 @@ function conversion(from: DataType, to: DataType, meanings: Meanings): ((value: 
     const [print, pad] = [standardConverterOf(from, Types.STRING, meanings), converterOf(Types.STRING, to)!];
     return print && ((value: Value) => pad(print(value)));
   }
-  if (from.kind === "ARRAY" && !keepsFormerText(meanings)) return arrayConversion(from.element);
+  if (from.kind === "ARRAY" && !keepsFormerText(meanings)) return arrayConversion(from.element, meanings);
   if (isReal(from)) return (value: number) => floatText(shortestFloat(value), REAL_DIGITS);
   if (from.kind === "DOUBLE") return (value: number) => floatText(value, DOUBLE_DIGITS);
   const time = withMicros(from);
   if (!hasMicros(time)) return undefined;
   const microsOf = converterOf(from, time)!;
   const zone = isZonedTime(from) && time.kind === "TIMESTAMP(6)" && !keepsFormerText(meanings) ? "+00" : "";
+  if (zone) meanings.onLaterForm?.();
   return (value: Value) =>
     formatMicroTime(time, microsOf(value) as number)
       .replace("T", " ")
       .replace(/\.?0{1,6}$/, "") + zone;
 }
 
-function arrayConversion(element: DataType): (values: List) => string {
+/** An array for which PostgreSQL's text is not implemented has the text of ksqlDB, if the query has the former meanings. */
+function arrayConversion(element: DataType, meanings: Meanings): ((values: List) => string) | undefined {
   const isPlain = !isContainer(element) && !(element.kind === "BIGINT" && element.meaning);
   const print = isPlain && standardConverterOf(element.kind === "STRING" ? Types.STRING : element, Types.STRING);
+  if (!print && meanings.hasFormerMeanings) return undefined;
   if (!print) throw new ValueError("such an array has no text here; convert its elements to text first");
+  meanings.onLaterForm?.();
   const textOf = (value: Value) => (typeof value === "boolean" ? (value ? "t" : "f") : (print(value) as string));
   return (values) =>
     `{${joinBounded(

@@ -6,6 +6,7 @@ import type { PlanContext } from "../planner/context";
 import type { QueryTopology } from "../planner/persistent-plan";
 import { parseExpression, quoteName, SqlError, type StatementOf } from "../syntax";
 import { asKeyType } from "../values/time-text";
+import { hasFormerSteps, hasFormerSyntax } from "./former-forms";
 import { Binder } from "./logical/bind";
 import { lineOf } from "./logical/format";
 import { aliased } from "./logical/names";
@@ -18,6 +19,8 @@ import { writeResult } from "./steps/result";
 export interface ViewPlan {
   /** In the order of SELECT. If they have no key, a hidden one follows. */
   readonly columns: readonly Column[];
+  /** Whether release 0.5 would reject the query, or compute it in another way. This includes the steps only after `into`. */
+  hasLaterForms(): boolean;
   /** The view has one task for each partition of its sink. @throws SqlError */
   into(sink: Source): QueryTopology;
 }
@@ -26,8 +29,10 @@ export interface ViewPlan {
 export function planView(
   { name, columns: names, query }: StatementOf<"createView">,
   sources: readonly Source[],
-  context: PlanContext,
+  given: PlanContext,
 ): ViewPlan {
+  let isLater = !hasFormerSyntax(query, given.functions);
+  const context = { ...given, environment: { ...given.environment, onLaterForm: () => void (isLater = true) } };
   const twice = sources.find(({ topic }, index) => sources.findIndex((each) => each.topic === topic) < index);
   if (twice)
     throw new SqlError(
@@ -77,6 +82,7 @@ export function planView(
   const from = pruned(node, new Set(outputs.map(({ id }) => id)));
   return {
     columns,
+    hasLaterForms: () => isLater || !hasFormerSteps(from),
     into(sink) {
       const steps = new ViewSteps(context, sink);
       const materialization = writeResult(

@@ -67,7 +67,7 @@ export const EVERYDAY_FORMS: Checks = {
     "SELECT id FROM t EXCEPT SELECT n FROM t INTERSECT SELECT 2 UNION ALL SELECT 1",
   ],
   rejected:
-    selects(`a AT TIME ZONE 'MSK'; TO_CHAR(a, 'DDth'); TO_CHAR(a, 'SSSS'); TO_CHAR(n, '999'); REPLACE(e, 'A', ''); j::JSONB || '{}';
+    selects(`a AT TIME ZONE 'MSK'; TO_CHAR(a, 'DDth'); TO_CHAR(a, 'SSSS'); TO_CHAR(n, '999'); REPLACE(s::CITEXT, 'A', ''); j::JSONB || '{}';
     j::JSONB > '1'; RANK() OVER (ORDER BY j::JSONB); EXTRACT(DAY FROM (b - a) * 2); CONCAT(b - a); b - a > INTERVAL '1 month'; NOW() - a`),
   reason: /time zone|not supported|does not (?:accept|support)|no order|interval/,
 };

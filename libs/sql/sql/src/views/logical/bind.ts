@@ -37,6 +37,9 @@ interface Surroundings {
   readonly isScalar?: boolean;
 }
 
+/** The limit of release 0.5. */
+const FORMER_RELATIONS_MAX = 64;
+
 const outOfReach = (outer: Outer | undefined): Outer | undefined => outer && { ...outer, isOutOfReach: true };
 
 export class Binder {
@@ -102,7 +105,9 @@ export class Binder {
   }
 
   private count({ at }: Pick<Name, "at">): void {
-    if (++this.relationCount <= VIEW_RELATIONS_MAX) return;
+    this.relationCount++;
+    if (this.relationCount > FORMER_RELATIONS_MAX) this.columns.context.environment.onLaterForm?.();
+    if (this.relationCount <= VIEW_RELATIONS_MAX) return;
     throw new SqlError(
       `A view can read at most ${VIEW_RELATIONS_MAX} tables and subqueries. Split it into several views.`,
       at,
@@ -123,8 +128,9 @@ export class Binder {
   private relation(name: Name, alias: Name, { common }: Surroundings): Bound {
     const index = common.findLastIndex((each) => [name.text, name.text.toUpperCase()].includes(each.name.text));
     const named = common[index];
-    if (named) return this.subquery({ ...named, name: alias }, { common: common.slice(0, index), outer: named.outer });
     const source = withName(name.text, this.sources, (each) => each.name)[0]!;
+    if ((named?.name.text ?? source.name) !== name.text) this.columns.context.environment.onLaterForm?.();
+    if (named) return this.subquery({ ...named, name: alias }, { common: common.slice(0, index), outer: named.outer });
     if (source.kind === "TABLE" && source.window)
       throw notInViews("a windowed table, whose rows expire", name.at, "Read the stream that it aggregates.");
     const scope = rowFieldsOf(source).map(({ name: text, type }, position) => ({

@@ -39,6 +39,12 @@ export function matchOf({ source, name, at }: ColumnReference, scope: readonly N
   return match;
 }
 
+/** Release 0.5 found a name only as it is written, or in upper case. */
+export function hasFormerSpelling({ source, name }: ColumnReference, match: Named): boolean {
+  const isFormer = (written: string, found: string | undefined) => found === written || found === written.toUpperCase();
+  return isFormer(name, match.name) && (source === undefined || isFormer(source, match.relation));
+}
+
 export function defaultNameOf(expression: Expression, index: number): string {
   if (expression.kind === "cast") return defaultNameOf(expression.operand, index);
   if (expression.kind === "column") return expression.name;

@@ -13,7 +13,7 @@ import {
 } from "../../syntax";
 import { clockOf, type Derived, type Lift, withoutClock } from "./clock";
 import type { Columns } from "./columns";
-import { matchOf, type Named, ofRelation } from "./names";
+import { hasFormerSpelling, matchOf, type Named, ofRelation } from "./names";
 import { nodesOf, outputOf, type ViewColumn, type ViewNode } from "./nodes";
 
 /** The query around a subquery. */
@@ -110,7 +110,9 @@ export class Resolver {
 
   private find(reference: ColumnReference, scope: readonly Named[]): ViewColumn | undefined {
     const { outer } = this;
-    const own = matchOf(reference, scope)?.column;
+    const match = matchOf(reference, scope);
+    if (match && !hasFormerSpelling(reference, match)) this.columns.context.environment.onLaterForm?.();
+    const own = match?.column;
     if (own || !outer || (reference.source !== undefined && ofRelation(reference.source, scope).length > 0)) return own;
     const column = outer.resolver.find(reference, outer.scope);
     if (column && outer.isOutOfReach)

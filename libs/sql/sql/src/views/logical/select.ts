@@ -91,7 +91,7 @@ export function planSelect(select: ViewSelect, product: Product, context: Select
   const { resolver, columns, orderBy } = context;
   const { scope } = product;
   const where = [...product.conditions, ...conditionsOf(select.where, scope, resolver, columns)];
-  const items = itemsOf(select, scope, resolver);
+  const items = itemsOf(select, scope, context);
   const keyOf = (key: Expression) => selectedBy(key, items, columns) ?? resolver.resolve(key, scope);
   const [sorted, distinctOn] = [orderBy.map(({ expression }) => keyOf(expression)), select.distinctOn.map(keyOf)];
   const unselected = [...sorted, ...distinctOn].filter(
@@ -232,7 +232,7 @@ function resultWithoutRows(expression: Expression, calls: readonly Call[]): 0 | 
   return isStrict && childrenOf(expression).some((each) => resultWithoutRows(each, calls) === null) ? null : undefined;
 }
 
-function itemsOf(select: ViewSelect, scope: readonly Named[], resolver: Resolver): Item[] {
+function itemsOf(select: ViewSelect, scope: readonly Named[], { resolver, columns }: SelectContext): Item[] {
   return select.items.flatMap((item, index): Item[] => {
     const { at } = item;
     if (item.kind === "expression")
@@ -254,6 +254,7 @@ function itemsOf(select: ViewSelect, scope: readonly Named[], resolver: Resolver
         scope.flatMap(({ relation }) => relation ?? []),
       );
     if (chosen.length === 0) throw new SqlError("SELECT * needs a table in FROM.", at);
+    if (source && chosen[0]!.relation !== source.text) columns.context.environment.onLaterForm?.();
     return chosen.map(({ name, column }) => ({ name, expression: { ...column.reference, at } }));
   });
 }
@@ -263,7 +264,10 @@ export function selectedBy(key: Expression, items: readonly Item[], { context }:
   if (key.kind === "column") {
     if (key.source !== undefined) return undefined;
     const named = withName(key.name, items, ({ name }) => name)[0];
-    return context.environment.hasFormerMeanings && named?.name !== key.name ? undefined : named?.expression;
+    if (named === undefined || named.name === key.name) return named?.expression;
+    if (context.environment.hasFormerMeanings) return undefined;
+    context.environment.onLaterForm?.();
+    return named.expression;
   }
   if (key.kind !== "literal" || key.type?.kind !== "INTEGER") return undefined;
   const item = items[(key.value as number) - 1];

@@ -3,7 +3,7 @@ import { type DataType, type Decimal, isoNanos, type Value } from "@moldau/rows"
 import { type SortKey, type Span, SqlError } from "../../syntax";
 import { isContainer } from "../../values/compare";
 import { simpleLowerCase } from "../../values/letter-case";
-import { meaningOf, rejectUnordered } from "../../values/meanings";
+import { meaningOf, rejectUnordered, unorderedJson } from "../../values/meanings";
 import { labelRanks, rankOfUnit } from "../../values/order";
 import { holdsTimes } from "../../values/time-text";
 
@@ -48,7 +48,7 @@ const ENCODERS: Partial<Record<DataType["kind"], (value: never) => string>> = {
 export function checkOrdered(type: DataType, at: Span): void {
   if (isContainer(type)) throw new SqlError("An ARRAY, MAP or STRUCT has no order.", at);
   rejectUnordered(type, at);
-  if (meaningOf(type) === "json") throw new SqlError("JSON has no order here. Use ->> and CAST.", at);
+  if (meaningOf(type) === "json") throw unorderedJson(at);
 }
 
 /** As in PostgreSQL, NULL is the greatest value by default. @throws SqlError */

@@ -1,0 +1,47 @@
+// Release 0.5 read a captured uuid, json, citext, inet or timetz as text, and an interval as a number. A statement that is valid only
+// in that reading gets it, with a warning. A persistent query stores its sources as it has read them, so every release plans it alike.
+import { usesFormerDefault } from "@moldau/base";
+import type { DatabaseMeaning } from "@moldau/rows";
+import { MeaningError, type Source, SqlError, withoutMeanings } from "@moldau/sql";
+import type { Session } from "./session";
+
+const PLAIN_READINGS = {
+  citext: "citext columns as text, whose case counts",
+  json: "JSON columns as text",
+  uuid: "uuid columns as text",
+  unordered: "such columns as text",
+  storedInterval: "interval columns as microseconds",
+} as const satisfies Partial<Record<DatabaseMeaning, string>>;
+
+export const COLUMN_MEANINGS = Object.keys(PLAIN_READINGS) as readonly (keyof typeof PLAIN_READINGS)[];
+
+/** The source as the statement of this session reads it. */
+export function withPlainTypes(source: Source, { plainMeanings = [] }: Pick<Session, "plainMeanings">): Source {
+  const isFormer = (source.hasFormerMeanings && !source.view) || usesFormerDefault("capturedTypes", process.env);
+  const meanings = isFormer ? COLUMN_MEANINGS : plainMeanings;
+  if (meanings.length === 0) return source;
+  const columns = source.columns.map((column) => ({ ...column, type: withoutMeanings(column.type, meanings) }));
+  return { ...source, columns };
+}
+
+/**
+ * Repeats `plan` with one more meaning left out for as long as a meaning is why it fails. `plan` must change nothing, and pass its
+ * sources through `withPlainTypes`. Rejects with the first error if no reading is valid.
+ */
+export async function withPlainFallback<T>(session: Session, plan: (session: Session) => T | Promise<T>): Promise<T> {
+  try {
+    return await plan(session);
+  } catch (error) {
+    if (!(error instanceof MeaningError)) throw error;
+    const { plainMeanings = [] } = session;
+    const meaning = COLUMN_MEANINGS.find((each) => each === error.meaning && !plainMeanings.includes(each));
+    if (meaning === undefined) throw error;
+    const result = await withPlainFallback({ ...session, plainMeanings: [...plainMeanings, meaning] }, plan).catch(
+      (later: unknown) => {
+        throw later instanceof SqlError ? error : later;
+      },
+    );
+    session.warn?.(`${error.reason} This query reads ${PLAIN_READINGS[meaning]}.`);
+    return result;
+  }
+}
