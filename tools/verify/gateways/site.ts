@@ -72,10 +72,25 @@ export class Site {
       .replace("/etc/moldau", this.folder)
       .replace("/var/lib/moldau", join(this.folder, String(port)));
     const options = Object.entries({ ...this.keys, ...keys }).flatMap(([key, value]) => ["-o", `${key}=${value}`]);
+    if (role === "controller") await this.format(file, config);
     const launch = (args: string[]) => this.run(["server", "--strict", ...args]);
     return Object.assign(await ServerNode.start({ name: `the ${role}`, config, file, args: options, launch }), {
       port,
     });
+  }
+
+  private async format(file: string, config: string): Promise<void> {
+    writeFileSync(file, config);
+    const program = this.run([
+      "kafka-storage",
+      "format",
+      "--config",
+      file,
+      "--cluster-id",
+      "gateways",
+      "--ignore-formatted",
+    ]);
+    assert.equal(await program.ended, 0, program.output);
   }
 
   client(gateway = this.gateway): ClientOptions {

@@ -10,6 +10,7 @@ import { CONFIG, NODES, root, type Site } from "./site";
 type Scene = (site: Site, follow: () => Promise<void>) => Promise<string>;
 
 const DATA = "/var/lib/moldau/node";
+const CLUSTER_ID = "h0wT0CLusterOfTheTests";
 const BEHIND = 200;
 const AT_THE_END = 250;
 const AT_KAFKA = "--bootstrap kafka.example:9092";
@@ -20,10 +21,12 @@ async function startNodes(site: Site): Promise<void> {
   await site.run("", "moldau cert node 1 2 3 --roles controller,broker,coordinator,gateway");
   for (const [index, node] of NODES.entries()) {
     let file = `${shown.replace(/(?<=node\.id=|\/node-)1/g, `${index + 1}`)}offsets.topic.num.partitions=4\n`;
-    // The first release has no certificates.
-    if (site.installed.has(node)) file = file.replace(/^moldau.cluster.certificates.*/m, "");
+    // The first release has no certificates, and needs no formatting.
+    if (site.installed.has(node)) file = file.replace(/^moldau.(cluster.certificates|controller.auto).*/gm, "");
     writeFileSync(site.local(node, CONFIG), site.local(node, file));
     await site.run("", `scp -r certs/${node} ${node}.example:/etc/moldau/`);
+    if (!site.installed.has(node))
+      await site.run(node, `moldau kafka-storage format --config ${CONFIG} --cluster-id ${CLUSTER_ID}`);
     await site.run(node, "systemctl start moldau@node");
   }
   await site.run("", "moldau cluster health --wait 120 --node 1,2,3");

@@ -50,6 +50,7 @@ async function recover(recovery: MajorityRecovery, { lost, dryRun }: Flags): Pro
     );
   if (plan.nodeIds.length === 0) say("Enough controllers can vote.");
   else say(`The metadata of controller ${plan.source.nodeId} is kept. Changes that it has not received are lost.`);
+  if (dryRun) for (const line of brokerForecast(inspected)) say(line);
   for (const voter of statuses.filter(({ nodeId }) => plan.nodeIds.includes(nodeId))) {
     if (!dryRun && !(await reinstateVoter(recovery, voter)))
       throw new OfflineError(`controller ${voter.nodeId} has changed its disk meanwhile; run the command again`);
@@ -64,16 +65,35 @@ async function recover(recovery: MajorityRecovery, { lost, dryRun }: Flags): Pro
   throw new OfflineError("no controller was elected; check their logs, and that they can reach each other");
 }
 
-function stateOf({ statuses, failures }: InspectedQuorum, id: number): string {
+function brokerForecast({ brokers: { known, stranded } }: InspectedQuorum): string[] {
+  const unaffected = known.filter((id) => !stranded.includes(id));
+  return [
+    ...stranded.map(
+      (id) =>
+        `Broker ${id} has applied newer metadata. It would exit, and start only with moldau.broker.accept.older.metadata=true.`,
+    ),
+    ...unaffected.map((id) => `Broker ${id} has applied no newer metadata.`),
+    `${known.length === 0 ? "No broker has" : "No other broker has"} called the controllers. Start the stopped brokers to include them in this check.`,
+  ];
+}
+
+function stateOf({ statuses, failures, plan }: InspectedQuorum, id: number): string {
   const status = statuses.find(({ nodeId }) => nodeId === id);
   if (status === undefined) return `no response (${failures.get(id)})`;
   const log =
     status.lastIndex === 0 ? "no metadata" : `metadata up to offset ${status.lastIndex}, epoch ${status.lastTerm}`;
+  if (plan.kind === "different-histories" && status.identity?.hasData)
+    return `${log}, history ${status.identity.historyId || "from before release 0.7"}`;
   return status.isRecovering ? `${log}, does not vote` : log;
 }
 
 function obstacleOf(plan: Exclude<InspectedQuorum["plan"], { kind: "has-leader" | "reinstate" }>): string {
   switch (plan.kind) {
+    case "different-histories":
+      return (
+        "the controllers' metadata logs are unrelated; restart each controller that runs without its volume on that volume, " +
+        "or move the directory __cluster_metadata-0 away on those whose history you give up"
+      );
     case "unknown-voters": {
       const ids = plan.nodeIds.join(",");
       return `a controller that does not respond may have newer metadata; start it, or add --lost ${ids} if its disk is lost for good`;

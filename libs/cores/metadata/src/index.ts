@@ -28,6 +28,7 @@ export * from "./mirror-creation";
 export * from "./mirrored-groups";
 export * from "./mirrors";
 export * from "./standbys";
+export * from "./quorum-history";
 export * from "./record-losses";
 export * from "./records";
 export * from "./retained-topics";

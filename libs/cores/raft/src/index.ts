@@ -19,7 +19,8 @@ export type {
   VoterEndpoint,
 } from "./messages";
 export type { Progress } from "./leader/progress";
-export { type MajorityPlan, planMajority } from "./lost-majority";
+export { areUnrelated, EMPTY_LOG, judgeSender, type LogIdentity } from "./history";
+export { type MajorityPlan, planMajority, strandedBrokers } from "./lost-majority";
 export { step, type RaftEvent } from "./raft";
 export { configurationOf, createRaft, defaultRaftSettings, snapshotMetadataAt } from "./state";
 export type {

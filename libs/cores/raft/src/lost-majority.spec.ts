@@ -1,4 +1,4 @@
-import { planMajority, type VoterReport } from "./lost-majority";
+import { planMajority, strandedBrokers, type VoterReport } from "./lost-majority";
 
 const intact = (nodeId: number, lastIndex = 9): VoterReport => {
   return { nodeId, leaderId: -1, isRecovering: false, lastIndex, lastTerm: Math.min(lastIndex, 2) };
@@ -33,4 +33,26 @@ it("waits for a silent voter, unless its disk is declared lost", () => {
 it("leaves a quorum alone that has a leader or no log", () => {
   expect(plan(3, [{ ...intact(1), leaderId: 1 }, empty(3)])).toEqual({ kind: "has-leader", leaderId: 1 });
   expect(plan(3, [empty(1), empty(2), empty(3)])).toEqual({ kind: "no-log" });
+});
+
+describe("with histories", () => {
+  const voterWith = (nodeId: number, historyId: string) => {
+    const identity = { hasData: true, historyId, isMigrated: false, isCommitted: true };
+    return { nodeId, leaderId: -1, isRecovering: false, lastIndex: 10, lastTerm: 2, identity };
+  };
+
+  it("does not choose between unrelated logs", () => {
+    const reports = [voterWith(1, "a"), voterWith(2, "b")];
+    expect(planMajority({ voterIds: [1, 2, 3], reports, lostIds: [3] })).toEqual({ kind: "different-histories" });
+  });
+
+  it("finds the brokers that have applied what the source lacks", () => {
+    const applied = [
+      { nodeId: 1, offset: 10, epoch: 2, historyId: "a" },
+      { nodeId: 2, offset: 11 },
+      { nodeId: 3, offset: 9, epoch: 3 },
+      { nodeId: 4, offset: 5, epoch: 1, historyId: "b" },
+    ];
+    expect(strandedBrokers(voterWith(1, "a"), applied)).toEqual([2, 3, 4]);
+  });
 });

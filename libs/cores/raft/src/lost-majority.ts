@@ -6,6 +6,7 @@
  * voters that an interrupted attempt has chosen no longer recover, and count towards the majority.
  */
 import { NO_NODE, type NodeId } from "@moldau/base";
+import { areUnrelated, EMPTY_LOG, type LogIdentity } from "./history";
 
 export interface VoterReport {
   readonly nodeId: NodeId;
@@ -13,9 +14,13 @@ export interface VoterReport {
   readonly isRecovering: boolean;
   readonly lastIndex: number;
   readonly lastTerm: number;
+  /** Absent in release 0.6. */
+  readonly identity?: LogIdentity | undefined;
 }
 
 export type MajorityPlan =
+  /** Offsets and epochs of unrelated logs cannot be compared, so the operator has to choose. */
+  | { readonly kind: "different-histories" }
   | { readonly kind: "has-leader"; readonly leaderId: NodeId }
   /** These voters have not reported, and may have the most complete log, or a leader. */
   | { readonly kind: "unknown-voters"; readonly nodeIds: readonly NodeId[] }
@@ -32,6 +37,8 @@ export interface MajorityFacts {
 }
 
 export function planMajority({ voterIds, reports, lostIds }: MajorityFacts): MajorityPlan {
+  const logs = reports.map(({ identity }) => identity ?? EMPTY_LOG);
+  if (logs.some((one) => logs.some((other) => areUnrelated(one, other)))) return { kind: "different-histories" };
   const leader = reports.find(({ nodeId, leaderId }) => leaderId !== NO_NODE && leaderId === nodeId);
   if (leader !== undefined) return { kind: "has-leader", leaderId: leader.nodeId };
   const unknown = voterIds.filter((id) => !lostIds.includes(id) && !reports.some(({ nodeId }) => nodeId === id));
@@ -47,4 +54,20 @@ export function planMajority({ voterIds, reports, lostIds }: MajorityFacts): Maj
   const recovering = ranked.filter(({ isRecovering }) => isRecovering);
   const lacking = Math.max(0, majority - (reports.length - recovering.length));
   return { kind: "reinstate", nodeIds: recovering.slice(0, lacking).map(({ nodeId }) => nodeId), source };
+}
+
+/** The newest entry that a broker has applied. Release 0.6 reports only its offset. */
+export interface AppliedEntry {
+  readonly nodeId: NodeId;
+  readonly offset: number;
+  readonly epoch?: number | undefined;
+  readonly historyId?: string | undefined;
+}
+
+/** The brokers that have applied an entry which `source` lacks, in ascending order. They reject the metadata of that log. */
+export function strandedBrokers(source: VoterReport, applied: readonly AppliedEntry[]): NodeId[] {
+  const kept = source.identity?.historyId;
+  const isLacking = ({ offset, epoch = 0, historyId }: AppliedEntry) =>
+    offset > source.lastIndex || epoch > source.lastTerm || Boolean(historyId && kept && historyId !== kept);
+  return [...new Set(applied.filter(isLacking).map(({ nodeId }) => nodeId))].sort((a, b) => a - b);
 }

@@ -4,7 +4,8 @@
  * which is stored on its disk: it does not vote or stand for election, and its answers count for no quorum, until one of two things is
  * certain:
  *
- * - The cluster is new: all other voters answer this disk's `inquire` that they have never voted or accepted anything.
+ * - The cluster is new: all other voters answer this disk's `inquire` that they have never voted or accepted anything. Missing
+ *   volumes look the same, so each voter can withhold its consent (`mayCreateQuorum`).
  * - It has all entries again: the leader appends an entry after the first message from this disk, and commits it with a quorum of other
  *   voters. When this node has that entry, it has everything that it may have accepted before (`recovered`).
  *
@@ -39,12 +40,16 @@ export function onInquire(state: RaftState, message: Inquire): void {
     term: state.term,
     asked: message.fromDirectory ?? ZERO_UUID,
     // In term 0 no node has voted or accepted anything yet.
-    fresh: state.term === 0,
+    fresh: state.term === 0 && state.settings.mayCreateQuorum,
   });
   // The sender has just started: ask it at once instead of in the next round.
-  if (state.recovering && state.term === 0 && !state.freshVoters.has(message.from)) {
+  if (mayFindNewCluster(state) && !state.freshVoters.has(message.from)) {
     send(state, { type: "inquire", from: state.nodeId, to: message.from, term: state.term });
   }
+}
+
+function mayFindNewCluster({ recovering, term, settings }: RaftState): boolean {
+  return recovering && term === 0 && settings.mayCreateQuorum;
 }
 
 export function onInquireAck(state: RaftState, message: InquireAck): void {
@@ -54,6 +59,7 @@ export function onInquireAck(state: RaftState, message: InquireAck): void {
     // The cluster is not new: announce this node to its leader.
     return send(state, { type: "observe", from: state.nodeId, to: message.from, term: state.term });
   }
+  if (!mayFindNewCluster(state)) return;
   state.freshVoters.add(message.from);
   const others = configurationOf(state).voters.filter(({ id }) => id !== state.nodeId);
   if (!others.every(({ id }) => state.freshVoters.has(id))) return;

@@ -22,6 +22,8 @@ export interface RaftSettings {
   readonly snapshotChunkBytes: number;
   /** Entries that are kept when a snapshot covers them, so that a member that is only a little behind needs no snapshot. */
   readonly trailingEntries: number;
+  /** If false, a voter with an empty disk only joins an existing quorum, and keeps the others from creating one: see recovery.ts. */
+  readonly mayCreateQuorum: boolean;
 }
 
 export const defaultRaftSettings: RaftSettings = {
@@ -35,6 +37,7 @@ export const defaultRaftSettings: RaftSettings = {
   entryBytesMax: 8 * 1024 * 1024,
   snapshotChunkBytes: 512 * 1024,
   trailingEntries: 1000,
+  mayCreateQuorum: true,
 };
 
 export interface PendingRead {

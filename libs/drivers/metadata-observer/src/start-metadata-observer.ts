@@ -1,6 +1,6 @@
 import { backoffMs, type Clock, type NodeId, stepsOfATurn, timerMs } from "@moldau/base";
 import type { MetadataUpdate } from "@moldau/contracts";
-import { diffImages, emptyImage, type MetadataDelta, type MetadataImage } from "@moldau/metadata";
+import { diffImages, emptyImage, historyIdOf, type MetadataDelta, type MetadataImage } from "@moldau/metadata";
 import type { ClusterRole, ControllerAddress, PeersOf } from "@moldau/rpc";
 import type { Logger } from "@moldau/telemetry";
 import { entryChecksum } from "./entry-checksum";
@@ -217,6 +217,10 @@ class Observer implements RunningMetadataObserver {
     const mine = this.image.clusterId;
     if (mine !== "" && update.clusterId !== "" && update.clusterId !== mine) {
       throw new Error(`the controller belongs to cluster ${update.clusterId}, this node to ${mine}`);
+    }
+    const history = historyIdOf(this.image);
+    if (history !== undefined && (update.historyId ?? history) !== history) {
+      throw new Error(`the controller has history ${update.historyId}, but this node has followed history ${history}`);
     }
     this.leaderId = update.leaderId;
     if (update.controllers !== undefined) this.options.onControllers?.(update.controllers.controllers);

@@ -5,7 +5,14 @@ import { ControllerDefinition } from "@moldau/contracts";
 import { bootstrapRecords, type ControlSettings, NodeSessions } from "@moldau/control";
 import type { Disk, HeldLock } from "@moldau/disk";
 import { createAccess, type Role, type RoleContext, type RunningRole } from "@moldau/host";
-import { bucketClaimOf, isRestoring, type MetadataImage, type MetadataRecord } from "@moldau/metadata";
+import {
+  bucketClaimOf,
+  historyIn,
+  historyRecords,
+  isRestoring,
+  type MetadataImage,
+  type MetadataRecord,
+} from "@moldau/metadata";
 import type { Service } from "@moldau/rpc";
 import { rateLimited, startChildSpan } from "@moldau/telemetry";
 import { type Balancer, startBalancer } from "./balancer/start-balancer";
@@ -37,7 +44,9 @@ import { type LastHeartbeats, olderReleases } from "./nodes/older-releases";
 import { NodeProbes } from "./nodes/node-probes";
 import { nodeServices } from "./nodes/node-services";
 import { sharedMachine } from "./nodes/voter-machines";
-import { type Quorum, QuorumStorageError, startQuorum, VoterChanges } from "./quorum";
+import { WaitingBrokers } from "./nodes/waiting-brokers";
+import { leaderlessReason, mayCreateCluster, quorumFindings } from "./quorum-health";
+import { type Quorum, type QuorumOptions, QuorumStorageError, startQuorum, VoterChanges } from "./quorum";
 import { kraftVersionRecords, quorumConfigOf, type QuorumConfig, quorumTimingOf } from "./quorum-config";
 import { mirrorChanges } from "./change-mirror";
 import { publishAclPolicy } from "./publish-acl-policy";
@@ -77,11 +86,13 @@ async function startController(context: RoleContext<"controller">, bucketOptions
   });
   // Only the beginning of a cluster needs it, so a damaged file does no harm afterwards.
   const formatted = await firstRecords(context, directory).catch((error: unknown) => error as Error);
+  const mayCreate = await mayCreateCluster(context, directory);
+  const waiting = new WaitingBrokers();
   const startBucketKeeper = await prepareBucket(context, { directory, ...bucketOptions });
   const lock = await lockDirectory(disk, directory);
   const quorum = await openQuorum(
     { ...context, disk },
-    { directory, voters, dynamic, clusterId: identity.clusterId },
+    { directory, voters, dynamic, clusterId: identity.clusterId, mayCreate, waitingBrokers: () => waiting.all() },
   ).catch(async (error: unknown) => {
     await lock.release();
     throw error;
@@ -94,6 +105,7 @@ async function startController(context: RoleContext<"controller">, bucketOptions
     identity,
     formatted,
     quorum,
+    waiting,
     hasBucket: startBucketKeeper !== undefined,
     isHeld: () => bucket?.isHeld === true,
   });
@@ -120,6 +132,7 @@ async function startController(context: RoleContext<"controller">, bucketOptions
   const topicExpiry = bucket && startDeletedTopicExpiry(context, parts);
   registerControllerMetrics({ metrics: telemetry.metrics, nodeId, metadata, quorum, queue });
   reportUncleanElections({ metadata, quorum, telemetry });
+  context.facts?.provide(() => ({ findings: quorumFindings(quorum, config) }));
 
   const stopListening = services.onCaller((event) => probes.onCaller(event));
   const joining =
@@ -134,9 +147,9 @@ async function startController(context: RoleContext<"controller">, bucketOptions
 
   return {
     notReady() {
-      if (quorum.leaderId < 0) return ["the metadata quorum has no leader"];
-      const waiting = bucket?.notReady() ?? [];
-      if (waiting.length > 0) return waiting;
+      if (quorum.leaderId < 0) return [leaderlessReason(quorum, { mayCreate })];
+      const reasons = bucket?.notReady() ?? [];
+      if (reasons.length > 0) return reasons;
       return metadata.image.offset < 0 ? ["the metadata of the cluster is not loaded yet"] : [];
     },
     // Controllers stop last. `quorum.stop` transfers the leadership first.
@@ -173,6 +186,7 @@ interface ControllerBase {
   /** How a new cluster is to begin, or why that cannot be read. */
   formatted: readonly MetadataRecord[] | Error;
   quorum: Quorum;
+  waiting: WaitingBrokers;
   /** With tiered storage, a new cluster begins only after the active controller has read the bucket. */
   hasBucket: boolean;
   /** Whether the bucket may be newer than the metadata log. */
@@ -242,6 +256,7 @@ function followMetadata(context: RoleContext<"controller">, parts: ControllerPar
       identity.learn(clusterId, quorum.directoryId, (error) =>
         log.warn({ err: error }, `${directory}: meta.properties was not written`),
       );
+      quorum.histories.clusterId = clusterId;
     }
     for (const id of delta.nodes) if (!delta.after.brokers.has(id)) sessions.forget(id);
     if (!quorum.isActive) return;
@@ -262,6 +277,7 @@ function followLeadership(
   let wasActive = false;
   quorum.onLeadership(({ active, leaderId, epoch }) => {
     queue.revert();
+    parts.waiting.clear();
     metadata.notify();
     if (wasActive && !active) log.info({ leaderId, epoch }, "this controller is no longer active");
     wasActive = active;
@@ -299,7 +315,11 @@ async function writeBootstrapRecords(context: RoleContext<"controller">, parts: 
     return bootstrapRecords(image, settings, clusterId, formatted);
   };
   await queue.decideEarly((image) => ({
-    records: [...beginning(image), ...kraftVersionRecords(image, quorum)],
+    records: [
+      ...beginning(image),
+      ...kraftVersionRecords(image, quorum),
+      ...historyRecords(image, () => randomUuid(context.random)),
+    ],
     reply: undefined,
   }));
 }
@@ -336,7 +356,7 @@ function controllerService(
   { balancer, mutations, stopping }: { balancer: Balancer; mutations: Mutations; stopping: AbortSignal },
 ): Service<typeof ControllerDefinition> {
   const { config, clock, random, telemetry } = context;
-  const { identity, metadata, queue, quorum, sessions, rollCall, settings } = parts;
+  const { identity, metadata, queue, quorum, sessions, rollCall, settings, waiting } = parts;
   const heartbeats: LastHeartbeats = new Map();
   metadata.onChange(({ nodes, after }) => {
     for (const id of nodes) if (!after.brokers.has(id)) heartbeats.delete(id);
@@ -379,7 +399,7 @@ function controllerService(
     isHost,
   };
   return {
-    ...nodeServices({ queue, metadata, quorum, settings, sessions, rollCall, heartbeats, clock, log }),
+    ...nodeServices({ queue, metadata, quorum, settings, sessions, rollCall, heartbeats, waiting, clock, log }),
     async handle(call, { traceparent }) {
       const span = startChildSpan(tracing, "controller.handle", traceparent);
       span?.setAttribute("kafka.api", call.apiKey);
@@ -415,10 +435,10 @@ function lockDirectory(disk: Disk, directory: string): Promise<HeldLock> {
 
 async function openQuorum(
   context: RoleContext<"controller">,
-  place: { directory: string; clusterId: string } & QuorumConfig,
+  place: { directory: string } & Pick<QuorumOptions, "clusterId" | "mayCreate" | "waitingBrokers"> & QuorumConfig,
 ): Promise<Quorum> {
   const { clock, config, disk, random, telemetry, nodeId, peers, services, fatal } = context;
-  const { directory: dir, voters, dynamic, clusterId } = place;
+  const { directory: dir, voters, dynamic, ...rest } = place;
   const { log } = telemetry;
   try {
     return await startQuorum({
@@ -427,7 +447,8 @@ async function openQuorum(
       ...(dynamic !== undefined && { dynamic }),
       dir,
       disk,
-      clusterId,
+      ...rest,
+      readHistory: historyIn,
       peers,
       services,
       clock,

@@ -3,7 +3,7 @@ import { randomUuid } from "@moldau/base";
 import type { BucketKeeper, LoadSql, openBucket } from "@moldau/cluster-bucket";
 import { ConfigError } from "@moldau/config";
 import { checkCopiedDisks, markOriginalDisks, type RoleContext } from "@moldau/host";
-import type { MetadataRecord } from "@moldau/metadata";
+import { historyRecords, type MetadataRecord } from "@moldau/metadata";
 import { type ControllerQueue, isTemporaryFailure } from "./metadata/controller-queue";
 import type { MetadataLog } from "./metadata/metadata-log";
 
@@ -58,7 +58,12 @@ export async function prepareBucket(
       metrics: telemetry.metrics,
       controller: {
         image: () => metadata.image,
-        write: async (records) => void (await queue.decideEarly(() => ({ records, reply: undefined }))),
+        async write(records) {
+          await queue.decideEarly((image) => ({
+            records: [...records, ...historyRecords(image, () => randomUuid(random))],
+            reply: undefined,
+          }));
+        },
         beginning() {
           if (formatted instanceof Error) throw formatted;
           return {

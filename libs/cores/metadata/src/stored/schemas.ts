@@ -12,6 +12,13 @@ import type {
 } from "@moldau/extensions";
 import type { AclEntry } from "../accounts";
 
+/** Identifies a metadata log, whatever cluster id the operator has chosen. See `history.ts` in `libs/cores/raft`. */
+export interface QuorumHistory {
+  readonly id: Uuid;
+  /** The log had metadata before it got this id. */
+  readonly isMigrated: boolean;
+}
+
 /** The values of `super.users` and `allow.everyone.if.no.acl.found`. */
 export interface AclPolicy {
   readonly superUsers: readonly string[];

@@ -29,6 +29,7 @@ import type {
   MirroredGroup,
   MirroredTopic,
   OwnMove,
+  QuorumHistory,
   ReplicaDoubt,
   StoredMirrorSource,
   TenantMember,
@@ -67,6 +68,8 @@ export const storedDocuments = {
     config: short("config.*", text),
   }),
 
+  /** It is written once, and never changes. A restored cluster has a history of its own. */
+  quorum: resource(CLUSTER, "quorum", { history: short("history", json<QuorumHistory>()) }),
   /** By `partitionKey`: the reassignments that the balancer has begun. */
   moves: resource(CLUSTER, "moves", { move: short("*", json<OwnMove>()) }),
   /** By node id: `draining` until a decommissioned broker is unregistered, and then the ids of its log directories. */

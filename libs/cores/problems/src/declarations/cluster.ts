@@ -50,6 +50,41 @@ export const CLUSTER_PROBLEMS = {
     remedy: MAJORITY,
     page: "how-to/replace-a-controller.md",
   },
+  "controllers-empty": {
+    checks: ["controllers"],
+    level: "warning",
+    isSelfContained: true,
+    text: ({ ids }: NodeIds) =>
+      `no leader can be elected while controllers have no metadata: ${ids.join(", ")}; restart them on their volumes, or run moldau recover-quorum if those are lost`,
+    cause:
+      "So many controllers of a static quorum have started with empty directories that the others are no majority.",
+    remedy: "Restart them on their volumes. If those are lost, run `moldau recover-quorum`.",
+    page: "how-to/replace-a-controller.md#recover-from-the-loss-of-a-majority",
+  },
+  "controller-histories-differ": {
+    checks: ["controllers"],
+    level: "warning",
+    isSelfContained: true,
+    text: verbatim,
+    cause:
+      "Controllers have metadata logs of different histories, usually because they once started without their volumes.",
+    remedy:
+      "Restart each controller on its own volume, or move `__cluster_metadata-0` away on those whose history you give up.",
+    page: "operations/damaged-metadata.md#missing-volumes",
+  },
+  "cluster-creation-allowed": {
+    checks: ["controllers"],
+    level: "warning",
+    isSelfContained: true,
+    isAdvice: true,
+    text: () =>
+      "the controllers would create a new cluster if they started without their volumes; set moldau.controller.auto.create.cluster=false on them",
+    cause:
+      "A controller of a quorum with several voters may create a cluster in an empty directory. Only the doctor reports this.",
+    remedy:
+      "Set `moldau.controller.auto.create.cluster=false` on all controllers. It takes effect at their next start.",
+    page: "operations/damaged-metadata.md#missing-volumes",
+  },
   "role-missing": {
     checks: ["brokers", "gateways"],
     level: "unhealthy",

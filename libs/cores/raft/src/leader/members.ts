@@ -47,7 +47,7 @@ export function reachedByQuorum(
 
 /**
  * The progress of the sender; undefined if the message does not count. If a node answers with another disk than before, its progress starts
- * again, and late messages from its former disk are ignored.
+ * again, and late messages from its former disk are ignored. That disk may return, as a volume that was missing does.
  */
 export function progressOf(
   state: RaftState,
@@ -56,16 +56,20 @@ export function progressOf(
 ): Progress | undefined {
   const directoryId = message.fromDirectory ?? ZERO_UUID;
   let progress = leader.progress.get(message.from);
-  if (progress === undefined || progress.retired.includes(directoryId)) return undefined;
+  if (progress === undefined) return undefined;
+  const isRecent = message.type === "heartbeat-ack" && message.round >= progress.retiredAtRound;
+  if (progress.retired.includes(directoryId) && !isRecent) return undefined;
   if (progress.directoryId === ZERO_UUID) {
     progress.directoryId = directoryId;
   } else if (progress.directoryId !== directoryId) {
     const isStatic = configurationOf(state).voters.some(
       (voter) => voter.id === message.from && voter.directoryId === ZERO_UUID,
     );
-    // The former disk of a static voter is replaced for good. A voter that is known with its disk may come back with it.
-    const retired = isStatic ? [...progress.retired, progress.directoryId].slice(-RETIRED_MAX) : [];
-    progress = { ...newProgress(state.log.lastIndex, state.now, directoryId), retired };
+    // If the voter is known with its disk, messages from its other disks count for no quorum anyway.
+    const former = [...progress.retired.filter((each) => each !== directoryId), progress.directoryId];
+    const retired = isStatic ? former.slice(-RETIRED_MAX) : [];
+    if (isStatic) leader.round++;
+    progress = { ...newProgress(state.log.lastIndex, state.now, directoryId), retired, retiredAtRound: leader.round };
     leader.progress.set(message.from, progress);
   }
   progress.active = true;

@@ -16,6 +16,8 @@ export interface Progress {
   directoryId: Uuid;
   /** Former disks of the node: late messages from them are ignored. */
   retired: readonly Uuid[];
+  /** The heartbeat round that began when the last of them was replaced. An answer to it is not late. */
+  retiredAtRound: number;
   /** A voter that may have lost promises with its disk. */
   recovering: boolean;
   /** The entry that this leader appended for its recovery: see recovery.ts. */
@@ -42,6 +44,7 @@ export function newProgress(lastIndex: number, now: number, directoryId: Uuid = 
   return {
     directoryId,
     retired: [],
+    retiredAtRound: 0,
     recovering: false,
     recoverIndex: undefined,
     heardAt: now,

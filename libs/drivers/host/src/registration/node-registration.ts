@@ -7,6 +7,7 @@ import {
   BROKERS_ONLY_MARKER,
   clusterFeatures,
   EPHEMERAL_MARKER,
+  historyIdOf,
   MIRROR_FEATURE,
   TENANT_FEATURE,
   PLACEMENT_MARKER,
@@ -284,6 +285,7 @@ class Registration implements NodeRegistration {
       {
         nodeId,
         clusterId: this.#options.clusterId || observer.image.clusterId,
+        historyId: historyIdOf(observer.image),
         incarnationId: this.#context.incarnationId,
         roles: [...this.#roles],
         endpoints: [
@@ -311,11 +313,10 @@ class Registration implements NodeRegistration {
       if (reply.errorCode === KafkaError.INCONSISTENT_CLUSTER_ID) {
         this.stop();
         const dirs = this.#context.config.list("log.dirs").join(", ");
-        this.#context.fatal(
-          new RegistrationRefused(
-            `${reply.errorMessage} Its data is in ${dirs}: choose other directories, or start the cluster that they belong to.`,
-          ),
-        );
+        const remedy = reply.isOtherHistory
+          ? ""
+          : ` Its data is in ${dirs}: choose other directories, or start the cluster that they belong to.`;
+        this.#context.fatal(new RegistrationRefused(reply.errorMessage + remedy));
         return false;
       }
       if (reply.errorCode === KafkaError.OFFSET_OUT_OF_RANGE) {
@@ -350,6 +351,8 @@ class Registration implements NodeRegistration {
         nodeId,
         nodeEpoch: this.#nodeEpoch,
         metadataOffset: observer.image.offset,
+        metadataEpoch: observer.image.epoch,
+        historyId: historyIdOf(observer.image),
         wantFence: false,
         wantShutDown: this.#wantShutDown,
         offlineLogDirs: [...(this.#options.offlineLogDirs?.() ?? [])],

@@ -1,9 +1,9 @@
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import type { Uuid } from "@moldau/base";
 import type { MetadataPosition, RegisterNodeRequest } from "@moldau/contracts";
 import { readText, replaceFile } from "@moldau/disk";
 import { RegistrationRefused, type RoleContext, seesOwnRegistration } from "@moldau/host";
-import { bucketClaimOf } from "@moldau/metadata";
+import { bucketClaimOf, historyIdOf } from "@moldau/metadata";
 import type { LogStore } from "@moldau/segment-store";
 
 const FILE = ".moldau_applied_metadata";
@@ -16,6 +16,8 @@ interface StoredPosition extends MetadataPosition {
   /** The topics that existed at that position. */
   topicIds?: Uuid[] | undefined;
 }
+
+type StoredFile = MetadataPosition & { path: string };
 
 /**
  * Keeps the position of the newest applied metadata in each log directory, and stops the broker if the controllers lose that
@@ -50,10 +52,14 @@ export class AppliedMetadata {
       telemetry.log.warn(`${ACCEPT_KEY} is set; remove it when all brokers have started`);
       return applied;
     }
+    const stored: StoredFile[] = [];
     for (const path of applied.#paths()) {
       const found = parse(await readText(disk, path).catch(() => ""));
-      if (found && found.offset > (applied.#former?.offset ?? -1)) applied.#former = found;
+      if (found === undefined) continue;
+      stored.push({ path, ...found });
+      if (found.offset > (applied.#former?.offset ?? -1)) applied.#former = found;
     }
+    requireOneHistory(stored);
     if (applied.#former !== undefined) {
       const { topicIds: _, ...position } = applied.#former;
       applied.#position = position;
@@ -65,11 +71,12 @@ export class AppliedMetadata {
   follow(halt: () => void): void {
     const { observer } = this.context;
     this.#halt = halt;
-    this.#unsubscribe = observer.subscribe((_, { offset }) => {
+    this.#unsubscribe = observer.subscribe((_, { offset, epoch }) => {
       if (observer.isRolledBack) return this.onRollback();
       if (!seesOwnRegistration(this.context)) return;
       const bucketGeneration = bucketClaimOf(observer.image)?.generation;
-      this.#position = { offset, checksum: observer.lastChecksum, bucketGeneration };
+      const historyId = historyIdOf(observer.image);
+      this.#position = { offset, epoch, checksum: observer.lastChecksum, bucketGeneration, historyId };
       this.#timer ??= setTimeout(() => this.#write(), WRITE_DELAY_MS);
     });
   }
@@ -127,6 +134,19 @@ export class AppliedMetadata {
   #paths(): string[] {
     return this.store.directories().flatMap(({ path, offline }) => (offline ? [] : [join(path, FILE)]));
   }
+}
+
+/** The controller sees only the newest position, so the broker compares its own directories. A restore begins a history legitimately. */
+function requireOneHistory(files: readonly StoredFile[]): void {
+  const [first, ...others] = files.filter(({ historyId }) => historyId !== undefined);
+  const other = others.find(
+    ({ historyId, bucketGeneration }) => historyId !== first?.historyId && bucketGeneration === first?.bucketGeneration,
+  );
+  if (first === undefined || other === undefined) return;
+  throw new RegistrationRefused(
+    `${dirname(first.path)} has followed history ${first.historyId} of the metadata, but ${dirname(other.path)} history ${other.historyId}. ` +
+      "Both are kept. Mount all volumes of this broker, or remove the directory of the other history from log.dirs.",
+  );
 }
 
 function parse(text: string): StoredPosition | undefined {

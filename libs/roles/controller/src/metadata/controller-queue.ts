@@ -2,6 +2,7 @@ import { assert, type Clock, type Steps, stepsOfATurn } from "@moldau/base";
 import { affectsShards, assignShards, type Decision } from "@moldau/control";
 import {
   applyRecords,
+  historyIdOf,
   ImageBuilder,
   type MetadataDelta,
   type MetadataImage,
@@ -59,6 +60,7 @@ export interface ControllerQueueOptions {
  * - in flight -> idle: all proposals are committed.
  * - in flight -> held: a node registers. Its epoch is the offset of this entry, which is known only after the commit, so no other decision
  *   is made before. A predicted offset could be wrong, and the wrong epoch would stay in the log.
+ * - in flight -> held: the log gets the id of its history. Any later entry then proves that the id is committed.
  * - any -> idle: the leadership has changed. All waiting callers get NotActiveError, and the image is the committed one again.
  *
  * Deciding ahead is safe because the quorum commits the proposals of one term in their order: if one is lost, so are
@@ -172,14 +174,14 @@ export class ControllerQueue {
     if (change.payload === undefined) return this.answerWithout(job, { reply, offset: undefined, image });
     const { payload, delta, registers } = change;
     const { generation, ahead: formerImage, last: formerLast } = this;
-    assert(!this.held, "a decision is proposed before the epoch of a registered node is known");
+    assert(!this.held, "a decision is proposed while the queue is held");
     const proposedMs = clock.monotonicMs();
     if (!registers) metadata.prepare(payload, delta);
     const proposed = quorum.propose(payload);
     this.ahead = delta.after;
     this.last = proposed;
     this.inFlight++;
-    this.held = registers;
+    this.held = registers || historyIdOf(image) !== historyIdOf(delta.after);
     proposed.then(
       ({ index: offset }) => {
         this.leaveFlight(generation);

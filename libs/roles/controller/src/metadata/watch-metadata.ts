@@ -1,6 +1,6 @@
 import { NO_NODE, timerMs } from "@moldau/base";
 import type { MetadataUpdate, WatchMetadataRequest } from "@moldau/contracts";
-import { type MetadataImage, recordsOf, writeMetadataRecord } from "@moldau/metadata";
+import { historyIdOf, type MetadataImage, recordsOf, writeMetadataRecord } from "@moldau/metadata";
 import { alignedDelayMs } from "@moldau/timers";
 import type { MetadataLog } from "./metadata-log";
 import type { Quorum } from "../quorum";
@@ -16,7 +16,7 @@ const STALLED_HEARTBEATS_MAX = 6;
 export interface WatchSource {
   readonly metadata: MetadataLog;
   readonly quorum: Pick<Quorum, "leaderId" | "isActive" | "readBarrier"> &
-    Partial<Pick<Quorum, "describe" | "controllers">>;
+    Partial<Pick<Quorum, "describe" | "controllers" | "histories">>;
   /** Aborted when this controller stops. Then all streams end. */
   readonly stopping: AbortSignal;
   readonly heartbeatMs?: number;
@@ -39,7 +39,9 @@ export async function* watchMetadata(
   let position = request.fromOffset > 0 ? request.fromOffset - 1 : -1;
   let sentLeaderId: number | undefined;
   let stalled = 0;
-  const ended = () => stopping.aborted || signal?.aborted === true;
+  // A watcher keeps the first history that it gets, which must not be one that the other controllers have left.
+  const isIsolated = () => quorum.leaderId === NO_NODE && quorum.histories?.conflict() !== undefined;
+  const ended = () => stopping.aborted || signal?.aborted === true || isIsolated();
   let isCompared = position < 0;
   while (!ended()) {
     let isRollback = false;
@@ -111,6 +113,7 @@ function heartbeat(source: WatchSource, position: number): MetadataUpdate {
     epoch: image.epoch,
     leaderId: source.quorum.leaderId,
     clusterId: image.clusterId,
+    historyId: historyIdOf(image),
     // Not the high watermark of the quorum: that includes raft's own entries, which watchers never get, so they could not catch up.
     highWatermark: image.offset,
   };

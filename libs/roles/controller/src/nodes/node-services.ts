@@ -12,13 +12,15 @@ import {
   registerNodeInSteps,
   reportRecordLoss,
 } from "@moldau/control";
-import { bucketClaimOf, type MetadataImage } from "@moldau/metadata";
+import type { MetadataImage } from "@moldau/metadata";
 import type { Service } from "@moldau/rpc";
 import type { Logger } from "@moldau/telemetry";
 import { type ControllerQueue, isTemporaryFailure, NotActiveError } from "../metadata/controller-queue";
 import type { MetadataLog } from "../metadata/metadata-log";
 import type { Quorum } from "../quorum";
 import type { RollCall } from "../replicas/roll-call";
+import { historyObjection, isOtherHistory, isSuperseded } from "./foreign-node";
+import type { WaitingBrokers } from "./waiting-brokers";
 import type { LastHeartbeats } from "./older-releases";
 import {
   admitNodeWithoutMirrors,
@@ -38,6 +40,7 @@ export interface NodeServicesOptions {
   sessions: NodeSessions;
   rollCall: Pick<RollCall, "after">;
   heartbeats: LastHeartbeats;
+  waiting: WaitingBrokers;
   clock: Pick<Clock, "monotonicMs">;
   log: Pick<Logger, "info" | "warn">;
 }
@@ -49,7 +52,7 @@ type NodeServices = Pick<
 
 /** The requests of nodes. A controller that is not active answers with the id of the active one. */
 export function nodeServices(options: NodeServicesOptions): NodeServices {
-  const { queue, metadata, quorum, settings, sessions, rollCall, heartbeats, clock, log } = options;
+  const { queue, metadata, quorum, settings, sessions, rollCall, heartbeats, waiting, clock, log } = options;
   /** The late request of a killed process must not replace its successor, which would look like a loss of the disk. */
   const endedIncarnations = new Map<NodeId, readonly Uuid[]>();
   const orNotActive = async <R>(work: () => Promise<R>, refuse: () => R): Promise<R> => {
@@ -80,8 +83,7 @@ export function nodeServices(options: NodeServicesOptions): NodeServices {
     await quorum.readBarrier().catch((error: Error) => Promise.reject(new NotActiveError(error.message)));
     // A new cluster has its id when its first records are committed.
     await queue.decide(() => ({ records: [], reply: undefined }));
-    // A restore, or the operator's consent to metadata that is older than the bucket, begins a new generation.
-    if ((bucketClaimOf(metadata.image)?.generation ?? 0) > (appliedMetadata.bucketGeneration ?? 0)) return false;
+    if (isSuperseded(metadata.image, appliedMetadata)) return false;
     return clusterId === metadata.image.clusterId && !metadata.includes(appliedMetadata);
   };
   const notRegistered = (errorCode: number) => {
@@ -93,6 +95,9 @@ export function nodeServices(options: NodeServicesOptions): NodeServices {
       clusterId: metadata.image.clusterId,
     };
   };
+  const notAlive = (errorCode: number) => {
+    return { errorCode, isFenced: true, isCaughtUp: false, shouldShutDown: false, leaderId: quorum.leaderId };
+  };
 
   return {
     registerNode: (request) =>
@@ -103,6 +108,18 @@ export function nodeServices(options: NodeServicesOptions): NodeServices {
             await rollCall.after([nodeId]);
           if (endedIncarnations.get(nodeId)?.includes(request.incarnationId))
             return notRegistered(KafkaError.DUPLICATE_BROKER_REGISTRATION);
+          const { reply: objection } = await queue.decide((image) => ({
+            records: [],
+            reply: historyObjection(image, request),
+          }));
+          if (objection !== undefined) {
+            log.warn({ nodeId }, `registration rejected: ${objection}`);
+            return {
+              ...notRegistered(KafkaError.INCONSISTENT_CLUSTER_ID),
+              errorMessage: objection,
+              isOtherHistory: true,
+            };
+          }
           if (await lacksMetadataOf(request)) {
             log.warn(
               { nodeId },
@@ -148,12 +165,17 @@ export function nodeServices(options: NodeServicesOptions): NodeServices {
             hasAppliedMetadata: request.appliedMetadata && metadata.provablyIncludes(request.appliedMetadata),
           };
         },
-        () => notRegistered(KafkaError.NOT_CONTROLLER),
+        () => {
+          waiting.onRegistration(request);
+          return notRegistered(KafkaError.NOT_CONTROLLER);
+        },
       ),
 
     heartbeat: (request) =>
       orNotActive(
         async () => {
+          // The same epoch may exist in this history, and belong to a process with other logs.
+          if (isOtherHistory(metadata.image, request.historyId)) return notAlive(KafkaError.STALE_BROKER_EPOCH);
           const decide = (image: MetadataImage) =>
             heartbeatInSteps(image, settings, sessions, request, clock.monotonicMs());
           // Most heartbeats change nothing. They are answered from the committed image, without the queue and the disk.
@@ -163,13 +185,10 @@ export function nodeServices(options: NodeServicesOptions): NodeServices {
           if (reply.errorCode === KafkaError.NONE) heartbeats.set(request.nodeId, request);
           return { ...reply, leaderId: quorum.leaderId };
         },
-        () => ({
-          errorCode: KafkaError.NOT_CONTROLLER,
-          isFenced: true,
-          isCaughtUp: false,
-          shouldShutDown: false,
-          leaderId: quorum.leaderId,
-        }),
+        () => {
+          waiting.onHeartbeat(request);
+          return notAlive(KafkaError.NOT_CONTROLLER);
+        },
       ),
 
     alterPartition: (request) =>

@@ -1,7 +1,8 @@
 import { NO_NODE } from "@moldau/base";
 import type { RaftAck } from "@moldau/contracts";
-import { encodeRaftMessage, type RaftMessage } from "@moldau/raft";
+import { EMPTY_LOG, encodeRaftMessage, type RaftMessage } from "@moldau/raft";
 import { type ControllerAddress, noContext, type Peers } from "@moldau/rpc";
+import type { Credentials } from "./history-guard";
 
 const DEADLINE_MS = 1000;
 
@@ -9,7 +10,6 @@ export interface DiscoveryOptions {
   self: ControllerAddress;
   /** The ids under which `peers` knows the addresses in `controller.quorum.bootstrap.servers`. */
   bootstrap: readonly number[];
-  clusterId: string;
   peers: Pick<Peers, "quorum">;
   /** Called with each answer. */
   onAnswer(ack: RaftAck): void;
@@ -29,21 +29,21 @@ export class Discovery {
   }
 
   /** Sends `message` to the next bootstrap address, unless the last one has not answered yet. */
-  send(message: RaftMessage): void {
+  send(message: RaftMessage, credentials: Credentials): void {
     const { bootstrap } = this.#options;
     if (this.#waiting || bootstrap.length === 0) return;
     const to = bootstrap[this.#next++ % bootstrap.length]!;
     this.#waiting = true;
-    void this.#ask(to, encodeRaftMessage(message));
+    void this.#ask(to, encodeRaftMessage(message), credentials);
   }
 
-  async #ask(to: number, message: Uint8Array): Promise<void> {
-    const { self, clusterId, peers, onAnswer } = this.#options;
+  async #ask(to: number, message: Uint8Array, credentials: Credentials): Promise<void> {
+    const { self, peers, onAnswer } = this.#options;
     try {
       const ack = await peers
         .quorum(to)
         .step(
-          { from: self.id, to: NO_NODE, clusterId, message, sender: self },
+          { from: self.id, to: NO_NODE, message, sender: self, ...credentials },
           { ...noContext, callerNodeId: self.id, deadlineMs: DEADLINE_MS },
         );
       onAnswer(ack);
@@ -61,9 +61,11 @@ const PAUSE_MS = 300;
 /**
  * Whether a controller at the bootstrap addresses knows of a cluster. A controller asks before it starts a new cluster as its only voter,
  * since it may have lost its disk. An address that does not answer a few attempts is ignored. If that is a mistake, the two clusters
- * have different ids and refuse each other's messages.
+ * have different histories and reject each other's messages.
  */
-export async function clusterExists(options: Omit<DiscoveryOptions, "onAnswer">): Promise<boolean> {
+export async function clusterExists(
+  options: Omit<DiscoveryOptions, "onAnswer"> & { clusterId: string },
+): Promise<boolean> {
   const { self, bootstrap, clusterId, peers } = options;
   const message = encodeRaftMessage({ type: "observe", from: self.id, to: NO_NODE, term: 0 });
   const ask = async (to: number): Promise<boolean> => {
@@ -72,7 +74,7 @@ export async function clusterExists(options: Omit<DiscoveryOptions, "onAnswer">)
         const ack = await peers
           .quorum(to)
           .step(
-            { from: self.id, to: NO_NODE, clusterId, message, sender: self },
+            { from: self.id, to: NO_NODE, clusterId, identity: EMPTY_LOG, message, sender: self },
             { ...noContext, callerNodeId: self.id, deadlineMs: DEADLINE_MS },
           );
         return ack.controllers !== undefined;

@@ -12,7 +12,7 @@ export {
   type VoterState,
 } from "./quorum";
 export { type InspectedQuorum, inspectQuorum, type MajorityRecovery, reinstateVoter } from "./recover-majority";
-export { METADATA_LOG_DIRECTORY, startQuorum, type QuorumOptions } from "./start-quorum";
+export { CREATION_ADVICE, METADATA_LOG_DIRECTORY, startQuorum, type QuorumOptions } from "./start-quorum";
 export { VoterChanges, type VoterChangeOutcome } from "./voter-changes";
 export { type QuorumSeed, seedQuorum } from "./seed-quorum";
 export { isMoldauSnapshot } from "./snapshot-files";

@@ -37,7 +37,9 @@ import type { ControllerAddress, Peers, ServiceRegistry } from "@moldau/rpc";
 import { ControllerAddresses, QUORUM_LISTENER } from "./addresses";
 import { describeQuorum, type Contact } from "./describe";
 import { Discovery } from "./discovery";
+import { HistoryGuard } from "./history-guard";
 import { watchLeader } from "./leader-watch";
+import type { LogHistory } from "./log-history";
 import { LogWriter } from "./log-writer";
 import { Outbox } from "./outbox";
 import {
@@ -73,6 +75,7 @@ export interface MemberOptions {
   /** If the voters are in the log and may change (KIP-853): this node's address, and the bootstrap addresses. */
   dynamic: { self: ControllerAddress; bootstrap: readonly NodeId[] } | undefined;
   clusterId: string;
+  history: LogHistory;
   peers: QuorumPeers;
   services: Partial<Pick<ServiceRegistry, "onCaller">>;
   clock: Clock;
@@ -87,6 +90,8 @@ const DISCOVERY_TICKS = 20;
 /** After this number of ticks without other members, a leader ticks once a second, so that an idle process sleeps. About a second. */
 const ALONE_TICKS = 20;
 const ALONE_TICK_MS = 1_000;
+/** The controllers of a new cluster usually start within this number of ticks: about 30 seconds. */
+const RECOVERY_WARNING_TICKS = 600;
 /** Limits the other controllers for which a member keeps state. */
 const CONTACTS_MAX = 64;
 
@@ -113,6 +118,7 @@ export class QuorumMember implements Quorum {
   readonly #leadershipListeners: ((leadership: Leadership) => void)[] = [];
   readonly #snapshotListeners: ((snapshot: LoadedSnapshot) => ListenerResult)[] = [];
   readonly #voterListeners: (() => void)[] = [];
+  readonly #histories: HistoryGuard;
   readonly #callers = new WaitingCallers();
   readonly #writer: LogWriter;
   #events: QueuedEvent[] = [];
@@ -133,7 +139,8 @@ export class QuorumMember implements Quorum {
     this.#options = options;
     this.#state = options.state;
     this.#leadership = { active: false, leaderId: options.state.leaderId, epoch: options.state.term };
-    const { voters, dynamic, peers, clusterId } = options;
+    const { voters, dynamic, peers } = options;
+    this.#histories = new HistoryGuard(options);
     this.#writer = new LogWriter({
       storage: options.storage,
       written: (writes) => this.#onWritten(writes),
@@ -144,8 +151,7 @@ export class QuorumMember implements Quorum {
     });
     this.#addresses.update(configurationOf(this.#state));
     if (dynamic !== undefined) {
-      const onAnswer = (ack: RaftAck): void => this.#onDiscovered(ack);
-      this.#discovery = new Discovery({ ...dynamic, clusterId, peers, onAnswer });
+      this.#discovery = new Discovery({ ...dynamic, peers, onAnswer: (ack) => this.#onAnswer(ack) });
     }
     setImmediate(() => this.#begin());
   }
@@ -170,6 +176,10 @@ export class QuorumMember implements Quorum {
   }
   get bytesSinceSnapshot(): number {
     return this.#bytesSinceSnapshot;
+  }
+
+  get histories(): Quorum["histories"] {
+    return this.#histories;
   }
 
   onCommitted(listener: (entry: CommittedEntry) => ListenerResult): void {
@@ -238,6 +248,13 @@ export class QuorumMember implements Quorum {
     this.#ticksAlone++;
     this.#run({ type: "tick", random: this.#options.random.next() });
     this.#addresses.update(configurationOf(this.#state));
+    if (this.#state.recovering && this.#state.now === RECOVERY_WARNING_TICKS) {
+      this.#options.log.warn(
+        { withoutMetadata: this.#histories.emptyControllers() },
+        "this controller has started with an empty metadata log, and still cannot vote. A new cluster needs all of its controllers. " +
+          "If most controllers of an existing one have lost their disks, run moldau recover-quorum",
+      );
+    }
     if (this.#options.dynamic === undefined || this.#phase !== "running") return;
     if (this.isActive) this.convertStaticVoters();
     // The leader may send messages to this node, from an earlier contact, while this node does not know its address yet.
@@ -245,7 +262,8 @@ export class QuorumMember implements Quorum {
       this.leaderId === NO_NODE
         ? this.#state.lostEnd !== undefined || !isVoter(configurationOf(this.#state), this.#key)
         : this.leaderId !== this.nodeId && this.#addresses.of(this.leaderId) === undefined;
-    if (isLost && this.#state.now % DISCOVERY_TICKS === 0) this.#discovery?.send(this.#observe(NO_NODE));
+    if (isLost && this.#state.now % DISCOVERY_TICKS === 0)
+      this.#discovery?.send(this.#observe(NO_NODE), this.#histories.credentials());
   }
 
   get #key(): ReplicaKey {
@@ -256,8 +274,9 @@ export class QuorumMember implements Quorum {
     return { type: "observe", from: this.nodeId, fromDirectory: this.directoryId, to, term: this.#state.term };
   }
 
-  #onDiscovered(ack: RaftAck): void {
+  #onAnswer(ack: RaftAck): void {
     if (this.#phase !== "running") return;
+    if (ack.rejectedBy) return this.#histories.onForeign(ack.rejectedBy);
     for (const address of ack.controllers?.controllers ?? []) {
       if (address.id >= 0 && address.id !== this.nodeId) this.#addresses.announce(address);
     }
@@ -336,7 +355,9 @@ export class QuorumMember implements Quorum {
   status(): VoterStatus {
     const { nodeId, directoryId, leaderId, recovering: isRecovering, log } = this.#state;
     const isDynamic = this.describe().kraftVersion === 1;
-    return { nodeId, directoryId, leaderId, isRecovering, lastIndex: log.lastIndex, lastTerm: log.lastTerm, isDynamic };
+    const { lastIndex, lastTerm } = log;
+    const { identity } = this.#histories;
+    return { nodeId, directoryId, leaderId, isRecovering, lastIndex, lastTerm, isDynamic, identity };
   }
 
   /** See `lost-majority.ts` in `libs/cores/raft`. */
@@ -381,19 +402,19 @@ export class QuorumMember implements Quorum {
   /** Handles a message from another controller. Invalid messages are dropped, as a lossy network would do. */
   receive(envelope: RaftEnvelope): RaftAck {
     if (this.#phase !== "running") return {};
-    const { clusterId, voters, dynamic, log } = this.#options;
+    const { voters, dynamic, log } = this.#options;
     const { from, to, sender } = envelope;
     const known = dynamic === undefined ? voters.some((voter) => voter.id === from) : from >= 0;
     const isDiscovery = dynamic !== undefined && to === NO_NODE;
-    // Members of a new cluster do not know its id until it is in the log.
-    const foreign = envelope.clusterId !== clusterId && envelope.clusterId !== "" && clusterId !== "";
-    if (foreign || (to !== this.nodeId && !isDiscovery) || !known || from === this.nodeId) {
+    if ((to !== this.nodeId && !isDiscovery) || !known || from === this.nodeId) {
       log.warn({ from, to, clusterId: envelope.clusterId }, "dropped a quorum message that is not for this node");
       return {};
     }
     // Copied, since these bytes are a view of a received frame, and the log keeps its entries in memory.
     const message = this.#decode(envelope.message.slice(), { from, to: this.nodeId });
     if (message === undefined || (isDiscovery && message.type !== "observe")) return {};
+    const rejection = this.#histories.rejection(envelope, message);
+    if (rejection !== undefined) return rejection;
     if (dynamic !== undefined && message.type === "observe" && sender?.id === from) this.#addresses.announce(sender);
     this.#contact(from).lastMs = this.#options.clock.nowMs();
     this.#run({ type: "message", message });
@@ -457,6 +478,7 @@ export class QuorumMember implements Quorum {
     const { snapshot } = this.#options;
     if (event.type === "start" && snapshot !== undefined) yield* this.#loadSnapshot(snapshot);
     const effects = step(this.#state, event);
+    if (effects.write !== undefined) this.#options.history.onWrite(effects.write);
     for (const message of effects.messages) this.#send(message);
     if (effects.proposal !== undefined) answered?.(effects.proposal);
     this.#writer.add(effects.write, effects.compactedTo);
@@ -473,12 +495,13 @@ export class QuorumMember implements Quorum {
   #send(message: RaftMessage): void {
     let outbox = this.#outboxes.get(message.to);
     if (outbox === undefined) {
-      const { clusterId, peers, dynamic } = this.#options;
-      outbox = new Outbox({ from: this.nodeId, to: message.to, clusterId, peers, self: dynamic?.self });
+      const { peers, dynamic } = this.#options;
+      const onAnswer = (ack: RaftAck): void => this.#onAnswer(ack);
+      outbox = new Outbox({ from: this.nodeId, to: message.to, onAnswer, peers, self: dynamic?.self });
       if (this.#outboxes.size >= CONTACTS_MAX) this.#dropOutbox();
       this.#outboxes.set(message.to, outbox);
     }
-    outbox.send(message);
+    outbox.send(message, this.#histories.credentials());
   }
 
   #dropOutbox(): void {
@@ -502,6 +525,9 @@ export class QuorumMember implements Quorum {
 
   *#onRestored(snapshot: SnapshotMetadata): Steps<void> {
     const restored = this.#writer.takeReceived(snapshot);
+    const { log } = this.#state;
+    this.#options.history.onSnapshot(snapshot.index, restored.bytes);
+    if (log.baseIndex === snapshot.index) this.#options.history.append(log.slice(snapshot.index + 1, Infinity));
     this.#options.log.info({ index: snapshot.index, epoch: snapshot.term }, "loaded a snapshot from the leader");
     yield* this.#loadSnapshot(restored);
   }

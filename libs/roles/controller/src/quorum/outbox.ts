@@ -1,7 +1,8 @@
 import type { NodeId } from "@moldau/base";
-import type { RaftEnvelope } from "@moldau/contracts";
+import type { RaftAck, RaftEnvelope } from "@moldau/contracts";
 import { encodeRaftMessage, type RaftMessage } from "@moldau/raft";
 import { type ControllerAddress, noContext, type Peers } from "@moldau/rpc";
+import type { Credentials } from "./history-guard";
 
 /** Concurrent calls: enough for raft's window of appends. Further messages wait. */
 const CALLS_MAX = 32;
@@ -16,11 +17,11 @@ const DEADLINE_MS = 2000;
  */
 export class Outbox {
   readonly #to: NodeId;
-  readonly #clusterId: string;
+  readonly #onAnswer: (ack: RaftAck) => void;
   readonly #from: NodeId;
   readonly #peers: Pick<Peers, "quorum">;
   readonly #self: ControllerAddress | undefined;
-  #waiting: { bytes: Uint8Array; announces: boolean }[] = [];
+  #waiting: { bytes: Uint8Array; announces: boolean; credentials: Credentials }[] = [];
   #waitingBytes = 0;
   #calls = 0;
   #closed = false;
@@ -30,7 +31,7 @@ export class Outbox {
   constructor(options: {
     from: NodeId;
     to: NodeId;
-    clusterId: string;
+    onAnswer: (ack: RaftAck) => void;
     peers: Pick<Peers, "quorum">;
     /** This node's address, sent with `observe` messages, since the receiver may not know it. */
     self: ControllerAddress | undefined;
@@ -38,18 +39,18 @@ export class Outbox {
     this.#self = options.self;
     this.#from = options.from;
     this.#to = options.to;
-    this.#clusterId = options.clusterId;
+    this.#onAnswer = options.onAnswer;
     this.#peers = options.peers;
   }
 
-  send(message: RaftMessage): void {
+  send(message: RaftMessage, credentials: Credentials): void {
     if (this.#closed) return;
     if (this.#waiting.length >= WAITING_MAX || this.#waitingBytes >= WAITING_BYTES_MAX) {
       this.dropped++;
       return;
     }
     const bytes = encodeRaftMessage(message);
-    this.#waiting.push({ bytes, announces: message.type === "observe" });
+    this.#waiting.push({ bytes, announces: message.type === "observe", credentials });
     this.#waitingBytes += bytes.length;
     this.#flush();
   }
@@ -58,19 +59,20 @@ export class Outbox {
     while (this.#calls < CALLS_MAX) {
       const next = this.#waiting.shift();
       if (next === undefined) return;
-      const { bytes: message, announces } = next;
+      const { bytes: message, announces, credentials } = next;
       this.#waitingBytes -= message.length;
       this.#calls++;
-      const envelope = { from: this.#from, to: this.#to, clusterId: this.#clusterId, message };
+      const envelope = { from: this.#from, to: this.#to, message, ...credentials };
       void this.#call(announces && this.#self !== undefined ? { ...envelope, sender: this.#self } : envelope);
     }
   }
 
   async #call(envelope: RaftEnvelope): Promise<void> {
     try {
-      await this.#peers
+      const ack = await this.#peers
         .quorum(this.#to)
         .step(envelope, { ...noContext, callerNodeId: this.#from, deadlineMs: DEADLINE_MS });
+      this.#onAnswer(ack);
     } catch {
       // The peer is unreachable or refused the call. Raft tolerates lost messages.
       this.dropped++;

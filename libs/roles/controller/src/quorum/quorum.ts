@@ -1,5 +1,5 @@
 import type { NodeId, Steps, Uuid } from "@moldau/base";
-import type { Voter, VoterEndpoint } from "@moldau/raft";
+import type { LogIdentity, Voter, VoterEndpoint } from "@moldau/raft";
 import type { ControllerAddress } from "@moldau/rpc";
 
 /** A committed payload. Every controller has the same one at this index. Indexes increase, with gaps for raft's own entries. */
@@ -135,6 +135,14 @@ export interface Quorum {
   describe(): QuorumDescription;
   /** The id of this node's directory. */
   readonly directoryId: Uuid;
+  readonly histories: {
+    /** Set it when the id is committed. Controllers of earlier releases compare nothing else. */
+    clusterId: string;
+    readonly identity: LogIdentity;
+    /** Names the controllers that belong to another history, and the remedy; undefined if there are none. */
+    conflict(): string | undefined;
+    emptyControllers(): NodeId[];
+  };
   /** The addresses of the voters. */
   readonly controllers: readonly ControllerAddress[];
   /**

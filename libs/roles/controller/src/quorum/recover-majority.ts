@@ -1,7 +1,7 @@
 // The work of `moldau recover-quorum`. `lost-majority.ts` in `libs/cores/raft` decides, and explains why that is safe.
 import type { NodeId } from "@moldau/base";
 import type { VoterStatus } from "@moldau/contracts";
-import { type MajorityPlan, planMajority } from "@moldau/raft";
+import { type MajorityPlan, planMajority, strandedBrokers } from "@moldau/raft";
 import { isUnknownMethod, noContext, type Peers } from "@moldau/rpc";
 
 const CALL_TIMEOUT_MS = 10_000;
@@ -18,6 +18,8 @@ export interface InspectedQuorum {
   /** Why each of the other voters has not reported. */
   readonly failures: ReadonlyMap<NodeId, string>;
   readonly plan: MajorityPlan;
+  /** The running brokers, and those of them that have applied metadata which the plan gives up. */
+  readonly brokers: { readonly known: readonly NodeId[]; readonly stranded: readonly NodeId[] };
 }
 
 /** Changes nothing. */
@@ -40,7 +42,10 @@ export async function inspectQuorum(recovery: MajorityRecovery, lostIds: readonl
     }),
   );
   const plan = planMajority({ voterIds, reports: statuses, lostIds: lostIds.filter((id) => !stillRunning.has(id)) });
-  return { statuses, failures, plan };
+  const applied = statuses.flatMap(({ waiting }) => waiting?.brokers ?? []);
+  const known = [...new Set(applied.map(({ nodeId }) => nodeId))].sort((a, b) => a - b);
+  const stranded = plan.kind === "reinstate" ? strandedBrokers(plan.source, applied) : [];
+  return { statuses, failures, plan, brokers: { known, stranded } };
 }
 
 /** Lets a voter vote again. Returns false if it has another disk than at the inspection. */

@@ -1,17 +1,24 @@
 import { join } from "node:path";
 import { assert, randomUuid, type Clock, type NodeId, type Random } from "@moldau/base";
-import { QuorumDefinition } from "@moldau/contracts";
+import { QuorumDefinition, type WaitingBroker } from "@moldau/contracts";
 import type { Disk } from "@moldau/disk";
 import { configurationOf, createRaft, staticVoter, type RaftSettings, type RaftState } from "@moldau/raft";
 import type { ControllerAddress, ServiceRegistry } from "@moldau/rpc";
 import { clusterExists } from "./discovery";
+import { QuorumStorageError } from "./files";
 import { LOG_END_FILE } from "./log-end-file";
+import { type HistoryReader, LogHistory } from "./log-history";
 import { QuorumMember, type QuorumLog, type QuorumPeers } from "./member";
 import type { Quorum } from "./quorum";
 import { QuorumStorage } from "./storage";
 
 /** The directory of the metadata log in `metadata.log.dir`, as in Kafka. */
 export const METADATA_LOG_DIRECTORY = "__cluster_metadata-0";
+
+/** Why a controller with an empty log waits or exits if it may not create a cluster, and what to do. */
+export const CREATION_ADVICE =
+  "moldau.controller.auto.create.cluster is false. If its volume is missing, mount it and restart the node. " +
+  "To create a new cluster, run moldau kafka-storage format for each controller, and restart them";
 
 export interface QuorumOptions {
   nodeId: NodeId;
@@ -25,8 +32,13 @@ export interface QuorumOptions {
   /** `metadata.log.dir`. The log is in its subdirectory `__cluster_metadata-0`. */
   dir: string;
   disk: Disk;
-  /** "" if it is unknown, and so not checked: the first active controller of a new cluster chooses it. */
+  /** "" if it is unknown: the first active controller of a new cluster chooses it. */
   clusterId: string;
+  readHistory: HistoryReader;
+  /** If false, a controller without metadata only joins an existing quorum. Default: true. */
+  mayCreate?: boolean;
+  /** For `moldau recover-quorum`. */
+  waitingBrokers?(): WaitingBroker[];
   peers: QuorumPeers;
   services: ServiceRegistry;
   clock: Clock;
@@ -79,17 +91,32 @@ export async function startQuorum(options: QuorumOptions): Promise<Quorum> {
         `controllers run and none is elected, delete the file ${LOG_END_FILE} of each to continue with the longest remaining log`,
     );
   }
-  if (opened.hardState.recovering) {
+  const history = new LogHistory(options.readHistory);
+  if (opened.snapshot !== undefined) history.onSnapshot(opened.snapshot.metadata.index, opened.snapshot.bytes);
+  history.append(opened.entries);
+  const { mayCreate = true } = options;
+  const mustJoin = !mayCreate && !history.at(0).identity.hasData;
+  if (mustJoin && options.voters.length === 1 && options.dynamic === undefined) {
+    await opened.storage.close();
+    throw new QuorumStorageError(`${options.dir}: this controller has no metadata, and ${CREATION_ADVICE}.`);
+  }
+  if (mustJoin) {
     options.log.warn(
-      { directory: join(options.dir, METADATA_LOG_DIRECTORY) },
-      "this controller's metadata log is empty: it votes as soon as all other voters confirm that the cluster is new, or a leader has sent it the log. " +
+      { directory: options.dir },
+      `this controller has no metadata, and waits for a leader of the existing cluster, because ${CREATION_ADVICE}. ` +
         "If most controllers have lost their disks, run moldau recover-quorum",
+    );
+  } else if (opened.hardState.recovering) {
+    options.log.info(
+      { directory: join(options.dir, METADATA_LOG_DIRECTORY) },
+      "this controller's metadata log is empty: it votes as soon as all other voters confirm that the cluster is new, or a leader has sent it the log",
     );
   }
   if (opened.tornBytes > 0) {
     options.log.warn({ bytes: opened.tornBytes }, "removed an incomplete write at the end of the metadata log");
   }
   const isNew = opened.hardState.term === 0 && opened.entries.length === 0 && opened.snapshot === undefined;
+  if (mustJoin && options.voters.length === 1) isInitialVoter = false;
   if (isInitialVoter && isNew && options.voters.length === 1 && options.dynamic !== undefined) {
     isInitialVoter = !(await clusterExists({ ...options.dynamic, peers: options.peers, clusterId: options.clusterId }));
     if (!isInitialVoter)
@@ -104,7 +131,7 @@ export async function startQuorum(options: QuorumOptions): Promise<Quorum> {
     entries: opened.entries,
     lostEnd: opened.lostEnd,
     random: options.random.next(),
-    settings: options.raft,
+    settings: { ...options.raft, mayCreateQuorum: mayCreate },
   });
   const member = new QuorumMember({
     state,
@@ -113,6 +140,7 @@ export async function startQuorum(options: QuorumOptions): Promise<Quorum> {
     voters: options.voters,
     dynamic: options.dynamic,
     clusterId: options.clusterId,
+    history,
     peers: options.peers,
     services: options.services,
     clock: options.clock,
@@ -123,7 +151,7 @@ export async function startQuorum(options: QuorumOptions): Promise<Quorum> {
   });
   options.services.offer(QuorumDefinition, {
     step: async (envelope) => member.receive(envelope),
-    inspectVoter: async () => member.status(),
+    inspectVoter: async () => ({ ...member.status(), waiting: { brokers: options.waitingBrokers?.() ?? [] } }),
     reinstateVoter: ({ directoryId }) => member.reinstate(directoryId),
   });
   return member;

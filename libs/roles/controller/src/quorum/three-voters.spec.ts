@@ -1,7 +1,8 @@
-import { mkdtemp, rm } from "node:fs/promises";
+import { mkdtemp, rename, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { until } from "@moldau/e2e-support";
+import { encodeRaftMessage } from "@moldau/raft";
 import { NotLeaderError, SupersededError } from "./quorum";
 import { inspectQuorum, reinstateVoter } from "./recover-majority";
 import { bytes, FakeCluster, text, type FakeNode } from "./testing/fake-cluster";
@@ -155,12 +156,13 @@ it("transfers its leadership when it stops cleanly", async () => {
 it("drops messages that are damaged or from another cluster", async () => {
   const leader = await active();
   const epoch = leader.quorum.epoch;
-  const foreign = { from: 2, to: 1, clusterId: "another", message: Uint8Array.of(1, 11, 0, 0, 0, 0, 0, 0, 0, 99) };
+  const message = encodeRaftMessage({ type: "heartbeat", from: 2, to: 1, term: 99, commit: 0, round: 0 });
+  const foreign = { from: 2, to: 1, clusterId: "another", message };
   await cluster.deliver(1, foreign);
   await cluster.deliver(1, { ...foreign, from: 77, clusterId: "test-cluster" });
   await cluster.deliver(1, { ...foreign, clusterId: "test-cluster", message: Uint8Array.of(1, 2, 3) });
-  expect(cluster.nodes.get(1)!.logged.filter((line) => line.startsWith("dropped"))).toEqual([
-    "dropped a quorum message that is not for this node",
+  expect(cluster.nodes.get(1)!.logged.filter((line) => /^dropped|unrelated/.test(line))).toEqual([
+    expect.stringMatching(/unrelated: controller 1 .*cluster test-cluster.*controller 2 .*cluster another/),
     "dropped a quorum message that is not for this node",
     "dropped a damaged quorum message",
   ]);
@@ -186,4 +188,23 @@ it("recovers from two lost disks with the remaining log", async () => {
   await until("the end of all recoveries", async () =>
     (await inspectQuorum(recovery, [])).statuses.every(({ isRecovering }) => !isRecovering),
   );
+});
+
+it("catches up a voter whose volume returns after a start without it, under the same leader", async () => {
+  await commit("created a");
+  const leader = await active();
+  const id = cluster.ids.find((each) => each !== leader.quorum.nodeId)!;
+  const data = cluster.directoryOf(id);
+  const hasAll = (value: string) => until(`${id} has ${value}`, () => texts(cluster.nodes.get(id)!).includes(value));
+  await hasAll("created a");
+  await cluster.nodes.get(id)!.quorum.stop();
+  await rename(data, `${data}.volume`);
+  await cluster.start(id);
+  await hasAll("created a");
+  await cluster.nodes.get(id)!.quorum.stop();
+  await rm(data, { recursive: true });
+  await rename(`${data}.volume`, data);
+  await cluster.start(id);
+  await commit("later");
+  await hasAll("later");
 });

@@ -9,6 +9,7 @@ import {
   QuorumDefinition,
   type RegisterNodeReply,
 } from "@moldau/contracts";
+import type { HealthFinding } from "@moldau/extensions";
 import { type AuditEvent, openAccess, type RoleContext, type RunningRole, systemEnvironment } from "@moldau/host";
 import {
   clusterFeatures,
@@ -31,6 +32,7 @@ export interface ControllerNode {
   readonly service: Service<typeof ControllerDefinition>;
   readonly telemetry: OwnedTelemetry;
   readonly failures: Error[];
+  findings(): Promise<HealthFinding[]>;
   readonly given: readonly { key: string; value: string }[];
 }
 
@@ -65,6 +67,7 @@ export class RoleCluster {
     const services = createServiceRegistry();
     const telemetry = createTestTelemetry();
     const failures: Error[] = [];
+    const sources: Parameters<NonNullable<RoleContext["facts"]>["provide"]>[0][] = [];
     const overrides = {
       "node.id": String(nodeId),
       "controller.quorum.voters": this.ids.map((id) => `${id}@127.0.0.1:${10_000 + id}`).join(","),
@@ -97,6 +100,7 @@ export class RoleCluster {
       services,
       observer: undefined as unknown as RoleContext["observer"],
       access: openAccess,
+      facts: { provide: (source) => void sources.push(source) } as RoleContext["facts"],
       audit: { write: (event) => this.audited.push(event) },
       fatal: (error) => failures.push(error),
     };
@@ -105,7 +109,9 @@ export class RoleCluster {
     const role = await controllerRole.start(context);
     const service = services.implementation(ControllerDefinition)!;
     const given = Object.entries(overrides).map(([key, value]) => ({ key, value }));
-    const node = { nodeId, role, service, telemetry, failures, given };
+    const findings = async () =>
+      (await Promise.all(sources.map(async (source) => source()))).flatMap((facts) => facts.findings ?? []);
+    const node = { nodeId, role, service, telemetry, failures, findings, given };
     this.nodes.set(nodeId, node);
     return node;
   }

@@ -77,6 +77,7 @@ export class FakeCluster {
       dir: this.directoryOf(id),
       disk: this.#watchedDisk(id),
       clusterId: this.settings.clusterId ?? "test-cluster",
+      readHistory,
       peers,
       services,
       clock: { nowMs: () => Date.now(), monotonicMs: () => performance.now() },
@@ -175,3 +176,9 @@ export class FakeCluster {
 
 export const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 export const text = (value: Uint8Array): string => new TextDecoder().decode(value);
+
+/** The payload `created ID` or `migrated ID` gives a log its history. */
+function readHistory(payload: Uint8Array): { id: string; isMigrated: boolean } | undefined {
+  const [, origin, id] = /^(created|migrated) (\w+)$/.exec(text(payload.subarray(0, 40))) ?? [];
+  return id === undefined ? undefined : { id, isMigrated: origin === "migrated" };
+}

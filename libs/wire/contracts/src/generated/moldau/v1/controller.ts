@@ -60,7 +60,11 @@ export interface RegisterNodeRequest {
     | MetadataPosition
     | undefined;
   /** Sent instead by a broker that accepts older metadata. The controller continues above these epochs. */
-  logEpochs?: LogEpochs | undefined;
+  logEpochs?:
+    | LogEpochs
+    | undefined;
+  /** The history of the metadata in the node's memory. If the controller has another, the error is INCONSISTENT_CLUSTER_ID. */
+  historyId?: string | undefined;
 }
 
 /** A committed entry of the metadata log. */
@@ -71,7 +75,12 @@ export interface MetadataPosition {
     | number
     | undefined;
   /** The generation of the cluster's claim to its bucket; absent without tiered storage. */
-  bucketGeneration?: number | undefined;
+  bucketGeneration?:
+    | number
+    | undefined;
+  /** The history of the metadata log, and the entry's epoch; absent in releases before 0.7. */
+  historyId?: string | undefined;
+  epoch?: number | undefined;
 }
 
 export interface LogEpochs {
@@ -107,7 +116,11 @@ export interface RegisterNodeReply {
   leaderId: number;
   clusterId: string;
   /** The metadata log has the entry `applied_metadata` with the same checksum. An entry that is too old is accepted without that proof. */
-  hasAppliedMetadata?: boolean | undefined;
+  hasAppliedMetadata?:
+    | boolean
+    | undefined;
+  /** With INCONSISTENT_CLUSTER_ID: only the histories differ, and the message has the remedy. */
+  isOtherHistory?: boolean | undefined;
 }
 
 export interface NodeHeartbeatRequest {
@@ -120,7 +133,12 @@ export interface NodeHeartbeatRequest {
   offlineLogDirs: string[];
   /** Absent in older releases. A gateway without an RPC listener cannot be asked with Node.Describe. */
   release?: NodeRelease | undefined;
-  demotions?: Demotions | undefined;
+  demotions?:
+    | Demotions
+    | undefined;
+  /** The history of the applied metadata, and the epoch of `metadata_offset`. A node epoch is valid only in its own history. */
+  historyId?: string | undefined;
+  metadataEpoch?: number | undefined;
 }
 
 /** The replicas of a broker that should lead only if no other replica can. */
@@ -358,7 +376,11 @@ export interface MetadataUpdate {
     | ControllerList
     | undefined;
   /** In a snapshot: the metadata log lacks entries that the watcher has applied. */
-  isRollback?: boolean | undefined;
+  isRollback?:
+    | boolean
+    | undefined;
+  /** The history of the sender's metadata; absent until its log has an id. */
+  historyId?: string | undefined;
 }
 
 /** See `GatewayLoad` in libs/cores/control. */
@@ -484,6 +506,7 @@ function createBaseRegisterNodeRequest(): RegisterNodeRequest {
     tenantVersion: undefined,
     appliedMetadata: undefined,
     logEpochs: undefined,
+    historyId: undefined,
   };
 }
 
@@ -536,6 +559,9 @@ export const RegisterNodeRequest: MessageFns<RegisterNodeRequest> = {
     }
     if (message.logEpochs !== undefined) {
       LogEpochs.encode(message.logEpochs, writer.uint32(570).fork()).join();
+    }
+    if (message.historyId !== undefined) {
+      writer.uint32(578).string(message.historyId);
     }
     return writer;
   },
@@ -681,6 +707,14 @@ export const RegisterNodeRequest: MessageFns<RegisterNodeRequest> = {
             message.logEpochs = LogEpochs.decode(reader, reader.uint32());
             continue;
           }
+          case 72: {
+            if (tag !== 578) {
+              break;
+            }
+
+            message.historyId = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -695,7 +729,7 @@ export const RegisterNodeRequest: MessageFns<RegisterNodeRequest> = {
 };
 
 function createBaseMetadataPosition(): MetadataPosition {
-  return { offset: 0, checksum: undefined, bucketGeneration: undefined };
+  return { offset: 0, checksum: undefined, bucketGeneration: undefined, historyId: undefined, epoch: undefined };
 }
 
 export const MetadataPosition: MessageFns<MetadataPosition> = {
@@ -708,6 +742,12 @@ export const MetadataPosition: MessageFns<MetadataPosition> = {
     }
     if (message.bucketGeneration !== undefined) {
       writer.uint32(24).int32(message.bucketGeneration);
+    }
+    if (message.historyId !== undefined) {
+      writer.uint32(34).string(message.historyId);
+    }
+    if (message.epoch !== undefined) {
+      writer.uint32(40).int32(message.epoch);
     }
     return writer;
   },
@@ -747,6 +787,22 @@ export const MetadataPosition: MessageFns<MetadataPosition> = {
             }
 
             message.bucketGeneration = reader.int32();
+            continue;
+          }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.historyId = reader.string();
+            continue;
+          }
+          case 5: {
+            if (tag !== 40) {
+              break;
+            }
+
+            message.epoch = reader.int32();
             continue;
           }
         }
@@ -1002,7 +1058,15 @@ export const CommittedEnd: MessageFns<CommittedEnd> = {
 };
 
 function createBaseRegisterNodeReply(): RegisterNodeReply {
-  return { errorCode: 0, errorMessage: "", nodeEpoch: 0, leaderId: 0, clusterId: "", hasAppliedMetadata: undefined };
+  return {
+    errorCode: 0,
+    errorMessage: "",
+    nodeEpoch: 0,
+    leaderId: 0,
+    clusterId: "",
+    hasAppliedMetadata: undefined,
+    isOtherHistory: undefined,
+  };
 }
 
 export const RegisterNodeReply: MessageFns<RegisterNodeReply> = {
@@ -1024,6 +1088,9 @@ export const RegisterNodeReply: MessageFns<RegisterNodeReply> = {
     }
     if (message.hasAppliedMetadata !== undefined) {
       writer.uint32(48).bool(message.hasAppliedMetadata);
+    }
+    if (message.isOtherHistory !== undefined) {
+      writer.uint32(56).bool(message.isOtherHistory);
     }
     return writer;
   },
@@ -1089,6 +1156,14 @@ export const RegisterNodeReply: MessageFns<RegisterNodeReply> = {
             message.hasAppliedMetadata = reader.bool();
             continue;
           }
+          case 7: {
+            if (tag !== 56) {
+              break;
+            }
+
+            message.isOtherHistory = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1112,6 +1187,8 @@ function createBaseNodeHeartbeatRequest(): NodeHeartbeatRequest {
     offlineLogDirs: [],
     release: undefined,
     demotions: undefined,
+    historyId: undefined,
+    metadataEpoch: undefined,
   };
 }
 
@@ -1140,6 +1217,12 @@ export const NodeHeartbeatRequest: MessageFns<NodeHeartbeatRequest> = {
     }
     if (message.demotions !== undefined) {
       Demotions.encode(message.demotions, writer.uint32(482).fork()).join();
+    }
+    if (message.historyId !== undefined) {
+      writer.uint32(490).string(message.historyId);
+    }
+    if (message.metadataEpoch !== undefined) {
+      writer.uint32(496).int32(message.metadataEpoch);
     }
     return writer;
   },
@@ -1219,6 +1302,22 @@ export const NodeHeartbeatRequest: MessageFns<NodeHeartbeatRequest> = {
             }
 
             message.demotions = Demotions.decode(reader, reader.uint32());
+            continue;
+          }
+          case 61: {
+            if (tag !== 490) {
+              break;
+            }
+
+            message.historyId = reader.string();
+            continue;
+          }
+          case 62: {
+            if (tag !== 496) {
+              break;
+            }
+
+            message.metadataEpoch = reader.int32();
             continue;
           }
         }
@@ -3389,6 +3488,7 @@ function createBaseMetadataUpdate(): MetadataUpdate {
     highWatermark: 0,
     controllers: undefined,
     isRollback: undefined,
+    historyId: undefined,
   };
 }
 
@@ -3423,6 +3523,9 @@ export const MetadataUpdate: MessageFns<MetadataUpdate> = {
     }
     if (message.isRollback !== undefined) {
       writer.uint32(80).bool(message.isRollback);
+    }
+    if (message.historyId !== undefined) {
+      writer.uint32(90).string(message.historyId);
     }
     return writer;
   },
@@ -3518,6 +3621,14 @@ export const MetadataUpdate: MessageFns<MetadataUpdate> = {
             }
 
             message.isRollback = reader.bool();
+            continue;
+          }
+          case 11: {
+            if (tag !== 90) {
+              break;
+            }
+
+            message.historyId = reader.string();
             continue;
           }
         }

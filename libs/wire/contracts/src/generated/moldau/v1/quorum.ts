@@ -27,6 +27,31 @@ export interface VoterStatus {
   lastTerm: number;
   /** Its log names the disks of the voters (KIP-853). */
   isDynamic: boolean;
+  identity?:
+    | LogIdentity
+    | undefined;
+  /** The brokers that have called this controller since it last had a leader. */
+  waiting?: WaitingBrokers | undefined;
+}
+
+/** See history.ts in libs/cores/raft. Releases before 0.7 do not send it. */
+export interface LogIdentity {
+  hasData: boolean;
+  historyId: string;
+  isMigrated: boolean;
+  isCommitted: boolean;
+}
+
+export interface WaitingBrokers {
+  brokers: WaitingBroker[];
+}
+
+/** A broker, and the newest metadata entry that it has applied. */
+export interface WaitingBroker {
+  nodeId: number;
+  offset: number;
+  epoch?: number | undefined;
+  historyId?: string | undefined;
 }
 
 /** `message` is a raft message in the encoding of libs/cores/raft, so that changes of the core do not affect this service. */
@@ -38,12 +63,23 @@ export interface RaftEnvelope {
   message: Uint8Array;
   /** Address of the sender, in an `observe` message, because the receiver may not know it. */
   sender?: ControllerAddress | undefined;
+  identity?: LogIdentity | undefined;
 }
 
 export interface RaftAck {
   /** In the answer to `observe`: the addresses of the voters, and the leader. */
   controllers?: ControllerList | undefined;
-  leaderId?: number | undefined;
+  leaderId?:
+    | number
+    | undefined;
+  /** The receiver has dropped the message, because it belongs to another history or cluster. */
+  rejectedBy?: ForeignController | undefined;
+}
+
+export interface ForeignController {
+  nodeId: number;
+  clusterId: string;
+  historyId: string;
 }
 
 function createBaseInspectVoterRequest(): InspectVoterRequest {
@@ -128,7 +164,17 @@ export const ReinstateVoterRequest: MessageFns<ReinstateVoterRequest> = {
 };
 
 function createBaseVoterStatus(): VoterStatus {
-  return { nodeId: 0, directoryId: "", leaderId: 0, isRecovering: false, lastIndex: 0, lastTerm: 0, isDynamic: false };
+  return {
+    nodeId: 0,
+    directoryId: "",
+    leaderId: 0,
+    isRecovering: false,
+    lastIndex: 0,
+    lastTerm: 0,
+    isDynamic: false,
+    identity: undefined,
+    waiting: undefined,
+  };
 }
 
 export const VoterStatus: MessageFns<VoterStatus> = {
@@ -153,6 +199,12 @@ export const VoterStatus: MessageFns<VoterStatus> = {
     }
     if (message.isDynamic !== false) {
       writer.uint32(56).bool(message.isDynamic);
+    }
+    if (message.identity !== undefined) {
+      LogIdentity.encode(message.identity, writer.uint32(66).fork()).join();
+    }
+    if (message.waiting !== undefined) {
+      WaitingBrokers.encode(message.waiting, writer.uint32(74).fork()).join();
     }
     return writer;
   },
@@ -226,6 +278,226 @@ export const VoterStatus: MessageFns<VoterStatus> = {
             message.isDynamic = reader.bool();
             continue;
           }
+          case 8: {
+            if (tag !== 66) {
+              break;
+            }
+
+            message.identity = LogIdentity.decode(reader, reader.uint32());
+            continue;
+          }
+          case 9: {
+            if (tag !== 74) {
+              break;
+            }
+
+            message.waiting = WaitingBrokers.decode(reader, reader.uint32());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseLogIdentity(): LogIdentity {
+  return { hasData: false, historyId: "", isMigrated: false, isCommitted: false };
+}
+
+export const LogIdentity: MessageFns<LogIdentity> = {
+  encode(message: LogIdentity, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.hasData !== false) {
+      writer.uint32(8).bool(message.hasData);
+    }
+    if (message.historyId !== "") {
+      writer.uint32(18).string(message.historyId);
+    }
+    if (message.isMigrated !== false) {
+      writer.uint32(24).bool(message.isMigrated);
+    }
+    if (message.isCommitted !== false) {
+      writer.uint32(32).bool(message.isCommitted);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): LogIdentity {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseLogIdentity();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.hasData = reader.bool();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.historyId = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.isMigrated = reader.bool();
+            continue;
+          }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.isCommitted = reader.bool();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseWaitingBrokers(): WaitingBrokers {
+  return { brokers: [] };
+}
+
+export const WaitingBrokers: MessageFns<WaitingBrokers> = {
+  encode(message: WaitingBrokers, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.brokers) {
+      WaitingBroker.encode(v!, writer.uint32(10).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): WaitingBrokers {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseWaitingBrokers();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.brokers.push(WaitingBroker.decode(reader, reader.uint32()));
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseWaitingBroker(): WaitingBroker {
+  return { nodeId: 0, offset: 0, epoch: undefined, historyId: undefined };
+}
+
+export const WaitingBroker: MessageFns<WaitingBroker> = {
+  encode(message: WaitingBroker, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.nodeId !== 0) {
+      writer.uint32(8).int32(message.nodeId);
+    }
+    if (message.offset !== 0) {
+      writer.uint32(16).int64(message.offset);
+    }
+    if (message.epoch !== undefined) {
+      writer.uint32(24).int32(message.epoch);
+    }
+    if (message.historyId !== undefined) {
+      writer.uint32(34).string(message.historyId);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): WaitingBroker {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseWaitingBroker();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.nodeId = reader.int32();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.offset = longToNumber(reader.int64());
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.epoch = reader.int32();
+            continue;
+          }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.historyId = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -240,7 +512,7 @@ export const VoterStatus: MessageFns<VoterStatus> = {
 };
 
 function createBaseRaftEnvelope(): RaftEnvelope {
-  return { from: 0, to: 0, clusterId: "", message: new Uint8Array(0), sender: undefined };
+  return { from: 0, to: 0, clusterId: "", message: new Uint8Array(0), sender: undefined, identity: undefined };
 }
 
 export const RaftEnvelope: MessageFns<RaftEnvelope> = {
@@ -259,6 +531,9 @@ export const RaftEnvelope: MessageFns<RaftEnvelope> = {
     }
     if (message.sender !== undefined) {
       ControllerAddress.encode(message.sender, writer.uint32(42).fork()).join();
+    }
+    if (message.identity !== undefined) {
+      LogIdentity.encode(message.identity, writer.uint32(50).fork()).join();
     }
     return writer;
   },
@@ -316,6 +591,14 @@ export const RaftEnvelope: MessageFns<RaftEnvelope> = {
             message.sender = ControllerAddress.decode(reader, reader.uint32());
             continue;
           }
+          case 6: {
+            if (tag !== 50) {
+              break;
+            }
+
+            message.identity = LogIdentity.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -330,7 +613,7 @@ export const RaftEnvelope: MessageFns<RaftEnvelope> = {
 };
 
 function createBaseRaftAck(): RaftAck {
-  return { controllers: undefined, leaderId: undefined };
+  return { controllers: undefined, leaderId: undefined, rejectedBy: undefined };
 }
 
 export const RaftAck: MessageFns<RaftAck> = {
@@ -340,6 +623,9 @@ export const RaftAck: MessageFns<RaftAck> = {
     }
     if (message.leaderId !== undefined) {
       writer.uint32(16).int32(message.leaderId);
+    }
+    if (message.rejectedBy !== undefined) {
+      ForeignController.encode(message.rejectedBy, writer.uint32(26).fork()).join();
     }
     return writer;
   },
@@ -371,6 +657,82 @@ export const RaftAck: MessageFns<RaftAck> = {
             }
 
             message.leaderId = reader.int32();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.rejectedBy = ForeignController.decode(reader, reader.uint32());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseForeignController(): ForeignController {
+  return { nodeId: 0, clusterId: "", historyId: "" };
+}
+
+export const ForeignController: MessageFns<ForeignController> = {
+  encode(message: ForeignController, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.nodeId !== 0) {
+      writer.uint32(8).int32(message.nodeId);
+    }
+    if (message.clusterId !== "") {
+      writer.uint32(18).string(message.clusterId);
+    }
+    if (message.historyId !== "") {
+      writer.uint32(26).string(message.historyId);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): ForeignController {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseForeignController();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.nodeId = reader.int32();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.clusterId = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.historyId = reader.string();
             continue;
           }
         }

@@ -1,0 +1,39 @@
+// Whether a controller may create a cluster, and what it reports about empty and unrelated metadata logs.
+import type { HealthFinding } from "@moldau/extensions";
+import type { RoleContext } from "@moldau/host";
+import { finding } from "@moldau/problems";
+import { readFormattedMetadata } from "./metadata/formatted-metadata";
+import { CREATION_ADVICE, type Quorum } from "./quorum";
+
+const AUTO_CREATE_KEY = "moldau.controller.auto.create.cluster";
+
+/** Formatting and a restore are explicit requests for a new cluster. An empty mount point is neither. */
+export async function mayCreateCluster(
+  { config, disk }: Pick<RoleContext, "config" | "disk">,
+  directory: string,
+): Promise<boolean> {
+  if (config.boolean(AUTO_CREATE_KEY) || config.string("moldau.remote.storage.restore") !== "false") return true;
+  // The first active controller reports a damaged file.
+  return readFormattedMetadata(disk, directory).then(
+    (records) => records.length > 0,
+    () => true,
+  );
+}
+
+export function leaderlessReason({ histories }: Quorum, { mayCreate }: { mayCreate: boolean }): string {
+  const mustJoin = !mayCreate && !histories.identity.hasData;
+  const cause = histories.conflict() ?? (mustJoin ? `this controller has no metadata, and ${CREATION_ADVICE}` : "");
+  return `the metadata quorum has no leader${cause && `: ${cause}`}`;
+}
+
+export function quorumFindings(quorum: Quorum, config: RoleContext["config"]): HealthFinding[] {
+  const { voters, kraftVersion } = quorum.describe();
+  const findings: HealthFinding[] = [];
+  const conflict = quorum.histories.conflict();
+  if (conflict !== undefined) findings.push(finding("controller-histories-differ", { message: conflict }));
+  const ids = quorum.histories.emptyControllers().filter((id) => voters.some((voter) => voter.id === id));
+  const lacksMajority = 2 * ids.length >= voters.length && ids.length < voters.length;
+  if (quorum.leaderId < 0 && kraftVersion === 0 && lacksMajority) findings.push(finding("controllers-empty", { ids }));
+  if (voters.length > 1 && config.boolean(AUTO_CREATE_KEY)) findings.push(finding("cluster-creation-allowed", {}));
+  return findings;
+}

@@ -1,0 +1,73 @@
+import type { Clock, NodeId } from "@moldau/base";
+import type { ForeignController, RaftAck, RaftEnvelope } from "@moldau/contracts";
+import { judgeSender, type LogIdentity, type RaftMessage, type RaftState } from "@moldau/raft";
+import type { LogHistory } from "./log-history";
+import { conflictText, PeerHistories } from "./peer-histories";
+
+/** The fields of an envelope that identify the sender's log. */
+export type Credentials = Pick<RaftEnvelope, "clusterId" | "identity">;
+
+export interface HistoryGuardOptions {
+  readonly state: RaftState;
+  readonly history: LogHistory;
+  readonly clusterId: string;
+  readonly clock: Pick<Clock, "monotonicMs">;
+  readonly log: { error(fields: object, message: string): void };
+}
+
+/** Keeps the messages of other histories from Raft, and remembers who has sent them. */
+export class HistoryGuard {
+  /** "" until the first entry of a new log is committed. */
+  clusterId: string;
+  readonly peers: PeerHistories;
+
+  constructor(private readonly options: HistoryGuardOptions) {
+    this.clusterId = options.clusterId;
+    this.peers = new PeerHistories(options.clock);
+  }
+
+  get identity(): LogIdentity {
+    return this.options.history.at(this.options.state.commit).identity;
+  }
+
+  credentials(): Credentials {
+    return { clusterId: this.clusterId, identity: this.identity };
+  }
+
+  /** The response to a message that must be dropped; undefined if Raft may handle it. */
+  rejection({ from, clusterId, identity }: RaftEnvelope, message: RaftMessage): RaftAck | undefined {
+    const { state, history } = this.options;
+    // Releases before 0.7 send only a cluster id, and an empty one until their first restart. A rolling upgrade needs their messages.
+    const verdict = identity
+      ? judgeSender({ log: state.log, ...history.at(state.commit) }, identity, message)
+      : "accept";
+    const isOtherCluster = clusterId !== this.clusterId && clusterId !== "" && this.clusterId !== "";
+    if (verdict === "foreign" || isOtherCluster) {
+      this.onForeign({ nodeId: from, clusterId, historyId: identity?.historyId ?? "" });
+      return { rejectedBy: this.#own() };
+    }
+    // Only a voter with an empty disk inquires.
+    this.peers.noteRelated(from, { isEmpty: identity ? !identity.hasData : message.type === "inquire" });
+    return verdict === "ignore" ? {} : undefined;
+  }
+
+  onForeign(peer: ForeignController): void {
+    const isNews = this.peers.noteForeign(peer);
+    if (isNews) this.options.log.error({ ...peer }, conflictText(this.#own(), this.peers.foreign()));
+  }
+
+  conflict(): string | undefined {
+    const others = this.peers.foreign();
+    return others.length === 0 ? undefined : conflictText(this.#own(), others);
+  }
+
+  /** The controllers without metadata, including this one, in ascending order. */
+  emptyControllers(): NodeId[] {
+    const own = this.identity.hasData ? [] : [this.options.state.nodeId];
+    return [...own, ...this.peers.empty()].sort((a, b) => a - b);
+  }
+
+  #own(): ForeignController {
+    return { nodeId: this.options.state.nodeId, clusterId: this.clusterId, historyId: this.identity.historyId };
+  }
+}

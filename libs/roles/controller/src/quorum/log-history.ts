@@ -1,0 +1,61 @@
+import { EMPTY_LOG, type Entry, type LogIdentity, type Write } from "@moldau/raft";
+
+/** Finds the id of the history in a payload or a snapshot, which the quorum cannot read itself. */
+export type HistoryReader = (payload: Uint8Array) => { readonly id: string; readonly isMigrated: boolean } | undefined;
+
+/** A data entry or a snapshot that determines the identity of the log from its index on. */
+interface Mark {
+  readonly index: number;
+  readonly identity: LogIdentity;
+}
+
+/**
+ * Derives the identity of a log from its content, including uncommitted entries: see `history.ts` in `libs/cores/raft`. No other file
+ * repeats the identity, so it is also right after an earlier release has written the log.
+ */
+export class LogHistory {
+  /** At most four: the first data entry and the one with the id, each with its successor. */
+  #marks: Mark[] = [];
+  /** A snapshot has replaced the log, but cannot be read before it is on disk. The entries after it say nothing alone. */
+  #awaitsSnapshot = false;
+
+  constructor(private readonly read: HistoryReader) {}
+
+  /** `index` is the entry that `identity.isCommitted` refers to. */
+  at(commitIndex: number): Mark {
+    const mark = this.#marks.at(-1) ?? { index: 0, identity: EMPTY_LOG };
+    const { index, identity } = mark;
+    if (identity.isCommitted || !identity.hasData || index > commitIndex) return mark;
+    return { index, identity: { ...identity, isCommitted: true } };
+  }
+
+  /** Call this when the snapshot replaces the log. Entries after it must be appended again. */
+  onSnapshot(index: number, bytes: Uint8Array): void {
+    const { id: historyId = "", isMigrated = false } = this.read(bytes) ?? {};
+    this.#awaitsSnapshot = false;
+    this.#marks = [{ index, identity: { hasData: true, historyId, isMigrated, isCommitted: true } }];
+  }
+
+  onWrite({ snapshotChunk, truncateFrom, entries }: Pick<Write, "snapshotChunk" | "truncateFrom" | "entries">): void {
+    if (snapshotChunk?.done) this.#awaitsSnapshot = true;
+    if (this.#awaitsSnapshot) return;
+    if (truncateFrom !== undefined) this.#marks = this.#marks.filter(({ index }) => index < truncateFrom);
+    this.append(entries);
+  }
+
+  append(entries: readonly Entry[]): void {
+    for (const { index, type, payload } of entries) {
+      const identity = type === "data" ? this.#identityWith(payload) : undefined;
+      if (identity !== undefined) this.#marks.push({ index, identity });
+    }
+  }
+
+  /** Undefined if another data entry changes nothing. */
+  #identityWith(payload: Uint8Array): LogIdentity | undefined {
+    const before = this.#marks.at(-1)?.identity ?? EMPTY_LOG;
+    const found = before.historyId === "" ? this.read(payload) : undefined;
+    if (found) return { hasData: true, historyId: found.id, isMigrated: found.isMigrated, isCommitted: false };
+    if (before.isCommitted) return undefined;
+    return { ...before, hasData: true, isCommitted: before.hasData };
+  }
+}
