@@ -10,6 +10,7 @@ import {
   QUEUE_PROFILE,
   RECOVERY_PROFILE,
   reproduction,
+  VOLUMES_PROFILE,
 } from "@moldau/simulation";
 import { Summary } from "./summary";
 import type { Done, Job } from "./worker";
@@ -22,6 +23,7 @@ const PROFILES = [
   MIRROR_PROFILE,
   QUEUE_PROFILE,
   RECOVERY_PROFILE,
+  VOLUMES_PROFILE,
 ];
 const HELP = `Runs clusters of real roles in virtual time, over a network and disks that fail, under seeds.
 

@@ -18,3 +18,4 @@ export type { BucketInvariant } from "./tiering/bucket";
 export { WALL_START_MS } from "./time/virtual-globals";
 export type { Owner } from "./time/virtual-time";
 export { countWork } from "./scale/count-work";
+export { VOLUMES_PROFILE } from "./volumes/volumes-plan";

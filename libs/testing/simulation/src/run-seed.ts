@@ -21,6 +21,8 @@ import { describeFault, type Fault } from "./schedule";
 import { checkTiering } from "./tiering/check-tiering";
 import { replaceGlobals } from "./time/virtual-globals";
 import { VirtualTime } from "./time/virtual-time";
+import { runVolumes } from "./volumes/run-volumes";
+import { describeOutage, drawVolumesPlan, VOLUMES_PROFILE } from "./volumes/volumes-plan";
 import { type SimulationViolation, World } from "./world";
 
 export interface RunOptions {
@@ -72,8 +74,11 @@ export async function runSeed(seed: number, options: RunOptions = {}): Promise<R
         invariant: "escaped-error",
         message: error instanceof Error ? error.stack! : String(error),
       }));
-    if (options.profile === RECOVERY_PROFILE || options.profile === MIRROR_PROFILE) {
-      const result = await (options.profile === MIRROR_PROFILE ? runMirror : runRecovery)(seed, time, options);
+    const runModel = { [RECOVERY_PROFILE]: runRecovery, [MIRROR_PROFILE]: runMirror, [VOLUMES_PROFILE]: runVolumes }[
+      options.profile ?? ""
+    ];
+    if (runModel !== undefined) {
+      const result = await runModel(seed, time, options);
       const violations = [...result.violations, ...escapes()];
       return { ...result, seed, violations, steps: time.steps, virtualMs: time.nowMs, ackedMs: [], chaosFromMs: 0 };
     }
@@ -102,6 +107,7 @@ export async function runSeed(seed: number, options: RunOptions = {}): Promise<R
 export function describeFaults(seed: number, profile: string): string[] {
   if (profile === DAMAGE_PROFILE) return drawDamagePlan(seed).incidents.map(describeIncident);
   if (profile === RECOVERY_PROFILE) return drawEvents(seed).map(describeEvent);
+  if (profile === VOLUMES_PROFILE) return drawVolumesPlan(seed).outages.map(describeOutage);
   if (profile === MIRROR_PROFILE) return drawMirrorPlan(seed).events.map(describeMirrorEvent);
   if (profile === BALANCER_PROFILE) return drawBalancerPlan(seed).events.map(({ atMs, kind }) => `${atMs} ms ${kind}`);
   if (profile !== QUEUE_PROFILE) return drawPlan(seed, profile).schedule.map(describeFault);

@@ -42,7 +42,7 @@ describe("the real roles keep their guarantees in virtual time, and a seed deter
     }
   });
 
-  it.each([...Object.keys(profiles), "balancer"])("profile %s", async (profile) => {
+  it.each([...Object.keys(profiles), "balancer", "volumes"])("profile %s", async (profile) => {
     for (let seed = 1; seed <= SEEDS_PER_PROFILE; seed++) await expectKept(seed, profile);
   });
 

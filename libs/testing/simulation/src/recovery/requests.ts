@@ -23,6 +23,9 @@ const GROUP = "billing";
 const LATEST = -1;
 export const EARLIEST_LOCAL = -4;
 
+/** What appending and reading need. The profile `volumes` has a cluster of its own. */
+export type Reachable = Pick<Cluster, "admin" | "until"> & { readonly site: Pick<Cluster["site"], "note" | "time"> };
+
 type Broker = ReturnType<Cluster["admin"]["client"]["peers"]["broker"]>;
 type Send<R> = (
   broker: Broker,
@@ -32,7 +35,7 @@ type Send<R> = (
 
 /** Repeats a request until the leader responds without an error, or with `finalError`. */
 function toLeader<R extends { errorCode: number }>(
-  cluster: Cluster,
+  cluster: Reachable,
   topic: string,
   send: Send<R>,
   finalError?: number,
@@ -59,7 +62,7 @@ function appending(batch: Uint8Array, acks: number): Send<AppendResult> {
     broker.append({ ...request, partitions: [{ ...place, ...unfenced, records: new Uint8Array(batch) }] }, call);
 }
 
-export async function append(cluster: Cluster, topic: string, batch: Uint8Array): Promise<number> {
+export async function append(cluster: Reachable, topic: string, batch: Uint8Array): Promise<number> {
   return (await toLeader(cluster, topic, appending(batch, -1))).baseOffset;
 }
 
@@ -86,7 +89,7 @@ export async function endTransaction(
   });
 }
 
-export async function offsetOf(cluster: Cluster, topic: string, timestamp: number): Promise<number> {
+export async function offsetOf(cluster: Reachable, topic: string, timestamp: number): Promise<number> {
   const request = { replicaId: -1, isolationLevel: 0, timeoutMs: TIMEOUT_MS };
   const result = await toLeader(cluster, topic, (broker, place, call) =>
     broker.listOffsets({ ...request, partitions: [{ ...place, currentLeaderEpoch: -1, timestamp }] }, call),
@@ -101,7 +104,7 @@ export async function deleteRecords(cluster: Cluster, topic: string, offset: num
 }
 
 /** Reads as a read_committed consumer does. Returns undefined if it meets a damaged object. */
-export async function readAll(cluster: Cluster, topic: string, startOffset: number): Promise<Entry[] | undefined> {
+export async function readAll(cluster: Reachable, topic: string, startOffset: number): Promise<Entry[] | undefined> {
   const entries: Entry[] = [];
   const request = {
     replicaId: -1,
