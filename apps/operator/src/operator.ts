@@ -7,6 +7,7 @@ import { eventReporter } from "./kubernetes/events";
 import { Lease } from "./kubernetes/lease";
 import { administratorLoop } from "./loops/administrator";
 import { certificateLoops } from "./loops/certificates";
+import { creationGuardLoops } from "./loops/creation-guard";
 import { lifecycleLoops } from "./loops/lifecycle";
 import { attempt, type Context, type Loop } from "./loops/loop";
 import { namespaceLoops } from "./loops/namespaces";
@@ -37,6 +38,7 @@ export async function runOperator(settings: OperatorSettings, env: NodeJS.Proces
   const loops = [
     ...lifecycleLoops(context),
     administratorLoop(context),
+    ...creationGuardLoops(context),
     ...certificateLoops(context),
     ...namespaceLoops(context),
   ];

@@ -69,6 +69,8 @@ export interface OperatorSettings extends Release {
   readonly watchSecrets?: boolean;
   /** Earlier charts give the operator no permission to watch, and do not set this. */
   readonly mayWatch?: boolean;
+  /** The controllers read a key from the ConfigMap of the topology, which the operator may patch. Earlier charts do not set this. */
+  readonly guardsCreation?: boolean;
   /** Principals, such as User:admin. */
   readonly superUsers: readonly string[];
 }

@@ -170,7 +170,7 @@ export class KubernetesApi {
   /** This and the next methods fail if the name now belongs to another object. */
   async patch(
     object: KubeObject,
-    patch: { metadata?: object; spec?: object; status?: object },
+    patch: { metadata?: object; spec?: object; status?: object; data?: object },
     { dryRun = false } = {},
   ): Promise<void> {
     const metadata = { ...patch.metadata, uid: object.metadata.uid };

@@ -1,3 +1,10 @@
+{{/* "true" or empty: whether the controllers are kept from creating a second cluster. Images before 0.7 would reject the key. */}}
+{{- define "moldau.guardsCreation" -}}
+{{- $key := "moldau.controller.auto.create.cluster" }}
+{{- $isConfigured := or (hasKey (.Values.config | default dict) $key) (hasKey (.Values.controller.config | default dict) $key) }}
+{{- if not (or $isConfigured (regexMatch "^v?0\\.[1-6]($|[.@-])" .Values.image.tag)) }}true{{ end }}
+{{- end }}
+
 {{/* The variables that the chart sets, from (list $ ROLE VALUES-OF-THE-ROLE). */}}
 {{- define "moldau.ownVariables" -}}
 {{- $ := first . }}
@@ -12,6 +19,10 @@
 {{- end }}
 {{- if eq $role "connect" }}
 - { name: CONNECT_REST_ADVERTISED_HOST_NAME, value: "$(POD_NAME).{{ $.Release.Name }}-connect-pods.{{ include "moldau.zone" $ }}" }
+{{- end }}
+{{- /* A change of the configuration file would restart the pods. This key appears in the ConfigMap once the cluster exists. */}}
+{{- if and (eq $role "controller") (include "moldau.guardsCreation" $) }}
+- { name: MOLDAU_CONTROLLER_AUTO_CREATE_CLUSTER, valueFrom: { configMapKeyRef: { name: {{ $.Release.Name }}-topology, key: auto-create-cluster, optional: true } } }
 {{- end }}
 {{- if has $role (list "broker" "gateway") }}
 - { name: ZONE, valueFrom: { fieldRef: { fieldPath: "metadata.labels['topology.kubernetes.io/zone']" } } }

@@ -29,7 +29,10 @@
 {{- $own := deepCopy $.Values.pods }}
 {{- range $key, $value := get $.Values $role }}{{ $_ := set $own $key $value }}{{ end }}
 {{- $env := list }}
-{{- range include "moldau.environment" (list $ $role $own) | fromYamlArray }}{{ $env = append $env (pick . "name" "value") }}{{ end }}
+{{- range include "moldau.environment" (list $ $role $own) | fromYamlArray }}
+{{- /* The hook would give this variable an invalid placeholder, and then skip the checks of combined keys. */}}
+{{- if or .value (ne .name "MOLDAU_CONTROLLER_AUTO_CREATE_CLUSTER") }}{{ $env = append $env (pick . "name" "value") }}{{ end }}
+{{- end }}
 {{- $name := print $.Release.Name "-" (include "moldau.setSuffix" .) }}
 {{- $configurations = append $configurations (dict "set" $name "role" $role "properties" (include "moldau.properties" .) "env" $env) }}
 {{- end }}
@@ -46,6 +49,7 @@
 {{- $_ := set $own "namespaces" (include "moldau.grants" . | fromJson) }}
 {{- $_ := set $own "formerNamespaces" (include "moldau.formerNamespaces" . | fromJsonArray) }}
 {{- $_ := set $own "mayWatch" true }}
+{{- if include "moldau.guardsCreation" . }}{{ $_ := set $own "guardsCreation" true }}{{ end }}
 {{- $_ := set $own "certificates" dict }}
 {{- if and .Values.security.enabled (eq .Values.security.certificates "operator") }}
 {{- range $part, $spec := include "moldau.certificates" . | fromJson }}

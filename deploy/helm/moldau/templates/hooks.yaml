@@ -6,6 +6,13 @@ kind: ConfigMap
 metadata: {{- include "moldau.metadata" (list $ "topology") | nindent 2 }}
 data:
   topology.json: {{ include "moldau.topology" . | quote }}
+  {{- /* The operator sets this key itself. Without it, only a tag that is a version shows that the image knows the setting. */}}
+  {{- if and (not $hasOperator) (include "moldau.guardsCreation" .) (regexMatch "^($|v?[0-9]+\\.[0-9]+($|[.@-]))" .Values.image.tag) }}
+  {{- $wasSet := lookup "v1" "ConfigMap" .Release.Namespace (print .Release.Name "-topology") | dig "data" "auto-create-cluster" "" }}
+  {{- if or $wasSet (lookup "apps/v1" "StatefulSet" .Release.Namespace (print .Release.Name "-controller") | dig "status" "readyReplicas" 0) }}
+  auto-create-cluster: "false"
+  {{- end }}
+  {{- end }}
   {{- with and $hasOperator .Values.operator.namespaces }}
   namespaces: {{ keys . | sortAlpha | join " " | quote }}
   {{- end }}

@@ -8,6 +8,7 @@
 - { apiGroups: [""], resources: [pods], verbs: [list, watch, delete] }
 - { apiGroups: [""], resources: [pods/eviction, events], verbs: [create] }
 - { apiGroups: [""], resources: [persistentvolumeclaims], verbs: [list, watch, patch, delete] }
+- { apiGroups: [""], resources: [configmaps], resourceNames: [{{ $name }}-topology], verbs: [get, patch] }
 {{- /* Kubernetes cannot limit `create` to names. */}}
 - { apiGroups: [coordination.k8s.io], resources: [leases], verbs: [create] }
 - { apiGroups: [coordination.k8s.io], resources: [leases], resourceNames: [{{ $name }}-operator], verbs: [get, update] }

@@ -41,6 +41,7 @@ export async function checkUnits(task: Task, network: Network): Promise<void> {
   });
   await check("systemd: three secured nodes, registry and proxy serve, and stop with 0", async () => {
     const machines = await prepareMachines(task, network);
+    for (const machine of machines) await format(task, machine);
     const nodes = await Promise.all(machines.map((machine) => startUnit(task, machine, "moldau@")));
     for (const host of hosts) await eventually(() => ask(`http://${host}:9644/readyz`));
     await nodes[0]!.exec(
@@ -81,6 +82,20 @@ async function prepareMachines(task: Task, network: Network): Promise<Machine[]>
     machines.push({ hostname, place, etc });
   }
   return machines;
+}
+
+async function format(task: Task, { hostname, place, etc }: Machine): Promise<void> {
+  const container = await startContainer(task, {
+    hostname,
+    place,
+    args: ["kafka-storage", "format", "--config", "/etc/moldau/node.properties", "--cluster-id", "units"],
+    mayEnd: (lastLine) => lastLine.startsWith("Formatting"),
+    mounts: [
+      { source: etc, target: "/etc/moldau", readOnly: true },
+      { source: volume(task, hostname), target: "/var/lib/moldau/node" },
+    ],
+  });
+  assert.equal(await container.ended, 0, `${hostname} was not formatted`);
 }
 
 async function startUnit(task: Task, { hostname, place, etc }: Machine, name: string, options = "") {

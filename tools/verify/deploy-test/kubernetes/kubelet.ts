@@ -141,7 +141,7 @@ export class Kubelet {
     mayEnd: ContainerOptions["mayEnd"],
     spec = pod.spec.containers[0],
   ): Promise<Container> {
-    const env = environmentOf(pod, place.address);
+    const env = environmentOf(pod, place.address, this.plane.objects);
     const other = this.images.get(spec.image);
     return startContainer(this.task, {
       hostname: pod.metadata.name,

@@ -5,7 +5,11 @@ import { existsSync, mkdirSync, renameSync, symlinkSync, writeFileSync } from "n
 import { join } from "node:path";
 import type { Objects, Of, Volume } from "./objects";
 
-export function environmentOf({ metadata, spec }: Of<"Pod">, address: string): Record<string, string> {
+export function environmentOf(
+  { metadata, spec }: Of<"Pod">,
+  address: string,
+  objects: Objects,
+): Record<string, string> {
   const fields = new Map([
     ["metadata.name", metadata.name],
     ["metadata.uid", metadata.uid],
@@ -13,10 +17,13 @@ export function environmentOf({ metadata, spec }: Of<"Pod">, address: string): R
     ...Object.entries(metadata.labels).map(([key, value]) => [`metadata.labels['${key}']`, value] as const),
   ]);
   return Object.fromEntries(
-    (spec.containers[0].env ?? []).map(({ name, value, valueFrom }) => [
-      name,
-      value?.replaceAll("$(POD_NAME)", metadata.name) ?? fields.get(valueFrom!.fieldRef.fieldPath) ?? "",
-    ]),
+    (spec.containers[0].env ?? []).flatMap(({ name, value, valueFrom: { fieldRef, configMapKeyRef: source } = {} }) => {
+      const text = source
+        ? objects.named("ConfigMap", source.name)?.data[source.key]
+        : (value?.replaceAll("$(POD_NAME)", metadata.name) ?? fields.get(fieldRef!.fieldPath) ?? "");
+      // The chart's references to keys are optional, so a missing key sets no variable.
+      return text === undefined ? [] : [[name, text]];
+    }),
   );
 }
 
