@@ -159,6 +159,10 @@ describe("the format of a view", () => {
     "WITH a AS (SELECT price FROM items UNION ALL SELECT n FROM orders) SELECT * FROM a ORDER BY 1 LIMIT 3",
     "SELECT * FROM (SELECT name, ROW_NUMBER() OVER (PARTITION BY maker ORDER BY price) AS r FROM items) WHERE r <= 3",
     "SELECT id, ref, doc, took::BIGINT, placed AT TIME ZONE 'Europe/Paris' AS p, made + INTERVAL '1 day' FROM t",
+    "SELECT id, mail, LOWER(mail) AS l, NULLIF(doc, NULL) AS d FROM t",
+    "SELECT price offset, maker fetch FROM items for",
+    "SELECT all - 1 AS a FROM (SELECT all FROM (SELECT ALL -price AS all FROM items))",
+    "SELECT ALL * FROM items",
     "SELECT SUM(took) FROM t WHERE ref = '00000000-0000-0000-0000-00000000000a'",
     `SELECT "price", SUM(maker) AS "maker" FROM items GROUP BY 1`,
   ])("is that of release 0.5 for %s", async (query) => expect(await versionOf(query)).toBe(3));
@@ -190,6 +194,10 @@ describe("the format of a view", () => {
     "SELECT id FROM t WHERE ref = '00000000-0000-0000-0000-00000000000A'",
     "SELECT DISTINCT doc FROM t",
     "SELECT MIN(mail) FROM t",
+    "SELECT DISTINCT mail FROM t",
+    "SELECT id FROM t WHERE mail LIKE 'a%'",
+    "SELECT id FROM t ORDER BY mail LIMIT 1",
+    "SELECT a.id FROM t a JOIN t b ON a.mail = b.mail",
   ])("is the later one for %s", async (query) => expect(await versionOf(query)).toBe(4));
 
   it.each(["allowsRollback", "hasOlderServers"])("omits the commits of a connector while %s", async (limit) => {

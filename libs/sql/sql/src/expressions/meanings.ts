@@ -99,7 +99,8 @@ function special(node: Expression, site: Site): Operand | undefined {
       return plain(node, compared(childrenOf(node), site, isOrdered));
     }
     case "like":
-      return meaningOf(operandOf(node.operand).type) === "citext" ? plain({ ...node, ignoresCase: true }) : undefined;
+      if (meaningOf(operandOf(node.operand).type) !== "citext") return undefined;
+      return asLaterForm(plain({ ...node, ignoresCase: true }), site);
     case "case": {
       const { meaning, operands } = unified(
         [...node.branches.map(({ result }) => result), ...(node.otherwise ? [node.otherwise] : [])],
@@ -215,6 +216,8 @@ function compileCall(node: Call, site: Site): Operand | undefined {
   const { meaning, operands } = unified(args, site);
   if (name.text !== "NULLIF" || args.length !== 2 || !hasLooseEquality(withMeaning(Types.STRING, meaning)))
     return marked(plain(node, operands), meaning);
+  if (context.scope.environment.startMs === undefined && args.some((arg) => operandOf(arg).type === null))
+    throw new MeaningError(meaning!, "NULLIF cannot compare CITEXT or JSON with NULL.", at);
   const [value, isEqual] = [
     operands.get(first)!,
     special({ kind: "comparison", operator: "=", left: first, right: second!, at }, site)!,

@@ -12,9 +12,7 @@ import { SqlError } from "./sql-error";
 export const VIEW_RELATIONS_MAX = 256;
 
 /** These words are not reserved, but in the standard dialect they cannot be an alias without AS. */
-const CLAUSE_WORDS = "UNION INTERSECT EXCEPT ORDER OFFSET FETCH FOR CROSS NATURAL USING PARTITION TABLESAMPLE".split(
-  " ",
-);
+const CLAUSE_WORDS = "UNION INTERSECT EXCEPT ORDER OFFSET FETCH CROSS NATURAL USING PARTITION".split(" ");
 
 /** A name with hyphens or dots, which many topics have. */
 const UNQUOTED_TOPIC = /^\w+(?:[.-]\w+)+/;
@@ -27,11 +25,20 @@ export function acceptFrom(cursor: Cursor): TableExpression[] {
   return [parseJoined(cursor)];
 }
 
+/** Such a word is an alias where no clause can follow, as in `SELECT a offset FROM t`. */
+function seesStandardClause(cursor: Cursor): boolean {
+  const next = cursor.peek();
+  const isNext = (...texts: string[]) => texts.some((text) => isToken(next, text));
+  if (cursor.sees("FOR")) return isNext("UPDATE", "SHARE", "NO", "KEY");
+  if (cursor.sees("TABLESAMPLE")) return isNext("SYSTEM", "BERNOULLI");
+  return CLAUSE_WORDS.some((word) => cursor.sees(word)) && !isNext(",", "FROM");
+}
+
 export function acceptAlias(cursor: Cursor): Name | undefined {
   if (cursor.accept("AS")) return cursor.label("an alias");
   const next = cursor.peek();
   const startsClause = cursor.standard
-    ? CLAUSE_WORDS.some((word) => cursor.sees(word))
+    ? seesStandardClause(cursor)
     : isToken(next, "BY") || (cursor.sees("OFFSET") && next.kind === "integer");
   return cursor.seesName() && !startsClause ? cursor.name() : undefined;
 }

@@ -11,6 +11,7 @@ import { mapChildren } from "./traverse";
 
 /** For the lists whose analysis is quadratic. */
 const KEYS_MAX = 1000;
+const AFTER_OPERAND = "AS FROM AND OR IS IN BETWEEN LIKE ILIKE AT".split(" ");
 
 export function bounded<T>(cursor: Cursor, items: T[]): T[] {
   if (items.length > KEYS_MAX) throw cursor.error(`A clause can have at most ${KEYS_MAX} keys.`);
@@ -24,7 +25,7 @@ export function parseSelect(cursor: Cursor): ViewSelect & Pick<Query, "window" |
   const isOn = standard && cursor.acceptPhrase("DISTINCT", "ON");
   const distinctOn = isOn ? cursor.parenthesized(() => parseKeys(cursor)) : [];
   const distinct = !isOn && cursor.acceptPhrase("DISTINCT");
-  if (standard && !distinct && !isOn) cursor.acceptPhrase("ALL");
+  if (standard && !distinct && !isOn && seesQuantifier(cursor)) cursor.advance();
   const written = cursor.list(() => parseSelectItem(cursor));
   const from = acceptFrom(cursor);
   const window = !standard && cursor.accept("WINDOW") ? parseWindow(cursor) : undefined;
@@ -35,6 +36,19 @@ export function parseSelect(cursor: Cursor): ViewSelect & Pick<Query, "window" |
   const items = standard ? withNamedWindows(cursor, bounded(cursor, written)) : written;
   const clauses = { distinct, distinctOn, items, from, window, where, groupBy, partitionBy, having };
   return { kind: "select", ...clauses, at: cursor.since(first) };
+}
+
+/** ALL is not reserved, so it is a column if what follows can only continue an expression. */
+function seesQuantifier(cursor: Cursor): boolean {
+  if (!cursor.sees("ALL")) return false;
+  const next = cursor.peek();
+  const after = cursor.peek(next);
+  if (isToken(next, "*")) return isToken(after, ",") || isToken(after, "FROM");
+  if (isToken(next, "NOT")) return !AFTER_OPERAND.some((word) => isToken(after, word));
+  // In the text of a stored query, a space follows an operator, but not a sign.
+  if (isToken(next, "-") || isToken(next, "+")) return next.end === after.start;
+  if (next.kind === "symbol") return isToken(next, "(");
+  return !AFTER_OPERAND.some((word) => isToken(next, word));
 }
 
 /** From ORDER BY to the end. */

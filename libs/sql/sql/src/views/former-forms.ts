@@ -1,6 +1,6 @@
 // The views that release 0.5 can run. Their commands keep that release's format, so that its servers can still read the command topic.
 // Both checks list what it has, so that a new form counts as a later one. The compiler reports the rest through `onLaterForm`.
-import { containsType } from "@moldau/rows";
+import { containsType, type DataType } from "@moldau/rows";
 import type { FunctionRegistry } from "../functions";
 import { standardFunction } from "../functions/standard";
 import { descendantsOf, type Expression, type TableExpression, type ViewQuery, type ViewSelect } from "../syntax";
@@ -61,17 +61,19 @@ export function hasFormerSyntax(root: ViewQuery, functions: FunctionRegistry): b
   return isFormerQuery(root);
 }
 
-/** Whether release 0.5 has all steps of the plan. */
-export function hasFormerSteps(root: ViewNode): boolean {
+const isCitext = (type: DataType) => meaningOf(type) === "citext";
+
+/** Whether release 0.5 has all steps of the plan. It orders a `citext` as text, also within an array. */
+export function hasFormerSteps(root: ViewNode, typeOf: (expression: Expression) => DataType): boolean {
   return nodesOf(root).every((node) => {
     switch (node.kind) {
       case "read": {
-        // That release compares `citext` as text, and cannot read a table whose capture has replaced its keys.
-        const hasCitext = node.columns.some(({ type }) => containsType(type, (each) => meaningOf(each) === "citext"));
-        return !hasCitext && node.source.changeFormat?.keySinceMs === undefined;
+        // A capture can replace the keys of its table, and writes intervals as text.
+        const isOfCapture = node.source.changeFormat?.keySinceMs !== undefined;
+        return !isOfCapture && !node.columns.some(({ type }) => !isCitext(type) && containsType(type, isCitext));
       }
       case "top":
-        return node.limit <= TOP_ROWS_MAX;
+        return node.limit <= TOP_ROWS_MAX && !node.orderBy.some(({ expression }) => isCitext(typeOf(expression)));
       default:
         return ["filter", "project", "union", "join", "aggregate"].includes(node.kind);
     }

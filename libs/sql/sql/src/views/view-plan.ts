@@ -49,7 +49,8 @@ export function planView(
     context.environment.warn?.(
       "A view has no order, so its final ORDER BY has no effect. Sort in the query that reads the view.",
     );
-  const { node, scope } = new Binder(sources, context).query(query);
+  const binder = new Binder(sources, context);
+  const { node, scope } = binder.query(query);
   const selected = aliased(scope, name, names);
   const taken = new Set<string>();
   for (const each of selected) claimColumnName({ text: each.name, at: each.column.reference.at }, taken);
@@ -82,7 +83,7 @@ export function planView(
   const from = pruned(node, new Set(outputs.map(({ id }) => id)));
   return {
     columns,
-    hasLaterForms: () => isLater || !hasFormerSteps(from),
+    hasLaterForms: () => isLater || !hasFormerSteps(from, binder.columns.typeOf),
     into(sink) {
       const steps = new ViewSteps(context, sink);
       const materialization = writeResult(

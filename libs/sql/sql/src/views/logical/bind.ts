@@ -43,7 +43,7 @@ const FORMER_RELATIONS_MAX = 64;
 const outOfReach = (outer: Outer | undefined): Outer | undefined => outer && { ...outer, isOutOfReach: true };
 
 export class Binder {
-  private readonly columns: Columns;
+  readonly columns: Columns;
   private relationCount = 0;
 
   constructor(
