@@ -3,8 +3,8 @@ import { execFileSync, spawnSync } from "node:child_process";
 import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Program } from "../../support/cluster";
-import { describeUnless, temporaryFolder } from "../../support/suites";
-import { saveFromGuide } from "./guide";
+import { describeUnless } from "../../support/suites";
+import { newFolder, saveFromGuide } from "./guide";
 
 /** Starts a command in a folder, with the variables of a new test cluster. */
 export type WithCluster = (command: readonly string[], folder: string) => Program;
@@ -89,7 +89,7 @@ export function declareExamples(withCluster: WithCluster): void {
     describeUnless(missing(example.probe))(`the guide's example for ${example.name}`, () => {
       let folder: string;
       beforeAll(() => {
-        folder = temporaryFolder("example");
+        folder = newFolder();
         for (const name of [example.testFile, ...example.otherFiles]) saveFromGuide(folder, name);
         example.download(folder);
       });

@@ -3,9 +3,9 @@ import { spawn } from "node:child_process";
 import { mkdtempSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { Program, until } from "../../support/cluster";
-import { describeUnless, includesLong, temporaryFolder } from "../../support/suites";
+import { describeUnless, includesLong } from "../../support/suites";
 import { declareExamples, installPytest, missing, pytest } from "./examples";
-import { saveFromGuide } from "./guide";
+import { newFolder, saveFromGuide } from "./guide";
 
 const WAITING_TEST = "import time\ndef test_waits():\n    print('running', flush=True)\n    time.sleep(3600)\n";
 /** What `npm run` adds would make npx look into this repository. */
@@ -29,7 +29,7 @@ export function declareGuide(nodeModules: () => string): void {
 
   describeUnless(missing(["curl", "--version"]))("the guide's shell script", () => {
     test("counts two failed requests", async () => {
-      const folder = temporaryFolder("script");
+      const folder = newFolder();
       saveFromGuide(folder, "faults.sh");
       const script = start([...testCluster, "sh", "faults.sh"], folder);
       expect({ status: await script.ended, output: script.output }).toEqual({ status: 0, output: "2\n" });
@@ -40,7 +40,7 @@ export function declareGuide(nodeModules: () => string): void {
     beforeAll(installPytest);
 
     test("starts its own cluster with the guide's conftest.py", async () => {
-      const folder = temporaryFolder("conftest");
+      const folder = newFolder();
       for (const name of ["conftest.py", "test_orders.py"]) saveFromGuide(folder, name);
       const runner = start(pytest, folder);
       await runner.ended;
@@ -55,7 +55,7 @@ export function declareGuide(nodeModules: () => string): void {
     test.each(cases.slice(0, includesLong ? undefined : 1))(
       "leaves no process and no file when $killed gets $signal",
       async ({ killed, signal }) => {
-        const folder = temporaryFolder("killed");
+        const folder = newFolder();
         const temporary = mkdtempSync(join(folder, "tmp-"));
         writeFileSync(join(folder, "test_waits.py"), WAITING_TEST);
         if (killed === "pytest") saveFromGuide(folder, "conftest.py");
