@@ -1,6 +1,7 @@
 import nx from "@nx/eslint-plugin";
 import { existsSync } from "node:fs";
 import tseslint from "typescript-eslint";
+import { noPushInCondition } from "./tools/build/workspace/no-push-in-condition.mjs";
 import { noSleep } from "./tools/build/workspace/no-sleep.mjs";
 import { noTools } from "./tools/build/workspace/no-tools.mjs";
 import { nameOf, packages } from "./tools/build/workspace/packages.mjs";
@@ -125,8 +126,11 @@ export default tseslint.config(
   {
     files: ["{libs,apps}/**/*.ts"],
     ignores: ["**/*.spec.ts", "**/testing/**", "**/bench/**"],
-    plugins: { timers: { rules: { "timer-length": timerLength } } },
-    rules: { "timers/timer-length": "error" },
+    plugins: {
+      timers: { rules: { "timer-length": timerLength } },
+      clarity: { rules: { "no-push-in-condition": noPushInCondition } },
+    },
+    rules: { "timers/timer-length": "error", "clarity/no-push-in-condition": "error" },
   },
   {
     // Cores decide: no I/O, clock, randomness or waiting. The compiler (no node types) and these rules say so.

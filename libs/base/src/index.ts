@@ -11,6 +11,7 @@ export * from "./compatibility";
 export * from "./config-providers";
 export * from "./file-range";
 export * from "./lent";
+export * from "./lists-by-key";
 export * from "./clock";
 export * from "./ids";
 export * from "./in-flight";

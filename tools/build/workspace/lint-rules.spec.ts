@@ -19,11 +19,12 @@ function linesNamed(code: string): Record<string, number[]> {
   return {
     spread: linesOf("moldau/spread-last"),
     timers: linesOf("timers/timer-length"),
+    push: linesOf("clarity/no-push-in-condition"),
     tools: linesOf("layout/no-tools"),
   };
 }
 
-it("report keys added after a spread, timers that may be too long, and paths into tools", () => {
+it("report keys added after a spread, timers that may be too long, paths into tools, and conditions that change a list", () => {
   const code = [
     `export const known = { a: 1, b: 2 };`,
     `export const gains = { ...known, c: 3 };`,
@@ -45,6 +46,13 @@ it("report keys added after a spread, timers that may be too long, and paths int
     `  [setTimeout(done, timerMs(ms)), sleep(timerMs(AGE_MS)), AbortSignal.timeout(PAUSE_MS)],`,
     `];`,
     `export const script = "../../tools/build/run.mjs";`,
+    `export const add = (list?: number[]) => { if (!list?.push(1)) throw new Error(); };`,
+    `export const addIf = (list: number[]) => { if (list.length < 9) list.push(1); };`,
   ];
-  expect(linesNamed(code.join("\n"))).toEqual({ spread: [2, 3], timers: [12, 13, 14, 15, 16], tools: [20] });
+  expect(linesNamed(code.join("\n"))).toEqual({
+    spread: [2, 3],
+    timers: [12, 13, 14, 15, 16],
+    tools: [20],
+    push: [21],
+  });
 }, 120_000);

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { join, posix } from "node:path";
 import { root } from "./markdown";
-import { anchorsOf, markdownFiles, readPage, relativeLinksOf } from "./markdown-files";
+import { anchorsOf, markdownFiles, readPage, relativeLinksOf, repositoryPathsOf } from "./markdown-files";
 
 function resolveLink(file: string, link: string): { target: string; anchor: string | undefined } {
   const [path, anchor] = decodeURI(link).split("#");
@@ -12,6 +12,11 @@ it("finds links and anchors as GitHub does", () => {
   const page = "# A `b.c`, d's\n## E\n## E\n[1](a.md#b) `[2](c.md)` [3](https://d) ![4](e.svg)\n```\n# F [5](f)\n```\n";
   expect(relativeLinksOf(page)).toEqual(["a.md#b", "e.svg"]);
   expect([...anchorsOf(page)]).toEqual(["a-bc-ds", "e", "e-1"]);
+});
+
+it("finds the paths in a page, but no patterns, placeholders or outputs of a build", () => {
+  const page = "`libs/a.ts`, docs/b.md. `npx jest apps/c` `libs/*/d` `libs/NAME/e` `apps/f/dist/f.cjs` `/g/libs/h`";
+  expect(repositoryPathsOf(page)).toEqual(["libs/a.ts", "docs/b.md", "apps/c"]);
 });
 
 it("has no relative link to a missing file or heading", () => {
@@ -27,6 +32,16 @@ it("has no relative link to a missing file or heading", () => {
       .map((link) => `${file}: ${link}`),
   );
   expect(broken).toEqual([]);
+});
+
+it("names no path of the repository that does not exist", () => {
+  const pages = markdownFiles().filter((file) => file !== "CHANGELOG.md");
+  const missing = pages.flatMap((file) =>
+    repositoryPathsOf(readPage(file))
+      .filter((path) => ![root, join(root, posix.dirname(file))].some((base) => existsSync(join(base, path))))
+      .map((path) => `${file}: ${path}`),
+  );
+  expect(missing).toEqual([]);
 });
 
 it("links from the manual only to files that the package has", () => {

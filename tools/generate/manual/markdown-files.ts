@@ -29,6 +29,12 @@ export function relativeLinksOf(page: string): string[] {
   return targets.filter((target) => !/^[a-z]+:/.test(target));
 }
 
+/** The paths that begin with a top-level folder, without patterns, placeholders in capitals, and files that a build or a suite writes. */
+export function repositoryPathsOf(page: string): string[] {
+  const paths = page.match(/(?<![\w./-])(apps|libs|proto|deploy|tools|docs)\/[\w./*{<…-]*[\w*{<…]/g) ?? [];
+  return paths.filter((path) => !/[*{<…]|\b(NAME|NN|SUBJECT)\b|\/(dist|\.work)\b/.test(path));
+}
+
 export function anchorsOf(page: string): Set<string> {
   const anchors = new Set<string>();
   for (const heading of page.replace(FENCED_BLOCK, "").match(/(?<=^#{1,6} ).*/gm) ?? []) {

@@ -1,4 +1,5 @@
 import { CliError, collect, examples, fields, type Session, table } from "@moldau/admin-kit";
+import { addTo } from "@moldau/base";
 import { partitionStorageOf, type PartitionStorage, storageFindings, totalStorageOf } from "@moldau/inspect";
 import type { Command } from "commander";
 import { adminUrl, askAdminPort } from "../admin-port";
@@ -61,7 +62,7 @@ async function run(session: Session, adminPorts: readonly string[]): Promise<voi
 function topicsOf(partitions: readonly PartitionStorage[]) {
   const byTopic = new Map<string, PartitionStorage[]>();
   for (const each of partitions) {
-    if (byTopic.get(each.topic)?.push(each) === undefined) byTopic.set(each.topic, [each]);
+    addTo(byTopic, each.topic, each);
   }
   return [...byTopic].map(([topic, own]) => ({ topic, ...totalStorageOf(own) }));
 }

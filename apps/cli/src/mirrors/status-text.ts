@@ -1,4 +1,5 @@
 import { fields, plural, printable, showSeconds, showTime, table } from "@moldau/admin-kit";
+import { addTo } from "@moldau/base";
 import type { MirroredGroupState, MirrorPhase, MirrorStatus } from "@moldau/extensions";
 import {
   type CopiedShares,
@@ -157,7 +158,7 @@ function failureLines(mirror: MirrorStatus): string[] {
   const stopped = new Map<string, string[]>();
   for (const stop of stoppedPartitionsOf(mirror)) {
     const cause = `(${stop.kind}): ${stop.message}`;
-    if (!stopped.get(cause)?.push(partitionName(stop))) stopped.set(cause, [partitionName(stop)]);
+    addTo(stopped, cause, partitionName(stop));
   }
   return [
     ...[...stopped].map(([cause, names]) => `stopped: ${namesText(names)} ${cause}`),

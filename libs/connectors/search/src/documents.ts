@@ -1,4 +1,5 @@
 // A value as a document for the mapping of its index, and the fields that this mapping still lacks.
+import { addTo } from "@moldau/base";
 import { cachedBySchema, DataError, fieldOf, isMap, isStruct, Schemas, setField } from "@moldau/connect";
 import type { Schema, Value } from "@moldau/connect";
 import { inField } from "@moldau/connectors-kit";
@@ -122,7 +123,7 @@ export function additionOf(missing: Fit["missing"], existing: Mapping | undefine
   for (const field of missing) {
     const name = field.path[depth];
     if (name === undefined) return field.mapping;
-    if (!groups.get(name)?.push(field)) groups.set(name, [field]);
+    addTo(groups, name, field);
   }
   const properties = [...groups].map(
     ([name, fields]) => [name, additionOf(fields, propertyOf(existing, name), depth + 1)] as const,

@@ -32,7 +32,10 @@ export function deleteGroupOffsets(
   const errorCode = check(findGroup(state, groupId));
   const some: [topic: string, partition: number][] = [];
   if (errorCode === KafkaError.NONE) {
-    for (const each of allPartitions(state, groupId)) if (some.push(each) > TOMBSTONES_PER_STEP) break;
+    for (const each of allPartitions(state, groupId)) {
+      some.push(each);
+      if (some.length > TOMBSTONES_PER_STEP) break;
+    }
   }
   const more = some.length > TOMBSTONES_PER_STEP;
   if (more) {

@@ -1,3 +1,4 @@
+import { addTo } from "@moldau/base";
 import { listed } from "@moldau/problems";
 
 /** Up to so many problems of one kind get a line each. */
@@ -14,7 +15,7 @@ interface Reported {
 export function foldKinds<T extends Reported>(problems: readonly T[]): T[] {
   const kinds = new Map<string | T, T[]>();
   const kindOf = (each: T) => (each.id === undefined ? each : `${each.id} ${each.level}`);
-  for (const each of problems) if (!kinds.get(kindOf(each))?.push(each)) kinds.set(kindOf(each), [each]);
+  for (const each of problems) addTo(kinds, kindOf(each), each);
   return problems.flatMap((each) => {
     const kind = kinds.get(kindOf(each))!;
     if (kind.length <= LINES_MAX) return each;

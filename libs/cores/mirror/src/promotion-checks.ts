@@ -1,21 +1,24 @@
-// Whether a promotion may hold the writes. Times are monotonic, and ages are in milliseconds.
+// Decides whether a promotion may begin to hold the writes. Times are monotonic, and ages are in milliseconds.
 
 /** What the leader of a mirrored partition reports. */
 export interface LeaderReport {
   readonly errorCode: number;
   readonly highWatermark: number;
   readonly lastStableOffset: number;
+  /** How long ago the partition last had all records of the source, or -1 if this leader has not seen that. */
   readonly completeAgeMs: number;
+  /** For how long this leader has seen all new writes at the source. */
   readonly watchedMs: number;
-  /** The writers of this last period may be missing from `writers`; -1 if none is. */
+  /** The age of the oldest batch whose writer is still unknown, or -1. */
   readonly unclaimedAgeMs: number;
   readonly problem: string;
+  /** The producers that write to the source directly, each with the age of its last batch. */
   readonly writers: readonly { producerId: number; isTransactional: boolean; ageMs: number }[];
 }
 
 export type Obstacle =
   | { readonly kind: "no-leader" | "behind" | "unwatched" | "unclaimed" | "open-transaction" }
-  /** `isCurrent`: they have written after the promotion began, so waiting is useless. */
+  /** `isCurrent` means that a writer has written after the promotion began, so waiting is useless. */
   | { readonly kind: "writers"; readonly writers: LeaderReport["writers"]; readonly isCurrent: boolean };
 
 /** A partition that was complete this recently can be drained within the pause. */
@@ -23,10 +26,10 @@ const RECENT_MS = 2_500;
 
 /** Examines the partitions of one promotion repeatedly. */
 export class PromotionChecks {
-  /** When each partition first had all that the source had at the beginning. Later batches are new writes. */
+  /** The time at which each partition first had the records that the source had when the promotion began. Later batches are new writes. */
   readonly #caughtUpMs = new Map<string, number>();
 
-  /** `quietMs` is undefined if other writers do not matter. */
+  /** `quietMs` is how long other producers must not have written to the source. It is undefined if they do not matter. */
   constructor(
     private readonly beganMs: number,
     private readonly quietMs: number | undefined,
@@ -37,18 +40,28 @@ export class PromotionChecks {
     if (errorCode !== 0) return { kind: "no-leader" };
     const isCaughtUp = completeAgeMs >= 0 && nowMs - completeAgeMs >= this.beganMs;
     if (isCaughtUp && !this.#caughtUpMs.has(partition)) this.#caughtUpMs.set(partition, nowMs);
-    const sinceMs = nowMs - (this.#caughtUpMs.get(partition) ?? Infinity);
-    const { quietMs } = this;
-    if (quietMs !== undefined) {
-      // The quiet period has to end before the first batch whose writer is unknown.
-      const periodMs = Math.max(quietMs + Math.max(0, unclaimedAgeMs), sinceMs);
-      const writers = report.writers.filter(({ ageMs }) => ageMs < periodMs);
-      const isCurrent = writers.some(({ ageMs }) => ageMs < sinceMs);
-      if (writers.length > 0) return { kind: "writers", writers, isCurrent };
-    }
+    const caughtUpMs = this.#caughtUpMs.get(partition);
+    const isNewWrite = (ageMs: number) => caughtUpMs !== undefined && ageMs < nowMs - caughtUpMs;
+
+    const writers = this.#activeWriters(report, isNewWrite);
+    if (writers.length > 0)
+      return { kind: "writers", writers, isCurrent: writers.some(({ ageMs }) => isNewWrite(ageMs)) };
     if (!isCaughtUp || completeAgeMs > RECENT_MS) return { kind: "behind" };
     if (report.lastStableOffset < report.highWatermark) return { kind: "open-transaction" };
-    if (quietMs !== undefined && unclaimedAgeMs > sinceMs) return { kind: "unclaimed" };
-    return watchedMs < (quietMs ?? 0) ? { kind: "unwatched" } : undefined;
+    if (this.quietMs === undefined) return undefined;
+    // The writer of a batch from before the partition caught up must be known first.
+    if (unclaimedAgeMs > nowMs - caughtUpMs!) return { kind: "unclaimed" };
+    return watchedMs < this.quietMs ? { kind: "unwatched" } : undefined;
+  }
+
+  /** The producers that have written within the quiet period, or since the partition caught up. */
+  #activeWriters(
+    { writers, unclaimedAgeMs }: LeaderReport,
+    isNewWrite: (ageMs: number) => boolean,
+  ): LeaderReport["writers"] {
+    if (this.quietMs === undefined) return [];
+    // The quiet period has to end before the first batch whose writer is unknown.
+    const periodMs = this.quietMs + Math.max(0, unclaimedAgeMs);
+    return writers.filter(({ ageMs }) => ageMs < periodMs || isNewWrite(ageMs));
   }
 }

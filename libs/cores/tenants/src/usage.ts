@@ -1,4 +1,5 @@
 // What tenants have: topics, partitions and users.
+import { addTo } from "@moldau/base";
 import type { Tenant, TenantDescription, TenantUser } from "@moldau/extensions";
 import { type MetadataImage, storedDocuments } from "@moldau/metadata";
 import { tenantByUserName, tenantsOf, tenantWithPrefixOf, USER_TYPE } from "./membership";
@@ -35,7 +36,7 @@ function countTopics(image: Topics): Map<string, TopicUsage> {
 /** By tenant: the assigned principals, and the SCRAM users that belong to it by their names. */
 export function usersByTenant(image: MetadataImage): Map<string, TenantUser[]> {
   const byName = new Map<string, TenantUser[]>();
-  const add = (name: string, user: TenantUser) => byName.get(name)?.push(user) ?? byName.set(name, [user]);
+  const add = (name: string, user: TenantUser) => addTo(byName, name, user);
   const members = storedDocuments.tenantMembers.member.all(image);
   for (const [principal, { tenant, admin, isBlocked }] of members)
     add(tenant, { principal, admin, isAssigned: true, ...(isBlocked && { isBlocked }) });

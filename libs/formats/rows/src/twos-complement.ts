@@ -16,7 +16,8 @@ export function toTwosComplement(value: bigint, size?: number): number[] {
   let rest = Number(large);
   for (; rest > 127 || rest < -128 || bytes.length + 1 < (size ?? 0); rest = Math.floor(rest / 256))
     bytes.push(rest & 0xff);
-  if (bytes.push(rest & 0xff) > (size ?? Infinity)) throw new ValueError(`${value} does not fit ${size} bytes`);
+  bytes.push(rest & 0xff);
+  if (bytes.length > (size ?? Infinity)) throw new ValueError(`${value} does not fit ${size} bytes`);
   return bytes.reverse();
 }
 

@@ -1,4 +1,4 @@
-import { KafkaError, type KafkaErrorCode, type NodeId, type Uuid } from "@moldau/base";
+import { addTo, KafkaError, type KafkaErrorCode, type NodeId, type Uuid } from "@moldau/base";
 import type { ProtocolCall } from "@moldau/client";
 import { type MirroredPartitionQuery, MirroredPartitionState } from "@moldau/contracts";
 import { MIRROR_CLIENT_ID, type MirrorAgentHost, type RoleContext } from "@moldau/host";
@@ -82,7 +82,7 @@ export class LocalCluster {
     const byLeader = new Map<NodeId, number[]>();
     for (const [i, { topicId, partition }] of items.entries()) {
       const leaderId = this.image.partition(topicId, partition)?.leader ?? -1;
-      if (!byLeader.get(leaderId)?.push(i)) byLeader.set(leaderId, [i]);
+      addTo(byLeader, leaderId, i);
     }
     const results: R[] = [];
     const ask = async ([leaderId, indexes]: [NodeId, number[]]) => {

@@ -87,7 +87,8 @@ async function sampleRange(
         timestampMs,
         headers: headers.map(({ name, value }) => ({ name, value: copyOf(value) })),
       };
-      if (samples.push(sample) === recordsMax || bytes > bytesMax) return samples;
+      samples.push(sample);
+      if (samples.length === recordsMax || bytes > bytesMax) return samples;
     }
     offset = fetched.nextOffset;
   }

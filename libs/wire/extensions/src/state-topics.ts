@@ -1,5 +1,6 @@
 // Which topics hold the state of a streams application or a query. Workloads declare that. For Java applications and
 // earlier releases, which do not, it is guessed from the conventions of Kafka Streams, and only in this file.
+import { addTo } from "@moldau/base";
 import type { WorkloadRecord } from "./workloads";
 
 /** It includes the topics of foreign-key joins, with chosen and with generated names. */
@@ -39,7 +40,7 @@ export function stateTopicsByApplication(
     const id = declared.get(topic) ?? guessApplication(topic, (each) => applications.has(each) || isGroup(each));
     const record = declared.has(topic) || id === undefined ? undefined : applications.get(id);
     if (record?.inputs.includes(topic) || record?.outputs.includes(topic)) continue;
-    if (found.get(id)?.push(topic) === undefined) found.set(id, [topic]);
+    addTo(found, id, topic);
   }
   return found;
 }

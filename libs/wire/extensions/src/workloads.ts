@@ -1,5 +1,6 @@
 // The stored records of workloads, and their changes. They are stored and exchanged as JSON, so they may only gain
 // optional fields. docs/operations/workloads.md describes them.
+import { addTo } from "@moldau/base";
 import { SERVICE_TITLES, type ServiceKind } from "./health-checks";
 
 export type WorkloadKind = ServiceKind | "query" | "connector" | "streams" | "queue";
@@ -158,7 +159,7 @@ export function withDerivedTopics(topics: readonly string[], records: readonly W
   const readers = new Map<string, WorkloadRecord[]>();
   for (const record of records) {
     if (record.hasEnded || (record.kind !== "query" && record.kind !== "streams")) continue;
-    for (const input of record.inputs) if (!readers.get(input)?.push(record)) readers.set(input, [record]);
+    for (const input of record.inputs) addTo(readers, input, record);
   }
   const [found, visited] = [new Set(topics), new Set<WorkloadRecord>()];
   // The loop also visits the topics that it adds.

@@ -1,4 +1,5 @@
 // Each query in both dialects, and as a model in plain TypeScript. The names are those of the nearest Nexmark query.
+import { addTo, groupBy } from "@moldau/base";
 import { type Auction, type Bid, BID_EXTRA, itemName, type NexmarkEvent } from "./events";
 
 export type ResultRow = readonly (number | string)[];
@@ -33,17 +34,11 @@ function windowed(
     for (const bid of ofKey) {
       const lastStartMs = bid.timestampMs - (bid.timestampMs % advanceMs);
       for (let startMs = lastStartMs; startMs + WINDOW_MS > bid.timestampMs; startMs -= advanceMs) {
-        if (windows.get(startMs)?.push(bid) === undefined) windows.set(startMs, [bid]);
+        addTo(windows, startMs, bid);
       }
     }
     return [...windows].map(([startMs, members]) => rowOf(id, startMs, members));
   });
-}
-
-function groupBy(bids: readonly Bid[], keyOf: (bid: Bid) => number): Map<number, Bid[]> {
-  const groups = new Map<number, Bid[]>();
-  for (const bid of bids) if (groups.get(keyOf(bid))?.push(bid) === undefined) groups.set(keyOf(bid), [bid]);
-  return groups;
 }
 
 function sessions(bids: readonly Bid[]): ResultRow[] {

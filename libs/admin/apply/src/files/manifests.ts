@@ -1,4 +1,5 @@
 // The reverse of expand.ts: the documents that declare what a cluster has.
+import { addTo } from "@moldau/base";
 import { QUEUE_KEYS, queuePresets } from "../cluster/groups";
 import type { SchemaField } from "../cluster/schemas";
 import { aclOf, credentialOf, DEFAULT_ENTITY, entityOf, memberOf } from "../planner/names";
@@ -87,7 +88,7 @@ function tenantManifests(tenants: readonly Found[], members: readonly Found[]): 
   for (const { name, fields } of members) {
     const { tenant, principal } = memberOf(name);
     const user = { name: principal.slice("User:".length), ...(fields.admin === "true" && { admin: true }) };
-    if (!users.get(tenant)?.push(user)) users.set(tenant, [user]);
+    addTo(users, tenant, user);
   }
   return tenants.map(({ name, fields: { prefix, ...limits } }) => {
     const entries = Object.entries(limits).map(([limit, value]) => [limit, Number(value)] as const);

@@ -75,7 +75,8 @@ export async function printResult(result: Result, path: string, session: Session
   let [batch, length] = [[] as string[], 0];
   for await (const bytes of splitLines(createReadStream(path), Buffer.from("\n"), { maxBytes: Infinity })) {
     length += bytes.length;
-    if (batch.push((bytes as Buffer).toString()) < BATCH_ROWS_MAX && length < BATCH_LENGTH_MAX) continue;
+    batch.push((bytes as Buffer).toString());
+    if (batch.length < BATCH_ROWS_MAX && length < BATCH_LENGTH_MAX) continue;
     await output.write(print(batch));
     [batch, length] = [[], 0];
     signal.throwIfAborted();

@@ -21,16 +21,24 @@ export interface RemovalOptions {
   readonly headers?: readonly RawHeader[];
 }
 
-/** Bytes are in Base64. */
-type Contents = readonly [value: string, headers: readonly (readonly [name: string, value: string | null])[]];
-/** Only a record that may have to be written again has `contents`. */
-type Item = readonly [
-  key: string,
-  partition: number,
-  keyBytes: string,
-  state: "tombstone" | "surplus" | "kept",
-  contents: Contents | null,
-];
+/** The value and headers of a record, in Base64. */
+interface Contents {
+  readonly value: string;
+  readonly headers: readonly { readonly name: string; readonly value: string | null }[];
+}
+
+/** One record of the topic. Records with the same key may have different bytes for it, or be in different partitions. */
+interface TopicRecord {
+  readonly partition: number;
+  /** The key's bytes, in Base64. */
+  readonly keyBytes: string;
+  readonly state: "tombstone" | "surplus" | "kept";
+  /** Only a record that may have to be written again has contents. */
+  readonly contents: Contents | undefined;
+}
+
+/** `KeyedFiles` groups the records by their key as JSON. */
+type Item = readonly [key: string, record: TopicRecord];
 
 const BATCH_RECORDS = 500;
 
@@ -39,15 +47,21 @@ const textOf = (bytes: Uint8Array): string =>
 const bytesOf = (text: string): Buffer => Buffer.from(text, "base64");
 
 function contentsOf({ value, headers }: IncomingRecord): Contents {
-  return [textOf(value!), headers.map(({ name, value }) => [name, value && textOf(value)])];
+  return {
+    value: textOf(value!),
+    headers: headers.map(({ name, value }) => ({ name, value: value && textOf(value) })),
+  };
 }
 
-/** What compaction leaves of one key, in the order of the topic. */
-function compacted(items: Item[] = [], item: Item): Item[] {
-  return [...items.filter((each) => each[1] !== item[1] || each[2] !== item[2]), item];
+/** Adds a record to those of its key, and drops the earlier one that compaction would remove. */
+function compacted(earlier: TopicRecord[] = [], [, record]: Item): TopicRecord[] {
+  const isReplaced = (each: TopicRecord) => each.partition === record.partition && each.keyBytes === record.keyBytes;
+  return [...earlier.filter((each) => !isReplaced(each)), record];
 }
 
-/** All records that the task has written must be readable. */
+const isSurplus = ({ state }: TopicRecord): boolean => state === "surplus";
+
+/** Yields the records that remove the surplus ones, in batches. The caller must first wait until all that the task has written is readable. */
 export async function* removals(source: Connector, options: RemovalOptions): AsyncGenerator<SourceRecord[]> {
   const directory = await temporaryDirectory(source.scope);
   try {
@@ -55,8 +69,8 @@ export async function* removals(source: Connector, options: RemovalOptions): Asy
     for await (const items of readItems(source, options)) await files.add(items);
     let batch: SourceRecord[] = [];
     for await (const part of files.fold(compacted)) {
-      for (const items of part.values()) {
-        if (items.some((item) => item[3] === "surplus")) batch.push(...(await removalOf(source, options, items)));
+      for (const records of part.values()) {
+        if (records.some(isSurplus)) batch.push(...(await removalOf(source, options, records)));
         if (batch.length < BATCH_RECORDS) continue;
         yield batch;
         batch = [];
@@ -71,18 +85,21 @@ export async function* removals(source: Connector, options: RemovalOptions): Asy
 async function* readItems(source: Connector, options: RemovalOptions): AsyncGenerator<Item[]> {
   const { admin, clients, codec, scope } = source;
   const ranges = await rangesOf(admin, await partitionsOf(admin, options.example.topic), "read_uncommitted");
+  // A kept record is written again only if its key can have a second record that survives compaction.
   let hasOtherBytes = ranges.length > 1;
   for await (const records of readRanges(clients.consumer, ranges, scope.signal)) {
     const items: Item[] = [];
     for (const incoming of records) {
       const read = codec.deserialize({ ...incoming, value: null, headers: [] });
       const record = isPromise(read) ? await read : read;
-      const [form, key] = [options.formOf(record), formatJson(record.key)];
+      const form = options.formOf(record);
+      const key = formatJson(record.key);
       if (form === "foreign" || !options.concerns(record, key)) continue;
       hasOtherBytes ||= form === "equivalent";
-      const state = incoming.value === null ? "tombstone" : options.isSurplus(record, key) ? "surplus" : "kept";
-      const contents = state === "kept" && hasOtherBytes ? contentsOf(incoming) : null;
-      items.push([key, incoming.partition, textOf(incoming.key!), state, contents]);
+      let state: TopicRecord["state"] = "tombstone";
+      if (incoming.value !== null) state = options.isSurplus(record, key) ? "surplus" : "kept";
+      const contents = state === "kept" && hasOtherBytes ? contentsOf(incoming) : undefined;
+      items.push([key, { partition: incoming.partition, keyBytes: textOf(incoming.key!), state, contents }]);
     }
     yield items;
   }
@@ -92,12 +109,12 @@ async function* readItems(source: Connector, options: RemovalOptions): AsyncGene
 async function removalOf(
   source: Connector,
   { example, headers = [] }: RemovalOptions,
-  items: readonly Item[],
+  records: readonly TopicRecord[],
 ): Promise<SourceRecord[]> {
   const { topic } = example;
-  const kept = items.findLast((item) => item[3] === "kept");
+  const kept = records.findLast(({ state }) => state === "kept");
   const out: SourceRecord[] = [];
-  for (const [, partition, keyBytes] of items.filter((item) => item[3] === "surplus")) {
+  for (const { partition, keyBytes } of records.filter(isSurplus)) {
     const key = bytesOf(keyBytes);
     const add = (serialized: SerializedRecord) =>
       out.push(
@@ -109,16 +126,20 @@ async function removalOf(
     if (kept) add({ key, value: null, headers: undefined });
     else for (const each of await deletionOf(source, example, key)) add(each);
   }
-  return kept?.[4] ? [...out, await repetitionOf(source, topic, { item: kept, contents: kept[4] })] : out;
+  if (kept?.contents) out.push(await repetitionOf(source, topic, { ...kept, contents: kept.contents }));
+  return out;
 }
 
-/** It is a row of a snapshot, because a sink may skip a change that it has seen, or repeat its cascades. */
+/** Returns the record that writes a kept row again. It has the form of a snapshot's row, because a sink may skip a change that it has seen, or repeat its cascades. */
 async function repetitionOf(
   { codec }: Connector,
   topic: string,
-  { item: [, partition, keyBytes], contents: [value, headers] }: { item: Item; contents: Contents },
+  { partition, keyBytes, contents: { value, headers } }: TopicRecord & { contents: Contents },
 ): Promise<SourceRecord> {
-  const raw = headers.map(([name, text]): RawHeader => ({ name, value: text === null ? null : bytesOf(text) }));
+  const raw = headers.map(({ name, value: text }): RawHeader => ({
+    name,
+    value: text === null ? null : bytesOf(text),
+  }));
   const read = await codec.deserialize({
     topic,
     partition,
@@ -136,7 +157,7 @@ async function repetitionOf(
   return new ConvertedRecord({ topic, partition }, { ...written, key: bytesOf(keyBytes), headers: about });
 }
 
-/** As in an event of PostgreSQL, the other columns of `before` are null, or empty if they are required. */
+/** Returns a delete event and a tombstone. As in an event of PostgreSQL, the other columns of `before` are null, or empty if they are required. */
 async function deletionOf(
   { codec, context }: Connector,
   example: ConnectRecord,

@@ -148,7 +148,8 @@ class Mysql implements Database {
     stream.on("fields", (fields: mysql.FieldPacket[]) => (columns = fields.map(columnOfField)));
     try {
       for await (const row of stream as AsyncIterable<(Cell | number)[]>) {
-        if (rows.push(row.map(cellOf)) < batchSize) continue;
+        rows.push(row.map(cellOf));
+        if (rows.length < batchSize) continue;
         yield { columns, rows };
         rows = [];
       }

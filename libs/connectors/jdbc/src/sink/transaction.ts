@@ -1,4 +1,5 @@
 // Writes the changes of one batch, whose tables have been adapted to them.
+import { addTo } from "@moldau/base";
 import { ConstraintError } from "../database/database";
 import type { Change } from "./changes";
 import type { SinkSettings } from "./config";
@@ -156,7 +157,7 @@ export async function commit({ database, fence }: Target, mayCommit: Transaction
 
 export function byTable(changes: readonly Change[]): Change[][] {
   const tables = new Map<string, Change[]>();
-  for (const change of changes) if (!tables.get(change.table)?.push(change)) tables.set(change.table, [change]);
+  for (const change of changes) addTo(tables, change.table, change);
   return [...tables.values()];
 }
 

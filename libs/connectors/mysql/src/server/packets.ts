@@ -40,8 +40,11 @@ export class PacketSplitter {
       const payload = data.subarray(start + HEADER_BYTES, start + this.needed);
       if (payload.length < PART_BYTES) {
         out.push(this.parts.length === 0 ? payload : Buffer.concat([...this.parts.splice(0), payload]));
-      } else if (this.parts.push(payload) > PARTS_MAX) {
-        throw new RangeError("The server sent a packet of more than 1 GiB.");
+      } else {
+        this.parts.push(payload);
+        if (this.parts.length > PARTS_MAX) {
+          throw new RangeError("The server sent a packet of more than 1 GiB.");
+        }
       }
     }
   }

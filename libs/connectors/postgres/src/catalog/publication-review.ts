@@ -1,4 +1,5 @@
 // Keeps the publication in line with the captured tables, and reports what the server will not send.
+import { addTo } from "@moldau/base";
 import {
   type IncrementalSnapshots,
   qualifiedName,
@@ -162,8 +163,7 @@ function rejectedUpdates(publication: Publication, all: readonly ListedTable[]):
   for (const { oid, ancestorOids, isPartitioned, isLogged, rejection } of all) {
     if (!rejection || isPartitioned || !isLogged || ![oid, ...ancestorOids].some((each) => published.has(each)))
       continue;
-    if (!tablesByCause.get(rejection.cause)?.push(rejection.table))
-      tablesByCause.set(rejection.cause, [rejection.table]);
+    addTo(tablesByCause, rejection.cause, rejection.table);
   }
   return [...tablesByCause].map(([cause, tables]) => ({
     message: `PostgreSQL rejects UPDATE and DELETE on ${listOf(tables)}, because the publication includes them, and they have ${REJECTIONS[cause].subject}.`,

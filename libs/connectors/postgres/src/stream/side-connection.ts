@@ -35,7 +35,8 @@ export class SideConnection {
   }
 
   received(txId: number): void {
-    if (this.txIds.push(txId) > 2 * RECENT_TRANSACTIONS) this.txIds.splice(0, RECENT_TRANSACTIONS);
+    this.txIds.push(txId);
+    if (this.txIds.length > 2 * RECENT_TRANSACTIONS) this.txIds.splice(0, RECENT_TRANSACTIONS);
   }
 
   /**

@@ -1,4 +1,5 @@
 // The queries that messages need before they can be translated: the definitions of their tables, and missing values.
+import { addTo } from "@moldau/base";
 import { describeGenerations } from "../catalog/generations";
 import { columnsAlteredSince } from "../catalog/storage";
 import { ancestorsOf, describeTable } from "../catalog/tables";
@@ -51,7 +52,7 @@ export class StreamTables {
         const generated = this.generated.get(message.relation);
         if (generated) {
           const change = (waiting[count - 1] = generated.widen(message));
-          if (!widened.get(generated)?.push(change)) widened.set(generated, [change]);
+          addTo(widened, generated, change);
           if (change.after && !generated.completes(change.after, table!.usedIndexes)) lookups++;
         } else if (table && needsLookup(this.scope, table, message)) {
           incomplete.push(message);

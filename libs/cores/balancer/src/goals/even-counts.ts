@@ -65,7 +65,8 @@ function* moveOne(layout: Layout, route: Route, slotsOf: (broker: Broker) => Set
     if (!mayBalance(layout, slot, route)) continue;
     const counts = yield* topicCounts(layout, slot, route);
     if (!layout.isFinal && !keepsBand(counts, topicBand(layout, slot.siblings))) continue;
-    if (candidates.push({ slot, surplus: counts.from - counts.to }) === CANDIDATES_MAX) break;
+    candidates.push({ slot, surplus: counts.from - counts.to });
+    if (candidates.length === CANDIDATES_MAX) break;
   }
   // A replica with its share of the difference in traffic saves a second move for the traffic.
   const wantedRate = (from.replicaRate - to.replicaRate) / Math.max(2, countOf(from) - countOf(to));

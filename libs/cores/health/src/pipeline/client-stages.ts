@@ -1,7 +1,7 @@
 // Attributes the traffic that gateways have seen to the known stages. The remaining clients become stages of their own.
-import { kafkaErrorName } from "@moldau/base";
+import { groupBy, kafkaErrorName } from "@moldau/base";
 import type { ClientFlow } from "./pipeline-facts";
-import { groupBy, mark, newStage, type Stage } from "./stage";
+import { mark, newStage, type Stage } from "./stage";
 
 /** Unrelated programs share the default id of their library. */
 const DEFAULT_ID = /^(?:|rdkafka|kafkajs|sarama|kgo|moldau-(?:client|cli)|(?:aiokafka|kafka-python)-[\d.]+)$/;

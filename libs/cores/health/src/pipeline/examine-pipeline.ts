@@ -1,5 +1,5 @@
 // Combines the facts of all processes with the metadata into the stages of the pipeline and the findings about it.
-import { countText, withNodeNames } from "@moldau/base";
+import { countText, groupBy, withNodeNames } from "@moldau/base";
 import {
   GROUP_CHECKS,
   type HealthCheckName,
@@ -37,7 +37,7 @@ import { groupStage } from "./group-stages";
 import { lossFindings } from "./loss-findings";
 import { certificateFindings } from "./process-findings";
 import { serviceStages, SQL_GROUP } from "./service-stages";
-import { groupBy, mark, newStage, type Stage, sumOf } from "./stage";
+import { mark, newStage, type Stage, sumOf } from "./stage";
 import { isReporting, withStoredServices } from "./stored-services";
 import { workloadFindings } from "./workload-findings";
 

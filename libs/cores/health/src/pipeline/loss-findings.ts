@@ -1,7 +1,7 @@
+import { groupBy } from "@moldau/base";
 import type { HealthFinding } from "@moldau/extensions";
 import { type MetadataImage, recordLossesOf } from "@moldau/metadata";
 import { finding } from "@moldau/problems";
-import { groupBy } from "./stage";
 
 /** One finding for each topic and kind of loss, until an administrator acknowledges them. */
 export function lossFindings(image: MetadataImage): HealthFinding[] {

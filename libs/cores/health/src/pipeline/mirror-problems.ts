@@ -1,5 +1,5 @@
+import { groupBy } from "@moldau/base";
 import { isFollowing, type MetadataImage, MIRROR_TASKS, mirrorNotesOf, mirrorsOf } from "@moldau/metadata";
-import { groupBy } from "./stage";
 
 type GaugeReading = [labels: string[], value: number];
 

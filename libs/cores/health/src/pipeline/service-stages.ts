@@ -1,11 +1,11 @@
 // The HTTP services, with their queries and connectors, as stages.
-import { countText } from "@moldau/base";
+import { countText, groupBy } from "@moldau/base";
 import type { ServiceKind, ServiceReport, WorkloadReport } from "@moldau/extensions";
 import { finding } from "@moldau/problems";
 import type { GroupFacts, ServiceSighting } from "./pipeline-facts";
 import { declarationOfService, declarationOfWorkload, idOfWorkload, undeclaredGroupsOf } from "./reported-workloads";
 import { BEHIND_SECONDS, judgeProgress } from "./group-stages";
-import { groupBy, mark, newStage, type Stage, sumOf } from "./stage";
+import { mark, newStage, type Stage, sumOf } from "./stage";
 import { isReporting, SILENT_MS } from "./stored-services";
 
 /** For so long a process is missed if others do its work, or if it stopped cleanly and left no work. */

@@ -52,15 +52,6 @@ export function mark(stage: Stage, state: PipelineStage["state"], problem: Healt
   stage.finding = isText ? undefined : { ...problem, check: stage.check ?? problem.check, subject: stage.view.name };
 }
 
-export function groupBy<T>(items: Iterable<T>, keyOf: (item: T) => string): Map<string, T[]> {
-  const groups = new Map<string, T[]>();
-  for (const item of items) {
-    const key = keyOf(item);
-    if (groups.get(key)?.push(item) === undefined) groups.set(key, [item]);
-  }
-  return groups;
-}
-
 export function sumOf<T>(items: readonly T[], valueOf: (item: T) => number): number {
   return items.reduce((sum, item) => sum + valueOf(item), 0);
 }

@@ -1,4 +1,5 @@
 // The findings that follow from the record of a workload alone.
+import { groupBy } from "@moldau/base";
 import {
   type HealthFinding,
   openIncidentsOf,
@@ -8,7 +9,6 @@ import {
 } from "@moldau/extensions";
 import { isActive, type MetadataImage } from "@moldau/metadata";
 import { finding, incidentIdOf } from "@moldau/problems";
-import { groupBy } from "./stage";
 
 export function workloadFindings(record: WorkloadRecord, image: MetadataImage): HealthFinding[] {
   const subject = record.name;

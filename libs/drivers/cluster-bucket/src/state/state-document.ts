@@ -178,7 +178,8 @@ async function decodeRecords(name: string, entry: Uint8Array): Promise<MetadataR
   const records: MetadataRecord[] = [];
   try {
     for (const bytes of unpackEntry(entry)) {
-      if (records.push(readMetadataRecord(bytes)) % RECORDS_PER_ITERATION === 0) await nextIteration();
+      records.push(readMetadataRecord(bytes));
+      if (records.length % RECORDS_PER_ITERATION === 0) await nextIteration();
     }
   } catch (error) {
     const remedy = "use the release that wrote it, or a later one";

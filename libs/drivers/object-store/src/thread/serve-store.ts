@@ -100,6 +100,9 @@ function inOwnMemory(bytes: Uint8Array): Uint8Array {
 
 async function* inBatches(entries: AsyncIterable<ObjectEntry>): AsyncGenerator<ObjectEntry[]> {
   const batch: ObjectEntry[] = [];
-  for await (const entry of entries) if (batch.push(entry) === LISTED_AT_ONCE) yield batch.splice(0);
+  for await (const entry of entries) {
+    batch.push(entry);
+    if (batch.length === LISTED_AT_ONCE) yield batch.splice(0);
+  }
   yield batch;
 }

@@ -72,7 +72,8 @@ class Match {
   }
 
   private push(target: Step | number, value: number | undefined): void {
-    if (this.stack.push(target, value) > STACK_MAX) throw new Mismatch("a string is too long for its pattern");
+    this.stack.push(target, value);
+    if (this.stack.length > STACK_MAX) throw new Mismatch("a string is too long for its pattern");
   }
 }
 

@@ -161,7 +161,8 @@ export class FetchLoop {
     for (const following of this.#following.values()) {
       const { hosted, notBeforeMs, inSync } = following;
       if (notBeforeMs > nowMs || hosted.isBusy || this.#throttles.holdsBackFetch(hosted, inSync)) continue;
-      if (due.push(following) === countMax) break;
+      due.push(following);
+      if (due.length === countMax) break;
     }
     return due;
   }

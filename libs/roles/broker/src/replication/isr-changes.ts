@@ -79,7 +79,8 @@ export class IsrChanges {
     for (const hosted of this.#due) {
       const proposal = hosted.isRemoved ? undefined : hosted.replica.proposeIsr(nodeEpoch, clock.nowMs());
       this.#due.delete(hosted);
-      if (proposal && changes.push({ hosted, proposal }) === CHANGES_MAX) break;
+      if (proposal) changes.push({ hosted, proposal });
+      if (changes.length === CHANGES_MAX) break;
     }
     if (changes.length === 0) return;
     const results = new Map<HostedPartition, IsrChangeResult>();

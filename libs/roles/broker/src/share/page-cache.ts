@@ -40,7 +40,8 @@ export class PageCache {
       const page = await read(maxBytes);
       if (page === undefined) return false;
       budget.usedBytes += page.sizeBytes;
-      if (this.#pages.push(page) > PAGES_MAX) this.#release(this.#pages.shift()!);
+      this.#pages.push(page);
+      if (this.#pages.length > PAGES_MAX) this.#release(this.#pages.shift()!);
       return true;
     } finally {
       budget.usedBytes -= maxBytes;

@@ -92,7 +92,8 @@ class CombinedCalls<Part, Result extends Outcome> {
   call(key: SharePartitionId, part: () => Part | undefined): Promise<Result | Outcome> {
     if (Buffer.byteLength(key.groupId) > STRING_BYTES_MAX) return Promise.resolve(idTooLong);
     return new Promise((resolve) => {
-      if (this.#entries.push({ key, part, resolve }) === 1) setImmediate(() => this.#flush());
+      this.#entries.push({ key, part, resolve });
+      if (this.#entries.length === 1) setImmediate(() => this.#flush());
     });
   }
 

@@ -22,7 +22,8 @@ export function traceDeadLetters(
       "messaging.consumer.group.name": groupId,
       "moldau.node.id": nodeId,
     };
-    if (spans.push(tracing.open("dead letter", parent, { kind: "producer", attributes })) >= SPANS_OF_BATCH_MAX) break;
+    spans.push(tracing.open("dead letter", parent, { kind: "producer", attributes }));
+    if (spans.length >= SPANS_OF_BATCH_MAX) break;
   }
   return spans;
 }

@@ -229,7 +229,10 @@ export function listObjects(
   return store.call(options.signal, async (objects, { signal, restart }) => {
     const entries: ObjectEntry[] = [];
     for await (const entry of objects.list(prefix, { signal, unfinished: true })) {
-      if (keeps(entry) && entries.push(entry) >= limit) break;
+      if (keeps(entry)) {
+        entries.push(entry);
+        if (entries.length >= limit) break;
+      }
       restart();
     }
     return entries;

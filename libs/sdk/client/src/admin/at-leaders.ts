@@ -1,8 +1,7 @@
-import { KafkaError } from "@moldau/base";
+import { groupBy, KafkaError } from "@moldau/base";
 import type { PartitionOutcome } from "../api";
 import { isClientError, type KafkaClientError, refused } from "../client-error";
 import type { Cluster } from "../cluster";
-import { groupBy } from "../group-by";
 import { partitionName, type TopicPartition } from "../topic-partition";
 
 /** One partition's result in a leader's answer. */

@@ -1,9 +1,8 @@
-import { KafkaError } from "@moldau/base";
+import { groupBy, KafkaError } from "@moldau/base";
 import type { Admin } from "../api";
 import { calls } from "../calls";
 import { check, refused } from "../client-error";
 import type { Cluster } from "../cluster";
-import { groupBy } from "../group-by";
 import { partitionName } from "../topic-partition";
 
 /** Throws an error of the whole group; an error of one partition is in its result. Source: KIP-496. */

@@ -1,7 +1,7 @@
+import { groupBy } from "@moldau/base";
 import type { Admin } from "../api";
 import { calls } from "../calls";
 import type { Cluster } from "../cluster";
-import { groupBy } from "../group-by";
 import { atLeaders, type Refusal } from "./at-leaders";
 
 /** Each leader moves the log start of its partitions. Source: KIP-204. */

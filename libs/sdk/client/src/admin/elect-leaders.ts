@@ -1,9 +1,8 @@
-import { KafkaError } from "@moldau/base";
+import { groupBy, KafkaError } from "@moldau/base";
 import type { Admin } from "../api";
 import { calls } from "../calls";
 import { check, refused } from "../client-error";
 import type { Cluster } from "../cluster";
-import { groupBy } from "../group-by";
 import { partitionName } from "../topic-partition";
 import { onController } from "./on-controller";
 

@@ -1,4 +1,4 @@
-import { KafkaError, nearestSafeInteger } from "@moldau/base";
+import { groupBy, KafkaError, nearestSafeInteger } from "@moldau/base";
 import {
   callTag,
   type ConsumerGroupDescribeResponseAssignment,
@@ -10,7 +10,6 @@ import { calls } from "../calls";
 import { check, isClientError } from "../client-error";
 import type { Ask, Cluster } from "../cluster";
 import { readAssignment } from "../consumer/consumer-protocol";
-import { groupBy } from "../group-by";
 import { partitionName } from "../topic-partition";
 
 type ListedGroup = Awaited<ReturnType<Admin["listGroups"]>>[number];

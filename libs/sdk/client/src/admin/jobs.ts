@@ -36,7 +36,10 @@ export async function listJobs(
       const at = { topic, partition, offset };
       const rangesMax = Math.min(RANGES_MAX, limit - jobs.length);
       const { ranges, nextOffset } = await listRanges(cluster, groupId, at, { states, rangesMax });
-      for await (const job of jobsOf(cluster, at, ranges)) if (jobs.push(job) === limit) break;
+      for await (const job of jobsOf(cluster, at, ranges)) {
+        jobs.push(job);
+        if (jobs.length === limit) break;
+      }
       offset = nextOffset;
     }
   }

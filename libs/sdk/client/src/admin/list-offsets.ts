@@ -1,9 +1,8 @@
-import { KafkaError } from "@moldau/base";
+import { groupBy, KafkaError } from "@moldau/base";
 import type { Draft, ListOffsetsRequest } from "@moldau/protocol";
 import { type RequestFor, calls } from "../calls";
 import { check, refused } from "../client-error";
 import type { Cluster } from "../cluster";
-import { groupBy } from "../group-by";
 import { partitionName, type TopicPartition } from "../topic-partition";
 
 /** The first record at or after a time. */

@@ -1,9 +1,8 @@
-import { KafkaError } from "@moldau/base";
+import { groupBy, KafkaError } from "@moldau/base";
 import type { Admin, BrokerLogDirs, RemoteLog } from "../api";
 import { calls } from "../calls";
 import { check, isClientError, refused } from "../client-error";
 import type { Cluster } from "../cluster";
-import { groupBy } from "../group-by";
 import { partitionName } from "../topic-partition";
 
 /** Volume size where the broker is too old to report it. */

@@ -1,7 +1,7 @@
+import { groupBy } from "@moldau/base";
 import type { Admin, OffsetSpec } from "../api";
 import { calls } from "../calls";
 import type { Cluster } from "../cluster";
-import { groupBy } from "../group-by";
 import { atLeaders } from "./at-leaders";
 
 /** Source: org.apache.kafka.common.requests.ListOffsetsRequest. */

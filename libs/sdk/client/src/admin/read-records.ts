@@ -1,11 +1,10 @@
-import { KafkaError } from "@moldau/base";
+import { groupBy, KafkaError } from "@moldau/base";
 import { callTag, type FetchResponse } from "@moldau/protocol";
 import type { Admin, IncomingRecord } from "../api";
 import { calls } from "../calls";
 import { check } from "../client-error";
 import { ANSWER_SLACK_MS, type Cluster } from "../cluster";
 import { FetchedRecords } from "../consumer/fetched-records";
-import { groupBy } from "../group-by";
 import { partitionName } from "../topic-partition";
 import { byLeader } from "./list-offsets";
 

@@ -1,9 +1,8 @@
-import { KafkaError } from "@moldau/base";
+import { groupBy, KafkaError } from "@moldau/base";
 import type { Admin, Reassignment } from "../api";
 import { calls } from "../calls";
 import { check, refused } from "../client-error";
 import type { Cluster } from "../cluster";
-import { groupBy } from "../group-by";
 import { onController } from "./on-controller";
 import { emitPolicyWarnings, policyTags } from "./policies";
 

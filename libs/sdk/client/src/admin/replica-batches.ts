@@ -1,9 +1,9 @@
+import { groupBy } from "@moldau/base";
 import { batchesOf, lastOffset } from "@moldau/record-batch";
 import type { Admin } from "../api";
 import { calls } from "../calls";
 import { check, refused } from "../client-error";
 import { ANSWER_SLACK_MS, type Cluster } from "../cluster";
-import { groupBy } from "../group-by";
 import { partitionName } from "../topic-partition";
 
 /** Marks a fetch that compares replicas: each node then answers from its own log, up to the high watermark that it knows. */

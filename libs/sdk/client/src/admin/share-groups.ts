@@ -1,10 +1,9 @@
 // Share groups and their offsets. Source: KIP-932, KIP-1226.
-import { KafkaError } from "@moldau/base";
+import { groupBy, KafkaError } from "@moldau/base";
 import type { DescribeShareGroupOffsetsResponsePartition } from "@moldau/protocol";
 import type { Admin, ShareGroupDescription, SharePartitionOffsets } from "../api";
 import { check, type KafkaClientError, refused } from "../client-error";
 import type { Cluster } from "../cluster";
-import { groupBy } from "../group-by";
 import { readOffsets } from "../read-offsets";
 import { shareCalls } from "../share/share-calls";
 import { partitionName } from "../topic-partition";

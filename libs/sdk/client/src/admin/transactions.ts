@@ -1,9 +1,8 @@
-import { KafkaError } from "@moldau/base";
+import { groupBy, KafkaError } from "@moldau/base";
 import type { ActiveProducer, Admin, TransactionDescription } from "../api";
 import { calls } from "../calls";
 import { check, isClientError, refused } from "../client-error";
 import type { Cluster } from "../cluster";
-import { groupBy } from "../group-by";
 import { partitionName, type TopicPartition } from "../topic-partition";
 import { byLeader } from "./list-offsets";
 

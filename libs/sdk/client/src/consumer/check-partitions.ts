@@ -1,7 +1,6 @@
-import { KafkaError } from "@moldau/base";
+import { groupBy, KafkaError } from "@moldau/base";
 import { KafkaClientError } from "../client-error";
 import type { Cluster } from "../cluster";
-import { groupBy } from "../group-by";
 import type { TopicPartition } from "../topic-partition";
 
 /** Attempts for a topic that a node does not know: it may just have been created. */

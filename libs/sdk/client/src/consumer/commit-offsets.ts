@@ -1,9 +1,8 @@
-import { KafkaError } from "@moldau/base";
+import { groupBy, KafkaError } from "@moldau/base";
 import type { OffsetToCommit } from "../api";
 import { calls } from "../calls";
 import { check } from "../client-error";
 import type { Cluster } from "../cluster";
-import { groupBy } from "../group-by";
 import { partitionName } from "../topic-partition";
 import type { GroupMembership } from "./group-membership";
 

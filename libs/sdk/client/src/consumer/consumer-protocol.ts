@@ -1,4 +1,5 @@
 // What the members of a classic group send each other through the coordinator, which does not interpret it.
+import { groupBy } from "@moldau/base";
 import {
   EMBEDDED_BUDGET,
   Reader,
@@ -9,7 +10,6 @@ import {
   Writer,
 } from "@moldau/protocol";
 import type { MemberAssignment, MemberSubscription } from "../api";
-import { groupBy } from "../group-by";
 import type { TopicPartition } from "../topic-partition";
 
 /** Newest version that the codecs read; later versions only append fields. */

@@ -1,9 +1,8 @@
 // The OffsetForLeaderEpoch request of a consumer (KIP-320).
-import { KafkaError } from "@moldau/base";
+import { groupBy, KafkaError } from "@moldau/base";
 import { calls } from "../calls";
 import { isClientError } from "../client-error";
 import type { Cluster } from "../cluster";
-import { groupBy } from "../group-by";
 import { partitionName, type TopicPartition } from "../topic-partition";
 import type { EpochEndOffset } from "./read-epochs";
 

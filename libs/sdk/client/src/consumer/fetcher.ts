@@ -1,14 +1,13 @@
 // Keeps one fetch request open at every leader while there is room for the answers. No fetch sessions (KIP-227): they save request
 // bytes for consumers of thousands of partitions, and this client is meant for few. Each new leader first confirms that it has the
 // records that were fetched (KIP-320).
-import { KafkaError, timerMs, ZERO_UUID } from "@moldau/base";
+import { groupBy, KafkaError, timerMs, ZERO_UUID } from "@moldau/base";
 import { CompressionError } from "@moldau/compression";
 import { callTag, type FetchResponse, type FetchResponsePartitionData, type TaggedField } from "@moldau/protocol";
 import type { ConsumerOptions, FetchHooks, IncomingRecord, LogTruncation } from "../api";
 import { calls } from "../calls";
 import { check, isClientError, KafkaClientError, refused } from "../client-error";
 import { ANSWER_SLACK_MS, type Cluster } from "../cluster";
-import { groupBy } from "../group-by";
 import { LeaderRefresh } from "../leader-refresh";
 import { backoffAfter, retryPauseMs } from "../retry";
 import { partitionName } from "../topic-partition";

@@ -1,9 +1,8 @@
-import { KafkaError } from "@moldau/base";
+import { groupBy, KafkaError } from "@moldau/base";
 import { findOffsets } from "../admin/list-offsets";
 import { fetchCommitted } from "../admin/groups";
 import { KafkaClientError } from "../client-error";
 import type { Cluster } from "../cluster";
-import { groupBy } from "../group-by";
 import { partitionName } from "../topic-partition";
 import { type AssignedPartition, seek } from "./assigned-partition";
 

@@ -1,4 +1,4 @@
-import { groupBy } from "../group-by";
+import { groupBy } from "@moldau/base";
 import type { TopicPartitions } from "./consumer-protocol";
 
 /** The assignor's name in the group protocol. */

@@ -42,7 +42,10 @@ export class ReadEpochs {
     if (leaderEpoch < 0) return;
     const last = this.ranges.at(-1);
     if (last?.leaderEpoch === leaderEpoch) last.endOffset = Math.max(last.endOffset, endOffset);
-    else if (this.ranges.push({ leaderEpoch, firstOffset, endOffset }) > RANGES_MAX) this.ranges.shift();
+    else {
+      this.ranges.push({ leaderEpoch, firstOffset, endOffset });
+      if (this.ranges.length > RANGES_MAX) this.ranges.shift();
+    }
   }
 
   /** The next fetch begins at `offset`. After a move beyond the fetched records, nothing is known about the position. */

@@ -1,6 +1,6 @@
 // Sends batches from the accumulator to the leaders of their partitions and handles the answers.
 // A batch: waiting → in flight → acknowledged | waiting again (same bytes, same sequence number) | split | failed.
-import { KafkaError, timerMs } from "@moldau/base";
+import { groupBy, KafkaError, timerMs } from "@moldau/base";
 import { compress, CompressionError } from "@moldau/compression";
 import type { ProduceResponse, ProduceResponsePartitionProduceResponse } from "@moldau/protocol";
 import { buildBatch, Codec } from "@moldau/record-batch";
@@ -8,7 +8,6 @@ import type { ConnectionHooks, ProducerHooks } from "../api";
 import { calls } from "../calls";
 import { check, isClientError, KafkaClientError, refused } from "../client-error";
 import { ANSWER_SLACK_MS, type Cluster } from "../cluster";
-import { groupBy } from "../group-by";
 import { LeaderRefresh } from "../leader-refresh";
 import { backoffAfter, retryPauseMs } from "../retry";
 import { partitionName, type TopicPartition } from "../topic-partition";

@@ -1,9 +1,8 @@
 // Sends the requests of `TransactionCore` to the coordinators, one at a time.
-import { assert, isRetriable, KafkaError } from "@moldau/base";
+import { assert, groupBy, isRetriable, KafkaError } from "@moldau/base";
 import { calls } from "../calls";
 import { check, isClientError, KafkaClientError, refused } from "../client-error";
 import type { Cluster } from "../cluster";
-import { groupBy } from "../group-by";
 import { partitionName, type TopicPartition } from "../topic-partition";
 import type { ProducerIdentity } from "./accumulator";
 import { CONCURRENT_MS, type SenderTransaction } from "./sender";

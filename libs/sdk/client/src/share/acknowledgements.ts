@@ -1,6 +1,5 @@
 // Acknowledgements as ranges of offsets.
-import type { Uuid } from "@moldau/base";
-import { groupBy } from "../group-by";
+import { groupBy, type Uuid } from "@moldau/base";
 import type { TopicPartition } from "../topic-partition";
 
 /** Source: org.apache.kafka.clients.consumer.AcknowledgeType. A gap is an acquired offset without a record. */

@@ -1,12 +1,11 @@
 // The wire side of a share session with one broker: its connection, its epoch and its partitions. The broker releases
 // the records of a session when its connection closes, so a session never changes its connection. Source: KIP-932.
-import { KafkaError } from "@moldau/base";
+import { groupBy, KafkaError } from "@moldau/base";
 import type { ShareAcknowledgeResponse, ShareFetchResponse } from "@moldau/protocol";
 import type { Call, RequestFor } from "../calls";
 import { check, KafkaClientError } from "../client-error";
 import type { Cluster } from "../cluster";
 import type { Connection } from "../connection";
-import { groupBy } from "../group-by";
 import { type PartitionAcknowledgements, type Reclaim, requestTopics, type SharePartition } from "./acknowledgements";
 import { shareCalls } from "./share-calls";
 

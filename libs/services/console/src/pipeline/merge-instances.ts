@@ -1,4 +1,5 @@
 // The instances of one program often have client ids that differ only in a number, a random id or the name of their pod.
+import { addTo } from "@moldau/base";
 import type { PipelineStage } from "@moldau/console-api";
 
 const INSTANCES_MIN = 3;
@@ -22,7 +23,7 @@ export function mergeInstances(
     const key = isMerged
       ? JSON.stringify([patternOf(name), detail, state, reads.toSorted(), writes.toSorted()])
       : stage;
-    if (groups.get(key)?.push(stage) === undefined) groups.set(key, [stage]);
+    addTo(groups, key, stage);
   }
   return [...groups.values()].flatMap((group) => {
     if (group.length < INSTANCES_MIN) return group;

@@ -122,7 +122,10 @@ export class Scan<Row extends Place> {
         if (!newestFirst || reachedMs === undefined) reachedMs = record.timestampMs;
         const asked = rowOf(record);
         const row = asked && (await asked);
-        if (row !== undefined && found.push(row) > this.waitingMax) found.shift();
+        if (row !== undefined) {
+          found.push(row);
+          if (found.length > this.waitingMax) found.shift();
+        }
         if (!newestFirst && found.length === this.waitingMax) return { found, reachedMs, bytes };
         if (performance.now() - sinceMs < STRETCH_MS) continue;
         await nextIteration();

@@ -1,4 +1,4 @@
-import { isRetriable, KafkaError, kafkaErrorName } from "@moldau/base";
+import { addTo, isRetriable, KafkaError, kafkaErrorName } from "@moldau/base";
 import { type AppendResult, newAppendResult } from "@moldau/contracts";
 import type { ForwardedWrite, ForwardOptions } from "@moldau/host";
 import { mirroredTopicOf } from "@moldau/metadata";
@@ -68,7 +68,7 @@ export class Forwarder {
     const byLeader = new Map<number, Write[]>();
     for (const write of writes) {
       const leaderId = this.#leaderOf(write);
-      if (leaderId >= 0 && !byLeader.get(leaderId)?.push(write)) byLeader.set(leaderId, [write]);
+      if (leaderId >= 0) addTo(byLeader, leaderId, write);
     }
     return [...byLeader].map(([leaderId, own]) => this.#produce(leaderId, own, options));
   }

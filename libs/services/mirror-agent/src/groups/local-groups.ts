@@ -1,5 +1,5 @@
 // Reads and writes the groups of this cluster.
-import { KafkaError, type NodeId, shardOf } from "@moldau/base";
+import { addTo, KafkaError, type NodeId, shardOf } from "@moldau/base";
 import type { ProtocolCall } from "@moldau/client";
 import { MIRROR_CLIENT_ID } from "@moldau/host";
 import { GROUP_METADATA_TOPIC, groupCopyClientId, type MirroredGroup } from "@moldau/metadata";
@@ -162,7 +162,7 @@ const shareWriter: Record<"commit" | "delete", Write> = {
 function byTopic<T>(offsets: readonly GroupOffset[], convert: (offset: GroupOffset) => T) {
   const topics = new Map<string, T[]>();
   for (const each of offsets) {
-    if (!topics.get(each.topic)?.push(convert(each))) topics.set(each.topic, [convert(each)]);
+    addTo(topics, each.topic, convert(each));
   }
   return [...topics].map(([name, partitions]) => ({ name, partitions }));
 }

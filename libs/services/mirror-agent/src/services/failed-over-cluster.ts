@@ -1,4 +1,5 @@
 // Describes the topics and groups after a failover as a restore does, so that the same check applies to both.
+import { addTo } from "@moldau/base";
 import { decompress } from "@moldau/compression";
 import {
   belongsToSource,
@@ -117,7 +118,7 @@ async function* readCommitted(local: LocalCluster, topic: TopicImage): AsyncGene
           textRecordOf({ key, value, timestampMs: timestamp }),
         );
         if (!isTransactional(attributes)) yield* records;
-        else if (!undecided.get(producerId)?.push(records)) undecided.set(producerId, [records]);
+        else addTo(undecided, producerId, records);
       }
     }
   }

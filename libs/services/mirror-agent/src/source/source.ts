@@ -1,4 +1,4 @@
-import { KafkaError, kafkaErrorName, type Uuid } from "@moldau/base";
+import { addTo, KafkaError, kafkaErrorName, type Uuid } from "@moldau/base";
 import type { MirrorSource } from "@moldau/extensions";
 import { type Admin, createProtocolClient, type ProtocolClient } from "@moldau/client";
 import { MIRROR_CLIENT_ID } from "@moldau/host";
@@ -125,7 +125,7 @@ export class Source {
       const leaderId = this.topic(topic)?.partitions[partition]?.leaderId ?? -1;
       if (leaderId < 0) continue;
       const topics = byLeader.get(leaderId) ?? new Map<string, number[]>();
-      if (!topics.get(topic)?.push(partition)) topics.set(topic, [partition]);
+      addTo(topics, topic, partition);
       byLeader.set(leaderId, topics);
     }
     const found = new Map<string, number | string>();

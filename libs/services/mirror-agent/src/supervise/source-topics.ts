@@ -1,4 +1,4 @@
-import { KafkaError, kafkaErrorName } from "@moldau/base";
+import { addTo, KafkaError, kafkaErrorName } from "@moldau/base";
 import type { MirrorNote } from "@moldau/extensions";
 import { resourceProblem } from "@moldau/config";
 import { ConfigResourceType, copiedConfigsOf, hasRole, type MetadataImage, type SourceTopic } from "@moldau/metadata";
@@ -33,8 +33,7 @@ export async function readSourceTopics(
   const topics: SourceTopic[] = [];
   const skippedIn = new Map<string, string[]>();
   const failedWith = new Map<number, string[]>();
-  const add = <K>(lists: Map<K, string[]>, key: K, name: string) =>
-    lists.get(key)?.push(name) ?? lists.set(key, [name]);
+  const add = <K>(lists: Map<K, string[]>, key: K, name: string) => addTo(lists, key, name);
   const brokers = [...local.image.brokers.values()].filter((node) => hasRole(node, "broker")).length;
   const settled = await settledFactors(source, names);
   for (let from = 0; from < names.length; from += TOPICS_PER_REQUEST) {
@@ -77,7 +76,7 @@ export function overrideNotes(image: MetadataImage, name: string): MirrorNote[] 
   for (const { topic } of followingTopics(image, name)) {
     const own = image.configs(ConfigResourceType.TOPIC, topic.name);
     for (const [key, value] of Object.entries(copiedConfigsOf(image, topic.id))) {
-      if (own.get(key) !== value && !changedIn.get(key)?.push(topic.name)) changedIn.set(key, [topic.name]);
+      if (own.get(key) !== value) addTo(changedIn, key, topic.name);
     }
   }
   return [...changedIn].map(([key, topics]) =>

@@ -1,4 +1,5 @@
 // Source: SchemasResource.java.
+import { groupBy } from "@moldau/base";
 import {
   Code,
   contextOf,
@@ -119,10 +120,4 @@ function associationsWanted({ schemas, query }: RequestContext) {
     if (own === undefined) return lifecycles.includes("NONE") ? [] : undefined;
     return unlessEmpty(own.filter(({ lifecycle }) => lifecycles.length === 0 || lifecycles.includes(lifecycle)));
   };
-}
-
-function groupBy<Item>(items: readonly Item[], keyOf: (item: Item) => string): Map<string, Item[]> {
-  const groups = new Map<string, Item[]>(items.map((item) => [keyOf(item), []]));
-  for (const item of items) groups.get(keyOf(item))!.push(item);
-  return groups;
 }

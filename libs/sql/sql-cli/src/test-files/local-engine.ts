@@ -1,5 +1,5 @@
 // A catalog and its queries in memory. Each record passes through all queries before the next one is produced.
-import { partitionOfKey } from "@moldau/base";
+import { addTo, partitionOfKey } from "@moldau/base";
 import {
   applyCommand,
   EMPTY_CATALOG,
@@ -90,7 +90,7 @@ export class LocalEngine {
   async produce(topic: string, record: TestRecord): Promise<void> {
     if (++this.recordCount > RECORDS_MAX)
       throw new Error(`The queries have written ${RECORDS_MAX} records. Do they form a cycle?`);
-    if (!this.records.get(topic)?.push(record)) this.records.set(topic, [record]);
+    addTo(this.records, topic, record);
     for (const [{ sources, sink }, driver] of this.drivers) {
       if (!sources.some((source) => source.topic === topic)) continue;
       for (const result of await driver.process(topic, record)) await this.produce(sink.topic, result);

@@ -1,4 +1,5 @@
 // Runs a case without a broker: its statements, then its inputs one by one, then its checks.
+import { addTo } from "@moldau/base";
 import { type JsonObject, printJson } from "@moldau/schema-language";
 import { FunctionRegistry, parseStatement, type Source, splitScript, SqlError } from "@moldau/sql";
 import { KEY_PLACEMENT } from "@moldau/sql-engine";
@@ -86,7 +87,7 @@ function byTopic(entries: readonly JsonObject[]): Map<string, JsonObject[]> {
   const groups = new Map<string, JsonObject[]>();
   for (const entry of entries) {
     const topic = requiredTextOf(entry, "topic");
-    if (!groups.get(topic)?.push(entry)) groups.set(topic, [entry]);
+    addTo(groups, topic, entry);
   }
   return groups;
 }

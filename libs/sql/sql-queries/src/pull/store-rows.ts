@@ -1,7 +1,7 @@
 // Pull queries on a table that a persistent query materializes: each partition is read from the state store of the
 // server that has its active task.
 import { setTimeout as delay } from "node:timers/promises";
-import { backoffMs, timerMs } from "@moldau/base";
+import { backoffMs, groupBy, timerMs } from "@moldau/base";
 import type { Row } from "@moldau/rows";
 import { HttpError } from "@moldau/services-kit";
 import type { Access, Materialization } from "@moldau/sql";
@@ -122,17 +122,14 @@ export function tableOf(name: string, host: QueryHost): RunningTable {
 }
 
 /** The partitions to read, each with the keys to look up; undefined for a scan. */
-function keysByPartition({ materialization, topology }: RunningTable, { keys }: Access, count: number) {
-  const routes = new Map<number, readonly Row[] | undefined>();
-  if (keys === undefined || !materialization.isKeyRouted) {
-    for (let partition = 0; partition < count; partition++) routes.set(partition, keys);
-    return routes;
-  }
-  for (const key of keys) {
-    const { partition } = topology.queryMetadataForKey(materialization.store, key);
-    if (!(routes.get(partition) as Row[] | undefined)?.push(key)) routes.set(partition, [key]);
-  }
-  return routes;
+function keysByPartition(
+  { materialization, topology }: RunningTable,
+  { keys }: Access,
+  count: number,
+): Map<number, readonly Row[] | undefined> {
+  if (keys === undefined || !materialization.isKeyRouted)
+    return new Map(Array.from({ length: count }, (_, partition) => [partition, keys]));
+  return groupBy(keys, (key) => topology.queryMetadataForKey(materialization.store, key).partition);
 }
 
 async function readPartition(

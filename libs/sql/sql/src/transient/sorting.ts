@@ -21,7 +21,8 @@ export function* sortInSteps<T>(items: readonly T[], compare: (a: T, b: T) => nu
       const end = Math.min(middle + width, from.length);
       for (let left = start, right = middle; left < middle || right < end;) {
         const takesLeft = right === end || (left < middle && compare(from[left]!, from[right]!) <= 0);
-        if (to.push(from[takesLeft ? left++ : right++]!) % STEP_ITEMS === 0) yield;
+        to.push(from[takesLeft ? left++ : right++]!);
+        if (to.length % STEP_ITEMS === 0) yield;
       }
     }
     from = to;

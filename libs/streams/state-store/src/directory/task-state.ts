@@ -180,8 +180,10 @@ export class OpenTaskState implements TaskState {
     const [store, table] = [this.store(name), this.#tables.get(name)!];
     if (!store.expired) return;
     const deletions: Change[] = [];
-    for (const [key] of table.range({ ...store.expired, needsValues: false }))
-      if (deletions.push([key, null]) === countMax) break;
+    for (const [key] of table.range({ ...store.expired, needsValues: false })) {
+      deletions.push([key, null]);
+      if (deletions.length === countMax) break;
+    }
     this.#files!.writeInParts(name, deletions);
     table.onWritten(deletions);
     if (deletions.length < countMax) store.expired = undefined;

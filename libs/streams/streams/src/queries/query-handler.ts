@@ -110,7 +110,8 @@ function lookUp(view: StoreView, key: unknown, parameters: URLSearchParams): obj
   const range: TimeRange = { fromMs: time("fromMs"), toMs: time("toMs") };
   const entries: object[] = [];
   for (const entry of view.kind === "window" ? view.fetch(key, range) : view.findSessions(key, range)) {
-    if (entries.push(entry) > ENTRIES_MAX) {
+    entries.push(entry);
+    if (entries.length > ENTRIES_MAX) {
       throw new HttpError(400, `The key has more than ${ENTRIES_MAX} windows. Narrow the range with fromMs and toMs.`);
     }
   }

@@ -111,7 +111,8 @@ export class HostedTopology {
 
   /** Called once a second. */
   sampleRate(atMs: number): void {
-    if (this.samples.push({ atMs, processed: this.counters.processed }) > RATE_SAMPLES) this.samples.shift();
+    this.samples.push({ atMs, processed: this.counters.processed });
+    if (this.samples.length > RATE_SAMPLES) this.samples.shift();
   }
 
   /** Processed records per second. */

@@ -2,7 +2,7 @@
 //
 // All tasks share one transaction. If it is lost for any reason, every task that has done work in it starts again from the cluster's
 // committed state. The same steps are correct if the commit has in fact succeeded: the task then restores the tail of its changelog.
-import { assert, hasCode, KafkaError } from "@moldau/base";
+import { addTo, assert, hasCode, KafkaError } from "@moldau/base";
 import { type Admin, type GroupMember, KafkaClientError, LogTruncationError } from "@moldau/client";
 import { StateStoreError } from "@moldau/state-store";
 import { SchemaNotLoaded } from "@moldau/topology";
@@ -181,7 +181,7 @@ export class Processor {
     for (const { task, topology } of this.entries) {
       if (!(task instanceof ActiveTask) || !task.isDirty) continue;
       const { applicationId } = topology.plan;
-      if (groups.get(applicationId)?.push(task) === undefined) groups.set(applicationId, [task]);
+      addTo(groups, applicationId, task);
       topologies.add(topology);
     }
     const isAwaited = this.active.some((task) => task.isAwaited);

@@ -31,11 +31,12 @@ export interface InputServices {
 }
 
 export interface InputPosition extends TaskPosition {
-  /** Of the record before `offset`; -1 if it is unknown. */
+  /** The leader epoch of the record before `offset`, or `NO_EPOCH` if it is unknown. */
   readonly leaderEpoch: number;
 }
 
-/** Many times the default of `moldau.mirror.sync.interval.ms`. */
+const NO_EPOCH = -1;
+/** A mirror copies offsets well within this time, which is many times the default of `moldau.mirror.sync.interval.ms`. */
 const COPIED_WITHIN_MS = 30_000;
 const POLL_MS = 200;
 
@@ -65,14 +66,8 @@ export class InputStarts {
     }
     const isRecreated = last !== undefined && this.history.isOfDeletedTopic(last);
     const isNew = isRecreated || (last === undefined && this.history.isNew(input));
-    const isInternal = plan.repartitionTopics.some(({ name }) => name === topic);
-    const chosen = this.offsetResetOf(topic);
-    const reset = isInternal || (isNew && chosen === "latest") ? "earliest" : chosen;
-    // A commit from outside the group stores no epoch.
-    const leaderEpoch = Math.max(
-      last?.leaderEpoch ?? -1,
-      known !== undefined && known.offset === last?.offset ? known.leaderEpoch : -1,
-    );
+    const reset = this.resetFor(topic, { isNew });
+    const leaderEpoch = leaderEpochOf(last, known);
     const committed = isRecreated ? undefined : last?.offset;
     const truncation =
       committed === undefined
@@ -89,35 +84,30 @@ export class InputStarts {
       );
     }
     const offset = start.at === "latest" ? await offsets.lastStable(input) : start.at;
+    const hasMissedRecords = committed !== undefined && committed < range.start;
     // A paused task commits nothing, so its next start misses the same offsets.
-    const details = committed !== undefined && committed < range.start ? { damagedPartition: name } : {};
+    const details = hasMissedRecords ? { damagedPartition: name } : {};
     if (problem !== undefined)
       warn("OFFSET_RESET", `Reading ${name} continues at offset ${offset}, because ${problem}.`, details);
-    return { topic, offset, leaderEpoch: offset === committed ? leaderEpoch : -1, metadata: last?.metadata ?? "" };
+    return {
+      topic,
+      offset,
+      leaderEpoch: offset === committed ? leaderEpoch : NO_EPOCH,
+      metadata: last?.metadata ?? "",
+    };
   }
 
   onCommitted(positions: readonly TopicPartitionName[]): void {
-    if (positions.filter((at) => this.history.noteCommit(at)).length > 0) this.save();
+    const changes = positions.map((at) => this.history.noteCommit(at));
+    if (changes.includes(true)) this.save();
   }
 
   private async findLostOffsets(): Promise<void> {
     const { history } = this;
-    const { plan, warn } = this.services;
+    const { warn } = this.services;
     const offsets = await this.groupOffsets();
     history.learn(offsets);
-    let suspects = history.suspects(offsets);
-    const hasState = await this.stateOf(suspects);
-    const doubtful = suspects.filter((at) => hasState(at) || history.wasCommitted(at));
-    if (doubtful.length > 0) {
-      await this.untilCopied(doubtful.filter((at) => this.isReplaced(at)));
-      // A commit may have been completed since the offsets were read, or may be visible in the changelog first.
-      await Promise.all(doubtful.map((at) => this.services.offsets.committed(at)));
-      suspects = history.suspects(await this.groupOffsets()).filter(presenceIn(suspects));
-      const lost = suspects.filter(hasState).filter(presenceIn(doubtful));
-      const ranges = await Promise.all(lost.map((at) => this.services.offsets.range(at)));
-      if (ranges.some(({ start, end }) => start < end)) throw lostOffsets(plan.applicationId, lost);
-      suspects = suspects.filter(presenceIn(doubtful));
-    }
+    const suspects = await this.confirmLost(history.suspects(offsets));
     const skipping = await this.topicsThatMaySkip(suspects.filter((at) => history.wasCommitted(at)));
     for (const topic of history.startAfresh(suspects)) {
       warn("OFFSET_RESET", `The committed offsets of ${topic} have expired or were deleted, so offsetReset applies.`, {
@@ -127,6 +117,28 @@ export class InputStarts {
     this.save();
   }
 
+  /**
+   * Returns the suspects that may start without an offset. If any of them has state or had a commit, it reads the offsets again, and
+   * returns only such suspects.
+   * @throws StreamsRuntimeError if a suspect has both state and records
+   */
+  private async confirmLost(suspects: Suspect[]): Promise<Suspect[]> {
+    const { history } = this;
+    const { offsets, plan } = this.services;
+    const hasState = await this.stateOf(suspects);
+    const doubtful = suspects.filter((at) => hasState(at) || history.wasCommitted(at));
+    if (doubtful.length === 0) return suspects;
+    await this.untilCopied(doubtful.filter((at) => this.isReplaced(at)));
+    // A commit may have been completed since the offsets were read, or may be visible in the changelog first.
+    await Promise.all(doubtful.map((at) => offsets.committed(at)));
+    const confirmed = history.suspects(await this.groupOffsets()).filter(presenceIn(doubtful));
+    const withState = confirmed.filter(hasState);
+    const ranges = await Promise.all(withState.map((at) => offsets.range(at)));
+    if (ranges.some(({ start, end }) => start < end)) throw lostOffsets(plan.applicationId, withState);
+    return confirmed;
+  }
+
+  /** Whether a failback has replaced the topic, which then has more than one id. */
   private isReplaced({ topic }: TopicPartitionName): boolean {
     return idsOf(this.services.topics.get(topic)!).length > 1;
   }
@@ -136,9 +148,17 @@ export class InputStarts {
     const { offsets, signal } = this.services;
     const deadlineMs = performance.now() + COPIED_WITHIN_MS;
     while (performance.now() < deadlineMs) {
-      if (!(await Promise.all(inputs.map(offsets.lastCommitted))).includes(undefined)) return;
+      const commits = await Promise.all(inputs.map(offsets.lastCommitted));
+      if (commits.every((commit) => commit !== undefined)) return;
       await delay(POLL_MS, undefined, { signal });
     }
+  }
+
+  /** Where an input without a valid offset starts. No record of a repartition topic, or of a new partition, may be skipped. */
+  private resetFor(topic: string, { isNew }: { isNew: boolean }): OffsetReset {
+    if (this.services.plan.repartitionTopics.some(({ name }) => name === topic)) return "earliest";
+    const chosen = this.offsetResetOf(topic);
+    return isNew && chosen === "latest" ? "earliest" : chosen;
   }
 
   private offsetResetOf(topic: string): OffsetReset {
@@ -151,7 +171,8 @@ export class InputStarts {
     const ranges = await Promise.all(inputs.map((at) => this.services.offsets.range(at)));
     return inputs.flatMap(({ topic }, index) => {
       const { start, end } = ranges[index]!;
-      return (this.offsetResetOf(topic) === "latest" ? end : start) > 0 ? topic : [];
+      const firstOffset = this.offsetResetOf(topic) === "latest" ? end : start;
+      return firstOffset > 0 ? [topic] : [];
     });
   }
 
@@ -160,6 +181,7 @@ export class InputStarts {
     return (await admin.committedOffsets(plan.applicationId)).filter(({ offset }) => offset >= 0);
   }
 
+  /** Returns a function that tells whether a store has state that was computed from a suspect's records. */
   private async stateOf(suspects: readonly Suspect[]): Promise<(suspect: Suspect) => boolean> {
     const { options } = this.services;
     const hasRecords = presenceIn(await this.services.withRecords(suspects.flatMap(({ changelogs }) => changelogs)));
@@ -171,6 +193,13 @@ export class InputStarts {
     const { directory, warn } = this.services;
     directory?.writeInputs(this.history.notes).catch((error: Error) => warn("RETRY", error.message));
   }
+}
+
+/** A commit from outside the group stores no epoch, but a task that restarts at the same offset still knows it. */
+function leaderEpochOf(last: Omit<InputPosition, "topic"> | undefined, known: InputPosition | undefined): number {
+  if (last === undefined) return NO_EPOCH;
+  const knownEpoch = known?.offset === last.offset ? known.leaderEpoch : NO_EPOCH;
+  return Math.max(last.leaderEpoch, knownEpoch);
 }
 
 function lostOffsets(applicationId: string, lost: readonly Suspect[]): StreamsRuntimeError {

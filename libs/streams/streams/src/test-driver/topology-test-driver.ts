@@ -1,3 +1,4 @@
+import { addTo } from "@moldau/base";
 import { MemoryStore } from "@moldau/state-store";
 import {
   type Bytes,
@@ -256,7 +257,7 @@ export class TopologyTestDriver {
       timestampMs,
       headers: headers.map(({ name, value }) => ({ name, value: value && Uint8Array.prototype.slice.call(value) })),
     };
-    if (!this.outputs.get(topic)?.push(record)) this.outputs.set(topic, [record]);
+    addTo(this.outputs, topic, record);
     if (this.reads(topic)) this.looped.push([topic, record]);
   }
 

@@ -1,4 +1,5 @@
 // Decides which inputs of a topology are merged by time, and finds the tasks that write them, in this topology or in others.
+import { addTo } from "@moldau/base";
 import {
   firstWriterIdOf,
   OUTPUT_WRITERS_MAX,
@@ -62,7 +63,7 @@ export class Chain {
 
   constructor(links: Iterable<Link>) {
     const add = (index: Map<string, Part[]>, topic: string, part: Part) => {
-      if (!index.get(topic)?.push(part)) index.set(topic, [part]);
+      addTo(index, topic, part);
     };
     const sorted = [...links].sort((a, b) => (a.plan.applicationId < b.plan.applicationId ? -1 : 1));
     for (const part of sorted.filter(merges).flatMap(partsOf)) {

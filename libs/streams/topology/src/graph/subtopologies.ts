@@ -1,3 +1,4 @@
+import { addTo } from "@moldau/base";
 import type { StoreDefinition } from "../stores/definition";
 import type { GlobalStore, Graph, Node } from "./graph";
 
@@ -19,7 +20,7 @@ export function connectedGroups<T>(sets: Iterable<readonly T[]>): T[][] {
   const groups = new Map<T, T[]>();
   for (const member of leaders.keys()) {
     const leader = leaderOf(member);
-    if (!groups.get(leader)?.push(member)) groups.set(leader, [member]);
+    addTo(groups, leader, member);
   }
   return [...groups.values()];
 }
@@ -28,7 +29,7 @@ export function connectedGroups<T>(sets: Iterable<readonly T[]>): T[][] {
 export function usersOfStores(nodes: Iterable<Node>): Map<StoreDefinition, Node[]> {
   const users = new Map<StoreDefinition, Node[]>();
   for (const node of nodes) {
-    for (const store of node.stores) if (!users.get(store)?.push(node)) users.set(store, [node]);
+    for (const store of node.stores) addTo(users, store, node);
   }
   return users;
 }

@@ -29,11 +29,15 @@ export interface SinkOptions {
 
 type Data = Uint8Array | string | null;
 
+/** A record that has waited for space in the queue is written with this watermark, because the task's may be a later record's. */
+const NO_WATERMARK_MS = -1;
+
+/** What a second attempt to serialize a record needs. */
 interface Unserialized {
   readonly key: unknown;
   readonly value: unknown;
   readonly topic: string;
-  /** The copy of `shared` that the serializers may change. */
+  /** The serializers may change this copy of `shared`. */
   readonly headers: Header[];
   readonly shared: readonly Header[];
 }
@@ -44,7 +48,7 @@ function serialize(serde: BuiltInSerde<unknown>, value: unknown, context: SerdeC
   return isPromise(data) ? keptLater(serde, data) : data;
 }
 
-/** A closure in `serialize` would cost every record an allocation. */
+/** This is a function of its own, because a closure in `serialize` would cost every record an allocation. */
 function keptLater(serde: BuiltInSerde<unknown>, data: PromiseLike<Data>): Promise<Data> {
   return Promise.resolve(data).then((bytes) => kept(serde, bytes));
 }
@@ -58,20 +62,24 @@ function checkedData(data: Data): Data {
   throw new TypeError(`its serde returned ${typeof data} instead of bytes, a string or null`);
 }
 
+/**
+ * Serializes records and sends them to their topic, in their order. It sends at once until a serializer returns a promise. From then on,
+ * records pass through a queue whenever an earlier one is still being serialized.
+ */
 class Sink {
   private readonly topic: string;
   private readonly keyCodec: Codec;
   private readonly valueCodec: Codec;
   private readonly keys: BuiltInSerde<unknown>;
   private readonly values: BuiltInSerde<unknown>;
-  /** For a topic whose readers merge its writers by time. */
+  /** Makes the header by which the topic's readers merge its writers by time. Other topics get no such header. */
   private readonly writerHeaders: ((code: number) => Header) | undefined;
-  /** Created when a serializer first returns a promise. */
+  /** The queue is created when a serializer first returns a promise. */
   private queue: OrderedQueue | undefined;
-  /** Takes the place of `write` from then on. */
-  limitedWrite: Receiver | undefined;
-  /** The watermark while the step is receiving a record. */
-  receivedAtMs = -1;
+  /** Calls `write` at once if the queue has space, and otherwise later. It is created with the queue. */
+  private writeWhenQueueHasSpace: Receiver | undefined;
+  /** The task's watermark, but only during the call of `receive`. */
+  private currentWatermarkMs: number | undefined;
 
   constructor(
     private readonly step: Step,
@@ -85,7 +93,21 @@ class Sink {
     this.writerHeaders = options.topicOf ? undefined : step.task.writerHeaders(options.formats.key.topic);
   }
 
-  write(key: unknown, value: unknown, timestampMs: number, shared: readonly Header[], watermarkMs: number): void {
+  receive(key: unknown, value: unknown, timestampMs: number, headers: readonly Header[]): void {
+    const { horizonMs } = this.step.task;
+    if (!this.writeWhenQueueHasSpace) return this.write(key, value, timestampMs, headers, horizonMs);
+    this.currentWatermarkMs = horizonMs;
+    this.writeWhenQueueHasSpace(key, value, timestampMs, headers);
+    this.currentWatermarkMs = undefined;
+  }
+
+  private write(
+    key: unknown,
+    value: unknown,
+    timestampMs: number,
+    shared: readonly Header[],
+    watermarkMs: number,
+  ): void {
     const { topicOf, partitioner } = this.options;
     const topic = topicOf ? synchronous(topicOf(key, value, { timestampMs, headers: shared })) : this.topic;
     if (typeof topic !== "string") throw new TypeError(`its function returned ${topic} instead of a topic name`);
@@ -104,10 +126,11 @@ class Sink {
       if (isPromise(keyData)) abandon(keyData);
       valueData = serialize(this.values, value, contextOf(this.valueCodec, topic, headers));
     } catch (error) {
-      const data = this.outlast(error, { key, value, topic, headers, shared });
+      const data = this.serializeAfterOutage(error, { key, value, topic, headers, shared });
       return this.sendLater(topic, partitions, data, timestampMs, headers, writer);
     }
-    if (isPromise(keyData) || isPromise(valueData) || (this.queue && !this.queue.isIdle)) {
+    const followsQueuedRecord = this.queue !== undefined && !this.queue.isIdle;
+    if (isPromise(keyData) || isPromise(valueData) || followsQueuedRecord) {
       const data = this.despiteOutages(Promise.all([keyData, kept(this.values, valueData)]), {
         key,
         value,
@@ -135,11 +158,17 @@ class Sink {
   }
 
   private despiteOutages(attempt: Promise<[Data, Data]>, record: Unserialized): Promise<[Data, Data]> {
-    return attempt.catch((error: unknown) => this.outlast(error, record));
+    return attempt.catch((error: unknown) => this.serializeAfterOutage(error, record));
   }
 
-  /** @throws the error, unless it is an outage for which the task waits */
-  private outlast(error: unknown, { key, value, topic, headers, shared }: Unserialized): Promise<[Data, Data]> {
+  /**
+   * Serializes the record again once an outage, such as that of a schema registry, has ended.
+   * @throws the error, unless it is an outage for which the task waits
+   */
+  private serializeAfterOutage(
+    error: unknown,
+    { key, value, topic, headers, shared }: Unserialized,
+  ): Promise<[Data, Data]> {
     const part = (codec: Codec, data: unknown) =>
       new Promise<Data>((resolve) =>
         resolve(kept(codec.serde, serialize(codec.serde, data, contextOf(codec, topic, headers)))),
@@ -162,8 +191,9 @@ class Sink {
   ): void {
     const { task, label } = this.step;
     const queue = (this.queue ??= this.step.queue());
-    // A record that has waited for space must not carry the watermark of a later one.
-    this.limitedWrite ??= queue.limited(label, (...record) => this.write(...record, this.receivedAtMs));
+    this.writeWhenQueueHasSpace ??= queue.limited(label, (...record) =>
+      this.write(...record, this.currentWatermarkMs ?? NO_WATERMARK_MS),
+    );
     const complete = queue.reserve();
     void Promise.allSettled([data]).then(([result]) => {
       complete(() => {
@@ -195,23 +225,21 @@ class Sink {
       for (const partition of partitions) task.send({ topic, partition, timestampMs, key, value, headers });
       return;
     }
+    task.send({ topic, partition: this.partitionBySerde(topic, key), timestampMs, key, value, headers });
+  }
+
+  /** A serde may partition by a part of the key. Undefined leaves the choice to the hash of the whole key. */
+  private partitionBySerde(topic: string, key: Data): number | undefined {
+    if (!this.keys.partitionKey || key === null) return undefined;
     // As in Java, a repartition topic is partitioned by the whole key, even a windowed one.
-    const partition =
-      this.keys.partitionKey && key !== null && !this.options.formats.key.topic.isInternal
-        ? partitionOfKey(this.keys.partitionKey(toBytes(key)), task.partitionCount(topic))
-        : undefined;
-    task.send({ topic, partition, timestampMs, key, value, headers });
+    if (this.options.formats.key.topic.isInternal) return undefined;
+    return partitionOfKey(this.keys.partitionKey(toBytes(key)), this.step.task.partitionCount(topic));
   }
 }
 
 export function sink(options: SinkOptions): Operator {
   return (step) => {
     const instance = new Sink(step, options);
-    return (key, value, timestampMs, headers) => {
-      if (!instance.limitedWrite) return instance.write(key, value, timestampMs, headers, step.task.horizonMs);
-      instance.receivedAtMs = step.task.horizonMs;
-      instance.limitedWrite(key, value, timestampMs, headers);
-      instance.receivedAtMs = -1;
-    };
+    return (key, value, timestampMs, headers) => instance.receive(key, value, timestampMs, headers);
   };
 }

@@ -173,7 +173,8 @@ export class SegmentedLayout implements Layout {
       const prefix = this.locationOf(segment, key, "");
       const range = { from: prefix + int64Key(firstMs), to: prefix + int64Key(lastMs + 1) };
       for (const [location, stored] of this.bytes.range(range)) {
-        if (found.push([key + location.slice(prefix.length), stored]) === countMax) return found;
+        found.push([key + location.slice(prefix.length), stored]);
+        if (found.length === countMax) return found;
       }
     }
     return found;
@@ -261,8 +262,10 @@ export class SegmentedLayout implements Layout {
   /** Returns whether the range is empty afterwards. */
   private deleteSome(range: KeyRange, count: number): boolean {
     const locations: StoreKey[] = [];
-    for (const [location] of this.bytes.range({ ...range, needsValues: false }))
-      if (locations.push(location) === count) break;
+    for (const [location] of this.bytes.range({ ...range, needsValues: false })) {
+      locations.push(location);
+      if (locations.length === count) break;
+    }
     for (const location of locations) this.bytes.delete(location);
     return locations.length < count;
   }

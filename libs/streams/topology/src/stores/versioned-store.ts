@@ -135,7 +135,8 @@ export class VersionedLayout {
     if (this.historyStartMs <= 0) return;
     const due: StoreKey[] = [];
     for (const [expiry] of this.bytes.range({ from: EXPIRY, to: EXPIRY + int64Key(this.historyStartMs) })) {
-      if (due.push(expiry) === count) break;
+      due.push(expiry);
+      if (due.length === count) break;
     }
     for (const expiry of due) {
       const prefix = DATA + delimited(expiry.slice(9));

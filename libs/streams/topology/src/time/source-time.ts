@@ -42,7 +42,8 @@ export function isContradicted(
     const laterMs = timestampAt(index);
     if (laterMs < timeMs - jumpMsMax || laterMs >= timestampMs - jumpMsMax) continue;
     if (timeMs >= 0 && laterMs >= timeMs && laterMs <= timeMs + jumpMsMax && ++following >= CONTRADICTIONS) return true;
-    if (behind.push(index) >= CONTRADICTIONS && index - behind.at(-CONTRADICTIONS)! < SUCCESSORS.min) return true;
+    behind.push(index);
+    if (behind.length >= CONTRADICTIONS && index - behind.at(-CONTRADICTIONS)! < SUCCESSORS.min) return true;
   }
   return false;
 }

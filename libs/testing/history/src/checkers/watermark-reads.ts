@@ -1,3 +1,4 @@
+import { addTo } from "@moldau/base";
 import type { LeaderEvent, PartitionName, WatermarkReadEvent } from "../events";
 import type { Checker } from "../findings";
 import { type AckedSend, isAcked } from "../history";
@@ -16,8 +17,7 @@ export const staleHighWatermark: Checker = (history, findings) => {
   for (const event of history.events) {
     if (event.type === "leader") leaders.push(event);
     else if (event.type === "under-min-isr") underMinIsr.add(epochName(event));
-    else if (event.type === "watermark-read" && reads.get(event.partition)?.push(event) === undefined)
-      reads.set(event.partition, [event]);
+    else if (event.type === "watermark-read") addTo(reads, event.partition, event);
   }
   for (const { name, sends } of history.promising()) {
     const succeededMs = successionTimes(leaders.filter(({ partition }) => partition === name));

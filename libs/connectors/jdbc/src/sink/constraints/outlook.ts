@@ -1,5 +1,6 @@
 // When a delete repeats, rows of the copy can refer to a later parent with the same key. Their own events would restore them
 // after a cascade, but not the rows that refer to them. The events that follow show which rows those are.
+import { addTo } from "@moldau/base";
 import { type Change, type FieldValue, rowIdOf } from "../changes";
 
 /** Describes the parent that a row refers to. */
@@ -40,7 +41,7 @@ export class Outlook {
     const places = new Map<string, number[]>();
     for (const [at, change] of this.changes.entries()) {
       const key = keyOf(change);
-      if (key !== false && !places.get(key)?.push(at)) places.set(key, [at]);
+      if (key !== false) addTo(places, key, at);
     }
     return places;
   }

@@ -50,7 +50,7 @@ export class MaxFlow {
       const depths = this.depths();
       if (depths[MaxFlow.SINK] === -1) return;
       const next = this.arcsOf.map(() => 0);
-      while (this.push(depths, next));
+      while (this.augment(depths, next));
     }
   }
 
@@ -71,7 +71,7 @@ export class MaxFlow {
   }
 
   /** Sends as much as possible along one shortest path. False if there is none. `next` skips arcs that are known to lead nowhere. */
-  private push(depths: readonly number[], next: number[]): boolean {
+  private augment(depths: readonly number[], next: number[]): boolean {
     const path: number[] = [];
     let node: number = MaxFlow.SOURCE;
     while (node !== MaxFlow.SINK) {

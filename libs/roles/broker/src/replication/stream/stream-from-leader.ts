@@ -196,7 +196,8 @@ export class StreamFromLeader {
     following.streamNotBeforeMs = context.clock.monotonicMs() + this.#options.settings.rejoinMs;
     // A fetch before the last write has finished would return the same batches again.
     void Promise.resolve(replica.written).then(() => {
-      if (this.#returning.push(replica) === 1) queueMicrotask(() => this.#resumeReturning());
+      this.#returning.push(replica);
+      if (this.#returning.length === 1) queueMicrotask(() => this.#resumeReturning());
     });
   }
 

@@ -205,7 +205,8 @@ export class ViewSteps {
         if (changes.length > 0) forward(null, changes, latestMs, latestHeaders);
       };
       const emit = (row: Row, weight: number): void => {
-        if (results.push({ row, weight }) >= FORWARDED_MAX) forwardResults();
+        results.push({ row, weight });
+        if (results.length >= FORWARDED_MAX) forwardResults();
       };
       const process = open({ step, emit, store: (stores[0] && storeIn(task, stores[0])) as TextStore });
 

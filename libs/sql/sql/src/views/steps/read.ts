@@ -112,7 +112,8 @@ function storedInPlace(steps: ViewSteps, { source, fields, name, rows }: TableRo
       let changes: Change[] = [];
       for (const { key, value } of store.all()) {
         store.put(key, null);
-        if (changes.push({ row: parse(value), weight: -1 }) < FORWARDED_MAX) continue;
+        changes.push({ row: parse(value), weight: -1 });
+        if (changes.length < FORWARDED_MAX) continue;
         send(changes);
         changes = [];
       }

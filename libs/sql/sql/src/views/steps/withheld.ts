@@ -35,7 +35,10 @@ export function withheld(
 
   const release = (from: string): string | undefined => {
     const entries = [];
-    for (const entry of store.range(from, null)) if (entries.push(entry) > RELEASED_KEYS_MAX) break;
+    for (const entry of store.range(from, null)) {
+      entries.push(entry);
+      if (entries.length > RELEASED_KEYS_MAX) break;
+    }
     for (const { key: text, value } of entries.slice(0, RELEASED_KEYS_MAX)) {
       store.put(text, null);
       const key = keys.parse(text);
