@@ -10,6 +10,8 @@ export interface ScheduleOptions extends ClientOptions, Partial<Pick<RecordToSen
   name: string;
   /** Five fields from the minute to the day of the week, or six with the second first. */
   cron: string;
+  /** The scheduler whose syntax `cron` has. Default: "croner", with a warning for an expression that looks like another one's. */
+  dialect?: CronDialect | undefined;
   /** An IANA name, such as "Europe/Prague". Default: "UTC". */
   timeZone?: string | undefined;
   /** Which occurrences become jobs if they are more than a minute late. Default: "latest". */
@@ -19,6 +21,8 @@ export interface ScheduleOptions extends ClientOptions, Partial<Pick<RecordToSen
   /** Closes the schedule. */
   signal?: AbortSignal | undefined;
 }
+
+export type CronDialect = "croner" | "crontab" | "spring" | "quartz" | "eventbridge";
 
 export interface Schedule extends AsyncDisposable {
   /** Stops this instance. The schedule continues in the other instances. */

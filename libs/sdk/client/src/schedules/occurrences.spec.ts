@@ -18,6 +18,9 @@ function jobsOf(cron: string, from: string, hours: number): string[] {
 it.each([
   ["a time that the clocks skip at the change", "30 2 * * *", "2026-03-28T23:40Z", ["03-29T01:00"]],
   ["a time that occurs twice once", "30 2 * * *", "2026-10-24T23:40Z", ["10-25T00:30"]],
+  ["a skipped time of a list at the change", "30 2,14 * * *", "2026-03-28T23:40Z", ["03-29T01:00"]],
+  ["a repeated time of a list once", "30 2,14 * * *", "2026-10-24T23:40Z", ["10-25T00:30"]],
+  ["each time of a range once", "30 2-3 * * *", "2026-10-24T23:40Z", ["10-25T00:30", "10-25T02:30"]],
   [
     "an hourly job in each real hour of spring",
     "0 * * * *",

@@ -32,7 +32,8 @@ const OCCURRENCES_MAX = 500;
 export function occurrencesOf({ cron, timeZone }: Pick<Timing, "cron" | "timeZone">): NextOccurrence {
   // eslint-disable-next-line @typescript-eslint/no-require-imports -- synchronous, late, and visible to bundlers
   const { Cron } = require("croner") as typeof croner;
-  const pattern = new Cron(cron, { timezone: timeZone });
+  // As in crontab, a job for a list of times runs once for each when the clocks change.
+  const pattern = new Cron(cron, { timezone: timeZone, fixedTimeRule: "no-wildcard" });
   return (afterMs) => pattern.nextRun(new Date(afterMs))?.getTime() ?? Infinity;
 }
 

@@ -9,6 +9,7 @@ import { JOB_ID_REMEDY, readRecord } from "../producer/read-record";
 import { invalid } from "../share/read-share-options";
 import { warnOnce } from "../warn-once";
 import { advance, type Step } from "./advance";
+import { CRON_DIALECTS, dialectAdvice, translateCron } from "./dialects";
 import { occurrencesOf } from "./occurrences";
 import { type Declaration, ScheduleLog, type StoredSchedule } from "./schedule-log";
 
@@ -97,6 +98,9 @@ class RunningSchedule implements Schedule {
   }
 
   async start(): Promise<void> {
+    const { cron, dialect } = this.options;
+    const advice = dialect ? undefined : dialectAdvice(cron);
+    if (advice) this.warn(`"${cron}" may not run when you expect: ${advice}`);
     await this.step.log.create();
     while (await untilNotOvertaken(() => this.advance({ replaces: true })));
     const { signal } = this.options;
@@ -178,17 +182,28 @@ function readDeclaration(options: ScheduleOptions): Declaration {
   }
   if (!["latest", "all", "none"].includes(missed))
     throw invalid(`schedule ${name}: missed must be "latest", "all" or "none"`);
-  try {
-    // croner would accept a date, and every start of the program after that date would then fail.
-    if (cron.includes(":")) throw new Error("for a single job at a given time, send a record with delayMs");
-    if (occurrencesOf({ cron, timeZone })(Date.now()) === Infinity) throw new Error("it has no future occurrence");
-  } catch (error) {
-    throw invalid(`schedule ${name}: "${cron}" in the time zone ${timeZone} is invalid: ${(error as Error).message}`);
-  }
+  const translated = readCron({ ...options, timeZone });
   const { draft } = readRecord({ topic, key, value, headers });
   const textOf = (bytes: Uint8Array | null | undefined) => (bytes ? Buffer.from(bytes).toString("base64") : null);
   const stored = (draft.headers ?? []).map((header) => ({ name: header.key, value: textOf(header.value) }));
-  return { cron, timeZone, missed, key: textOf(draft.key), value: textOf(draft.value), headers: stored };
+  return { cron: translated, timeZone, missed, key: textOf(draft.key), value: textOf(draft.value), headers: stored };
+}
+
+/** Returns the expression in croner's syntax. */
+function readCron({ name, cron, dialect, timeZone }: ScheduleOptions & { timeZone: string }): string {
+  if (dialect !== undefined && !CRON_DIALECTS.includes(dialect))
+    throw invalid(`schedule ${name}: dialect must be one of ${CRON_DIALECTS.join(", ")}`);
+  try {
+    // croner would accept a date, and every start of the program after that date would then fail.
+    if (cron.includes(":")) throw new Error("for a single job at a given time, send a record with delayMs");
+    const translated = translateCron(cron, dialect ?? "croner");
+    if (occurrencesOf({ cron: translated, timeZone })(Date.now()) === Infinity)
+      throw new Error("it has no future occurrence");
+    return translated;
+  } catch (error) {
+    const reasons = [(error as Error).message, dialect ? undefined : dialectAdvice(cron)].filter(Boolean);
+    throw invalid(`schedule ${name}: "${cron}" in the time zone ${timeZone} is invalid: ${reasons.join("; ")}`);
+  }
 }
 
 /** Instances that start together overtake each other. */
