@@ -6,6 +6,7 @@ import { eventually } from "@moldau/e2e-support";
 import { check, describeUnless, includesLong } from "../../../support/suites";
 import { sh } from "../../chaos/cluster/machine";
 import { missing } from "../../deploy-test/check";
+import type { Engine } from "../engine/engine";
 import type { Part } from "../part";
 
 /** The modules read the tag as a version of Confluent's image. */
@@ -17,16 +18,18 @@ interface Module {
   readonly needs: readonly string[];
   readonly variants: readonly string[];
   /** Installs the module, and returns the command of its program. */
-  install(): Promise<string[]>;
+  install(engine: Engine): Promise<string[]>;
 }
 
 const MODULES: Record<string, Module> = {
   Java: {
     needs: ["java", "mvn"],
     variants: ["apache", "confluent", "deprecated-zookeeper", "deprecated-kraft"],
-    async install() {
+    async install(engine) {
       await sh("mvn", "-q", "-f", at("pom.xml"), "dependency:build-classpath", `-Dmdep.outputFile=${at("classpath")}`);
-      return ["java", "-XX:TieredStopAtLevel=1", "-cp", readFileSync(at("classpath"), "utf8"), "Start.java"];
+      // The client's default is newer than Debian's engine.
+      const api = (await engine.docker("version", "--format={{.Server.APIVersion}}")).trim();
+      return ["java", `-Dapi.version=${api}`, "-cp", readFileSync(at("classpath"), "utf8"), "Start.java"];
     },
   },
   Python: {
@@ -39,9 +42,12 @@ const MODULES: Record<string, Module> = {
   },
   Node: {
     needs: ["openssl"],
-    variants: ["zookeeper", "kraft", "zookeeper-sasl", "kraft-sasl"],
+    variants: ["zookeeper", "kraft", "zookeeper-sasl", "kraft-sasl", "version-11"],
     async install() {
-      await sh("npm", "install", "--prefix", work, "--no-save", "--ignore-scripts", "@testcontainers/kafka@12.2");
+      // Version 12 needs a newer Node than this project does.
+      const node = `node-${process.platform}-${process.arch}`;
+      const packages = [`${node}@24`, "@testcontainers/kafka@12.2", "kafka-11@npm:@testcontainers/kafka@11"];
+      await sh("npm", "install", "--prefix", work, "--no-save", "--ignore-scripts", ...packages);
       const subject = ["-subj", "/CN=localhost", "-addext", "subjectAltName=DNS:localhost,IP:127.0.0.1"];
       const [key, certificate] = [at("key.pem"), at("certificate.pem")];
       await sh(
@@ -59,7 +65,7 @@ const MODULES: Record<string, Module> = {
       );
       const store = ["-passout", "pass:secret", "-out", at("keystore.pfx")];
       await sh("openssl", "pkcs12", "-export", "-inkey", key, "-in", certificate, ...store);
-      return [process.execPath, "start.mjs"];
+      return [at(`node_modules/${node}/bin/node`), "start.mjs"];
     },
   },
   Go: {
@@ -94,9 +100,10 @@ export const testcontainers: Part = (docker) => {
     const image = `${built}:${TAG}`;
     await engine.docker("tag", built, image);
     cpSync(join(__dirname, "testcontainers"), work, { recursive: true });
-    // The reaper would remove the containers when the program exits.
-    const options = { cwd: work, env: { TESTCONTAINERS_RYUK_DISABLED: "true" } };
-    const { output } = await engine.attempt([...(await module.install()), image], options);
+    // The reaper would remove the containers when the program exits. To find the host, a module may pull a further image.
+    const env = { TESTCONTAINERS_RYUK_DISABLED: "true", TESTCONTAINERS_HOST_OVERRIDE: "127.0.0.1" };
+    const options = { cwd: work, env };
+    const { output } = await engine.attempt([...(await module.install(engine)), image], options);
     const started = [
       ...output.matchAll(/^started (?<variant>\S+) (?<container>\S+) (\w+:\/\/)?(?<bootstrap>\S+)$/gm),
     ].map(({ groups }) => groups as { variant: string; container: string; bootstrap: string });

@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs";
 import { KafkaContainer } from "@testcontainers/kafka";
+import { KafkaContainer as KafkaContainer11 } from "kafka-11";
 
 const PLAINTEXT_PORT = 9093;
 const secure = {
@@ -13,6 +14,8 @@ const variants = {
   kraft: kafka().withKraft(),
   "zookeeper-sasl": kafka().withSaslSslListener(secure),
   "kraft-sasl": kafka().withKraft().withSaslSslListener(secure),
+  // This version waits for the ports, including that of ZooKeeper.
+  "version-11": new KafkaContainer11(process.argv[2]),
 };
 for (const [variant, definition] of Object.entries(variants)) {
   const container = await definition.start();
