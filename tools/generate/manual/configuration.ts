@@ -143,8 +143,8 @@ byte order mark. \`~\` at the start of a path is the home directory. \`config.pr
 including their parameters \`allowlist.pattern\` and \`allowed.paths\`. YAML files can use anchors, aliases and merge keys.
 In \`log.dirs\`, write a directory whose name contains a comma as a URL: \`file:///srv/a%2Cb\`.
 
-In the name of a \`KAFKA_…\` variable, \`_\` stands for a dot, \`__\` for an underscore and \`___\` for a hyphen. \`CLUSTER_ID\` sets the ID of a new cluster. Each image has a different
-default data directory, so set \`KAFKA_LOG_DIRS\` to the volume. JVM variables such as \`KAFKA_HEAP_OPTS\` have no effect, and the variables that Kubernetes creates for services are ignored.
+In the name of a \`KAFKA_…\` variable, \`_\` stands for a dot, \`__\` for an underscore and \`___\` for a hyphen. \`CLUSTER_ID\` sets the ID of a new cluster. Only [the image that replaces Kafka's](../how-to/replace-a-kafka-image.md) has their
+default data directories, so elsewhere set \`KAFKA_LOG_DIRS\` to the volume. JVM variables such as \`KAFKA_HEAP_OPTS\` have no effect, and the variables that Kubernetes creates for services are ignored.
 
 Moldau also supports the following variables of the images' start scripts. A key that is set explicitly takes precedence over them.
 

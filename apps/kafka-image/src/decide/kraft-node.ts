@@ -69,9 +69,10 @@ export function kraftSettings(given: Given): Settings {
   const unmapped = names.filter((name) => !splitList(map.toUpperCase()).some((each) => each.startsWith(`${name}:`)));
   if (isAssumed) result.set(PROTOCOL_MAP, [map, ...unmapped.map((name) => `${name}:PLAINTEXT`)].join());
 
-  if (isSample || isForBitnami(env))
-    for (const [key, value] of internalTopicSettings(given, isSample ? Math.max(1, voters.length) : 1))
-      result.set(key, value);
+  if (roles.includes("broker") && (isSample || isForBitnami(env))) {
+    const brokers = isSample ? Math.max(1, voters.length) : 1;
+    for (const [key, value] of internalTopicSettings(given, brokers)) result.set(key, value);
+  }
   return result;
 }
 

@@ -42,7 +42,8 @@ export function serviceOf(env: Environment): Service {
  * @param command the command line of the container's first process
  */
 export function expectsServer(env: Environment, command: string): boolean {
-  const startScript = /\/docker\/(run|launch)\b|\/run\.sh\b|\/usr\/bin\/server\b|(kafka-server|schema-registry|kafka-rest)-start\b/;
+  const startScript =
+    /\/docker\/(run|launch)\b|\/run\.sh\b|\/usr\/bin\/server\b|(kafka-server|schema-registry|kafka-rest)-start\b/;
   // A start script that Testcontainers copies into the container has an unknown name.
   return startScript.test(command) || (hasVariable(env, BROKER) && /(testcontainers_|tc-)start\.sh/.test(command));
 }

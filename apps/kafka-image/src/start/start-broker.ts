@@ -41,8 +41,7 @@ export async function startBroker(args: string[]): Promise<void> {
   // The server names the origin of a wrong value, which should be the user's variable.
   const changed = [...settings].filter(([key, value]) => overrides.has(key) || given.settings.get(key) !== value);
   const options = changed.flatMap(([key, value]) => ["-o", `${key}=${value}`]);
-  // Kafka's controllers and brokers often share their variables.
-  runMoldau(["server", "--shared-config", ...(node.file === undefined ? [] : ["--config", node.file]), ...options]);
+  runMoldau(["server", ...(node.file === undefined ? [] : ["--config", node.file]), ...options]);
 }
 
 /** Testcontainers and many scripts wait for one of these texts in the log. */

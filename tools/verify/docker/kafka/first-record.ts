@@ -6,8 +6,6 @@ import type { Part } from "../part";
 
 const RUNS = 5;
 const SIZE_MB_MAX = 300;
-/** The client's own pauses would otherwise be most of the time. */
-const EAGER = ["reconnect.backoff.ms", "reconnect.backoff.max.ms", "retry.backoff.ms", "retry.backoff.max.ms"];
 
 const MODES = {
   KRaft: [],
@@ -39,11 +37,12 @@ export const firstRecord: Part = (docker) => {
     const [port] = await freePorts(1);
     const address = `127.0.0.1:${port}`;
     const listener = [`--publish=${address}:${port}`, `--env=KAFKA_ADVERTISED_LISTENERS=PLAINTEXT://${address}`];
-    const kcat = ["kcat", "-b", address, "-P", "-E", "-t", "orders", ...EAGER.flatMap((key) => ["-X", `${key}=10`])];
+    const container = `moldau-verify-${process.pid}-start`;
     const startMs = performance.now();
-    const container = (await engine.docker("run", "-d", ...listener, ...options, image)).trim();
     try {
-      await engine.run(kcat, { input: "tea\n" });
+      // A client that started earlier would add its pause between attempts.
+      await engine.start(["docker", "run", `--name=${container}`, ...listener, ...options, image]).printed(/is ready/);
+      await engine.run(["kcat", "-b", address, "-P", "-t", "orders", "-X", "retry.backoff.ms=10"], { input: "tea\n" });
       return performance.now() - startMs;
     } finally {
       await engine.attempt(["docker", "rm", "--force", "--volumes", container]);
