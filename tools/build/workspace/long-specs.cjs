@@ -5,7 +5,7 @@ exports.longSpecs = [
   "/apps/standalone/",
   "/apps/test-cluster/",
   "/apps/e2e/backup/src/(?!backup\\.spec)",
-  "/apps/e2e/cluster/src/(idle-cluster|replica-comparison|testkit-external|testkit-processes)\\.spec",
+  "/apps/e2e/cluster/src/(idle-cluster|replica-comparison|rewound-groups|testkit-external|testkit-processes)\\.spec",
   "/apps/e2e/connect/src/(?!worker\\.spec)",
   "/apps/e2e/mirror/src/(access|diverged-storage|groups|notes|one-writer|replaced-topics|restored-source|schemas|secrets|services|stale-coordinator|standby)\\.spec",
   "/apps/e2e/rest/src/(?!rest-proxy\\.spec)",

@@ -74,6 +74,12 @@ async function acknowledge(session: Session, admin: Admin, topics: readonly stri
   await session.print({ data, text: () => lines.join("\n") || "No loss is open." });
 }
 
+function noteOfLoss({ isAborted, groups }: NonNullable<ReplicaComparison["losses"]>[number]): string {
+  if (isAborted) return "a transaction was aborted, but may have been committed";
+  const readers = groups === undefined ? "" : `; groups that had read the records: ${groups.join(", ")}`;
+  return `the offsets are used again${readers}`;
+}
+
 async function textOf({ partitions, omitted, setAside, losses = [] }: ReplicaComparison): Promise<string> {
   const columns = ["PARTITION", "BROKER", "STATE", "START", "COMMITTED", "END", "EPOCH", "SIZE", "NOTE"];
   const rows = partitions.flatMap((partition) => partition.replicas.map((replica) => rowOf(partition, replica)));
@@ -96,7 +102,7 @@ async function textOf({ partitions, omitted, setAside, losses = [] }: ReplicaCom
     const lost = losses.map((each) => [
       partitionName(each),
       `${each.from}-${each.to - 1}`,
-      each.isAborted ? "a transaction was aborted, but may have been committed" : "the offsets are used again",
+      noteOfLoss(each),
     ]);
     sections.push(
       "Records are lost:",

@@ -17,6 +17,7 @@ export * from "./replicas/leadership";
 export { disputedOffsets, endOf } from "./replicas/compare-logs";
 export * from "./replicas/recover-leaders";
 export { acknowledgeRecordLosses, reportRecordLoss } from "./replicas/record-losses";
+export { reportRewinds, rewindsOfElections, uncleanElectionsIn } from "./replicas/rewinds";
 export * from "./replicas/partition-change";
 export * from "./topics/placement";
 export * from "./nodes/producer-ids";

@@ -24,6 +24,7 @@ import type {
 } from "@moldau/protocol";
 import type { Caller } from "./caller";
 import type { TransactionRef } from "./group-record";
+import type { OutdatedOffset } from "./offsets/cut-offsets";
 import type { ShareCalls } from "./share/share-calls";
 import type { StreamsCalls } from "./streams/streams-calls";
 
@@ -96,6 +97,9 @@ export interface GroupCalls extends ShareCalls, StreamsCalls {
   deleteGroupOffsets: { ask: { groupId: string }; reply: { errorCode: KafkaErrorCode; more: boolean } };
   /** Deletes the offsets of deleted topics. Call again while `more` is true. */
   forgetTopics: { ask: { topics: readonly string[] }; reply: { more: boolean } };
+  /** Some of the offsets that were committed before a rewind of their partition. Call again after `cutOffsets`, until none is left. */
+  findOutdatedOffsets: { ask: object; reply: { offsets: OutdatedOffset[]; awaitsTransaction: boolean } };
+  cutOffsets: { ask: { offsets: readonly OutdatedOffset[] }; reply: null };
 }
 
 export type GroupCallName = keyof GroupCalls;

@@ -47,4 +47,6 @@ export type GroupEvent =
       readonly oldMemberId: string;
       readonly newMemberId: string;
     }
+  /** The driver should call `findOutdatedOffsets`. */
+  | { readonly event: "outdated offset committed"; readonly groupId: string }
   | { readonly event: "offsets expired"; readonly groupId: string; readonly count: number };

@@ -4,6 +4,7 @@ import { decodeConsumerRecord, encodeConsumerRecord } from "./consumer/consumer-
 import { isConsumerRecord } from "./consumer/consumer-record";
 import type { CommittedOffset, GroupRecord, TransactionMarkerRecord, TransactionRef } from "./group-record";
 import { largeOffsetTag, offsetFields, readLargeOffset } from "./offsets/large-offsets";
+import { readRewindsSeen, rewindsSeenTag } from "./offsets/rewinds";
 import { decodeShareRecord, encodeShareRecord } from "./share/share-record";
 import { decodeStreamsRecord, encodeStreamsRecord } from "./streams/streams-log";
 import { isStreamsRecord } from "./streams/streams-record";
@@ -34,8 +35,13 @@ export function encodeGroupRecord(record: Exclude<GroupRecord, TransactionMarker
         ? { leaderEpoch: value.leaderEpoch }
         : { expireTimestamp: value.expireTimestampMs }),
     };
-    if (value.largeOffset === undefined) return groupRecords.write("OffsetCommit", key, draft, version);
-    const unknownTags = [largeOffsetTag(value.largeOffset, value.expireTimestampMs)];
+    const { largeOffset, rewindsSeenMs, expireTimestampMs } = value;
+    if (largeOffset === undefined && rewindsSeenMs === undefined)
+      return groupRecords.write("OffsetCommit", key, draft, version);
+    const unknownTags = [
+      ...(largeOffset === undefined ? [] : [largeOffsetTag(largeOffset, expireTimestampMs)]),
+      ...(rewindsSeenMs === undefined ? [] : [rewindsSeenTag(rewindsSeenMs, expireTimestampMs)]),
+    ];
     return groupRecords.write("OffsetCommit", key, { ...draft, unknownTags }, OFFSET_VALUE_VERSION_WITH_TAGS);
   }
   if (isStreamsRecord(record)) return encodeStreamsRecord(record);
@@ -123,5 +129,6 @@ function committed(value: OffsetValue | LegacyOffsetValue): CommittedOffset {
     expireTimestampMs: "expireTimestamp" in value ? value.expireTimestamp : -1,
     ...offsetFields(value.offset),
     ...("unknownTags" in value && readLargeOffset(value.unknownTags)),
+    ...("unknownTags" in value && readRewindsSeen(value.unknownTags)),
   };
 }

@@ -1,6 +1,7 @@
 import type { CallId, ShardMachine } from "@moldau/shards";
 import type { Timeline } from "@moldau/timeline";
 import { commitOffsets } from "./offsets/commit-offsets";
+import { cutOffsets, findOutdatedOffsets } from "./offsets/cut-offsets";
 import type { ClusterView } from "./consumer/cluster-view";
 import { consumerHeartbeat } from "./consumer/consumer-heartbeat";
 import { describeConsumerGroup } from "./consumer/describe-consumer-group";
@@ -101,6 +102,12 @@ export class GroupMachine implements ShardMachine<GroupRequest, GroupReply, Grou
         break;
       case "forgetTopics":
         forgetTopics(state, call, request, step);
+        break;
+      case "findOutdatedOffsets":
+        findOutdatedOffsets(state, call, step);
+        break;
+      case "cutOffsets":
+        cutOffsets(state, call, request, step);
         break;
       case "shareHeartbeat":
       case "shareDescribe":

@@ -48,6 +48,8 @@ export interface CommittedOffset {
   readonly commitTimestampMs: number;
   /** Only from requests of versions 2 to 4 with a retention time; otherwise -1. */
   readonly expireTimestampMs: number;
+  /** The offset takes account of the partition's rewinds up to this time. It is stored only where the commit's time does not show that. */
+  readonly rewindsSeenMs?: number;
 }
 
 /** Value of a classic group's metadata. Source: GroupMetadataValue.json. */

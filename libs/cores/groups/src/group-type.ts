@@ -44,6 +44,8 @@ export interface GroupType<G extends Group = Group> {
   /** Tells when the retention time of an offset began, in ms. Undefined while none of the group's offsets may expire. */
   retentionStartOf(group: G): ((committed: CommittedOffset) => number) | undefined;
 
+  /** The members can no longer commit offsets, and have to join again. */
+  removeAllMembers(state: GroupState, group: G, reason: string, step: Step): void;
   /** Must ignore the timers of an earlier group of another type with the same id. */
   onTimer(state: GroupState, group: G, timer: GroupTimer, step: Step): void;
   /** Restarts the members' sessions, because their heartbeats failed while the shard had no owner. */

@@ -17,6 +17,7 @@ export {
   emptyCluster,
   type GroupOverrides,
   type MatchedTopics,
+  type PartitionRewind,
   type TopicFacts,
 } from "./consumer/cluster-view";
 export type { ConsumerGroup, ConsumerGroupState } from "./consumer/consumer-group";
@@ -38,6 +39,7 @@ export {
 } from "./group-record";
 export { GroupState } from "./group-state";
 export { countGroups } from "./group-types";
+export type { OutdatedOffset } from "./offsets/cut-offsets";
 export { type ReadPartition, readPartitions } from "./read-partitions";
 export { type Assignment, assignmentOf } from "./consumer/assignment";
 export type { DescribedShareGroup } from "./share/share-calls";

@@ -30,6 +30,7 @@ export * from "./mirrors";
 export * from "./standbys";
 export * from "./quorum-history";
 export * from "./record-losses";
+export * from "./rewinds";
 export * from "./records";
 export * from "./retained-topics";
 export { commitPreparedChange } from "./prepared-change";

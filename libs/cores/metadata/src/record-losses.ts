@@ -16,6 +16,9 @@ interface PartitionId {
 const { replicaDoubts, recordLosses } = storedDocuments;
 /** Further losses of a partition are merged with the last one of their kind. */
 const RANGES_MAX = 16;
+/** All ranges of a partition must fit into one record. The coordinators' logs name every group. */
+const GROUPS_MAX = 5;
+const GROUP_ID_LENGTH_MAX = 64;
 
 export function replicaDoubtsOf(image: Image, id: PartitionId): Map<NodeId, ReplicaDoubt> {
   const doubts = replicaDoubts.doubt.all(image, partitionKey(id));
@@ -56,10 +59,16 @@ export function recordLossRecord(image: Image, id: PartitionId, added: LostRange
   const ranges: LostRange[] = [];
   for (const range of [...(recordLosses.ranges.read(image, key) ?? []), added].sort((a, b) => a.from - b.from)) {
     const last = ranges.findLast(({ isAborted }) => isAborted === range.isAborted);
-    if (last && (range.from <= last.to || ranges.length >= RANGES_MAX)) last.to = Math.max(last.to, range.to);
-    else ranges.push({ ...range });
+    const isMerged = last !== undefined && (range.from <= last.to || ranges.length >= RANGES_MAX);
+    if (isMerged) ranges[ranges.indexOf(last)] = withGroups({ ...last, to: Math.max(last.to, range.to) }, range.groups);
+    else ranges.push(withGroups(range, []));
   }
   return recordLosses.ranges.record(ranges, key);
+}
+
+function withGroups(range: LostRange, added: readonly string[] = []): LostRange {
+  const groups = new Set([...(range.groups ?? []), ...added].map((id) => id.slice(0, GROUP_ID_LENGTH_MAX)));
+  return groups.size === 0 ? range : { ...range, groups: [...groups].slice(0, GROUPS_MAX) };
 }
 
 export function clearRecordLosses(image: Image, id: PartitionId): MetadataRecord[] {

@@ -42,7 +42,12 @@ const controller = {
   heartbeat: { callers: registered, claims: ({ nodeId }) => ({ nodeId }) },
   alterPartition: { callers: ["broker"], claims: ({ brokerId }) => ({ nodeId: brokerId }) },
   assignReplicasToDirs: { callers: ["broker"], claims: ({ brokerId }) => ({ nodeId: brokerId }) },
-  reportRecordLoss: { callers: ["broker"] },
+  reportRecordLoss: {
+    callers: ["broker", "coordinator"],
+    // A coordinator only reports what a group had read. A broker's report makes coordinators cut offsets.
+    claims: ({ groupId }) => ({ roles: [groupId === undefined ? "broker" : "coordinator"] }),
+  },
+  reportRewinds: { callers: ["broker"] },
   allocateProducerIds: { callers: ["coordinator", "gateway"], claims: ({ nodeId }) => ({ nodeId }) },
   divideQuotas: { callers: ["gateway"], claims: ({ nodeId }) => ({ nodeId }) },
   reportClientLoad: { callers: ["gateway"], claims: ({ nodeId }) => ({ nodeId }) },

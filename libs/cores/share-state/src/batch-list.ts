@@ -64,6 +64,21 @@ export class BatchList {
     return new BatchList(blocks);
   }
 
+  /** The offset after the last range; 0 without ranges. */
+  get endOffset(): number {
+    return (this.blocks.at(-1)?.lastOffset ?? -1) + 1;
+  }
+
+  /** The ranges and parts of ranges below `endOffset`. */
+  below(endOffset: number): BatchList {
+    const whole = this.blocks.filter(({ lastOffset }) => lastOffset < endOffset);
+    const next = this.blocks[whole.length];
+    const parts = (next === undefined ? [] : batchesOf(next))
+      .filter(({ firstOffset }) => firstOffset < endOffset)
+      .map((each) => cut(each, each.firstOffset, Math.min(each.lastOffset, endOffset - 1)));
+    return new BatchList(parts.length === 0 ? whole : [...whole, blockOf(parts, parts)]);
+  }
+
   /** The ranges that end at or after `fromOffset`, up to about `bytesMax`. */
   page(fromOffset: number, bytesMax: number): BatchPage {
     const stateBatches: StateBatch[] = [];

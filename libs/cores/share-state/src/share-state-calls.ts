@@ -10,6 +10,13 @@ export interface StateResult {
 
 export type StateSummary = Pick<ShareSnapshot, "stateEpoch" | "leaderEpoch" | "startOffset" | "deliveryCompleteCount">;
 
+/** An unclean election, after which the partition has continued at `offset`. */
+export interface ShareRewind {
+  readonly leaderEpoch: number;
+  readonly atMs: number;
+  readonly offset: number;
+}
+
 /** Requests to a shard of share state, and their replies. An epoch of -1 skips the check of that epoch. */
 export interface ShareStateCalls {
   /**
@@ -33,9 +40,10 @@ export interface ShareStateCalls {
   /**
    * Stores a newer leader epoch, which fences the writes of former leaders. With `pageOffset`, returns one page of the ranges
    * from that record offset on. `isPage` confirms it, because an earlier release ignores the field and returns all ranges.
+   * First cuts a state that reaches beyond the offset of one of the `rewinds`, if no leader has read it since that election.
    */
   read: {
-    ask: { key: SharePartitionKey; leaderEpoch: number; pageOffset?: number };
+    ask: { key: SharePartitionKey; leaderEpoch: number; pageOffset?: number; rewinds?: readonly ShareRewind[] };
     reply: StateResult &
       Partial<
         Pick<ShareSnapshot, "stateEpoch" | "startOffset" | "stateBatches"> & { isPage: boolean; hasMore: boolean }
@@ -62,7 +70,8 @@ export type ShareStateRequest = {
 }[keyof ShareStateCalls];
 export type ShareStateReply = ShareStateCalls[keyof ShareStateCalls]["reply"];
 
-/** The driver should rewrite all snapshots and then delete the log below them. */
-export interface ShareStateEvent {
-  readonly event: "pruning is due";
-}
+export type ShareStateEvent =
+  /** The driver should rewrite all snapshots and then delete the log below them. */
+  | { readonly event: "pruning is due" }
+  /** The group had received the records from `from` up to `to`, which are lost. The driver should store an incident. */
+  | { readonly event: "state was cut"; readonly key: SharePartitionKey; readonly from: number; readonly to: number };

@@ -114,3 +114,35 @@ it("a state of several records survives an interrupted rewrite, a pruned log, an
   ask({ call: "initialize", key, stateEpoch: -1, startOffset: 1, keepExisting: false, keepFinished: true });
   expect(machine.state.get(key)!.batches.length).toBe(0);
 });
+
+describe("after an unclean election", () => {
+  const election = { leaderEpoch: 2, atMs: 6, offset: 5 };
+  const read = (leaderEpoch: number, rewind: object = {}) =>
+    ask({ call: "read", key, leaderEpoch, rewinds: [{ ...election, ...rewind }] });
+
+  it("the first read cuts the start offset, and reports the loss", () => {
+    write(10, accepted(12, 14));
+    const { events } = machine.handle(1, { call: "read", key, leaderEpoch: 2, rewinds: [election] }, 7);
+    expect(events).toEqual([{ event: "state was cut", key, from: 5, to: 15 }]);
+    expect(read(2)).toMatchObject({ startOffset: 5, stateBatches: [] });
+    write(30, { leaderEpoch: 2 });
+    expect(read(3)).toMatchObject({ startOffset: 30 });
+  });
+
+  it("the ranges below the offset stay, also if they need several records", () => {
+    for (let first = 1; first < 200_000; first += 50_000) {
+      const stateBatches = Array.from({ length: 25_000 }, (_, i) => accepted(first + 2 * i, first + 2 * i).stateBatches[0]!);
+      write(0, { stateBatches });
+    }
+    read(2, { offset: 150_000 });
+    const written = log;
+    machine = newMachine();
+    for (const record of written) machine.replay(record);
+    expect(machine.state.get(key)!.batches).toMatchObject({ length: 75_000, endOffset: 150_000 });
+  });
+
+  it("a state that was reset after the election stays", () => {
+    ask({ call: "initialize", key, stateEpoch: -1, startOffset: 900, keepExisting: false });
+    expect(read(2, { atMs: 4 })).toMatchObject({ startOffset: 900 });
+  });
+});

@@ -2,6 +2,7 @@ import { KafkaError, type KafkaErrorCode, type Uuid } from "@moldau/base";
 import { type CallId, type Outcome, type ShardMachine, Step as ShardStep } from "@moldau/shards";
 import type { Timeline } from "@moldau/timeline";
 import { BatchList } from "./batch-list";
+import { rewoundState } from "./rewound-state";
 import type {
   ShareStateCalls,
   ShareStateEvent,
@@ -137,19 +138,24 @@ export class ShareStateMachine implements ShardMachine<
     return done;
   }
 
-  private read({ key, leaderEpoch, pageOffset = -1 }: Ask<"read">, step: Step): Reply<"read"> {
+  private read({ key, leaderEpoch, pageOffset = -1, rewinds = [] }: Ask<"read">, step: Step): Reply<"read"> {
     const stored = this.state.get(key);
     if (stored === undefined) return invalid("Read operation on uninitialized share partition not allowed.");
     const { snapshot } = stored;
     if (isOlder(leaderEpoch, snapshot.leaderEpoch)) return fencedLeader;
     const unknown = this.checkPartition(key);
     if (unknown !== undefined) return unknown;
-    const { snapshotEpoch, stateEpoch, startOffset, deliveryCompleteCount } = snapshot;
-    if (leaderEpoch > snapshot.leaderEpoch) {
+    const rewound = rewoundState(stored, { leaderEpoch, rewinds });
+    const current = rewound?.state ?? stored;
+    const { snapshotEpoch, stateEpoch, startOffset, deliveryCompleteCount } = current.snapshot;
+    if (rewound !== undefined) {
+      replaceState(current, step);
+      step.report({ event: "state was cut", key, ...rewound.lost });
+    } else if (leaderEpoch > snapshot.leaderEpoch) {
       this.update(stored, { snapshotEpoch, leaderEpoch, startOffset, deliveryCompleteCount, stateBatches: [] }, step);
     }
     const isPage = pageOffset >= 0;
-    const { stateBatches, nextOffset } = stored.batches.page(pageOffset, isPage ? PAGE_BYTES : Infinity);
+    const { stateBatches, nextOffset } = current.batches.page(pageOffset, isPage ? PAGE_BYTES : Infinity);
     const paging = isPage && { isPage, hasMore: nextOffset !== undefined };
     return { errorCode: KafkaError.NONE, stateEpoch, startOffset, stateBatches, ...paging };
   }
@@ -274,6 +280,19 @@ function nextSnapshot({ key, snapshot, batches }: Omit<StoredState, "updateCount
     isPartial,
   };
   return { record: { kind: "snapshot", key, value }, nextOffset };
+}
+
+/** A partial snapshot would keep the former ranges, so the first page replaces them, and the further pages follow at once. */
+function replaceState(state: StoredState, step: Step): void {
+  const { key, batches } = state;
+  const snapshot = { ...state.snapshot, snapshotEpoch: state.snapshot.snapshotEpoch + 1, writeTimestamp: step.nowMs };
+  const first = batches.page(-1, PAGE_BYTES);
+  step.record({ kind: "snapshot", key, value: { ...snapshot, stateBatches: first.stateBatches } });
+  for (let fromOffset = first.nextOffset; fromOffset !== undefined;) {
+    const { record, nextOffset } = continuation({ ...state, snapshot }, fromOffset);
+    step.record(record);
+    fromOffset = nextOffset;
+  }
 }
 
 function continuation({ key, snapshot, batches }: StoredState, fromOffset: number): PageRecord {

@@ -38,6 +38,7 @@ export {
   UsageError,
 } from "./process/process-life";
 export { type ProducerIds, startProducerIds } from "./producer-ids";
+export { repeatReport } from "./repeat-report";
 export type { Environment, HostContext, Role, RoleContext, RunningRole } from "./role";
 export { serverCommand, type ServerCommandOptions, splitOption } from "./process/server-command";
 export { refuseDataOfKafka } from "./kafka-data";

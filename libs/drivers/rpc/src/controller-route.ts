@@ -30,6 +30,7 @@ const repeatable: ReadonlySet<string> = new Set([
   "alterPartition",
   "assignReplicasToDirs",
   "reportRecordLoss",
+  "reportRewinds",
   "allocateProducerIds",
   "divideQuotas",
   "admitConnections",

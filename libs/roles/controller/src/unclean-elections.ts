@@ -1,5 +1,4 @@
-import { NO_NODE } from "@moldau/base";
-import { LeaderRecoveryState, type MetadataDelta, type PartitionImage } from "@moldau/metadata";
+import { uncleanElectionsIn } from "@moldau/control";
 import type { Telemetry } from "@moldau/telemetry";
 import type { MetadataLog } from "./metadata/metadata-log";
 import type { Quorum } from "./quorum";
@@ -28,23 +27,4 @@ export function reportUncleanElections({ metadata, quorum, telemetry }: UncleanE
       );
     }
   });
-}
-
-function* uncleanElectionsIn({ before, after, topics }: MetadataDelta) {
-  for (const { id, name: topic, kind, partitions } of topics.values()) {
-    if (kind !== "changed") continue;
-    const [then, now] = [before.topicsById.get(id)!.partitions, after.topicsById.get(id)!.partitions];
-    for (const partition of partitions) {
-      const { leader } = now[partition]!;
-      if (isUnclean(then[partition], now[partition]!)) yield { topic, partition, leader };
-    }
-  }
-}
-
-/** Source: PartitionRegistration.electionWasClean. */
-function isUnclean(before: PartitionImage | undefined, { leader, leaderRecoveryState }: PartitionImage): boolean {
-  if (before === undefined || leader === NO_NODE || leader === before.leader) return false;
-  // A replica can join the ISR and be elected in one change, as at the end of a reassignment.
-  if (leaderRecoveryState === LeaderRecoveryState.RECOVERED) return false;
-  return !before.isr.includes(leader) && !before.elr.includes(leader);
 }

@@ -10,7 +10,7 @@ import {
   startProducerIds,
 } from "@moldau/host";
 import type { GroupEvent } from "@moldau/groups";
-import { shardMoves } from "@moldau/metadata";
+import { changesRewinds, shardMoves } from "@moldau/metadata";
 import type { Service } from "@moldau/rpc";
 import { type Cell, startChildSpan } from "@moldau/telemetry";
 import type { ApiContext } from "./apis/api";
@@ -22,10 +22,12 @@ import { groupConfigOf } from "./groups/group-config-of";
 import { groupKind, type GroupShards } from "./groups/group-kind";
 import { registerGroupMetrics } from "./groups/group-metrics";
 import { withHolds } from "./groups/holds";
+import { OffsetCuts } from "./groups/offset-cuts";
 import { whyNoStreamsGroups } from "./groups/streams-settings-of";
 import { startLag } from "./lag/start-lag";
 import { logGroupEvent } from "./groups/log-group-event";
 import { LOAD_BYTES_MAX, OwnedShards, type ShardsBase } from "./shards/owned-shards";
+import type { ShardIdentity } from "./shards/shard-log";
 import { RebalanceHistory } from "./groups/rebalance-history";
 import { servedApis } from "./coordinator-apis";
 import { ShareCoordinator } from "./share/share-coordinator";
@@ -59,7 +61,7 @@ function nextTurn(): Promise<void> {
 function startCoordinator(context: RoleContext<"coordinator">): RunningRole {
   const { observer, services } = context;
   const parts = createParts(context);
-  const { topics, matcher, shards, transactions, share, lag } = parts;
+  const { topics, matcher, shards, cuts, transactions, share, lag } = parts;
   let serves = false;
   let isLeaving = false;
   const prepareShards = async ({ leavingNodeId }: PrepareShardsRequest) => {
@@ -82,6 +84,7 @@ function startCoordinator(context: RoleContext<"coordinator">): RunningRole {
     transactions.onImage(delta, image);
     share.onImage(delta, image);
     forgetDeletedTopics(shards, delta);
+    if (changesRewinds(delta)) for (const shard of shards.all()) cuts.check(shard);
   });
 
   return {
@@ -105,6 +108,7 @@ function startCoordinator(context: RoleContext<"coordinator">): RunningRole {
       unsubscribe();
       lag.stop();
       shards.stop();
+      cuts.stop();
       transactions.stop();
       share.stop();
       matcher.stop();
@@ -119,6 +123,7 @@ interface CoordinatorParts {
   matcher: Matcher;
   topics: ClusterTopics;
   shards: GroupShards;
+  cuts: OffsetCuts;
   transactions: TransactionCoordinator;
   share: ShareCoordinator;
   lag: { stop(): void };
@@ -137,7 +142,8 @@ function createParts(context: RoleContext<"coordinator">): CoordinatorParts {
     log.error({ err: error }, "the thread that matches regular expressions failed; it restarts on demand"),
   );
   const topics = new ClusterTopics(image, matcher, context.access);
-  const shards = createGroupShards(config, base, topics, (event) => {
+  const cuts = new OffsetCuts(base);
+  const shards = createGroupShards(config, base, { topics, cuts }, (event) => {
     if (event.event === "rebalance completed" && counters.rebalances !== undefined) counters.rebalances.value++;
     rebalances.add(event, nowMs());
     logGroupEvent(log, event);
@@ -149,22 +155,31 @@ function createParts(context: RoleContext<"coordinator">): CoordinatorParts {
   counters.transactions = registerTransactionMetrics(metrics, transactions);
   const lag = startLag({ ...base, states: () => shards.states() }, context);
   const share = new ShareCoordinator(base, shards, { config, metrics });
-  return { rebalances, matcher, topics, shards, transactions, share, lag };
+  return { rebalances, matcher, topics, shards, cuts, transactions, share, lag };
 }
 
 function createGroupShards(
   config: RoleContext["config"],
   base: ShardsBase,
-  topics: ClusterTopics,
+  { topics, cuts }: Pick<CoordinatorParts, "topics" | "cuts">,
   onEvent: (event: GroupEvent) => void,
 ): GroupShards {
   const kind = groupKind(groupConfigOf(config), config.number("offsets.topic.compression.codec"), topics);
-  return new OwnedShards(kind, {
+  const checkOffsets = (identity: ShardIdentity) => {
+    const shard = shards.find(identity);
+    if (shard !== undefined) cuts.check(shard);
+  };
+  const shards: GroupShards = new OwnedShards(kind, {
     ...base,
     loadBytes: Math.min(config.number("offsets.load.buffer.size"), LOAD_BYTES_MAX),
     appendTimeoutMs: config.number("offsets.commit.timeout.ms"),
-    onEvent,
+    onOpened: checkOffsets,
+    onEvent(event, identity) {
+      if (event.event === "outdated offset committed") checkOffsets(identity);
+      onEvent(event);
+    },
   });
+  return shards;
 }
 
 function createTransactions(

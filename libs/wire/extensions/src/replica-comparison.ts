@@ -59,6 +59,8 @@ export interface RecordLoss {
   to: number;
   /** The offsets span a transaction whose outcome is lost. It was aborted, although its producer may have committed it. */
   isAborted?: true;
+  /** The first few groups that had read the records. */
+  groups?: string[];
 }
 
 export interface ReplicaComparison {

@@ -12,7 +12,7 @@ function controller(): { quorum: FakeQuorum; queue: ControllerQueue } {
   const quorum = new FakeQuorum();
   const metadata = new MetadataLog();
   metadata.follow(quorum);
-  return { quorum, queue: new ControllerQueue({ quorum, metadata, clock: { monotonicMs: () => 0 } }) };
+  return { quorum, queue: new ControllerQueue({ quorum, metadata, clock: { nowMs: () => 0, monotonicMs: () => 0 } }) };
 }
 
 /** A decision with these records; its reply names the features that it found. */

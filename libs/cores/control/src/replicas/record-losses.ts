@@ -8,18 +8,32 @@ import {
   type MetadataRecord,
   recordLossesOf,
   recordLossRecord,
+  rewindRemoval,
+  rewindsOf,
   type TopicImage,
 } from "@moldau/metadata";
 import type { Decision } from "../decision";
+import { rewindOfLoss } from "./rewinds";
 
-/** A broker has found that the leader lacks committed records, or has aborted a transaction whose outcome is lost. */
-export function reportRecordLoss(
-  image: MetadataImage,
-  loss: { topicId: Uuid; partition: number; from: number; to: number; isAborted?: boolean | undefined },
-): Decision<undefined> {
-  const isValid = image.partition(loss.topicId, loss.partition) !== undefined && loss.from < loss.to;
-  const range = { from: loss.from, to: loss.to, ...(loss.isAborted === true && { isAborted: true as const }) };
-  return { records: isValid ? [recordLossRecord(image, loss, range)] : [], reply: undefined };
+interface ReportedLoss {
+  readonly topicId: Uuid;
+  readonly partition: number;
+  readonly from: number;
+  readonly to: number;
+  readonly isAborted?: boolean | undefined;
+  readonly groupId?: string | undefined;
+}
+
+/**
+ * A broker has found that the leader lacks committed records, or has aborted a transaction whose outcome is lost; or a coordinator
+ * has found a group that had read lost records.
+ */
+export function reportRecordLoss(image: MetadataImage, loss: ReportedLoss, nowMs: number): Decision<undefined> {
+  const { topicId, partition, from, to, isAborted = false, groupId } = loss;
+  if (image.partition(topicId, partition) === undefined || from >= to) return { records: [], reply: undefined };
+  const range = { from, to, ...(isAborted && { isAborted }), ...(groupId !== undefined && { groups: [groupId] }) };
+  const rewind = isAborted || groupId !== undefined ? [] : rewindOfLoss(image, { topicId, partition, from, to }, nowMs);
+  return { records: [recordLossRecord(image, loss, range), ...rewind], reply: undefined };
 }
 
 /** Ends the incidents of these topics, or without topics all of them. Returns the losses. */
@@ -38,5 +52,6 @@ export function forgetRecordLosses(image: MetadataImage, { id: topicId, partitio
   return partitions.flatMap(({ partition }) => [
     ...clearReplicaDoubts(image, { topicId, partition }),
     ...clearRecordLosses(image, { topicId, partition }),
+    ...rewindsOf(image, { topicId, partition }).map((each) => rewindRemoval({ topicId, partition }, each)),
   ]);
 }

@@ -266,7 +266,7 @@ describe.each([
       // The broker has overwritten its checkpoint by the next start.
       for (const nodeId of replicas) start(nodeId, "power failure");
       expect(recover(surveyOf(...replicas.map((id) => logOf(id, "00"))))).toBe("1 unclean");
-      world.decide(reportRecordLoss(world.image, { topicId: topic().id, partition: 0, from: 4, to: 7 }));
+      world.decide(reportRecordLoss(world.image, { topicId: topic().id, partition: 0, from: 4, to: 7 }, 0));
       const losses = [{ topic: "t", partition: 0, from: 2, to: 7 }];
       expect(world.decide(acknowledgeRecordLosses(world.image, ["other"]))).toEqual([]);
       expect(world.decide(acknowledgeRecordLosses(world.image, []))).toEqual(losses);
@@ -309,7 +309,7 @@ describe.each([
   it("an aborted transaction is an incident of its own", () => {
     const at = { topicId: topic().id, partition: 0 };
     for (const isAborted of [true, undefined, true])
-      world.decide(reportRecordLoss(world.image, { ...at, from: 2, to: 7, isAborted }));
+      world.decide(reportRecordLoss(world.image, { ...at, from: 2, to: 7, isAborted }, 0));
     expect(recordLossesOf(world.image).map(({ isAborted }) => isAborted)).toEqual([true, undefined]);
   });
 

@@ -6,7 +6,7 @@ import { type GroupType, selectMembers } from "../group-type";
 import { sessionKey } from "../timer-key";
 import type { ClassicGroup } from "./classic-group";
 import { keepSession, onSessionTimer } from "./heartbeat";
-import { onJoinTimer, startRebalance } from "./rebalance";
+import { onJoinTimer, rebalanceOrCompleteJoin, removeMember, startRebalance } from "./rebalance";
 import { onSyncTimer } from "./sync";
 
 /** Groups whose members use JoinGroup and SyncGroup, with any protocol type. Source: ClassicGroup.java. */
@@ -58,6 +58,12 @@ export const classicGroupType: GroupType<ClassicGroup> = {
       return stateSinceMs === null ? sinceCommit : () => stateSinceMs;
     }
     return group.state === "Stable" && group.isConsumerType && group.knowsSubscribedTopics ? sinceCommit : undefined;
+  },
+
+  removeAllMembers({ config }, group, reason, step) {
+    if (group.members.size === 0) return;
+    for (const member of [...group.members.values()]) removeMember(group, member, step, reason);
+    rebalanceOrCompleteJoin(group, config, step, reason);
   },
 
   onTimer(state, group, timer, step) {

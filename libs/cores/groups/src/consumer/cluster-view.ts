@@ -19,6 +19,17 @@ export interface GroupOverrides {
   readonly offsetsKeptSinceMs?: number | undefined;
 }
 
+/** A partition may have lost its records from `offset` on, and has used their offsets again. */
+export interface PartitionRewind {
+  /** Identifies it, and rises strictly within a partition. */
+  readonly atMs: number;
+  readonly offset: number;
+  /** The epoch of the unclean election, if there was one. */
+  readonly leaderEpoch?: number;
+  /** If the loss was found later, groups beyond this offset have been reading the new records for an unknown time, and stay there. */
+  readonly lostEndOffset?: number;
+}
+
 /** Sorted names of the topics that match the whole expression, or why it is refused, as a message for the client. */
 export type MatchedTopics = { readonly topics: readonly string[] } | { readonly refused: string };
 
@@ -39,6 +50,8 @@ export interface ClusterView {
    */
   topicsMatching(expression: string, groupId?: string): MatchedTopics | undefined;
   overrides(groupId: string): GroupOverrides;
+  /** Oldest first. */
+  rewinds(topic: string, partition: number): readonly PartitionRewind[];
 }
 
 /** No topics; enough for shards with classic groups only. */
@@ -49,4 +62,5 @@ export const emptyCluster: ClusterView = {
   topicRacks: () => undefined,
   topicsMatching: () => ({ topics: [] }),
   overrides: () => ({}),
+  rewinds: () => [],
 };

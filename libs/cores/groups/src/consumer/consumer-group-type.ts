@@ -3,6 +3,7 @@ import { type GroupType, selectMembers } from "../group-type";
 import type { ConsumerGroup } from "./consumer-group";
 import { checkConsumerCommit, checkConsumerFetch } from "./consumer-offsets";
 import { onConsumerTimer } from "./consumer-timers";
+import { removeMembers } from "./remove-members";
 import { keepConsumerSession, scheduleLoaded } from "./timers";
 
 /** Groups of the consumer protocol (KIP-848). Source: ConsumerGroup.java. */
@@ -35,6 +36,12 @@ export const consumerGroupType: GroupType<ConsumerGroup> = {
   },
 
   retentionStartOf: () => (committed) => committed.commitTimestampMs,
+
+  removeAllMembers(state, group, reason, step) {
+    const leaving = Array.from(group.members.values(), (member) => ({ member, reason }));
+    if (leaving.length > 0) removeMembers(state, group, leaving, step);
+  },
+
   onTimer: onConsumerTimer,
   onLoaded: scheduleLoaded,
 };

@@ -1,12 +1,13 @@
 import { KafkaError, type KafkaErrorCode } from "@moldau/base";
 import type { CallId } from "@moldau/shards";
 import type { GroupCalls } from "../group-calls";
-import type { TransactionRef } from "../group-record";
+import type { CommittedOffset, TransactionRef } from "../group-record";
 import type { GroupState } from "../group-state";
 import type { Committer } from "../group-type";
 import { findGroup } from "../group-types";
 import type { Step } from "../step";
 import { offsetFields } from "./large-offsets";
+import { afterRewinds, withRewindsSeen } from "./rewinds";
 
 /**
  * OffsetCommit, versions 0–10: by a member of the current generation, or by any client while the group is empty (tools, and consumers
@@ -76,21 +77,35 @@ export function decideOffsets(
       if (metadata.length > state.config.offsetMetadataMaxBytes) {
         return { partitionIndex, errorCode: KafkaError.OFFSET_METADATA_TOO_LARGE };
       }
+      const asked = {
+        leaderEpoch: committedLeaderEpoch,
+        metadata,
+        commitTimestampMs: commitTimestamp === undefined || commitTimestamp === -1 ? step.nowMs : commitTimestamp,
+        expireTimestampMs,
+        ...offsetFields(committedOffset),
+      };
       step.record({
         kind: "offset",
         groupId,
         topic,
         partition: partitionIndex,
-        value: {
-          leaderEpoch: committedLeaderEpoch,
-          metadata,
-          commitTimestampMs: commitTimestamp === undefined || commitTimestamp === -1 ? step.nowMs : commitTimestamp,
-          expireTimestampMs,
-          ...offsetFields(committedOffset),
-        },
+        value: committedValue(state, { groupId, topic, partition: partitionIndex }, asked, step),
         ...(transaction === undefined ? {} : { transaction }),
       });
       return { partitionIndex, errorCode: KafkaError.NONE };
     },
   );
+}
+
+function committedValue(
+  state: GroupState,
+  { groupId, topic, partition }: { groupId: string; topic: string; partition: number },
+  asked: CommittedOffset,
+  step: Step,
+): CommittedOffset {
+  const rewinds = state.cluster.rewinds(topic, partition);
+  if (rewinds.length === 0) return asked;
+  const value = withRewindsSeen(asked, { former: state.offset(groupId, topic, partition), rewinds });
+  if (afterRewinds(value, rewinds) !== undefined) step.report({ event: "outdated offset committed", groupId });
+  return value;
 }

@@ -5,6 +5,7 @@ import type { CommittedOffset } from "../group-record";
 import type { GroupState } from "../group-state";
 import { findGroup } from "../group-types";
 import type { Step } from "../step";
+import { afterRewinds } from "./rewinds";
 
 type FetchedPartition = NonNullable<NonNullable<FetchedGroupOffsets["topics"]>[number]["partitions"]>[number];
 
@@ -23,10 +24,13 @@ export function fetchOffsets(
   const found = findGroup(state, groupId);
   const errorCode = found?.type.checkOffsetFetch(found.group, ask.member) ?? KafkaError.NONE;
   if (errorCode !== KafkaError.NONE) return step.answer("fetchOffsets", call, { groupId, topics: [], errorCode });
+  // An outdated offset is never returned, even before its cut is recorded.
+  const current = (topic: string, partition: number, committed: CommittedOffset | undefined) =>
+    committed && (afterRewinds(committed, state.cluster.rewinds(topic, partition))?.replacement ?? committed);
   const show = (topic: string, partition: number, committed: CommittedOffset | undefined): FetchedPartition =>
     requireStable && state.pending.has(groupId, topic, partition)
       ? shown(partition, undefined, KafkaError.UNSTABLE_OFFSET_COMMIT)
-      : shown(partition, committed, KafkaError.NONE);
+      : shown(partition, current(topic, partition, committed), KafkaError.NONE);
   const topics =
     ask.topics === null
       ? [...state.offsetsOf(groupId)].map(([name, partitions]) => ({

@@ -22,6 +22,10 @@ export const shareGroupType: GroupType<ShareGroup> = {
   subscriptionOf: () => () => false,
   retentionStartOf: () => undefined,
 
+  removeAllMembers(state, group, reason, step) {
+    for (const memberId of [...group.members.keys()]) removeShareMember(state, group, { memberId, reason }, step);
+  },
+
   onTimer(state, group, timer, step) {
     if (timer.timer !== "session" || !group.members.has(timer.memberId)) return;
     removeShareMember(state, group, { memberId: timer.memberId, reason: "missed its heartbeats" }, step);

@@ -1,7 +1,7 @@
 import { KafkaError, type KafkaErrorCode } from "@moldau/base";
 import { type Committer, type GroupType, selectMembers } from "../group-type";
 import { inputPartitionsIn } from "./endpoints";
-import { onStreamsLoaded, onStreamsTimer } from "./membership";
+import { onStreamsLoaded, onStreamsTimer, removeMember } from "./membership";
 import { type StreamsGroup, streamsGroupStates } from "./streams-group";
 import type { StreamsMember } from "./streams-member";
 import { taskId } from "./tasks";
@@ -47,6 +47,11 @@ export const streamsGroupType: GroupType<StreamsGroup> = {
   },
 
   retentionStartOf: () => (committed) => committed.commitTimestampMs,
+
+  removeAllMembers(state, group, reason, step) {
+    for (const memberId of [...group.members.keys()]) removeMember(state, group, { memberId, reason }, step);
+  },
+
   onTimer: onStreamsTimer,
   onLoaded: onStreamsLoaded,
 };

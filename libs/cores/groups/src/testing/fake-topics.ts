@@ -2,7 +2,7 @@ import {
   type ClusterView,
   type GroupOverrides,
   type MatchedTopics,
-  type TopicFacts,
+  type PartitionRewind, type TopicFacts,
   type TopicRacks,
   topicRacksOf,
 } from "../index";
@@ -11,6 +11,8 @@ import {
 export class FakeTopics implements ClusterView {
   topicsVersion = 0;
   readonly groupOverrides = new Map<string, GroupOverrides>();
+  /** By `TOPIC-PARTITION`. */
+  readonly partitionRewinds = new Map<string, PartitionRewind[]>();
   private readonly topics = new Map<string, TopicFacts>();
   private readonly racks = new Map<string, TopicRacks>();
 
@@ -25,6 +27,10 @@ export class FakeTopics implements ClusterView {
   setRacks(name: string, partitions: readonly (readonly string[])[]): void {
     this.topicsVersion++;
     this.racks.set(name, topicRacksOf(partitions));
+  }
+
+  rewinds(topic: string, partition: number): readonly PartitionRewind[] {
+    return this.partitionRewinds.get(`${topic}-${partition}`) ?? [];
   }
 
   topicRacks(name: string): TopicRacks | undefined {

@@ -12,6 +12,7 @@ import {
   batchKeyOf,
   decodeGroupRecord,
   encodeGroupRecord,
+  type GroupCalls,
   type GroupConfig,
   type GroupEvent,
   GroupMachine,
@@ -37,6 +38,8 @@ type Effect = ShardEffect<GroupReply, GroupRecord, GroupEvent>;
  * - `> restart` replays the committed log, in its format on disk, into a new shard.
  * - `> topics NAME=COUNT…` sets partition counts; 0 deletes a topic.
  * - `> racks NAME=a+b,b+c…` sets the racks of the replicas, by partition.
+ * - `> rewind NAME-PARTITION offset=N epoch=N` adds a rewind at the current time; `end=N` replaces the epoch for a loss found later.
+ * - `> cut` finds the outdated offsets and cuts them, as the role does.
  * - `> streams delay=MS standbys=N tags=a,b` sets the configuration of streams group `g`.
  */
 export class GroupTranscript {
@@ -88,6 +91,8 @@ export class GroupTranscript {
         consumerHeartbeatIntervalMs: Number(words.get("interval")),
       });
     } else if (first === "streams") this.topics.groupOverrides.set("g", { streams: streamsOverridesOf(parse(line)) });
+    else if (first === "rewind") this.rewind(second, parse(line));
+    else if (first === "cut") this.cut();
     else if (first === "hold") this.holding = true;
     else if (first === "commit") {
       this.holding = false;
@@ -113,6 +118,20 @@ export class GroupTranscript {
     return shard;
   }
 
+  private rewind(partition: string, words: Words): void {
+    const kind = words.has("end") ? { lostEndOffset: Number(words.get("end")) } : { leaderEpoch: Number(words.get("epoch")) };
+    const rewind = { atMs: this.nowMs, offset: Number(words.get("offset")), ...kind };
+    const { partitionRewinds } = this.topics;
+    partitionRewinds.set(partition, [...(partitionRewinds.get(partition) ?? []), rewind]);
+  }
+
+  private cut(): void {
+    const effects = this.submit("found", { call: "findOutdatedOffsets" });
+    const { reply } = effects.find((effect) => effect.do === "reply")!;
+    const { offsets } = reply as GroupCalls["findOutdatedOffsets"]["reply"];
+    if (offsets.length > 0) this.submit("cut", { call: "cutOffsets", offsets });
+  }
+
   private wait(ms: number): void {
     const end = this.nowMs + ms;
     while (this.shard.nextDeadlineMs <= end) {
@@ -123,8 +142,14 @@ export class GroupTranscript {
   }
 
   private request(name: string, call: string, words: Words): void {
+    this.submit(name, this.build(call, words));
+  }
+
+  private submit(name: string, request: GroupRequest): Effect[] {
     this.names.push(name);
-    this.perform(this.shard.submit(this.names.length - 1, this.build(call, words), this.nowMs));
+    const effects = this.shard.submit(this.names.length - 1, request, this.nowMs);
+    this.perform(effects);
+    return effects;
   }
 
   private commit(): void {

@@ -144,4 +144,14 @@ interface MissingVolume {
   readonly complete?: { readonly nodeEpoch: number; readonly leaderEpoch: number } | undefined;
 }
 
-export type LostRange = Pick<RecordLoss, "from" | "to" | "isAborted">;
+export type LostRange = Pick<RecordLoss, "from" | "to" | "isAborted" | "groups">;
+
+/** A partition may have continued below offsets that consumers had reached. */
+export interface StoredRewind {
+  /** The epoch of the unclean election. It is absent if a replica has found the loss later. */
+  readonly leaderEpoch?: number;
+  /** The first offset that is used again. It is absent until the elected leader has reported it. */
+  readonly offset?: number;
+  /** Only for a loss that was found later: the end of the lost records. */
+  readonly lostEndOffset?: number;
+}

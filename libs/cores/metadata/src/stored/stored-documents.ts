@@ -32,6 +32,7 @@ import type {
   QuorumHistory,
   ReplicaDoubt,
   StoredMirrorSource,
+  StoredRewind,
   TenantMember,
 } from "./schemas";
 
@@ -82,6 +83,8 @@ export const storedDocuments = {
   replicaDoubts: resource(CLUSTER, "replica-doubts-*", { doubt: short("*", json<ReplicaDoubt>()) }),
   /** By `partitionKey`: the lost offsets that no administrator has acknowledged. */
   recordLosses: resource(CLUSTER, "record-losses-*", { ranges: short("ranges", json<LostRange[]>()) }),
+  /** By `partitionKey`, and then by the controller's time. They outlast the acknowledgement of a loss. */
+  rewinds: resource(CLUSTER, "rewinds-*", { rewind: short("*", json<StoredRewind>()) }),
   security: resource(CLUSTER, "security", { aclPolicy: short("acls", json<AclPolicy>()) }),
   /** By `poolMarker`. */
   gatewayPools: resource(CLUSTER, "gateway-pools", { plan: long("*", json<ClientPlan>(), ONE_ENTRY) }),

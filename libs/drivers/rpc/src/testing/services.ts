@@ -39,6 +39,7 @@ export function controller(
     alterPartition: unused,
     assignReplicasToDirs: unused,
     reportRecordLoss: unused,
+    reportRewinds: unused,
     allocateProducerIds: unused,
     divideQuotas: unused,
     reportClientLoad: unused,

@@ -5,6 +5,7 @@ import type { SharePartitionId } from "@moldau/metadata";
 import { StorageError } from "@moldau/segment-store";
 import { type Acknowledgement, type Loss, type Rejection, SharePartition } from "@moldau/share-partition";
 import type { HostedPartition } from "../partitions/hosted-partition";
+import { electionRewindsOf } from "../replication/election-rewinds";
 import { ReadWait } from "../partitions/read-wait";
 import type { WheelTimer } from "../timer-wheel";
 import { DeadLetterWriter } from "./dead-letter-writer";
@@ -211,7 +212,8 @@ export class LedSharePartition implements RecordSource {
 
   /** Undefined if the read has to be repeated, or has closed the share-partition. */
   async #readState(pageOffset: number): Promise<ReadOutcome | undefined> {
-    const part = { partition: this.key.partition, leaderEpoch: this.#leaderEpoch, pageOffset };
+    const rewinds = electionRewindsOf(this.host.context.observer.image, this.hosted);
+    const part = { partition: this.key.partition, leaderEpoch: this.#leaderEpoch, pageOffset, rewinds };
     const stored = await this.host.persister.reads.call(this.key, () => (this.#closedBy ? undefined : part));
     if (isCoordinatorUnavailable(stored.errorCode) || !this.checkLeader()) return undefined;
     this.isUninitialized =

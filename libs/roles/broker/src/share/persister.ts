@@ -21,6 +21,8 @@ export interface StateRead {
   readonly leaderEpoch: number;
   /** Requests one page of ranges, from this offset on. */
   readonly pageOffset?: number;
+  /** The coordinator cuts a state that is older than one of these unclean elections. */
+  readonly rewinds?: readonly { leaderEpoch: number; atMs: number; offset: number }[];
 }
 
 export interface StateUpdate extends StateRead {

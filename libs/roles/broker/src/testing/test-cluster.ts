@@ -399,6 +399,7 @@ export class TestCluster {
       this.losses.push(request);
       return Promise.resolve({ errorCode: KafkaError.NONE, leaderId: -1 });
     },
+    reportRewinds: () => Promise.resolve({ errorCode: KafkaError.NONE, leaderId: -1 }),
     admitConnections: () => Promise.reject(new Error("not in this test")),
     changeTenant: () => Promise.reject(new Error("not in this test")),
     changeWorkloads: () => Promise.reject(new Error("not in this test")),

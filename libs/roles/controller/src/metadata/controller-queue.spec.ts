@@ -14,7 +14,7 @@ beforeEach(() => {
   quorum = new FakeQuorum();
   metadata = new MetadataLog();
   metadata.follow(quorum);
-  queue = new ControllerQueue({ quorum, metadata, clock: { monotonicMs: () => performance.now() } });
+  queue = new ControllerQueue({ quorum, metadata, clock: { nowMs: () => 0, monotonicMs: () => performance.now() } });
 });
 
 /** Makes a decision with these records. The reply lists the features in its image. */

@@ -1,5 +1,5 @@
 import { assert, type Clock, type Steps, stepsOfATurn } from "@moldau/base";
-import { affectsShards, assignShards, type Decision } from "@moldau/control";
+import { affectsShards, assignShards, type Decision, rewindsOfElections } from "@moldau/control";
 import {
   applyRecords,
   historyIdOf,
@@ -46,7 +46,7 @@ interface Job {
 export interface ControllerQueueOptions {
   quorum: Pick<Quorum, "isActive" | "propose">;
   metadata: Pick<MetadataLog, "image" | "prepare">;
-  clock: Pick<Clock, "monotonicMs">;
+  clock: Clock;
   /** Until this returns true, `decide` rejects as if the controller were not active. */
   hasBegun?(image: MetadataImage): boolean;
 }
@@ -143,7 +143,7 @@ export class ControllerQueue {
     if (!job.isEarly && this.options.hasBegun?.(image) === false) {
       return void job.reject(new NotActiveError("the cluster has not begun yet"));
     }
-    const steps = changeOf(image, job);
+    const steps = changeOf(image, job, this.options.clock);
     try {
       const done = stepsOfATurn(steps);
       if (done === undefined) return this.takeLong(job, image, steps);
@@ -237,8 +237,8 @@ type Change = { readonly reply: unknown } & (
     }
 );
 
-/** If nodes or the coordinators' topics change, the same entry also assigns new shard owners. */
-function* changeOf(image: MetadataImage, job: Pick<Job, "decide">): Steps<Change> {
+/** If nodes or the coordinators' topics change, the same entry also assigns new shard owners. It also notes unclean elections. */
+function* changeOf(image: MetadataImage, job: Pick<Job, "decide">, clock: Clock): Steps<Change> {
   const deciding = job.decide(image);
   const { records, reply } = "records" in deciding ? deciding : yield* deciding;
   if (records.length === 0) return { reply, payload: undefined };
@@ -254,6 +254,12 @@ function* changeOf(image: MetadataImage, job: Pick<Job, "decide">): Steps<Change
     yield;
   }
   let { delta } = builder.finish();
+  const rewinds = rewindsOfElections(delta, () => clock.nowMs());
+  if (rewinds.length > 0) {
+    for (const each of rewinds) written.push(writeMetadataRecord(each));
+    const further = applyRecords(delta.after, rewinds, position).delta;
+    delta = { ...delta, after: further.after, configs: [...delta.configs, ...further.configs] };
+  }
   const shards = affectsShards(delta) ? assignShards(delta.after) : [];
   if (shards.length > 0) {
     for (const each of shards) written.push(writeMetadataRecord(each));

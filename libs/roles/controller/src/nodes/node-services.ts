@@ -11,6 +11,7 @@ import {
   type NodeSessions,
   registerNodeInSteps,
   reportRecordLoss,
+  reportRewinds,
 } from "@moldau/control";
 import type { MetadataImage } from "@moldau/metadata";
 import type { Service } from "@moldau/rpc";
@@ -41,13 +42,13 @@ export interface NodeServicesOptions {
   rollCall: Pick<RollCall, "after">;
   heartbeats: LastHeartbeats;
   waiting: WaitingBrokers;
-  clock: Pick<Clock, "monotonicMs">;
+  clock: Clock;
   log: Pick<Logger, "info" | "warn">;
 }
 
 type NodeServices = Pick<
   Service<typeof ControllerDefinition>,
-  "registerNode" | "heartbeat" | "alterPartition" | "assignReplicasToDirs" | "allocateProducerIds" | "reportRecordLoss"
+  "registerNode" | "heartbeat" | "alterPartition" | "assignReplicasToDirs" | "allocateProducerIds" | "reportRecordLoss" | "reportRewinds"
 >;
 
 /** The requests of nodes. A controller that is not active answers with the id of the active one. */
@@ -64,6 +65,14 @@ export function nodeServices(options: NodeServicesOptions): NodeServices {
       throw error;
     }
   };
+  const storeReport = (decide: Parameters<typeof queue.decide>[0]) =>
+    orNotActive<ReportRecordLossReply>(
+      async () => {
+        await queue.decide(decide);
+        return { errorCode: KafkaError.NONE, leaderId: quorum.leaderId };
+      },
+      () => ({ errorCode: KafkaError.NOT_CONTROLLER, leaderId: quorum.leaderId }),
+    );
 
   const admitOlder = async (request: RegisterNodeRequest): Promise<string | undefined> => {
     const { reply: rejection } = await queue.decide((image) => admitOlderNode(image, request));
@@ -213,14 +222,8 @@ export function nodeServices(options: NodeServicesOptions): NodeServices {
         () => ({ errorCode: KafkaError.NOT_CONTROLLER, results: [], leaderId: quorum.leaderId }),
       ),
 
-    reportRecordLoss: (request) =>
-      orNotActive<ReportRecordLossReply>(
-        async () => {
-          await queue.decide((image) => reportRecordLoss(image, request));
-          return { errorCode: KafkaError.NONE, leaderId: quorum.leaderId };
-        },
-        () => ({ errorCode: KafkaError.NOT_CONTROLLER, leaderId: quorum.leaderId }),
-      ),
+    reportRecordLoss: (request) => storeReport((image) => reportRecordLoss(image, request, clock.nowMs())),
+    reportRewinds: ({ rewinds }) => storeReport((image) => reportRewinds(image, rewinds)),
 
     allocateProducerIds: (request) =>
       orNotActive(

@@ -80,7 +80,7 @@ export const readShareGroupState = stateApi(
   "read",
   readReadShareGroupStateRequest,
   writeReadShareGroupStateResponse,
-  (key, { leaderEpoch, pageOffset }) => ({ key, leaderEpoch, pageOffset }),
+  (key, { leaderEpoch, pageOffset, rewinds }) => ({ key, leaderEpoch, pageOffset, rewinds }),
 );
 
 export const writeShareGroupState = stateApi(

@@ -3,6 +3,7 @@ import {
   type ClusterView,
   type GroupOverrides,
   type MatchedTopics,
+  type PartitionRewind,
   type TopicFacts,
   type TopicRacks,
   topicRacksOf,
@@ -14,6 +15,7 @@ import {
   type MetadataImage,
   offsetsMirroredUntilMs,
   type PartitionImage,
+  rewindsOf,
   type TopicImage,
 } from "@moldau/metadata";
 import { type Access, AclOperation, AclResourceType, type Requester } from "@moldau/security";
@@ -114,6 +116,13 @@ export class ClusterTopics implements ClusterView {
       streams: streamsOverridesOf(configs),
       offsetsKeptSinceMs: offsetsMirroredUntilMs(this.image(), groupId),
     };
+  }
+
+  /** Without those whose offset no leader has reported yet. */
+  rewinds(name: string, partition: number): readonly PartitionRewind[] {
+    const topicId = this.image().topicsByName.get(name)?.id;
+    const all = topicId === undefined ? [] : rewindsOf(this.image(), { topicId, partition });
+    return all.filter((each): each is PartitionRewind => each.offset !== undefined);
   }
 
   /** Must be called for each new image before the image is used. */

@@ -24,6 +24,8 @@ export function logGroupEvent(logger: Logger, event: GroupEvent): void {
       log.info({ group, generation, protocol, memberCount, reason, tookMs, slowest }, what);
       return;
     }
+    case "outdated offset committed":
+      return;
     case "group changed its protocol":
     case "offsets expired":
     case "static member replaced":

@@ -52,6 +52,8 @@ export interface OwnedShardContext<Event> {
   /** Call `tick` at `atMs`. */
   wakeAt(atMs: number): void;
   onEvent(event: Event): void;
+  /** The shard has been loaded, and serves requests. */
+  onOpened(): void;
   /** The shard closed itself: another owner claimed it, or a bug caused `error`. */
   onClosed(error: Error | undefined): void;
 }
@@ -239,6 +241,7 @@ export class OwnedShard<C extends ShardCalls<C>, Entry, Event, State> {
       case "open":
         this.loadWait.end();
         this.reportOpen();
+        this.context.onOpened();
         return;
       case "reply":
         return this.settle(effect.call, { reply: effect.reply });

@@ -21,10 +21,12 @@ export interface OwnedShardsContext<Event> {
   monotonicMs(): number;
   /** `signal` is aborted when this node loses the shard. */
   onEvent(event: Event, shard: ShardIdentity, signal: AbortSignal): void;
+  /** The shard has been loaded, and serves requests. */
+  onOpened?(shard: ShardIdentity): void;
 }
 
 /** What all kinds of shards have in common. */
-export type ShardsBase = Omit<OwnedShardsContext<unknown>, "loadBytes" | "appendTimeoutMs" | "onEvent">;
+export type ShardsBase = Omit<OwnedShardsContext<unknown>, "loadBytes" | "appendTimeoutMs" | "onEvent" | "onOpened">;
 
 /** Limit of the log that is read and replayed at once; other work can run in between. */
 export const LOAD_BYTES_MAX = 1024 * 1024;
@@ -69,6 +71,12 @@ export class OwnedShards<C extends ShardCalls<C>, Entry, Event, State> {
 
   *all(): Generator<OwnedShard<C, Entry, Event, State>> {
     for (const { shard } of this.shards.values()) yield shard;
+  }
+
+  /** Undefined if this node no longer has that shard. */
+  find(identity: ShardIdentity): OwnedShard<C, Entry, Event, State> | undefined {
+    const shard = this.shards.get(identity.partition)?.shard;
+    return shard?.identity === identity ? shard : undefined;
   }
 
   /** State of the active shards, for metrics. */
@@ -202,6 +210,7 @@ export class OwnedShards<C extends ShardCalls<C>, Entry, Event, State> {
       {
         ...context,
         onEvent: (event) => context.onEvent(event, identity, stop.signal),
+        onOpened: () => context.onOpened?.(identity),
         wakeAt: (atMs) => this.alarm.noLaterThan(atMs),
         onClosed: (error) => {
           setTimeout(() => this.reopen(partition, shard), error === undefined ? LOST_PAUSE_MS : REOPEN_PAUSE_MS);

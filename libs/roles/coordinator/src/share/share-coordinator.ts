@@ -26,7 +26,7 @@ export class ShareCoordinator {
     const { signal } = this.stopping;
     // Every request that waits for a retry listens.
     setMaxListeners(0, signal);
-    this.shards = createShareStateShards(base, config);
+    this.shards = createShareStateShards(base, config, signal);
     const timeoutMs = config.number("share.coordinator.write.timeout.ms");
     this.state = new ShareStateClient({ ...base, watch, signal, timeoutMs });
     this.groups = new ShareGroups({ ...base, shards: groupShards, state: this.state });

@@ -10,6 +10,7 @@ import {
   sizeOfShareStateRecord,
 } from "@moldau/share-state";
 import type { Config } from "@moldau/config";
+import { reportGroupLoss } from "../loss-reports";
 import { buildShardBatch, readShardBatches } from "../shards/log-batches";
 import type { OwnedShard, ShardKind } from "../shards/owned-shard";
 import { LOAD_BYTES_MAX, OwnedShards, type ShardsBase } from "../shards/owned-shards";
@@ -18,14 +19,18 @@ export type ShareStateShards = OwnedShards<ShareStateCalls, ShareStateRecord, Sh
 type ShareStateShard = OwnedShard<ShareStateCalls, ShareStateRecord, ShareStateEvent, ShareStates>;
 
 /** The shards of `__share_group_state` that this node owns. Each prunes its own log. */
-export function createShareStateShards(base: ShardsBase, config: Config): ShareStateShards {
+export function createShareStateShards(base: ShardsBase, config: Config, signal: AbortSignal): ShareStateShards {
   const pruning = new WeakSet<ShareStateShard>();
   const shards: ShareStateShards = new OwnedShards(shareStateKind(base, config), {
     ...base,
     loadBytes: Math.min(config.number("share.coordinator.load.buffer.size"), LOAD_BYTES_MAX),
     appendTimeoutMs: config.number("share.coordinator.write.timeout.ms"),
-    onEvent(_pruningIsDue, identity) {
-      const shard = [...shards.all()].find((each) => each.identity === identity);
+    onEvent(event, identity) {
+      if (event.event === "state was cut") {
+        void reportGroupLoss(base, { ...event.key, from: event.from, to: event.to }, signal);
+        return;
+      }
+      const shard = shards.find(identity);
       if (shard === undefined || pruning.has(shard)) return;
       pruning.add(shard);
       prune(shard)

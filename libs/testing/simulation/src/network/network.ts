@@ -461,6 +461,7 @@ const repeatable: ReadonlySet<string> = new Set([
   "alterPartition",
   "assignReplicasToDirs",
   "reportRecordLoss",
+  "reportRewinds",
   "allocateProducerIds",
   "read",
   "listOffsets",

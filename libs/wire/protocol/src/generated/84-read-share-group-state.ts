@@ -20,6 +20,14 @@ export interface ReadShareGroupStateRequestPartitionData {
   partition: number;
   leaderEpoch: number;
   pageOffset: number;
+  rewinds: ReadShareGroupStateRequestPartitionRewind[];
+  unknownTags?: TaggedField[];
+}
+
+export interface ReadShareGroupStateRequestPartitionRewind {
+  leaderEpoch: number;
+  atMs: number;
+  offset: number;
   unknownTags?: TaggedField[];
 }
 
@@ -63,7 +71,7 @@ export function writeReadShareGroupStateRequest(writer: Writer, message: Draft<R
 function readReadShareGroupStateRequestReadStateData(reader: Reader, version: number): ReadShareGroupStateRequestReadStateData {
   const topicId: Uuid = reader.uuid();
   let partitions: ReadShareGroupStateRequestPartitionData[];
-  const partitionsLength = reader.compactArrayLength(9, 80);
+  const partitionsLength = reader.compactArrayLength(9, 120);
   if (partitionsLength < 0) throw reader.nullError("partitions");
   {
     const list: ReadShareGroupStateRequestPartitionData[] = [];
@@ -94,10 +102,11 @@ function writeReadShareGroupStateRequestReadStateData(writer: Writer, message: D
   writer.unknownTags(message.unknownTags);
 }
 
-function readReadShareGroupStateRequestPartitionData(reader: Reader, _version: number): ReadShareGroupStateRequestPartitionData {
+function readReadShareGroupStateRequestPartitionData(reader: Reader, version: number): ReadShareGroupStateRequestPartitionData {
   const partition: number = reader.int32();
   const leaderEpoch: number = reader.int32();
   let pageOffset: number = -1;
+  let rewinds: ReadShareGroupStateRequestPartitionRewind[] = [];
   let unknownTags: TaggedField[] | null = null;
   const tagCount = reader.uvarint();
   if (tagCount > 0) reader.checkTags(tagCount);
@@ -109,27 +118,42 @@ function readReadShareGroupStateRequestPartitionData(reader: Reader, _version: n
       pageOffset = reader.clampedInt64();
       reader.endTag(tagEnd, "pageOffset");
     }
+    else if (tag === 10001) {
+      const tagEnd = reader.beginTag();
+      const rewindsLength = reader.compactArrayLength(21, 96);
+      if (rewindsLength < 0) throw reader.nullError("rewinds");
+      {
+        const list: ReadShareGroupStateRequestPartitionRewind[] = [];
+        for (let i = 0; i < rewindsLength; i++) list.push(readReadShareGroupStateRequestPartitionRewind(reader, version));
+        rewinds = list;
+      }
+      reader.endTag(tagEnd, "rewinds");
+    }
     else (unknownTags ??= []).push(reader.unknownTag(tag));
   }
   const message: ReadShareGroupStateRequestPartitionData = {
     partition,
     leaderEpoch,
     pageOffset,
+    rewinds,
   };
   if (unknownTags !== null) message.unknownTags = unknownTags;
   return message;
 }
 
-function writeReadShareGroupStateRequestPartitionData(writer: Writer, message: Draft<ReadShareGroupStateRequestPartitionData>, _version: number): void {
+function writeReadShareGroupStateRequestPartitionData(writer: Writer, message: Draft<ReadShareGroupStateRequestPartitionData>, version: number): void {
   const partition = message.partition;
   writer.int32(partition ?? 0);
   const leaderEpoch = message.leaderEpoch;
   writer.int32(leaderEpoch ?? 0);
   const pageOffset = message.pageOffset;
+  const rewinds = message.rewinds;
   const kept = message.unknownTags;
   let tagCount = kept === undefined ? 0 : kept.length;
   const hasPageOffset = pageOffset !== undefined && pageOffset !== -1;
   if (hasPageOffset) tagCount++;
+  const hasRewinds = rewinds !== undefined && rewinds.length > 0;
+  if (hasRewinds) tagCount++;
   writer.uvarint(tagCount);
   let keptAt = 0;
   if (hasPageOffset) {
@@ -138,7 +162,44 @@ function writeReadShareGroupStateRequestPartitionData(writer: Writer, message: D
     writer.int64(pageOffset ?? -1);
     writer.endTag(mark);
   }
+  if (hasRewinds) {
+    if (kept !== undefined) keptAt = writer.unknownTagsBelow(kept, keptAt, 10001);
+    const mark = writer.beginTag(10001);
+    if (rewinds === undefined) {
+      writer.compactLength(0);
+    }
+    else {
+      writer.compactLength(rewinds.length);
+      for (const item of rewinds) writeReadShareGroupStateRequestPartitionRewind(writer, item, version);
+    }
+    writer.endTag(mark);
+  }
   if (kept !== undefined) writer.unknownTagsBelow(kept, keptAt, Infinity);
+}
+
+function readReadShareGroupStateRequestPartitionRewind(reader: Reader, _version: number): ReadShareGroupStateRequestPartitionRewind {
+  const leaderEpoch: number = reader.int32();
+  const atMs: number = reader.clampedInt64();
+  const offset: number = reader.clampedInt64();
+  let unknownTags: TaggedField[] | null = null;
+  unknownTags = reader.unknownTags();
+  const message: ReadShareGroupStateRequestPartitionRewind = {
+    leaderEpoch,
+    atMs,
+    offset,
+  };
+  if (unknownTags !== null) message.unknownTags = unknownTags;
+  return message;
+}
+
+function writeReadShareGroupStateRequestPartitionRewind(writer: Writer, message: Draft<ReadShareGroupStateRequestPartitionRewind>, _version: number): void {
+  const leaderEpoch = message.leaderEpoch;
+  writer.int32(leaderEpoch ?? 0);
+  const atMs = message.atMs;
+  writer.int64(atMs ?? 0);
+  const offset = message.offset;
+  writer.int64(offset ?? 0);
+  writer.unknownTags(message.unknownTags);
 }
 
 export interface ReadShareGroupStateResponse {

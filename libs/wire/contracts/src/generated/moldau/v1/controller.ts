@@ -232,7 +232,23 @@ export interface ReportRecordLossRequest {
   /** Exclusive. */
   to: number;
   /** The offsets span a transaction that the leader has aborted. */
-  isAborted?: boolean | undefined;
+  isAborted?:
+    | boolean
+    | undefined;
+  /** From a coordinator: this group had read the records. */
+  groupId?: string | undefined;
+}
+
+export interface ReportRewindsRequest {
+  rewinds: ReportedRewind[];
+}
+
+export interface ReportedRewind {
+  topicId: string;
+  partition: number;
+  /** Identifies the election. */
+  atMs: number;
+  offset: number;
 }
 
 export interface ReportRecordLossReply {
@@ -2239,7 +2255,7 @@ export const ReplicaDirectoryResult: MessageFns<ReplicaDirectoryResult> = {
 };
 
 function createBaseReportRecordLossRequest(): ReportRecordLossRequest {
-  return { topicId: "", partition: 0, from: 0, to: 0, isAborted: undefined };
+  return { topicId: "", partition: 0, from: 0, to: 0, isAborted: undefined, groupId: undefined };
 }
 
 export const ReportRecordLossRequest: MessageFns<ReportRecordLossRequest> = {
@@ -2258,6 +2274,9 @@ export const ReportRecordLossRequest: MessageFns<ReportRecordLossRequest> = {
     }
     if (message.isAborted !== undefined) {
       writer.uint32(40).bool(message.isAborted);
+    }
+    if (message.groupId !== undefined) {
+      writer.uint32(50).string(message.groupId);
     }
     return writer;
   },
@@ -2313,6 +2332,139 @@ export const ReportRecordLossRequest: MessageFns<ReportRecordLossRequest> = {
             }
 
             message.isAborted = reader.bool();
+            continue;
+          }
+          case 6: {
+            if (tag !== 50) {
+              break;
+            }
+
+            message.groupId = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseReportRewindsRequest(): ReportRewindsRequest {
+  return { rewinds: [] };
+}
+
+export const ReportRewindsRequest: MessageFns<ReportRewindsRequest> = {
+  encode(message: ReportRewindsRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.rewinds) {
+      ReportedRewind.encode(v!, writer.uint32(10).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): ReportRewindsRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseReportRewindsRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.rewinds.push(ReportedRewind.decode(reader, reader.uint32()));
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseReportedRewind(): ReportedRewind {
+  return { topicId: "", partition: 0, atMs: 0, offset: 0 };
+}
+
+export const ReportedRewind: MessageFns<ReportedRewind> = {
+  encode(message: ReportedRewind, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.topicId !== "") {
+      writer.uint32(10).string(message.topicId);
+    }
+    if (message.partition !== 0) {
+      writer.uint32(16).int32(message.partition);
+    }
+    if (message.atMs !== 0) {
+      writer.uint32(24).int64(message.atMs);
+    }
+    if (message.offset !== 0) {
+      writer.uint32(32).int64(message.offset);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): ReportedRewind {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseReportedRewind();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.topicId = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.partition = reader.int32();
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.atMs = longToNumber(reader.int64());
+            continue;
+          }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.offset = longToNumber(reader.int64());
             continue;
           }
         }
@@ -3954,6 +4106,15 @@ export const ControllerDefinition = {
     reportRecordLoss: {
       name: "ReportRecordLoss",
       requestType: ReportRecordLossRequest as typeof ReportRecordLossRequest,
+      requestStream: false,
+      responseType: ReportRecordLossReply as typeof ReportRecordLossReply,
+      responseStream: false,
+      options: {},
+    },
+    /** Stores the offsets at which partitions have continued after unclean elections. */
+    reportRewinds: {
+      name: "ReportRewinds",
+      requestType: ReportRewindsRequest as typeof ReportRewindsRequest,
       requestStream: false,
       responseType: ReportRecordLossReply as typeof ReportRecordLossReply,
       responseStream: false,
