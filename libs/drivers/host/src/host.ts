@@ -8,6 +8,7 @@ import {
   createPeers,
   createServiceRegistry,
   type LocalServices,
+  onLookupFailure,
   type OwnedPeers,
   type Peers,
   type RpcServer,
@@ -140,6 +141,7 @@ class Host implements RunningHost {
   private readonly configs = new Map<NodeId, DynamicConfig>();
   private readonly auditLogs = new Map<string, AuditLog | undefined>();
   private readonly storedSettings: StoredSettingsReport;
+  private readonly stopLookupLog: () => void;
   private observer: RunningMetadataObserver | undefined;
   /** In a process without an observer: the metadata of its controller, as of the last time that it was active. */
   private controllerImage: MetadataImage | undefined;
@@ -156,6 +158,9 @@ class Host implements RunningHost {
   ) {
     this.environment = options.environment ?? systemEnvironment;
     this.storedSettings = new StoredSettingsReport(options.telemetry.log);
+    this.stopLookupLog = onLookupFailure((failure) =>
+      options.telemetry.log.warn(failure, "the name of a node could not be resolved; check it and the name servers"),
+    );
     // All of them exist before the first `createPeers`, which looks for controllers in this process.
     this.services = new Map(options.nodes.map(({ nodeId }) => [nodeId, createServiceRegistry()]));
     this.nodes = options.nodes.map((spec, i) => this.createNode(spec, securities[i]!));
@@ -189,6 +194,8 @@ class Host implements RunningHost {
       if (clusterId !== "") for (const security of this.securities) security.joined(clusterId);
       if (observer.caughtUp) for (const { spec } of this.nodes) this.storedSettings.check(spec, observer.image);
       for (const nodeId of lostNodes(delta)) for (const { peers } of this.nodes) peers.failCalls(nodeId);
+      // The nodes of a process share their known addresses.
+      this.nodes[0]!.peers.resolveNames(delta.nodes);
     });
     const hasRealDisk = this.environment.disk === nodeDisk;
     if (hasRealDisk) for (const security of this.securities) await security.starting();
@@ -383,6 +390,7 @@ class Host implements RunningHost {
     }
     await Promise.all(this.servers.map((server) => server.stop(rpcGraceMs)));
     for (const { peers } of this.nodes) peers.close();
+    this.stopLookupLog();
     for (const security of this.securities) security.close();
   }
 

@@ -38,4 +38,5 @@ export { followController } from "./controller-route";
 export { implementationOf, methodsOf, serviceOf, type Method, type ServiceDefinition } from "./method";
 export { PeerStates } from "./peer-states";
 export { openLocalStream } from "./streams/local-stream";
+export { onLookupFailure } from "./connections/lookup";
 export { probeAddress } from "./connections/probe-address";

@@ -12,6 +12,8 @@ import { implementationOf, serviceOf, type ServiceDefinition } from "./method";
 import { PeerStates } from "./peer-states";
 import { shrinkMessageMemory } from "./pipe/message-memory";
 import { onTick, pingTicksOf } from "./connections/liveness";
+import { lookup } from "./connections/lookup";
+import { PeerNames } from "./connections/peer-names";
 import { probeAddress } from "./connections/probe-address";
 import type { LocalServices } from "./registry";
 import { type ControllerAddress, PeerUnavailable, type Peers, type RpcAddress, type Service } from "./service";
@@ -36,6 +38,8 @@ export interface OwnedPeers extends Peers {
    * has vanished breaks no connection, so they would wait until their deadlines. Later calls connect again.
    */
   failCalls(nodeId: NodeId): void;
+  /** The metadata have changed these nodes. Their names are resolved now, so that a later call needs no name server. */
+  resolveNames(nodeIds: Iterable<NodeId>): void;
   /** Closes every connection; calls in progress reject with PeerUnavailable. */
   close(): void;
 }
@@ -56,9 +60,18 @@ export function createPeers(options: PeersOptions): OwnedPeers {
   let stopTicks: (() => void) | undefined;
   let closed = false;
 
+  const names = new PeerNames(options.lookup ?? lookup);
+  const addressOf = (nodeId: NodeId) => learned.get(nodeId) ?? configured.get(nodeId) ?? options.addressOf(nodeId);
+
+  function resolveNames(nodeIds: Iterable<NodeId>): void {
+    for (const nodeId of nodeIds)
+      if (options.localNode(nodeId) === undefined) names.set(nodeId, addressOf(nodeId)?.host);
+  }
+  resolveNames(configured.keys());
+
   function link(nodeId: NodeId, definition: ServiceDefinition): Link {
     if (closed) throw new PeerUnavailable("this process is stopping", false);
-    const address = learned.get(nodeId) ?? configured.get(nodeId) ?? options.addressOf(nodeId);
+    const address = addressOf(nodeId);
     let current = links.get(nodeId);
     if (current !== undefined && !sameAddress(current.address, address)) {
       current.close(`node ${nodeId} moved`);
@@ -145,8 +158,11 @@ export function createPeers(options: PeersOptions): OwnedPeers {
       }
     },
     learnControllers(controllers) {
+      const former = learned;
       learned = byId(controllers);
+      resolveNames(new Set([...former.keys(), ...learned.keys()]));
     },
+    resolveNames,
     async probe(nodeId, address, timeoutMs) {
       return options.localNode(nodeId) === undefined ? probeAddress(address, timeoutMs) : "alive";
     },
@@ -162,6 +178,7 @@ export function createPeers(options: PeersOptions): OwnedPeers {
     close() {
       closed = true;
       states.stop();
+      names.stop();
       stopTicks?.();
       for (const open of links.values()) open.close("this process is stopping");
       links.clear();

@@ -14,15 +14,34 @@ type SystemLookup = (
   done: (error: NodeJS.ErrnoException | null, addresses: LookupAddress[]) => void,
 ) => void;
 
+/** A name could not be resolved in time. It is reported once, until a lookup of that name succeeds again. */
+export interface LookupFailure {
+  readonly host: string;
+  /** The resolver's error code, or a description of the timeout. */
+  readonly reason: string;
+  /** Connections continue with the addresses of an earlier lookup. */
+  readonly usesKnownAddresses: boolean;
+}
+
 /**
  * A `lookup` for `net.connect`. It resolves the name again for every connection, to find peers that have moved, and returns the
  * last known addresses while the name servers do not answer, so that running nodes find each other without them. Names that do
  * not exist (ENOTFOUND) are forgotten. Concurrent lookups of a name share one request: each takes one of libuv's threads until it
  * is answered. Lookups get at most half of those threads, so they cannot block files.
  */
-export function createLookup(ask: SystemLookup = systemLookup): LookupFunction {
+export function createLookup(
+  ask: SystemLookup = systemLookup,
+  onFailure: (failure: LookupFailure) => void = () => undefined,
+): LookupFunction {
   const known = new BoundedMap<string, LookupAddress[]>(NAMES_MAX);
+  const failing = new BoundedMap<string, true>(NAMES_MAX);
   const asking = new Map<string, Promise<LookupAddress[]>>();
+
+  function fail(host: string, reason: string): void {
+    if (failing.has(host)) return;
+    failing.set(host, true);
+    onFailure({ host, reason, usesKnownAddresses: known.has(host) });
+  }
 
   function askOnce(host: string): Promise<LookupAddress[]> {
     let question = asking.get(host);
@@ -31,11 +50,13 @@ export function createLookup(ask: SystemLookup = systemLookup): LookupFunction {
         ask(host, { all: true }, (error, addresses) => {
           asking.delete(host);
           if (error === null) {
+            failing.delete(host);
             known.set(host, addresses);
             resolve(addresses);
             return;
           }
           if (error.code === "ENOTFOUND") known.delete(host);
+          fail(host, error.code ?? error.message);
           reject(error);
         });
       });
@@ -45,10 +66,14 @@ export function createLookup(ask: SystemLookup = systemLookup): LookupFunction {
   }
 
   async function addressesOf(host: string): Promise<LookupAddress[]> {
+    // An election has no time to wait for a request that is already overdue.
+    const timeoutMs = failing.has(host) && asking.has(host) ? 0 : LOOKUP_TIMEOUT_MS;
     const question = askOnce(host);
-    if (!known.has(host)) return question;
     try {
-      return (await within(LOOKUP_TIMEOUT_MS, question, undefined)) ?? known.get(host) ?? (await question);
+      const addresses = await within(timeoutMs, question, undefined);
+      if (addresses !== undefined) return addresses;
+      fail(host, `no response within ${LOOKUP_TIMEOUT_MS} ms`);
+      return known.get(host) ?? (await question);
     } catch (error) {
       const addresses = known.get(host);
       if (addresses === undefined) throw error;
@@ -71,5 +96,13 @@ export function createLookup(ask: SystemLookup = systemLookup): LookupFunction {
   };
 }
 
+const listeners = new Set<(failure: LookupFailure) => void>();
+
 /** The lookup of this process. */
-export const lookup = createLookup();
+export const lookup = createLookup(systemLookup, (failure) => listeners.forEach((listener) => listener(failure)));
+
+/** Calls `listener` for the failures of this process's lookup. Returns a function that stops it. */
+export function onLookupFailure(listener: (failure: LookupFailure) => void): () => void {
+  listeners.add(listener);
+  return () => void listeners.delete(listener);
+}
