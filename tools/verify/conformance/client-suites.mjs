@@ -90,7 +90,8 @@ export function describeShape(shapeName, run) {
   const contexts = contextsOf(run, cluster, "c");
   const cases = selected(contexts, casesOf);
   const [before, after] = [cases.filter((each) => !each[3]), running ? [] : cases.filter((each) => each[3])];
-  const kills = shapeName === "split" && isWanted("kill") && run.present.some((client) => !client.onlyOwnCases);
+  const kills =
+    cluster.shape.args.includes("--split") && isWanted("kill") && run.present.some((client) => !client.onlyOwnCases);
   const dumps = !running && isWanted("dump-log");
   if (before.length + after.length === 0 && !kills && !dumps) return;
 

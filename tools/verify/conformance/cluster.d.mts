@@ -5,7 +5,8 @@ export interface Shape {
   args: string[];
   replicationFactor: number;
 }
-export const shapes: { one: Shape; split: Shape };
+export const shapes: { one: Shape; split: Shape; certificates: Shape };
+export function splitWithCertificates(counts: Record<"brokers" | "coordinators" | "gateways", number>): Shape;
 
 export class Cluster {
   constructor(shape: Shape, options: { dir: string; port: number; adminPort: number; options?: string[] });

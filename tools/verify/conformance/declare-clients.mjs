@@ -49,7 +49,9 @@ export function declareClients() {
       ? isWanted(streamsGroupCase)
       : (wanted?.includes(kafkaStreams) ?? !(options.brief && shape === "one"));
     if (wantsStreams && !given) describeKafkaStreams(shape, run);
-    if (!running && !options.tenant && !(options.brief && shape !== "one")) describeSecured(shape, run);
+    // `moldau up --secure` has node certificates in every shape.
+    const wantsLogins = shape === "one" || (shape === "split" && !options.brief);
+    if (wantsLogins && !options.tenant) describeSecured(shape, run);
   }
   if (!options.tenant) declareTools(wanted);
 }
@@ -105,7 +107,7 @@ function declareTools(wanted) {
     // A case that is named runs regardless of the selected clients and deployment modes.
     const isSelected = options.cases
       ? isWanted(caseName)
-      : options.shapes !== "split" && (wanted?.includes(name) ?? true);
+      : options.shapes.split(",").includes("one") && (wanted?.includes(name) ?? true);
     if (isSelected)
       clientTest({ name }, caseName, async () => void assert(printToolTable(await compare()), "the outputs differ"));
   };

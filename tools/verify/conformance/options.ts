@@ -2,7 +2,7 @@ import { argumentsOf } from "../../support/suites";
 
 const usage = `Real clients against a cluster of each shape.
 
-  --shapes one,split   cluster shapes (default both)
+  --shapes one,split   cluster shapes (default these two); "certificates" is split with a certificate for each process
   --clients a,b        clients by the beginning of their names (default all); missing ones are reported as SKIPPED
   --cases a,b          cases by the beginning of their names; "tools" are Kafka's own command-line tools,
                        "twins" Moldau's versions of them, "login" those over TLS; "registry" and "rest" run only if named

@@ -6,7 +6,7 @@ import { pathToFileURL } from "node:url";
 import { parseArgs } from "node:util";
 import { ApiKey, apis, readApiVersionsResponse, Reader, readResponseHeader } from "@moldau/protocol";
 import { prepareReference, prepareTieredStorage, ReferenceCluster } from "../../support/apache-kafka/reference.mjs";
-import { Cluster, shapes } from "../conformance/cluster.mjs";
+import { Cluster, shapes, splitWithCertificates } from "../conformance/cluster.mjs";
 import { enterTenant, type Tenancy, tenantArguments } from "../tenants/in-tenant";
 import { RELAY_HOST } from "../tenants/login-relay";
 import { compare, type Explanation, unexplained, withMatching } from "./compare";
@@ -29,6 +29,7 @@ const { values: options } = parseArgs({
     secured: { type: "boolean", default: false },
     tiered: { type: "boolean", default: false },
     tenant: { type: "boolean", default: false },
+    certificates: { type: "boolean", default: false },
     self: { type: "boolean", default: false },
     verbose: { type: "boolean", short: "v", default: false },
     out: { type: "string" },
@@ -43,6 +44,7 @@ if (options.help) {
   --secured         clusters with authentication and ACLs: each request with each relevant right granted, denied and absent
   --tiered          clusters with tiered storage: Kafka with its store for tests, Moldau with a directory
   --tenant          Moldau's requests come from a tenant, while a second tenant uses the same names (Linux)
+  --certificates    Moldau's roles are separate processes, each with a node certificate
   --self            with --secured: Apache Kafka against itself, to see which answers vary
   --scenarios a,b   scenarios by the beginning of their names (default all)
   --verbose         print explained differences as well
@@ -133,7 +135,8 @@ interface Round {
 }
 
 function openRound(dir: string, port: number, own: { apache?: object; moldau?: object } = {}): Round {
-  const moldau = new Cluster(shapes.one, {
+  const shape = options.certificates ? splitWithCertificates({ brokers: 1, coordinators: 1, gateways: 1 }) : shapes.one;
+  const moldau = new Cluster(shape, {
     dir: join(dir, "moldau"),
     port: port + 20,
     adminPort: port + 21,
@@ -212,6 +215,10 @@ function securedRoundsOf(dir: string, port: number): Round[] {
 async function main(): Promise<number> {
   if (options.tenant && (options.secured || options.tiered)) {
     console.error("--tenant cannot be combined with --secured or --tiered.");
+    return 2;
+  }
+  if (options.certificates && (options.secured || options.tenant)) {
+    console.error("--certificates cannot be combined with --secured or --tenant.");
     return 2;
   }
   const missing = prepareReference((line) => process.stderr.write(`${line}\n`));

@@ -38,6 +38,7 @@ import { detach, READY_LINE } from "./background/detach";
 import { HttpServices } from "./http/http-services";
 import { checkConnectFlags } from "./http/open-connect";
 import { exposureWarning, planServices } from "./http/plan-services";
+import { useOwnCertificate } from "./own-certificate";
 import { announceRestore, printRestoreReport, restoreSettings } from "./restore";
 import { scatteredLogs } from "./scattered-logs";
 import { ADMINISTRATOR, findSecureCluster } from "./secure/secure-cluster";
@@ -83,6 +84,7 @@ export async function upCommand(args: readonly string[]): Promise<void> {
   const shape = { ...options, overrides, ...(secure && { clientListener: "SASL_SSL" }) };
   const plans = planTopology(await chooseFreePorts(shape));
   for (const plan of plans) for (const [key, value] of secure?.settingsOf(plan) ?? []) plan.config.set(key, value);
+  for (const plan of plans) useOwnCertificate(plan);
   checkAdminPort(options.adminPort, plans);
   // Reject a wrong key before anything is written or started.
   const configs = plans.map((plan) => ({ plan, config: loadConfig({ overrides: plan.config }) }));
