@@ -99,11 +99,7 @@ async function textOf({ partitions, omitted, setAside, losses = [] }: ReplicaCom
     );
   }
   if (losses.length > 0) {
-    const lost = losses.map((each) => [
-      partitionName(each),
-      `${each.from}-${each.to - 1}`,
-      noteOfLoss(each),
-    ]);
+    const lost = losses.map((each) => [partitionName(each), `${each.from}-${each.to - 1}`, noteOfLoss(each)]);
     sections.push(
       "Records are lost:",
       await table(["PARTITION", "OFFSETS", "NOTE"], lost),

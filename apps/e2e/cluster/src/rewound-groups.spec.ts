@@ -47,7 +47,13 @@ async function consume(groupId: string) {
 
 async function work(count: number): Promise<(string | null)[]> {
   const values: (string | null)[] = [];
-  const worker = createWorker({ ...cluster.client, groupId: "queue", topics: ["pay"], value: text, offsetReset: "earliest" });
+  const worker = createWorker({
+    ...cluster.client,
+    groupId: "queue",
+    topics: ["pay"],
+    value: text,
+    offsetReset: "earliest",
+  });
   const running = worker.run(({ value }) => void values.push(value));
   await until(() => values.length >= count).finally(() => worker.close());
   await running;

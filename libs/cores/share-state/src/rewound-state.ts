@@ -18,7 +18,9 @@ export function rewoundState(
   const { snapshot, batches } = stored;
   const missed = rewinds.filter(
     (each) =>
-      snapshot.leaderEpoch < each.leaderEpoch && each.leaderEpoch <= leaderEpoch && snapshot.createTimestamp < each.atMs,
+      snapshot.leaderEpoch < each.leaderEpoch &&
+      each.leaderEpoch <= leaderEpoch &&
+      snapshot.createTimestamp < each.atMs,
   );
   const from = Math.min(...missed.map(({ offset }) => offset));
   const to = Math.max(snapshot.startOffset, batches.endOffset);

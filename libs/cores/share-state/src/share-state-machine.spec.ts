@@ -131,7 +131,10 @@ describe("after an unclean election", () => {
 
   it("the ranges below the offset stay, also if they need several records", () => {
     for (let first = 1; first < 200_000; first += 50_000) {
-      const stateBatches = Array.from({ length: 25_000 }, (_, i) => accepted(first + 2 * i, first + 2 * i).stateBatches[0]!);
+      const stateBatches = Array.from(
+        { length: 25_000 },
+        (_, i) => accepted(first + 2 * i, first + 2 * i).stateBatches[0]!,
+      );
       write(0, { stateBatches });
     }
     read(2, { offset: 150_000 });

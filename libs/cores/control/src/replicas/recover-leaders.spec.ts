@@ -7,6 +7,8 @@ import {
   partitionKey,
   record,
   recordLossesOf,
+  rewindRecord,
+  rewindsOf,
   replicaDoubtsOf,
 } from "@moldau/metadata";
 import { fenceNode } from "../nodes/heartbeat";
@@ -20,6 +22,7 @@ import { balanceLeaders, electLeaders } from "./elect-leaders";
 import { elrAfterMinIsrChange } from "./eligible-replicas";
 import { type BrokerLogs, leaderlessPartitions, recoverLeadersInSteps } from "./recover-leaders";
 import { acknowledgeRecordLosses, reportRecordLoss } from "./record-losses";
+import { reportRewinds } from "./rewinds";
 
 /** Each digit is a record with its leader epoch, and `|` marks the high watermark. */
 function logOf(brokerId: NodeId, text: string, more?: Partial<DescribedLog>): DescribedLog {
@@ -273,6 +276,25 @@ describe.each([
       expect(recordLossesOf(world.image)).toEqual([]);
     },
   );
+
+  it("a reported loss stores one rewind, unless it is a group's or an election accounts for it", () => {
+    begin({});
+    const id = { topicId: topic().id, partition: 0 };
+    const report = (loss: { from: number; groupId?: string }) =>
+      world.decide(reportRecordLoss(world.image, { ...id, to: 9, ...loss }, 1_000));
+    report({ from: 2, groupId: "billing" });
+    expect(rewindsOf(world.image, id)).toEqual([]);
+    report({ from: 4 });
+    report({ from: 4 });
+    expect(rewindsOf(world.image, id)).toEqual([{ atMs: 1_000, offset: 4, lostEndOffset: 9 }]);
+    expect(recordLossesOf(world.image)).toEqual([{ topic: "t", partition: 0, from: 2, to: 9, groups: ["billing"] }]);
+
+    world.apply([rewindRecord(id, { atMs: 2_000, leaderEpoch: 1 })]);
+    report({ from: 3 });
+    for (const offset of [3, 8]) world.decide(reportRewinds(world.image, [{ ...id, atMs: 2_000, offset }]));
+    world.decide(acknowledgeRecordLosses(world.image, []));
+    expect(rewindsOf(world.image, id).slice(1)).toEqual([{ atMs: 2_000, leaderEpoch: 1, offset: 3 }]);
+  });
 
   describe("with a bucket", () => {
     const lostLogs = { shortened: [], emptied: ["t-0"], committedEnds: [{ log: "t-0", offset: 5 }] };

@@ -88,7 +88,8 @@ export function rewindOfLoss(
 
 function addRewind(image: MetadataImage, id: PartitionId, rewind: Rewind): MetadataRecord[] {
   // A mirror copies the same records to the same offsets again.
-  if (isInternalTopic(image.topicsById.get(id.topicId)!.name) || isReadOnly(mirroredTopicOf(image, id.topicId))) return [];
+  if (isInternalTopic(image.topicsById.get(id.topicId)!.name) || isReadOnly(mirroredTopicOf(image, id.topicId)))
+    return [];
   const latestMs = rewindsOf(image, id).at(-1)?.atMs ?? 0;
   return [rewindRecord(id, { ...rewind, atMs: Math.max(Math.floor(rewind.atMs), latestMs + 1) })];
 }

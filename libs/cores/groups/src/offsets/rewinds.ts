@@ -36,7 +36,10 @@ export function isValidatedByConsumer({ leaderEpoch }: CommittedOffset): boolean
 }
 
 /** Undefined unless the offset is outdated. */
-export function afterRewinds(committed: CommittedOffset, rewinds: readonly PartitionRewind[]): RewoundOffset | undefined {
+export function afterRewinds(
+  committed: CommittedOffset,
+  rewinds: readonly PartitionRewind[],
+): RewoundOffset | undefined {
   const missed = rewinds.filter((rewind) => isMissedBy(committed, rewind));
   if (missed.length === 0) return undefined;
   const firstLostOffset = Math.min(committed.offset, ...missed.map((rewind) => rewind.offset));

@@ -2,7 +2,8 @@ import {
   type ClusterView,
   type GroupOverrides,
   type MatchedTopics,
-  type PartitionRewind, type TopicFacts,
+  type PartitionRewind,
+  type TopicFacts,
   type TopicRacks,
   topicRacksOf,
 } from "../index";

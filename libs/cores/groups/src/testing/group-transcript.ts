@@ -119,7 +119,9 @@ export class GroupTranscript {
   }
 
   private rewind(partition: string, words: Words): void {
-    const kind = words.has("end") ? { lostEndOffset: Number(words.get("end")) } : { leaderEpoch: Number(words.get("epoch")) };
+    const kind = words.has("end")
+      ? { lostEndOffset: Number(words.get("end")) }
+      : { leaderEpoch: Number(words.get("epoch")) };
     const rewind = { atMs: this.nowMs, offset: Number(words.get("offset")), ...kind };
     const { partitionRewinds } = this.topics;
     partitionRewinds.set(partition, [...(partitionRewinds.get(partition) ?? []), rewind]);

@@ -48,7 +48,13 @@ export interface NodeServicesOptions {
 
 type NodeServices = Pick<
   Service<typeof ControllerDefinition>,
-  "registerNode" | "heartbeat" | "alterPartition" | "assignReplicasToDirs" | "allocateProducerIds" | "reportRecordLoss" | "reportRewinds"
+  | "registerNode"
+  | "heartbeat"
+  | "alterPartition"
+  | "assignReplicasToDirs"
+  | "allocateProducerIds"
+  | "reportRecordLoss"
+  | "reportRewinds"
 >;
 
 /** The requests of nodes. A controller that is not active answers with the id of the active one. */

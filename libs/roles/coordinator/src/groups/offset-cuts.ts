@@ -26,7 +26,9 @@ export class OffsetCuts {
     this.due.add(shard);
     if (this.running.has(shard)) return;
     this.running.add(shard);
-    this.run(shard).catch((error: unknown) => this.base.log.error({ err: error }, "failed to cut the offsets of groups"));
+    this.run(shard).catch((error: unknown) =>
+      this.base.log.error({ err: error }, "failed to cut the offsets of groups"),
+    );
   }
 
   stop(): void {
