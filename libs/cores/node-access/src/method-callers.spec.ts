@@ -102,6 +102,8 @@ it.each([
   ["Controller", "registerNode", { nodeId: 1, roles: ["gateway"] }, of("gateway"), "claims to come from node 1"],
   ["Controller", "handle", { apiKey: 80 }, of("controller"), undefined],
   ["Controller", "handle", { apiKey: 19 }, of("controller"), "only a gateway"],
+  ["Controller", "reportRecordLoss", { groupId: "g" }, of("coordinator"), undefined],
+  ["Controller", "reportRecordLoss", {}, of("coordinator"), "only a broker"],
   ["Quorum", "step", { from: 1 }, of("controller"), "claims to come from node 1"],
 ])("checks what a request says about its sender: %s.%s %j", (service, method, request, caller, refusal) => {
   const said = claimRefusal(caller, ruleOf(`moldau.v1.${service}`, method)!, request);

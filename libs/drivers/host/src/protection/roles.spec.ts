@@ -182,7 +182,7 @@ it.each(roles)("a %s may call just the methods of its role", async (role) => {
   for (const each of outcomes) {
     if (each.outcome !== "served")
       expect(each.outcome).toMatch(
-        new RegExp(`refused: ${nameOf(each)}: (the method is restricted to|only a gateway)`),
+        new RegExp(`refused: ${nameOf(each)}: (the method is restricted to|only a (gateway|broker) may)`),
       );
   }
   expect([...called].sort()).toEqual([...served].sort());
