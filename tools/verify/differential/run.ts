@@ -139,7 +139,8 @@ function openRound(dir: string, port: number, own: { apache?: object; moldau?: o
   const moldau = new Cluster(shape, {
     dir: join(dir, "moldau"),
     port: port + 20,
-    adminPort: port + 21,
+    // A standalone gateway uses the ports above its own for the brokers.
+    adminPort: port + 19,
     options: Object.entries({ ...config, ...own.moldau }).flatMap(([key, value]) => ["-o", `${key}=${value}`]),
   });
   return {
