@@ -82,6 +82,6 @@ function messageOf({ keyword, params, message, parentSchema }: ErrorObject): str
   if (keyword === "type" && parentSchema?.["expected"]) return `must be ${parentSchema["expected"]}`;
   if (keyword === "enum") return `must be one of ${(params["allowedValues"] as unknown[]).filter(Boolean).join(", ")}`;
   if (keyword !== "additionalProperties") return message ?? "is not valid";
-  const known = Object.keys(parentSchema?.["properties"] as object).join(", ");
+  const known = Object.keys(parentSchema?.["properties"] as object).join(", ") || "no fields";
   return `has the unknown field ${String(params["additionalProperty"]).slice(0, 100)}; it takes ${known}`;
 }
