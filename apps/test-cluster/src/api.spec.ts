@@ -73,6 +73,11 @@ it.each([
   ["createTopics", { topics: { a: { records: [{ value: { base64: "?" } }] } } }, "400 topics/a/records/0/value/base64"],
   ["waitForGroup", { groupId: "g", timeoutMs: 1 }, "409 after 1 ms"],
   ["failRequests", { api: "Produce", error: "NOT_LEADER_FOR_PARTITION" }, "did you mean NOT_LEADER_OR_FOLLOWER?"],
+  ["failRequests", { api: "produce", error: "INVALID_RECORD" }, "400 api must be one of"],
+  ["failRequests", { api: "Produce", error: "INVALID" }, "400 error must be the name"],
+  ["delayRequests", { api: "Produce", delayMs: 1, count: 0 }, "400 count must be a positive"],
+  ["waitForRecords", { topic: "a", count: -1 }, "400 waitForRecords needs the number"],
+  ["reset", { all: true }, "400 the request has the unknown field all; it takes no fields"],
   ["faultHits", { faultId: 99 }, "409 there is no fault 99"],
   ["advertiseExternally", { addresses: ["a:1", "b:1"] }, "409 the cluster has no external listener"],
   ["failrequests", {}, "404 the API has no /failrequests; did you mean /failRequests?"],
@@ -95,6 +100,7 @@ it("reports a wrong command line with status 2, and a failure with status 1", as
     shell("--brokers", "0"),
     shell("--sasl", '{"user":{}}'),
     shell("fail-requests", "--api", "Produce"),
+    shell("--brokers", "3", "reset", "--", "pytest"),
     shell("reset", "--url", `http://127.0.0.1:${closedPort}`),
   ]);
   expect(results).toEqual([
@@ -102,6 +108,7 @@ it("reports a wrong command line with status 2, and a failure with status 1", as
     { status: 2, output: "moldau: --brokers must be from 1 to 99\n" },
     { status: 2, output: expect.stringContaining("sasl must have required property 'users'") },
     { status: 2, output: expect.stringContaining("--error") },
+    { status: 2, output: expect.stringContaining("reset calls a running cluster") },
     { status: 1, output: expect.stringContaining("cannot reach a test cluster") },
   ]);
 });

@@ -32,6 +32,7 @@ export async function testClusterCommand(args: readonly string[]): Promise<numbe
   if (!isStart && !names.includes(first)) throw unknownCommand(first, names);
   const end = isStart && args.includes("--") ? args.indexOf("--") : args.length;
   if (end === args.length - 1) throw new UsageError("-- needs a command after it, such as: -- pytest");
+  if (isStart) program.hook("preSubcommand", (_, operation) => rejectOptionsBefore(operation));
   let status = 0;
   program.action(async () => void (status = await runCluster(launchOf(program, args.slice(end + 1)))));
   try {
@@ -82,6 +83,13 @@ function launchOf(program: Command, command: readonly string[]): Launch {
 function parsePort(text: string): number {
   if (!/^\d+$/.test(text) || Number(text) > 65_535) throw new InvalidArgumentError("Expected a port from 0 to 65535.");
   return Number(text);
+}
+
+function rejectOptionsBefore(operation: Command): never {
+  const name = operation.name();
+  throw new UsageError(
+    `${name} calls a running cluster, and takes no options before it; see moldau test-cluster ${name} --help`,
+  );
 }
 
 function unknownCommand(word: string, names: readonly string[]): UsageError {

@@ -69,6 +69,23 @@ it("ends when its parent is killed", async () => {
   await nothingRemains();
 });
 
+it("ends when its caller has left during the start", async () => {
+  const command = start([]);
+  command.child.stdin!.end();
+  command.child.stdout!.destroy();
+  await nothingRemains();
+  expect(await command.ended).toBe(0);
+});
+
+it("carries out restarts and resets that arrive together", async () => {
+  const command = start([]);
+  const { apiUrl } = await command.ready();
+  const responses = await Promise.all(["restart", "restart", "reset"].map((name) => post(`${apiUrl}/${name}`)));
+  command.child.kill();
+  await command.ended;
+  expect(responses).toEqual(Array(3).fill({ status: 204, body: null }));
+});
+
 it.each(["embedded", "split"])("leaves nothing after SIGKILL, in the mode %s", async (mode) => {
   const command = start(["--mode", mode]);
   await command.ready();
@@ -100,6 +117,21 @@ it("passes SIGTERM on to a command", async () => {
   await command.ready();
   command.child.kill("SIGTERM");
   expect(await command.ended).toBe(143);
+  await nothingRemains();
+});
+
+it("ends a command after SIGKILL", async () => {
+  const command = start(["--", process.execPath, "-e", "console.log('{}'); setInterval(() => {}, 1000)"]);
+  await command.ready();
+  command.child.kill("SIGKILL");
+  await command.ended;
+  await nothingRemains();
+});
+
+it("returns the status of a command that has stopped the cluster", async () => {
+  const script = `fetch(process.env.MOLDAU_TEST_CLUSTER + "/stop", { method: "POST" })
+    .then(({ status }) => setTimeout(() => process.exit(status), 500))`;
+  expect(await start(["--", process.execPath, "-e", script]).ended).toBe(204);
   await nothingRemains();
 });
 

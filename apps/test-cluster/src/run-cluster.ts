@@ -4,9 +4,9 @@ import { fromJson } from "./api/json-values";
 import { RemoteCluster } from "./api/remote-cluster";
 import { forwardServices } from "./forward-services";
 import { testkit } from "./generated/testkit";
+import { prepareCleanup } from "./life/cleanup";
 import { Lifetime } from "./life/lifetime";
 import { environmentOf, runCommand } from "./life/run-command";
-import { useTemporaryFolder } from "./life/temporary-folder";
 import { UsageError } from "./usage-error";
 
 export interface Launch {
@@ -23,9 +23,10 @@ const RESPONSE_GRACE_MS = 200;
 
 /** Runs a cluster until its lifetime or the command ends, removes it, and resolves to the exit status. */
 export async function runCluster({ options, api, servicesHost, command }: Launch): Promise<number> {
-  const lifetime = new Lifetime({ ownsInput: command.length === 0 });
+  const hasCommand = command.length > 0;
+  const lifetime = new Lifetime({ ownsInput: !hasCommand });
   const callersEnvironment = { ...process.env };
-  await using _folder = useTemporaryFolder();
+  await using cleanup = prepareCleanup();
   // The other commands need neither of these large modules.
   const [{ startCluster }, { listenForOperations, validate }] = await Promise.all([
     import("@moldau/testkit"),
@@ -43,12 +44,16 @@ export async function runCluster({ options, api, servicesHost, command }: Launch
   if (servicesHost !== undefined) await forwardServices(cluster, servicesHost);
 
   const apiUrl = `http://${formatAddress(reachable(api.host), listener.port)}`;
-  const remote = new RemoteCluster(endingAtStop(cluster, lifetime), apiUrl);
+  // A command that stops the cluster still has to finish, and to return its status.
+  const remote = new RemoteCluster(hasCommand ? cluster : endingAtStop(cluster, lifetime), apiUrl);
   onStarted!(remote);
   try {
     const environment = { ...callersEnvironment, ...environmentOf(cluster, apiUrl) };
-    if (command.length > 0) return await runCommand(command, environment, lifetime);
-    process.stdout.write(`${JSON.stringify(remote.describe())}\n`);
+    if (hasCommand) return await runCommand(command, environment, { lifetime, cleanup });
+    process.stdout.write(`${JSON.stringify(remote.describe())}\n`, (error) => {
+      // A caller that has left during the start shows no other sign: the parent was unknown, and the input closed early.
+      if (error) lifetime.end();
+    });
     lifetime.beginToWatchInput();
     await lifetime.ended;
     return 0;

@@ -47,9 +47,13 @@ function routeOf(operation: ApiOperation, cluster: Promise<RemoteCluster>): Rout
     async handle({ request }) {
       const fields = validate(schema, (await readJson(request, BODY_BYTES_MAX)) ?? {});
       const started = await cluster;
-      return started.call(operation, fields).catch((error: Error) => Promise.reject(new HttpError(409, error.message)));
+      return started.call(operation, fields).catch((error: Error) => Promise.reject(httpErrorOf(error)));
     },
   };
+}
+
+function httpErrorOf({ code, message }: NodeJS.ErrnoException): HttpError {
+  return new HttpError(code === "ERR_INVALID_ARG_VALUE" ? 400 : 409, message);
 }
 
 /**

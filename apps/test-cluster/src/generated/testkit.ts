@@ -820,6 +820,7 @@ export const testkit: Definition = {
             "pattern": "^Infinity$"
           },
           "delayMs": {
+            "description": "How long each request is held.",
             "type": "integer"
           }
         },

@@ -3,6 +3,7 @@ import { once } from "node:events";
 import { constants } from "node:os";
 import { isatty } from "node:tty";
 import type { TestCluster } from "@moldau/testkit";
+import type { Cleanup } from "./cleanup";
 import type { Lifetime } from "./lifetime";
 
 export const URL_VARIABLE = "MOLDAU_TEST_CLUSTER";
@@ -31,9 +32,10 @@ export function environmentOf(cluster: TestCluster, apiUrl: string): NodeJS.Proc
 export async function runCommand(
   [program, ...args]: readonly string[],
   env: NodeJS.ProcessEnv,
-  lifetime: Lifetime,
+  { lifetime, cleanup }: { lifetime: Lifetime; cleanup: Cleanup },
 ): Promise<number> {
   const child = spawn(program!, args, { env, stdio: "inherit" });
+  cleanup.include(child);
   // A terminal sends Ctrl-C to the command too. The command may handle it and go on, as a debugger does.
   if (isatty(0)) lifetime.ignore("SIGINT");
   void lifetime.ended.then((signal = "SIGTERM") => {

@@ -216,7 +216,12 @@ export interface TestCluster {
     },
   ): Promise<RequestFault>;
   /** Holds the next requests of an API before they are handled. Later requests of the same connection wait too. */
-  delayRequests(fault: RequestSelector & { delayMs: number }): Promise<RequestFault>;
+  delayRequests(
+    fault: RequestSelector & {
+      /** How long each request is held. */
+      delayMs: number;
+    },
+  ): Promise<RequestFault>;
   /**
    * Removes a member from its group, as an expired session does, and returns its member id. Without `memberId` and
    * `clientId`, the group must have exactly one member.

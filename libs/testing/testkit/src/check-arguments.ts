@@ -51,6 +51,11 @@ const CALL_OPTIONS: { readonly [Name in Call]: Names<OptionsOf<Name>> } = {
   expireMember: { memberId: true, clientId: true },
 };
 
+/** The error for a value that no state of the cluster would make valid. It has Node's code for such an error. */
+export function invalidArgument(message: string): TypeError {
+  return Object.assign(new TypeError(message), { code: "ERR_INVALID_ARG_VALUE" });
+}
+
 /** Only a warning, because programs that pass further options to `startCluster` must keep working. */
 export function warnOfUnknownOptions(options: TestClusterOptions): void {
   const problem = problemOf("startCluster", options, CLUSTER_OPTIONS);
@@ -60,19 +65,19 @@ export function warnOfUnknownOptions(options: TestClusterOptions): void {
 /** Returns the options of a call, unless one is unknown. */
 export function checked<Given>(call: Call, options: Given): Given {
   const problem = options === undefined ? undefined : problemOf(call, options, CALL_OPTIONS[call]);
-  if (problem !== undefined) throw new TypeError(problem);
+  if (problem !== undefined) throw invalidArgument(problem);
   return options;
 }
 
 export function checkTopics(topics: Readonly<Record<string, TopicToCreate>>): void {
   if (!isOptions(topics))
-    throw new TypeError("createTopics takes topics by name, such as { orders: { partitions: 3 } }");
+    throw invalidArgument("createTopics takes topics by name, such as { orders: { partitions: 3 } }");
   for (const [name, topic] of entriesOf(topics)) {
     const problem = problemOf(`createTopics: the topic ${name}`, topic, TOPIC_OPTIONS);
-    if (problem !== undefined) throw new TypeError(problem);
+    if (problem !== undefined) throw invalidArgument(problem);
     const index = topic.records?.findIndex((record) => typeof record !== "string" && record?.value === undefined) ?? -1;
     if (index >= 0) {
-      throw new TypeError(
+      throw invalidArgument(
         `createTopics: record ${index} of ${name} has no value; pass a string, or { key, value: JSON.stringify(data) }`,
       );
     }

@@ -3,6 +3,7 @@
 import { formatAddress, splitAddress } from "@moldau/base";
 import { isEveryAddress, type NodePlan } from "@moldau/host";
 import type { TestClusterOptions } from "./api";
+import { invalidArgument } from "./check-arguments";
 
 export const EXTERNAL_LISTENER = "EXTERNAL";
 
@@ -43,12 +44,16 @@ export function withExternalListener(plans: readonly NodePlan[], options: TestCl
 export function withExternalAddresses(plans: readonly NodePlan[], addresses: readonly string[]): readonly NodePlan[] {
   const brokers = plans.filter(isBroker).length;
   if (addresses.length !== brokers || new Set(addresses).size !== brokers) {
-    throw new Error(`each of the ${brokers} brokers needs its own external address, but got: ${String(addresses)}`);
+    throw invalidArgument(
+      `each of the ${brokers} brokers needs its own external address, but got: ${String(addresses)}`,
+    );
   }
   for (const address of addresses) checkAddress("an external address", address);
   const unreachable = addresses.find((address) => isEveryAddress(splitAddress(address).host));
   if (unreachable !== undefined) {
-    throw new Error(`clients cannot connect to ${unreachable}; give a host that they can reach, such as 127.0.0.1`);
+    throw invalidArgument(
+      `clients cannot connect to ${unreachable}; give a host that they can reach, such as 127.0.0.1`,
+    );
   }
   return mapBrokers(plans, (listeners, index) => {
     const others = listeners.split(",").filter((listener) => !listener.startsWith(`${EXTERNAL_LISTENER}:`));
@@ -74,5 +79,5 @@ function isBroker({ role }: NodePlan): boolean {
 
 function checkAddress(subject: string, address: string): void {
   if (ADDRESS.test(address) && splitAddress(address).port <= PORT_MAX) return;
-  throw new Error(`${subject} must be host:port, such as 127.0.0.1:9092, but is ${address}`);
+  throw invalidArgument(`${subject} must be host:port, such as 127.0.0.1:9092, but is ${address}`);
 }

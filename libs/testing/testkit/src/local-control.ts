@@ -32,6 +32,7 @@ export class LocalControl implements ClusterControl {
   /** In a split cluster the services have their own process, so that they survive every node. */
   #services: Runner | undefined;
   #stopping: Promise<void> | undefined;
+  #lastStart: Promise<unknown> = Promise.resolve();
 
   private constructor(
     private readonly options: TestClusterOptions,
@@ -91,7 +92,7 @@ export class LocalControl implements ClusterControl {
       this.#faults.clear();
       await this.#sendFaults();
     }
-    await this.#startSets(this.#sets.filter(({ runner }) => runner === undefined));
+    await this.#afterEarlierStarts(() => this.#startSets(this.#sets.filter(({ runner }) => runner === undefined)));
   }
 
   async advertiseExternally(addresses: readonly string[]): Promise<void> {
@@ -116,8 +117,10 @@ export class LocalControl implements ClusterControl {
   }
 
   async restart(): Promise<void> {
-    await this.#inStopOrder((runner) => runner.stopNodes());
-    await this.#startSets(this.#sets);
+    await this.#afterEarlierStarts(async () => {
+      await this.#inStopOrder((runner) => runner.stopNodes());
+      await this.#startSets(this.#sets);
+    });
   }
 
   stop(): Promise<void> {
@@ -162,6 +165,16 @@ export class LocalControl implements ClusterControl {
     } finally {
       await admin.close();
     }
+  }
+
+  /**
+   * Parallel tests may restart or reset the cluster at the same time, which would start a node twice. The starts of single nodes
+   * do not wait for each other, because a controller becomes ready only with a quorum.
+   */
+  async #afterEarlierStarts(start: () => Promise<unknown>): Promise<void> {
+    const started = this.#lastStart.then(start);
+    this.#lastStart = started.catch(() => undefined);
+    await started;
   }
 
   /** Returns the addresses for clients. Nodes that fail to start count as stopped. */

@@ -1,7 +1,7 @@
 import { entriesOf } from "@moldau/base";
 import { type Admin, createProducer, type IncomingRecord } from "@moldau/client";
 import type { TopicToCreate, WaitOptions } from "../api";
-import { checkTopics } from "../check-arguments";
+import { checkTopics, invalidArgument } from "../check-arguments";
 import { type ClusterFacts, ownClientOptions } from "../control";
 import { waitUntil } from "./wait-until";
 
@@ -40,7 +40,7 @@ export async function waitForRecords(
   { topic, count }: { topic: string; count: number },
   options?: WaitOptions,
 ): Promise<IncomingRecord[]> {
-  if (!(count >= 0)) throw new TypeError(`waitForRecords needs the number of records to wait for, but got ${count}`);
+  if (!(count >= 0)) throw invalidArgument(`waitForRecords needs the number of records to wait for, but got ${count}`);
   const read = new Map<number, { nextOffset: number; records: IncomingRecord[] }>();
   await waitUntil(async () => {
     for (const { partition, startOffset, endOffset } of await committedRanges(admin, topic)) {

@@ -2,6 +2,7 @@ import { randomUUID } from "node:crypto";
 import { join } from "node:path";
 import { KafkaError, nearestName } from "@moldau/base";
 import type { RequestFault, RequestSelector, TestCluster } from "../api";
+import { invalidArgument } from "../check-arguments";
 import type { ClusterControl } from "../control";
 import { apiNames } from "./error-responses";
 import { type FaultEffect, hitsOf } from "./fault-rule";
@@ -19,7 +20,7 @@ export function failure({ error, applied = false }: Parameters<TestCluster["fail
   if (!errorNames.includes(error)) {
     const nearest = FORMER_NAMES.get(error) ?? nearestName(String(error), errorNames);
     const remedy = nearest === undefined ? "" : `; did you mean ${nearest}?`;
-    throw new Error(
+    throw invalidArgument(
       `error must be the name of one of Kafka's errors, such as NOT_ENOUGH_REPLICAS, but is ${error}${remedy}`,
     );
   }
@@ -27,7 +28,7 @@ export function failure({ error, applied = false }: Parameters<TestCluster["fail
 }
 
 export function delay({ delayMs }: { delayMs: number }): FaultEffect {
-  if (!(delayMs >= 0)) throw new Error(`delayMs must be a number of milliseconds, but is ${delayMs}`);
+  if (!(delayMs >= 0)) throw invalidArgument(`delayMs must be a number of milliseconds, but is ${delayMs}`);
   // JSON has no Infinity.
   return { kind: "delay", delayMs: Math.min(delayMs, Number.MAX_SAFE_INTEGER) };
 }
@@ -37,9 +38,9 @@ export async function addFault(
   { api, clientId, count = 1 }: RequestSelector,
   effect: FaultEffect,
 ): Promise<RequestFault> {
-  if (!apiNames.includes(api)) throw new Error(`api must be one of ${apiNames.join(", ")}, but is ${api}`);
+  if (!apiNames.includes(api)) throw invalidArgument(`api must be one of ${apiNames.join(", ")}, but is ${api}`);
   if (count !== Infinity && !(Number.isInteger(count) && count > 0)) {
-    throw new Error(`count must be a positive whole number or Infinity, but is ${count}`);
+    throw invalidArgument(`count must be a positive whole number or Infinity, but is ${count}`);
   }
   const id = randomUUID();
   const directory = join(dataDir, "faults", id);
