@@ -24,7 +24,6 @@ import type {
 } from "@moldau/protocol";
 import type { Caller } from "./caller";
 import type { TransactionRef } from "./group-record";
-import type { OutdatedOffset } from "./offsets/cut-offsets";
 import type { ShareCalls } from "./share/share-calls";
 import type { StreamsCalls } from "./streams/streams-calls";
 
@@ -105,3 +104,12 @@ export interface GroupCalls extends ShareCalls, StreamsCalls {
 export type GroupCallName = keyof GroupCalls;
 export type GroupRequest = { [K in GroupCallName]: { readonly call: K } & GroupCalls[K]["ask"] }[GroupCallName];
 export type GroupReply = GroupCalls[GroupCallName]["reply"];
+
+export interface OutdatedOffset {
+  readonly groupId: string;
+  readonly topic: string;
+  readonly partition: number;
+  readonly offset: number;
+  /** Equal to `offset` if the group had committed none of the lost records. */
+  readonly firstLostOffset: number;
+}

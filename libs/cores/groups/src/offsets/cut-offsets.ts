@@ -1,20 +1,11 @@
 // After a partition has lost records, a group whose offset is beyond them would skip as many new records.
 import type { CallId } from "@moldau/shards";
-import type { GroupCalls } from "../group-calls";
+import type { GroupCalls, OutdatedOffset } from "../group-calls";
 import { TOMBSTONES_PER_STEP } from "../group-config";
 import type { GroupState } from "../group-state";
 import { findGroup } from "../group-types";
 import type { Step } from "../step";
 import { afterRewinds, isValidatedByConsumer } from "./rewinds";
-
-export interface OutdatedOffset {
-  readonly groupId: string;
-  readonly topic: string;
-  readonly partition: number;
-  readonly offset: number;
-  /** Equal to `offset` if the group had committed none of the lost records. */
-  readonly firstLostOffset: number;
-}
 
 /** Offsets of open transactions have to wait: a later record would override them, even if their transaction commits. */
 export function findOutdatedOffsets(state: GroupState, call: CallId, step: Step): void {

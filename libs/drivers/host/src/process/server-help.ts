@@ -1,7 +1,11 @@
-import type { ServerCommandOptions } from "./server-command";
+interface ServerProgram {
+  readonly program: string;
+  readonly roles: readonly { readonly name: string }[];
+  readonly defaultRoles: readonly string[];
+}
 
 /** The text of `--help`. It is a template, because loading a parser library would slow down each start. */
-export function serverHelp({ program, roles, defaultRoles }: ServerCommandOptions): string {
+export function serverHelp({ program, roles, defaultRoles }: ServerProgram): string {
   const otherwise = defaultRoles.length > 0 ? `, else ${defaultRoles.join(",")}` : "";
   const processes = "  --processes N   run N nodes from this file, each in a separate process; auto: one per core\n";
   return `Runs one process of a Moldau deployment.
