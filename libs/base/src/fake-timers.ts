@@ -5,7 +5,7 @@
 export function fakeTimersProblem(setTimeout: object): string | undefined {
   if (!("clock" in setTimeout)) return undefined;
   return (
-    "fake timers are installed, and Moldau's sources use the global timers; use real timers, or import the built " +
-    "package (without the condition @moldau/source), which works under fake timers"
+    "fake timers are installed, and Moldau's sources use the global timers; " +
+    "use real timers, or import the built package (without the condition @moldau/source), which works under fake timers"
   );
 }

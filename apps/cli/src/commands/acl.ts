@@ -115,8 +115,8 @@ async function withAclAdmin<T>(session: Session, work: (admin: Admin) => Promise
   } catch (error) {
     if (!hasCode(error, KafkaError.SECURITY_DISABLED)) throw error;
     throw new CliError(
-      "this cluster has no authorizer, so all operations are allowed; to " +
-        "enable ACLs, set authorizer.class.name on its nodes",
+      "this cluster has no authorizer, so all operations are allowed; " +
+        "to enable ACLs, set authorizer.class.name on its nodes",
     );
   }
 }

@@ -62,9 +62,8 @@ async function requireDynamicVoters(admin: Admin): Promise<void> {
   const level = (await admin.features()).find(({ name }) => name === "kraft.version")?.level ?? 0;
   if (level > 0) return;
   throw usageError(
-    "the voters of this cluster are fixed by controller.quorum.voters (kraft.version 0); to enable " +
-      "changes permanently, run moldau kafka-features --bootstrap-server HOST:PORT upgrade --feature " +
-      "kraft.version=1, then set controller.quorum.bootstrap.servers on every node instead",
+    "the voters of this cluster are fixed by controller.quorum.voters (kraft.version 0); " +
+      "to enable changes permanently, run moldau kafka-features --bootstrap-server HOST:PORT upgrade --feature kraft.version=1, then set controller.quorum.bootstrap.servers on every node instead",
   );
 }
 

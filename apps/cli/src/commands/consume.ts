@@ -163,8 +163,8 @@ function checkGroupOptions(start: Start, partitions: readonly number[] | undefin
   if (partitions) throw usageError("with -g the group assigns the partitions; omit -p or -g");
   if (start.kind !== "beginning" && start.kind !== "end" && start.kind !== "stored") {
     throw usageError(
-      "with -g, the consumer resumes from the committed offsets; --offset must be " +
-        "beginning or end, and applies to partitions without a committed offset",
+      "with -g, the consumer resumes from the committed offsets; " +
+        "--offset must be beginning or end, and applies to partitions without a committed offset",
     );
   }
 }

@@ -56,8 +56,8 @@ export async function renewCertificates(api: SecretApi, settings: Settings, anno
   const foreign = leaves.find(({ secret, trusted }) => secret.object && !trusted.some(isOurs));
   if (foreign) {
     throw new Error(
-      `nothing is renewed, because the Secret ${caName} does not hold the CA of ${foreign.name}; import it with ` +
-        `kubectl -n ${namespace} create secret tls ${caName} --cert certs/ca.crt --key certs/ca.key`,
+      `nothing is renewed, because the Secret ${caName} does not hold the CA of ${foreign.name}; ` +
+        `import it with kubectl -n ${namespace} create secret tls ${caName} --cert certs/ca.crt --key certs/ca.key`,
     );
   }
   const authority = await currentAuthority(caSecret, `Moldau cluster ${settings.name}`, announce);

@@ -27,9 +27,8 @@ export function readAuthority(folder: string): CertificateAndKey {
       return readFileSync(join(folder, name), "utf8");
     } catch (error) {
       throw new UsageError(
-        `cannot read ${join(folder, name)} ` +
-          `(${(error as NodeJS.ErrnoException).code}): specify the directory of ` +
-          "the cluster's CA with --dir",
+        `cannot read ${join(folder, name)} (${(error as NodeJS.ErrnoException).code}): ` +
+          "specify the directory of the cluster's CA with --dir",
       );
     }
   };

@@ -31,8 +31,8 @@ export async function join(text: string, folder: string): Promise<NodeIdentity> 
 
 function notTrusted({ host, port }: Token): UsageError {
   return new UsageError(
-    `${formatAddress(host, port)} is not the moldau cert token ` +
-      "process that issued this token; nothing was sent to it",
+    `${formatAddress(host, port)} is not the moldau cert token process that issued this token; ` +
+      "nothing was sent to it",
   );
 }
 

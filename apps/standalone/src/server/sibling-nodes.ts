@@ -28,8 +28,7 @@ export function siblingSettings(config: File, index: number): Map<string, string
   }
   if (config.string("moldau.advertise") === "ports" && roles.includes("gateway")) {
     throw new UsageError(
-      "--processes: with moldau.advertise=ports a gateway has a port for each node, so each " +
-        "gateway on a machine needs a separate configuration file with different ports",
+      "--processes: with moldau.advertise=ports a gateway has a port for each node, so each gateway on a machine needs a separate configuration file with different ports",
     );
   }
   const shift = (key: NodeKey<"list">): string =>

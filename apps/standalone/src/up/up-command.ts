@@ -111,8 +111,8 @@ export async function upCommand(args: readonly string[]): Promise<void> {
   const elsewhere = [...said.given().keys()].filter((key) => keysOfOneNode.has(key));
   if (elsewhere.length > 0) {
     telemetry.log.warn(
-      `${elsewhere.join(", ")}: moldau up manages these settings; to run ` +
-        "a node from your own configuration, use moldau server",
+      `${elsewhere.join(", ")}: moldau up manages these settings; ` +
+        "to run a node from your own configuration, use moldau server",
     );
   }
   for (const warning of said.warnings()) telemetry.log.warn(warning);
@@ -308,8 +308,8 @@ async function claimDataDirectory(dataDir: string): Promise<() => Promise<void>>
     if (error instanceof DirectoryInUseError) {
       throw new UsageError(
         error.unsureOf === undefined
-          ? `${dataDir} is in use by the cluster of ${error.holder}: stop ` +
-              "that cluster, or choose another directory with --data"
+          ? `${dataDir} is in use by the cluster of ${error.holder}: ` +
+              "stop that cluster, or choose another directory with --data"
           : `${error.message}, or choose another directory with --data`,
       );
     }

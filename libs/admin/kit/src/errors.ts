@@ -37,8 +37,8 @@ export function isRegistryError(error: unknown): error is SchemaRegistryError {
 /** The error for a cluster that cannot be reached. */
 export function unreachable(addresses: readonly string[], why: string): CliError {
   return new CliError(
-    `cannot reach ${addresses.join(", ")} (${why}): is the cluster running? ` +
-      "Start one with moldau up, or name it with --bootstrap",
+    `cannot reach ${addresses.join(", ")} (${why}): ` +
+      "is the cluster running? Start one with moldau up, or name it with --bootstrap",
     1,
     why,
   );

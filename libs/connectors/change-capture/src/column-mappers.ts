@@ -55,8 +55,7 @@ function mapperOf(key: string): Mapper {
   const [, v2, javaName, salt] = /^column\.mask\.hash\.(v2\.)?([^.]+)\.with\.salt\.(.+)$/.exec(key) ?? [];
   if (javaName === undefined || salt === undefined) {
     throw new ConfigError(
-      "A key for masking must have the form column.mask.with.N.chars, column.truncate.to.N.chars or " +
-        "column.mask.hash.v2.ALGORITHM.with.salt.SALT.",
+      "A key for masking must have the form column.mask.with.N.chars, column.truncate.to.N.chars or column.mask.hash.v2.ALGORITHM.with.salt.SALT.",
       { key },
     );
   }

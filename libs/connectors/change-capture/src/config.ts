@@ -139,8 +139,8 @@ export const changeCaptureConfig = {
     values: ["initial", "initial_only", "always", "when_needed", "no_data", "never"],
     default: "initial",
     documentation:
-      "When existing rows are read: at the first start (`initial`; `initial_only` does not stream afterwards), at every " +
-      "start (`always`), also when the stored position is no longer available (`when_needed`), or not at all.",
+      "When existing rows are read: at the first start (`initial`; " +
+      "`initial_only` does not stream afterwards), at every start (`always`), also when the stored position is no longer available (`when_needed`), or not at all.",
   },
   "snapshot.include.collection.list": {
     type: "list",

@@ -57,8 +57,8 @@ export function withoutPlaceholders({
     // A later event deletes a superseded row, so the last state of its key is right without the value.
     if (behavior === "fail" && !isSuperseded(record)) {
       throw new DataError(
-        `The record lacks the value of ${names.join(", ")}, which its update did not change. Set the source table's ` +
-          "REPLICA IDENTITY to FULL, and behavior.on.unavailable.values to omit or keep for the records that exist.",
+        `The record lacks the value of ${names.join(", ")}, which its update did not change. ` +
+          "Set the source table's REPLICA IDENTITY to FULL, and behavior.on.unavailable.values to omit or keep for the records that exist.",
       );
     }
     if (!hasWarned)

@@ -40,17 +40,17 @@ export const mysqlConfig = {
     ],
     default: "initial",
     documentation:
-      "When existing rows are read: at the first start (`initial`; `initial_only` does not stream afterwards), at every " +
-      "start (`always`), or also when the stored position is no longer available (`when_needed`). `never` starts at the " +
-      "oldest binlog file without a snapshot, and the other values start at the end of the binlog.",
+      "When existing rows are read: at the first start (`initial`; " +
+      "`initial_only` does not stream afterwards), at every start (`always`), or also when the stored position is no longer available (`when_needed`). " +
+      "`never` starts at the oldest binlog file without a snapshot, and the other values start at the end of the binlog.",
   },
   "snapshot.locking.mode": {
     type: "string",
     values: ["minimal", "minimal_percona", "minimal_percona_no_table_locks", "extended", "none"],
     default: "minimal",
     documentation:
-      "With `none`, MySQL is not locked when a snapshot starts, and changes made at that moment can appear twice. All " +
-      "other values block writes only until the binlog position is known. MariaDB needs no lock.",
+      "With `none`, MySQL is not locked when a snapshot starts, and changes made at that moment can appear twice. " +
+      "All other values block writes only until the binlog position is known. MariaDB needs no lock.",
   },
   "snapshot.lock.timeout.ms": {
     type: "int",
@@ -107,8 +107,8 @@ export const mysqlConfig = {
     ],
     default: "preferred",
     documentation:
-      "Whether to use TLS, and whether to verify the server's CA (`verify_ca`) and its name (`verify_identity`). The last " +
-      "four values are MariaDB's names for `disabled`, `required`, `verify_ca` and `verify_identity`.",
+      "Whether to use TLS, and whether to verify the server's CA (`verify_ca`) and its name (`verify_identity`). " +
+      "The last four values are MariaDB's names for `disabled`, `required`, `verify_ca` and `verify_identity`.",
   },
   "database.ssl.truststore": {
     type: "string",

@@ -52,8 +52,8 @@ export async function validate(context: Context<PostgresConfig>): Promise<void> 
       );
       if (unreadable.length > 0 && mode !== "never" && mode !== "no_data") {
         throw new ConfigError(
-          `The role ${config["database.user"]} cannot read all rows of ${listOf(unreadable)}. Grant it USAGE on the schema ` +
-            "and SELECT on the tables (and BYPASSRLS if they have row security), or exclude the tables.",
+          `The role ${config["database.user"]} cannot read all rows of ${listOf(unreadable)}. ` +
+            "Grant it USAGE on the schema and SELECT on the tables (and BYPASSRLS if they have row security), or exclude the tables.",
           { key: "database.user" },
         );
       }

@@ -43,8 +43,9 @@ export function settingsAgainstStored(
     if (overridden === undefined) continue;
     const [scope, resource] = own.has(key) ? [`node ${nodeId}`, nodeId] : ["the whole cluster", "all"];
     warnings.push(
-      `${shown(overridden, given.get(overridden)!)} in the node's configuration has no effect: ${shown(key, value)} is ` +
-        `stored for ${scope}; change that with moldau config set broker ${resource} ${key}=VALUE`,
+      `${shown(overridden, given.get(overridden)!)} in the node's configuration has no effect: ` +
+        `${shown(key, value)} is stored for ${scope}; ` +
+        `change that with moldau config set broker ${resource} ${key}=VALUE`,
     );
   }
   return warnings;

@@ -136,8 +136,8 @@ function refuseUnclean(directories: readonly KafkaDirectory[], { unclean }: Plan
     if (stoppedCleanly || partitions.length === 0) continue;
     if (!unclean) {
       throw new PlanError(
-        `${path}: its broker was not shut down cleanly, or is still running (no .kafka_cleanshutdown); start it and stop it with ` +
-          "kafka-server-stop.sh, or use --unclean to accept the data, which is then checked as after a crash",
+        `${path}: its broker was not shut down cleanly, or is still running (no .kafka_cleanshutdown); ` +
+          "start it and stop it with kafka-server-stop.sh, or use --unclean to accept the data, which is then checked as after a crash",
       );
     }
     notes.push(`${path} was not shut down cleanly: its newest segments are checked at the first start`);
@@ -150,8 +150,8 @@ function refuseTiered(image: MetadataImage): void {
   );
   if (tiered.length === 0) return;
   throw new PlanError(
-    `topic ${tiered[0]!.name}${tiered.length > 1 ? ` and ${tiered.length - 1} more` : ""} has segments in tiered storage, which are not in these ` +
-      "directories; copy the data back, then disable remote.storage.enable with remote.log.delete.on.disable=false, or delete the topic",
+    `topic ${tiered[0]!.name}${tiered.length > 1 ? ` and ${tiered.length - 1} more` : ""} has segments in tiered storage, which are not in these directories; ` +
+      "copy the data back, then disable remote.storage.enable with remote.log.delete.on.disable=false, or delete the topic",
   );
 }
 
@@ -272,14 +272,14 @@ class Missing {
     const brokers = [...this.#brokers].sort((a, b) => a - b).join(", ");
     if (this.#absent.length > 0) {
       throw new PlanError(
-        `no replica of ${listed(this.#absent)} is in these directories; add the ` +
-          `directories of broker ${brokers}, or delete the topic in Kafka first`,
+        `no replica of ${listed(this.#absent)} is in these directories; ` +
+          `add the directories of broker ${brokers}, or delete the topic in Kafka first`,
       );
     }
     if (this.#stale.length > 0) {
       throw new PlanError(
-        `${listed(this.#stale)}: the replicas in these directories were not in sync and may lack the newest records; add the ` +
-          `directories of broker ${brokers}, or use --stale-replicas to accept them`,
+        `${listed(this.#stale)}: the replicas in these directories were not in sync and may lack the newest records; ` +
+          `add the directories of broker ${brokers}, or use --stale-replicas to accept them`,
       );
     }
   }

@@ -6,10 +6,7 @@ export function methodRefusal(caller: NodeIdentity, service: string, method: str
   const rule = ruleOf(service, method);
   if (rule === undefined) return "no role may call this method";
   if (rule.callers.some((role) => caller.roles.includes(role))) return undefined;
-  return (
-    `the method is restricted to ${rule.callers.join(", ")}, but the ` +
-    `caller's certificate names ${caller.roles.join(", ")}`
-  );
+  return `the method is restricted to ${rule.callers.join(", ")}, but the caller's certificate names ${caller.roles.join(", ")}`;
 }
 
 /** Why a request says something about its sender that the sender's certificate does not; undefined if it does not. */

@@ -279,10 +279,10 @@ export class BucketKeeper {
 
 function olderDisks({ location }: ObjectStore): BucketError {
   return new BucketError(
-    `the bucket ${location} is newer than this cluster's disks, and was not changed. To continue from the bucket, move the data ` +
-      `directories of all nodes away, and use moldau up --restore or ${RESTORE_KEY}=true. Keep the directories: if they have ` +
-      `served clients while the store was unavailable, those records are only there. To continue from the disks, set ` +
-      `moldau.remote.storage.url to a copy of the bucket from the same time, or to an empty one with ${ACCEPT_EMPTY_KEY}=true. ` +
+    `the bucket ${location} is newer than this cluster's disks, and was not changed. ` +
+      `To continue from the bucket, move the data directories of all nodes away, and use moldau up --restore or ${RESTORE_KEY}=true. ` +
+      "Keep the directories: if they have served clients while the store was unavailable, those records are only there. " +
+      `To continue from the disks, set moldau.remote.storage.url to a copy of the bucket from the same time, or to an empty one with ${ACCEPT_EMPTY_KEY}=true. ` +
       `If the brokers' disks are current, and only the controllers have lost changes, set ${ACCEPT_OLDER_KEY}=true`,
   );
 }

@@ -40,10 +40,11 @@ export class DirectoryInUseError extends Error {
   ) {
     super(
       unsureOf === undefined
-        ? `the data directory ${directory} is in use by ${holder}; stop ` +
-            "it, or give this node a separate directory (log.dirs)"
-        : `the data directory ${directory} may be in use: ${holder} left ${unsureOf}, and this system cannot tell whether it still ` +
-            `runs; make sure that no other process uses the directory, then remove that file`,
+        ? `the data directory ${directory} is in use by ${holder}; ` +
+            "stop it, or give this node a separate directory (log.dirs)"
+        : `the data directory ${directory} may be in use: ` +
+            `${holder} left ${unsureOf}, and this system cannot tell whether it still runs; ` +
+            "make sure that no other process uses the directory, then remove that file",
     );
   }
 }

@@ -10,8 +10,7 @@ export function refuseDataOfKafka(config: Pick<Config, "list">): void {
     if (holdsDataOfKafka(directory) === undefined) continue;
     throw new ConfigError(
       `${directory} contains Apache Kafka data, which cannot be used in place: ` +
-        "set new directories in log.dirs and metadata.log.dir, or copy the data " +
-        `with moldau import --kafka-data ${directory} --data-dir DIR`,
+        `set new directories in log.dirs and metadata.log.dir, or copy the data with moldau import --kafka-data ${directory} --data-dir DIR`,
     );
   }
 }

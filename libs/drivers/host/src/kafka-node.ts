@@ -60,9 +60,8 @@ export function nodeOfKafka(config: LoadedConfig): LoadedConfig {
     return withSettings(config, settings);
   }
   return withSettings(config, settings, [
-    "a new cluster with controller.quorum.bootstrap.servers forms only if " +
-      `${INITIAL_VOTERS}=ID@HOST:PORT,… lists its initial controllers, like ` +
-      "--initial-controllers of kafka-storage format; other controllers join it",
+    `a new cluster with controller.quorum.bootstrap.servers forms only if ${INITIAL_VOTERS}=ID@HOST:PORT,… lists its initial controllers, like --initial-controllers of kafka-storage format; ` +
+      "other controllers join it",
   ]);
 }
 

@@ -143,14 +143,14 @@ function check(options: ClusterShape): void {
   const ownGateways = options.advertise === "self" ? options.brokers : 1;
   if (ownGateways > 1 && /:0*[1-9]\d*\s*(,|$)/.test(options.overrides.get("listeners") ?? "")) {
     throw new TopologyError(
-      `listeners: ${ownGateways} brokers cannot share ports; omit the ` +
-        "key, and each broker gets a port counted from --port",
+      `listeners: ${ownGateways} brokers cannot share ports; ` +
+        "omit the key, and each broker gets a port counted from --port",
     );
   }
   if (options.brokers > 1 && (options.overrides.has("log.dirs") || options.overrides.has("log.dir"))) {
     throw new TopologyError(
-      `log.dirs: ${options.brokers} brokers cannot share directories; omit ` +
-        "the key, and each broker gets a directory under --data",
+      `log.dirs: ${options.brokers} brokers cannot share directories; ` +
+        "omit the key, and each broker gets a directory under --data",
     );
   }
   if (![1, 3, 5].includes(options.controllers)) {
@@ -161,9 +161,8 @@ function check(options: ClusterShape): void {
   }
   if (options.port + rpcPortOffset + firstIds.gateway > 65_535) {
     throw new TopologyError(
-      `--port ${options.port}: the cluster's other ports are up to ` +
-        `${rpcPortOffset + firstIds.gateway} above it; choose one below ` +
-        `${65_535 - rpcPortOffset - firstIds.gateway}`,
+      `--port ${options.port}: the cluster's other ports are up to ${rpcPortOffset + firstIds.gateway} above it; ` +
+        `choose one below ${65_535 - rpcPortOffset - firstIds.gateway}`,
     );
   }
 }

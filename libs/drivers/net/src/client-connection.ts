@@ -271,8 +271,8 @@ export class ClientConnection<D> implements Connection<D>, MemoryHolder {
       );
     } else if (nowMs - this.lastWrittenMs >= maxStallMs) {
       this.close(
-        `the client is not reading its responses: ${this.unsentBytes} bytes ` +
-          `have been waiting for ${maxStallMs} ms (${STALL_KEY})`,
+        "the client is not reading its responses: " +
+          `${this.unsentBytes} bytes have been waiting for ${maxStallMs} ms (${STALL_KEY})`,
         "stalled",
       );
     } else if (this.reading && this.reader.midFrame && silentMs >= maxStallMs) {

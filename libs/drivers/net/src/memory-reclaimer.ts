@@ -46,9 +46,7 @@ export class MemoryReclaimer {
       .sort((a, b) => a.connection.lastHeardMs - b.connection.lastHeardMs);
     for (const { connection, why } of slow) {
       if (budget.usedBytes < budget.maxBytes * ENOUGH) return;
-      const full =
-        `clients are using ${budget.usedBytes} of ${budget.maxBytes} bytes ` +
-        "(queued.max.request.bytes), and other requests are waiting";
+      const full = `clients are using ${budget.usedBytes} of ${budget.maxBytes} bytes (queued.max.request.bytes), and other requests are waiting`;
       connection.close(`${full}: ${why}`, "memory");
     }
   }

@@ -41,10 +41,7 @@ export class ProgressCheck {
     }
     const sent = progress.sentBytes - last.progress.sentBytes;
     if (last.progress.unsentBytes > 0 && isSlow(sent, progress.unsentBytes)) {
-      return (
-        `${progress.unsentBytes} bytes of responses are waiting for the ` +
-        `client, which read ${sent} in ${Math.round(elapsedMs)} ms`
-      );
+      return `${progress.unsentBytes} bytes of responses are waiting for the client, which read ${sent} in ${Math.round(elapsedMs)} ms`;
     }
     const { answeringSinceMs } = progress;
     if (answeringSinceMs !== undefined && nowMs - answeringSinceMs > HOLD_MS_MAX) {

@@ -122,8 +122,8 @@ export class Link {
       security: this.security(ROLES_PROTOCOL),
       onUnheard: () =>
         this.refused(
-          "the peer closes plaintext connections: give this node a " +
-            "certificate of the cluster (moldau.cluster.certificates)",
+          "the peer closes plaintext connections: " +
+            "give this node a certificate of the cluster (moldau.cluster.certificates)",
         ),
       ...dialling,
     });

@@ -178,8 +178,7 @@ async function load(settings: TlsSettings, digest: string): Promise<Loaded> {
   const entry = settings.keystore && (await openKeyStore(settings.keystore, trusted));
   if (trusted === undefined && settings.clientAuth !== "none") {
     throw new TlsError(
-      `ssl.client.auth=${settings.clientAuth} needs ssl.truststore.location or ` +
-        "ssl.truststore.certificates, with the CAs that issue client certificates",
+      `ssl.client.auth=${settings.clientAuth} needs ssl.truststore.location or ssl.truststore.certificates, with the CAs that issue client certificates`,
     );
   }
   const pem = pemOf(entry, trusted);
@@ -196,8 +195,8 @@ function contextOf(entry: KeyEntry | undefined, pem: PemCredentials, settings: T
   // keytool made DSA keys by default until Java 17. A client can still show one in TLS 1.2.
   if (entry?.key.asymmetricKeyType === "dsa" && !settings.keystore?.isOfClient && !options.ciphers!.includes("DSS")) {
     throw new TlsError(
-      `${store}: the key is a DSA key, which no enabled cipher suite ` +
-        "can use; create one with keytool -keyalg RSA or EC",
+      `${store}: the key is a DSA key, which no enabled cipher suite can use; ` +
+        "create one with keytool -keyalg RSA or EC",
     );
   }
   try {

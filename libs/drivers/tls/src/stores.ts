@@ -116,9 +116,8 @@ const causes: Readonly<Record<StoreError["problem"], (kind: string, format: stri
 
 function noStorePassword(where: string): string {
   return (
-    `${where}: PEM has no store password; remove ` +
-    "ssl.keystore.password, and set ssl.key.password if the key is " +
-    "encrypted"
+    `${where}: PEM has no store password; ` +
+    "remove ssl.keystore.password, and set ssl.key.password if the key is encrypted"
   );
 }
 

@@ -51,8 +51,8 @@ export function quorumConfigOf(context: Pick<RoleContext, "config" | "nodeId">):
   const bootstrap = controllersOf(config);
   if (bootstrap.length === 0) {
     throw new UsageError(
-      `node ${nodeId} is a controller, but has no controller addresses: set ` +
-        `controller.quorum.voters, or controller.quorum.bootstrap.servers and ${INITIAL}`,
+      `node ${nodeId} is a controller, but has no controller addresses: ` +
+        `set controller.quorum.voters, or controller.quorum.bootstrap.servers and ${INITIAL}`,
     );
   }
   const endpoint = advertisedEndpoints(context).find(({ name }) => name === QUORUM_LISTENER);

@@ -182,8 +182,8 @@ function warnOfTypes(columns: readonly Column[], { fields, isTyped }: Fields, { 
     );
   if (isTyped) return;
   warn?.(
-    "The records do not name the database's types, so dates and times are numbers, and decimals can be Base64 text. Declare the " +
-      "columns, or set the converter's schemas.enable (JSON) or exact.schemas (Protobuf) to true.",
+    "The records do not name the database's types, so dates and times are numbers, and decimals can be Base64 text. " +
+      "Declare the columns, or set the converter's schemas.enable (JSON) or exact.schemas (Protobuf) to true.",
   );
 }
 

@@ -65,8 +65,8 @@ export async function warnOfNewerTables(
   for (const [index, tableMs] of tablesMs.entries()) {
     if (tableMs === undefined || tableMs <= streamMs) continue;
     warn(
-      `The rows of ${quoteName(tables[index]!.name)} are newer than the first records of ${quoteName(stream.name)}, so records before ` +
-        `${formatTimestamp(tableMs)} find no partner. To join with the current rows, use CREATE VIEW.`,
+      `The rows of ${quoteName(tables[index]!.name)} are newer than the first records of ${quoteName(stream.name)}, so records before ${formatTimestamp(tableMs)} find no partner. ` +
+        "To join with the current rows, use CREATE VIEW.",
     );
   }
 }

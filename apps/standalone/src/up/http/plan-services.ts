@@ -72,8 +72,8 @@ export function planServices(
       );
     }
     throw new UsageError(
-      "this cluster has custom security settings, so its HTTP services must be " +
-        `configured separately: run moldau ${services[name].command} --command-config FILE`,
+      "this cluster has custom security settings, so its HTTP services must be configured separately: " +
+        `run moldau ${services[name].command} --command-config FILE`,
     );
   }
   if (isLocal(host)) return { plans };

@@ -55,8 +55,8 @@ export function findSecureCluster(
       : undefined;
     if (data !== undefined) {
       throw new UsageError(
-        `--secure is for a new cluster, and ${join(dataDir, data)} already contains data: choose another ` +
-          "directory with --data, or see docs/security/overview.md to secure an existing cluster",
+        `--secure is for a new cluster, and ${join(dataDir, data)} already contains data: ` +
+          "choose another directory with --data, or see docs/security/overview.md to secure an existing cluster",
       );
     }
   }

@@ -64,8 +64,8 @@ function timestampOf(text: string): number | OffsetSpec {
   if (named !== undefined) return named;
   if (!/^-?\d+$/.test(text)) {
     throw new ToolError(
-      `Malformed time argument ${text}. Please use -1 or latest / -2 or earliest / -3 or max-timestamp / -4 or earliest-local / ` +
-        "-5 or latest-tiered / -6 or earliest-pending-upload, or a specified long format timestamp",
+      `Malformed time argument ${text}. ` +
+        "Please use -1 or latest / -2 or earliest / -3 or max-timestamp / -4 or earliest-local / -5 or latest-tiered / -6 or earliest-pending-upload, or a specified long format timestamp",
     );
   }
   return specs[-Number(text) - 1] ?? Number(text);

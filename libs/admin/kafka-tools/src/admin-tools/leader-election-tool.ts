@@ -11,8 +11,8 @@ export const leaderElectionTool: KafkaTool = {
   name: "kafka-leader-election",
   purpose: "elect preferred or unclean leaders of partitions",
   summary:
-    "This tool attempts to elect a new leader for a set of topic partitions. The type of elections supported are preferred " +
-    "replicas and unclean replicas.",
+    "This tool attempts to elect a new leader for a set of topic partitions. " +
+    "The type of elections supported are preferred replicas and unclean replicas.",
   examples: [
     [
       "--bootstrap-server localhost:9092 --election-type preferred --all-topic-partitions",

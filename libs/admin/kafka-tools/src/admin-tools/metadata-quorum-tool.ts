@@ -62,8 +62,7 @@ export const metadataQuorumTool: KafkaTool = {
           .map(({ name, host, port }) => `${name}://${formatAddress(host, port)}`)
           .join(", ");
         tool.print(
-          `${dryRun ? "DRY RUN of adding" : "Added"} controller ${controller.id} with directory id ` +
-            `${controller.directoryId} and endpoints: ${endpoints}`,
+          `${dryRun ? "DRY RUN of adding" : "Added"} controller ${controller.id} with directory id ${controller.directoryId} and endpoints: ${endpoints}`,
         );
       },
     },

@@ -22,8 +22,8 @@ export const transactionsTool: KafkaTool = {
   name: "kafka-transactions",
   purpose: "list, describe and abort transactions, find hanging ones",
   summary:
-    "This tool is used to analyze the transactional state of producers in the cluster. It can be used to detect and recover " +
-    "from hanging transactions.",
+    "This tool is used to analyze the transactional state of producers in the cluster. " +
+    "It can be used to detect and recover from hanging transactions.",
   examples: [
     ["--bootstrap-server localhost:9092 list", "all transactional ids"],
     ["--bootstrap-server localhost:9092 describe --transactional-id billing", "one of them"],
@@ -196,8 +196,7 @@ async function abort({ options, withAdmin }: ToolRun): Promise<void> {
   const producerId = options.integer("producer-id");
   if (startOffset === undefined && producerId === undefined) {
     throw new ToolError(
-      "The transaction to abort must be identified either with --start-offset (for brokers on 3.0 or above) or with " +
-        "--producer-id, --producer-epoch, and --coordinator-epoch (for older brokers)",
+      "The transaction to abort must be identified either with --start-offset (for brokers on 3.0 or above) or with --producer-id, --producer-epoch, and --coordinator-epoch (for older brokers)",
     );
   }
   const older = (flag: string): number => {

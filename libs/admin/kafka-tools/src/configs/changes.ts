@@ -12,8 +12,8 @@ export function parseAddConfig(text: string): Map<string, string> {
     .map((pair) => pair.split(new RegExp(`\\s*=\\s*${outsideBrackets}`)));
   if (pairs.some((pair) => pair.length !== 2)) {
     throw new ToolError(
-      'requirement failed: Invalid entity config: all configs to be added must be in the format "key=val" or  ' +
-        '"key=[val1,val2]" to group values which contain commas.',
+      "requirement failed: Invalid entity config: " +
+        'all configs to be added must be in the format "key=val" or  "key=[val1,val2]" to group values which contain commas.',
     );
   }
   return new Map(pairs.map(([key, value]) => [key!.trim(), value!.replace(/[[\]]/g, "").trim()]));

@@ -59,8 +59,7 @@ export function checkEntities(options: Options, { types, names }: Entities): voi
   const unknown = types.find((type) => !(known as readonly string[]).includes(type));
   if (unknown !== undefined) {
     throw new ToolError(
-      `Invalid entity type ${unknown}, the entity type must be one of ${known.join(", ")} with a --bootstrap-server or ` +
-        "--bootstrap-controller argument",
+      `Invalid entity type ${unknown}, the entity type must be one of ${known.join(", ")} with a --bootstrap-server or --bootstrap-controller argument`,
     );
   }
   if (types.length === 0) throw new ToolError("At least one entity type must be specified");

@@ -137,8 +137,8 @@ function groupOf(options: Options, properties: ReadonlyMap<string, string>): str
   const ids = new Set([options.value("group"), properties.get("group.id")].filter((id) => id !== undefined));
   if (ids.size > 1) {
     throw new ToolUsageError(
-      "The group ids provided in different places (directly using '--group', via '--consumer-property', or via " +
-        `'--consumer.config') do not match. Detected group ids: ${[...ids].map((id) => `'${id}'`).join(", ")}`,
+      "The group ids provided in different places (directly using '--group', via '--consumer-property', or via '--consumer.config') do not match. Detected group ids: " +
+        `${[...ids].map((id) => `'${id}'`).join(", ")}`,
     );
   }
   if (ids.size > 0 && options.has("partition")) {

@@ -151,9 +151,8 @@ function checkReset(tool: ToolRun, grouped: boolean, scope: string): void {
   if (!options.has("dry-run") && !options.has("execute")) {
     tool.warn(
       "WARN: No action will be performed as the --execute option is missing. " +
-        "In a future major release, the default behavior of this command will be to prompt the user before " +
-        "executing the reset rather than doing a dry run. You should add the --dry-run option explicitly " +
-        "if you are scripting this command and want to keep the current default behavior without prompting.",
+        "In a future major release, the default behavior of this command will be to prompt the user before executing the reset rather than doing a dry run. " +
+        "You should add the --dry-run option explicitly if you are scripting this command and want to keep the current default behavior without prompting.",
     );
   }
   if (!grouped) throw new ToolUsageError(`Option [reset-offsets] takes one of these options: ${scope}`);

@@ -41,8 +41,7 @@ export function parseReassignment(text: string): { partitions: PartitionTarget[]
     const dirs = item.log_dirs === undefined ? ids.map(() => ANY_DIR) : strings(item.log_dirs);
     if (dirs.length !== ids.length) {
       throw new ToolError(
-        `Size of replicas list [${ids.join(", ")}] is different from size of log dirs list [${dirs.join(", ")}] ` +
-          `for partition ${topic}-${partition}`,
+        `Size of replicas list [${ids.join(", ")}] is different from size of log dirs list [${dirs.join(", ")}] for partition ${topic}-${partition}`,
       );
     }
     for (const [index, path] of dirs.entries()) {

@@ -20,9 +20,9 @@ export async function execute(tool: ToolRun): Promise<void> {
     const ongoing = await admin.listReassignments();
     if (ongoing.length > 0 && !options.has("additional")) {
       throw new TerseError(
-        "Cannot execute because there is an existing partition assignment.  Use --additional to override this and " +
-          "create a new partition assignment in addition to the existing one. The --additional flag can also be used to " +
-          "change the throttle by resubmitting the current reassignment.",
+        "Cannot execute because there is an existing partition assignment. " +
+          " Use --additional to override this and create a new partition assignment in addition to the existing one. " +
+          "The --additional flag can also be used to change the throttle by resubmitting the current reassignment.",
       );
     }
     const brokers = await brokerLocations(admin);

@@ -78,8 +78,8 @@ async function brokersOf(admin: Admin, ids: readonly number[], rackAware: boolea
   const without = brokers.filter(({ rack }) => rack === null).length;
   if (rackAware && without !== 0 && without !== brokers.length) {
     throw new ToolError(
-      "Not all brokers have rack information. Add --disable-rack-aware in command line to make replica assignment " +
-        "without rack information.",
+      "Not all brokers have rack information. " +
+        "Add --disable-rack-aware in command line to make replica assignment without rack information.",
     );
   }
   return brokers;

@@ -45,8 +45,8 @@ export async function verifyMoves(
     const partition = nameOf(target);
     if (current === undefined) {
       return (
-        `Partition ${partition} is not found in any live log dir on broker ${brokerId}. There is likely an ` +
-        "offline log directory on the broker."
+        `Partition ${partition} is not found in any live log dir on broker ${brokerId}. ` +
+        "There is likely an offline log directory on the broker."
       );
     }
     if (future === undefined) {

@@ -36,10 +36,7 @@ function statusOf(
   if (moving.has(name)) return `Reassignment of partition ${name} is still in progress.`;
   const replicas = now.get(name) ?? [];
   if (replicas.join(",") === target.replicas.join(",")) return `Reassignment of partition ${name} is completed.`;
-  return (
-    `There is no active reassignment of partition ${name}, but replica set is ${replicas.join(",")} rather than ` +
-    `${target.replicas.join(",")}.`
-  );
+  return `There is no active reassignment of partition ${name}, but replica set is ${replicas.join(",")} rather than ${target.replicas.join(",")}.`;
 }
 
 /** A topic that does not exist has no replicas. */

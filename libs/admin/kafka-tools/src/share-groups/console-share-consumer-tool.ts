@@ -58,8 +58,8 @@ async function run(tool: ToolRun): Promise<void> {
   const ids = [...new Set([options.value("group"), properties.get("group.id")].filter((id) => id !== undefined))];
   if (ids.length > 1) {
     throw new ToolUsageError(
-      "The group ids provided in different places (directly using '--group', via '--command-property', or via " +
-        `'--command-config') do not match. Detected group ids: ${ids.map((id) => `'${id}'`).join(", ")}`,
+      "The group ids provided in different places (directly using '--group', via '--command-property', or via '--command-config') do not match. Detected group ids: " +
+        `${ids.map((id) => `'${id}'`).join(", ")}`,
     );
   }
   const format = formatterOf(options.required("formatter"), await formatterProperties(tool));

@@ -85,8 +85,8 @@ async function run(tool: ToolRun): Promise<void> {
   }
   if (total.records < options.integer("num-records")!) {
     print(
-      `WARNING: Exiting before consuming the expected number of records: timeout (${options.integer("timeout")} ms) ` +
-        "exceeded. You can use the --timeout option to increase the timeout.",
+      "WARNING: Exiting before consuming the expected number of records: " +
+        `timeout (${options.integer("timeout")} ms) exceeded. You can use the --timeout option to increase the timeout.`,
     );
   }
   print(line(total, startMs, endMs));

@@ -25,8 +25,9 @@ export const streamsResetTool: KafkaTool = {
   name: "kafka-streams-application-reset",
   purpose: "reset a Streams application: its offsets and internal topics",
   summary:
-    "This tool helps to quickly reset an application in order to reprocess its data from scratch: it resets the offsets of input " +
-    "topics and deletes the internal topics that Kafka Streams made. Run it with --dry-run first; clean up local state yourself.",
+    "This tool helps to quickly reset an application in order to reprocess its data from scratch: " +
+    "it resets the offsets of input topics and deletes the internal topics that Kafka Streams made. " +
+    "Run it with --dry-run first; clean up local state yourself.",
   examples: [
     ["--bootstrap-server localhost:9092 --application-id app --input-topics orders --dry-run", "show the changes"],
   ],
@@ -74,8 +75,8 @@ async function reset(tool: ToolRun, admin: Admin): Promise<void> {
   const [group] = await (isStreamsGroup ? admin.describeStreamsGroups([groupId]) : admin.describeGroups([groupId]));
   if (group!.members.length > 0) {
     throw new ToolError(
-      `Consumer group '${groupId}' is still active and has ${group!.members.length} members. Make sure to stop all running ` +
-        "application instances before running the reset tool.",
+      `Consumer group '${groupId}' is still active and has ${group!.members.length} members. ` +
+        "Make sure to stop all running application instances before running the reset tool.",
     );
   }
   const topics = (await admin.listTopics()).map(({ name }) => name).filter((name) => !isInternalTopic(name));

@@ -120,8 +120,7 @@ function check(tool: ToolRun): void {
   if (options.has("alter")) {
     if (options.has("config")) {
       throw new ToolUsageError(
-        'Option combination "[[bootstrap-server], [config]]" can\'t be used with option "[alter]" ' +
-          "(To alter topic configurations, the kafka-configs tool can be used.)",
+        'Option combination "[[bootstrap-server], [config]]" can\'t be used with option "[alter]" (To alter topic configurations, the kafka-configs tool can be used.)',
       );
     }
     requireOptions(options, "partitions");
@@ -163,8 +162,8 @@ async function create(tool: ToolRun, admin: Admin): Promise<void> {
   const configs = parseConfigs(options.values("config"));
   if (/[._]/.test(name)) {
     tool.print(
-      "WARNING: Due to limitations in metric names, topics with a period ('.') or underscore ('_') could " +
-        "collide. To avoid issues it is best to use either, but not both.",
+      "WARNING: Due to limitations in metric names, topics with a period ('.') or underscore ('_') could collide. " +
+        "To avoid issues it is best to use either, but not both.",
     );
   }
   if (replicationFactor !== undefined && (replicationFactor < 1 || replicationFactor > REPLICATION_FACTOR_MAX)) {

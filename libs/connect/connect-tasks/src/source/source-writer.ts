@@ -126,8 +126,9 @@ export class SourceWriter {
     const partitions = await this.producer.partitionCount(record.topic);
     if (partitions === 1) return;
     this.task.connector.scope.log.warn(
-      `The table of ${record.topic} was truncated, and that topic has ${partitions} partitions. A sink can apply the truncation ` +
-        "before older rows or after newer ones. When the sink has caught up, empty its copy and run moldau connect snapshot. " +
+      `The table of ${record.topic} was truncated, and that topic has ${partitions} partitions. ` +
+        "A sink can apply the truncation before older rows or after newer ones. " +
+        "When the sink has caught up, empty its copy and run moldau connect snapshot. " +
         "Use one partition for a table that is truncated.",
     );
   }

@@ -34,8 +34,8 @@ export function describeTable(id: TableId, { map, current, charsets }: Sources):
     const fits = (column: ColumnDefinition, index: number): boolean => isStoredAlike(column, logged[index]!);
     if (current?.columns.length === logged.length && current.columns.every(fits)) return current;
     throw new ConfigError(
-      `A change of ${qualifiedName(id)} was logged without binlog_row_metadata=FULL, and the table has been altered or ` +
-        "dropped since. Make that setting permanent, and delete the connector's offsets to take a new snapshot.",
+      `A change of ${qualifiedName(id)} was logged without binlog_row_metadata=FULL, and the table has been altered or dropped since. ` +
+        "Make that setting permanent, and delete the connector's offsets to take a new snapshot.",
     );
   }
 

@@ -39,8 +39,8 @@ export function dumpTransactions(context: ReadContext, options: DumpOptions): As
     readAhead: (start) => dumpBinlog(context, { start, settings: options.settings, follows: true }),
     onUnseenCommit(xid) {
       context.log.warn(
-        `The XA transaction ${xid} was prepared before this task's position. If that was before the snapshot, its changes ` +
-          "have no events. moldau connect verify finds such rows.",
+        `The XA transaction ${xid} was prepared before this task's position. ` +
+          "If that was before the snapshot, its changes have no events. moldau connect verify finds such rows.",
       );
     },
     onWaiting(xid, prepared) {
@@ -156,8 +156,9 @@ function explain(cause: unknown, dump: { context: ConnectorContext; start: DumpS
   }
   if (!hasErrno(cause, Errno.binlogRead) || dump.hasStarted) return cause;
   return new PositionLostError(
-    `The server no longer has the binlog after ${dump.start.file}:${dump.start.pos}, so changes may be missing. Delete ` +
-      `the connector's offsets or set snapshot.mode to when_needed, and keep binlog files longer. The server reported: ${message}`,
+    `The server no longer has the binlog after ${dump.start.file}:${dump.start.pos}, so changes may be missing. ` +
+      "Delete the connector's offsets or set snapshot.mode to when_needed, and keep binlog files longer. " +
+      `The server reported: ${message}`,
     { cause },
   );
 }

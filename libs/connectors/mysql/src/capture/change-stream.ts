@@ -169,8 +169,8 @@ export class ChangeStream {
         return this.noteStatement(event, event.body.toString());
       case EventType.incident:
         throw new ConfigError(
-          `The server could not log some changes, and recorded an incident at ${event.file}:${event.pos}. Delete the ` +
-            "connector's offsets to take a new snapshot.",
+          `The server could not log some changes, and recorded an incident at ${event.file}:${event.pos}. ` +
+            "Delete the connector's offsets to take a new snapshot.",
         );
       default: {
         const type = rowsEventTypes.get(event.type);

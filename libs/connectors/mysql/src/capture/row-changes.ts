@@ -18,8 +18,8 @@ export function decodeChanges(event: BinlogEvent, type: RowsEventType, { table, 
   if (reader === undefined) {
     throw new DataError(
       `A change of ${qualifiedName(table.definition)} at ${event.file}:${event.pos} was logged without all its values. ` +
-        "Every session needs binlog_row_image=FULL and an empty binlog_row_value_options. Delete the connector's " +
-        "offsets to take a new snapshot.",
+        "Every session needs binlog_row_image=FULL and an empty binlog_row_value_options. " +
+        "Delete the connector's offsets to take a new snapshot.",
     );
   }
   const changes: RowChange[] = [];

@@ -136,8 +136,8 @@ function alteredBy({ type, table, renamedFrom, isConditional, edits = [] }: Tabl
 
 function unknownColumns(id: TableId, { file, pos }: BinlogEvent): ConfigError {
   return new ConfigError(
-    `The columns that ${qualifiedName(id)} had at ${file}:${pos} are unknown: the binlog has no names, and the table has been ` +
-      "altered since, or the account lacks SELECT on some of its columns. Grant that, or reset the connector's offsets to " +
-      "take a new snapshot. binlog_row_metadata=FULL prevents this.",
+    `The columns that ${qualifiedName(id)} had at ${file}:${pos} are unknown: ` +
+      "the binlog has no names, and the table has been altered since, or the account lacks SELECT on some of its columns. " +
+      "Grant that, or reset the connector's offsets to take a new snapshot. binlog_row_metadata=FULL prevents this.",
   );
 }

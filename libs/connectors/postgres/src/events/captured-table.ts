@@ -119,8 +119,9 @@ export class CapturedTable {
     const name = qualifiedName(table);
     if (table.current.isKeyUnpublished && this.keyIndexes.length === 0) {
       scope.warnOnce(
-        `The records of ${name} have no key, because the server does not send a column of it: a generated column, or one ` +
-          "that the publication leaves out. Name other unique columns in message.key.columns, and set REPLICA IDENTITY FULL.",
+        `The records of ${name} have no key, because the server does not send a column of it: ` +
+          "a generated column, or one that the publication leaves out. " +
+          "Name other unique columns in message.key.columns, and set REPLICA IDENTITY FULL.",
       );
     }
     for (const column of table.current.unpublished) {

@@ -31,8 +31,8 @@ export function tableOfRelation(
 
   if (identity.length > 0 && table.keyIndexes.some((index) => !relation.columns[index]!.isIdentity)) {
     scope.warnOnce(
-      `The replica identity of ${qualifiedName(relation)} lacks a column of the record key, so the old key of a ` +
-        "deleted or changed row is unknown. Set the table's REPLICA IDENTITY to FULL.",
+      `The replica identity of ${qualifiedName(relation)} lacks a column of the record key, so the old key of a deleted or changed row is unknown. ` +
+        "Set the table's REPLICA IDENTITY to FULL.",
     );
   }
   return table;

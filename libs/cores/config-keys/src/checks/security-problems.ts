@@ -5,8 +5,8 @@ import { type ListenerSecurity, listenerSecurity } from "../listener-security";
 const mechanisms = ["PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512", "OAUTHBEARER"];
 const KERBEROS = "GSSAPI";
 const insteadOfKerberos =
-  "GSSAPI (Kerberos) is not supported: set sasl.enabled.mechanisms=SCRAM-SHA-512 for passwords or " +
-  "OAUTHBEARER for single sign-on, or use client certificates (SSL with ssl.client.auth=required)";
+  "GSSAPI (Kerberos) is not supported: " +
+  "set sasl.enabled.mechanisms=SCRAM-SHA-512 for passwords or OAUTHBEARER for single sign-on, or use client certificates (SSL with ssl.client.auth=required)";
 
 /** What the listeners lack that their security protocols need. */
 export function securityProblems(config: Pick<Config, "string" | "text" | "isSet" | "list">): string[] {
@@ -27,15 +27,14 @@ function encryptionProblems({ protocol, read }: ListenerSecurity): string[] {
   const isGiven = (key: string) => Boolean(read(key));
   if (!isGiven("ssl.keystore.location") && !isGiven("ssl.keystore.key")) {
     problems.push(
-      `${protocol} needs ssl.keystore.location, or ssl.keystore.key with ` +
-        "ssl.keystore.certificate.chain; moldau cert creates certificates",
+      `${protocol} needs ssl.keystore.location, or ssl.keystore.key with ssl.keystore.certificate.chain; ` +
+        "moldau cert creates certificates",
     );
   }
   const clientAuth = read("ssl.client.auth") ?? "none";
   if (clientAuth !== "none" && !isGiven("ssl.truststore.location") && !isGiven("ssl.truststore.certificates")) {
     problems.push(
-      `ssl.client.auth=${clientAuth} needs ssl.truststore.location or ` +
-        "ssl.truststore.certificates, with the CAs that issue client certificates",
+      `ssl.client.auth=${clientAuth} needs ssl.truststore.location or ssl.truststore.certificates, with the CAs that issue client certificates`,
     );
   }
   return problems;

@@ -35,8 +35,9 @@ export function tieredTopicProblem(
   if (!isOn(values, ENABLE)) {
     if (!isOn(current, ENABLE) || isOn(values, "remote.log.delete.on.disable")) return undefined;
     return (
-      "It is invalid to disable remote storage without deleting remote data. To keep the data and stop uploads, set " +
-      `${ENABLE}=true,remote.log.copy.disable=true. To delete it, set ${ENABLE}=false,remote.log.delete.on.disable=true.`
+      "It is invalid to disable remote storage without deleting remote data. " +
+      `To keep the data and stop uploads, set ${ENABLE}=true,remote.log.copy.disable=true. ` +
+      `To delete it, set ${ENABLE}=false,remote.log.delete.on.disable=true.`
     );
   }
   if (!isOn(current, ENABLE) && config.text(SYSTEM).toLowerCase() !== "true") {

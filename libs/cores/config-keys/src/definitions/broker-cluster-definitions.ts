@@ -66,8 +66,8 @@ export const brokerClusterRows = {
     type: "list",
     default: [],
     documentation:
-      "Config providers that resolve ${provider:path:key} in values. Kafka's " +
-      "providers for environment variables, files and directories are built in.",
+      "Config providers that resolve ${provider:path:key} in values. " +
+      "Kafka's providers for environment variables, files and directories are built in.",
     mode: "cluster-wide",
     ...low,
   },
@@ -111,8 +111,8 @@ export const brokerClusterRows = {
     type: "int",
     default: 2000,
     documentation:
-      "Time without contact with the leader after which a controller starts " +
-      "an election; some controllers start after half this time.",
+      "Time without contact with the leader after which a controller starts an election; " +
+      "some controllers start after half this time.",
     ...high,
   },
   "controller.quorum.election.backoff.max.ms": {
@@ -256,8 +256,8 @@ export const brokerClusterRows = {
     type: "boolean",
     default: true,
     documentation:
-      "Whether leaders push batches to in-sync followers, on a separate connection to the same port. Otherwise " +
-      "followers fetch, as in Kafka. Both brokers must enable it, and also moldau.bulk.lane.enable.",
+      "Whether leaders push batches to in-sync followers, on a separate connection to the same port. " +
+      "Otherwise followers fetch, as in Kafka. Both brokers must enable it, and also moldau.bulk.lane.enable.",
   },
   "moldau.replication.stream.window.bytes": {
     type: "int",

@@ -246,8 +246,7 @@ export const brokerGroupRows = {
     type: "int",
     default: 100,
     documentation:
-      "How long the leader holds a transaction's first batch while " +
-      "the coordinator completes the previous transaction.",
+      "How long the leader holds a transaction's first batch while the coordinator completes the previous transaction.",
     ...high,
     min: 0,
   },

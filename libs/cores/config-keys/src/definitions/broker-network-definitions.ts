@@ -54,8 +54,8 @@ export const brokerNetworkRows = {
   "inter.broker.listener.name": {
     type: "string",
     documentation:
-      "Kafka's inter-broker listener. In Moldau it only selects the listener with a separate " +
-      "max.connections limit; nodes communicate through the RPC listener, with node certificates.",
+      "Kafka's inter-broker listener. In Moldau it only selects the listener with a separate max.connections limit; " +
+      "nodes communicate through the RPC listener, with node certificates.",
   },
   "security.inter.broker.protocol": {
     type: "string",
@@ -143,16 +143,15 @@ export const brokerNetworkRows = {
     type: "long",
     default: 900_000,
     documentation:
-      "Standalone gateways (moldau.advertise=ports or sni) close a client's " +
-      "connection at about this age, between two requests, so that clients spread " +
-      "over the available gateways; a negative value disables this.",
+      "Standalone gateways (moldau.advertise=ports or sni) close a client's connection at about this age, between two requests, so that clients spread over the available gateways; " +
+      "a negative value disables this.",
   },
   "moldau.bulk.lane.enable": {
     type: "boolean",
     default: true,
     documentation:
-      "Whether large record batches travel between nodes on a second connection to the same " +
-      "port (the bulk lane), which uses less CPU than gRPC. Both nodes must enable it.",
+      "Whether large record batches travel between nodes on a second connection to the same port (the bulk lane), which uses less CPU than gRPC. " +
+      "Both nodes must enable it.",
   },
   "moldau.connection.stall.ms": {
     type: "long",
@@ -164,16 +163,16 @@ export const brokerNetworkRows = {
   "moldau.login.timeout.ms": {
     type: "long",
     documentation:
-      "How long a client may take for the TLS handshake and authentication before it is disconnected. If not set, only the " +
-      "number and the memory of unauthenticated connections are limited.",
+      "How long a client may take for the TLS handshake and authentication before it is disconnected. " +
+      "If not set, only the number and the memory of unauthenticated connections are limited.",
     min: 1,
   },
   "moldau.tls.max.handshake.rate": {
     type: "int",
     default: 300,
     documentation:
-      "Maximum number of TLS handshakes started per second. Additional clients wait, so " +
-      "that a burst of new connections does not slow down existing clients.",
+      "Maximum number of TLS handshakes started per second. " +
+      "Additional clients wait, so that a burst of new connections does not slow down existing clients.",
     min: 1,
   },
   "connections.max.reauth.ms": {
@@ -224,23 +223,23 @@ export const brokerNetworkRows = {
     type: "int",
     default: 30_000,
     documentation:
-      "Upper limit of add.partitions.to.txn.retry.backoff.max.ms. Other " +
-      "requests between nodes have fixed timeouts of 1 to 10 seconds.",
+      "Upper limit of add.partitions.to.txn.retry.backoff.max.ms. " +
+      "Other requests between nodes have fixed timeouts of 1 to 10 seconds.",
     ...high,
   },
   "socket.connection.setup.timeout.ms": {
     type: "long",
     default: 3000,
     documentation:
-      "Timeout for connecting to another node. Kafka's default is 10000; a lower " +
-      "value lets nodes reconnect sooner. Zero or less selects the default.",
+      "Timeout for connecting to another node. Kafka's default is 10000; a lower value lets nodes reconnect sooner. " +
+      "Zero or less selects the default.",
   },
   "socket.connection.setup.timeout.max.ms": {
     type: "long",
     default: 3000,
     documentation:
-      "Maximum connection setup timeout after repeated failures. Kafka's " +
-      "default is 30000. Zero or less selects the default.",
+      "Maximum connection setup timeout after repeated failures. Kafka's default is 30000. " +
+      "Zero or less selects the default.",
   },
   "fetch.max.bytes": {
     type: "int",

@@ -14,9 +14,8 @@ export const clusterSecurityRows = {
     type: "boolean",
     default: false,
     documentation:
-      "Whether other machines may connect to this node's RPC listener and admin port " +
-      "without a certificate. If the node also has a certificate, it accepts both " +
-      "kinds of connections, so that a running cluster can migrate.",
+      "Whether other machines may connect to this node's RPC listener and admin port without a certificate. " +
+      "If the node also has a certificate, it accepts both kinds of connections, so that a running cluster can migrate.",
     importance: "high",
   },
   "moldau.cluster.insecure.warning": {

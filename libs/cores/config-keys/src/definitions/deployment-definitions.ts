@@ -34,24 +34,24 @@ export const deploymentRows = {
     type: "int",
     default: -1,
     documentation:
-      "If node.id is not set, the node id is this value plus the number at the end of the " +
-      "host name, such as the ordinal of a StatefulSet's pod; -1 disables this.",
+      "If node.id is not set, the node id is this value plus the number at the end of the host name, such as the ordinal of a StatefulSet's pod; -1 disables this.",
     min: -1,
   },
   "moldau.shutdown.timeout.ms": {
     type: "int",
     default: 10_000,
     documentation:
-      "How long a clean shutdown may go without progress before the process exits with status 1. If it is set, it also limits " +
-      "the last uploads to tiered storage. Keep it within the grace period of the process supervisor.",
+      "How long a clean shutdown may go without progress before the process exits with status 1. " +
+      "If it is set, it also limits the last uploads to tiered storage. " +
+      "Keep it within the grace period of the process supervisor.",
     min: 2_000,
   },
   "moldau.ready.isr.timeout.ms": {
     type: "long",
     default: 0,
     documentation:
-      "How long after registration a broker's /readyz waits for its replicas to be in sync, so " +
-      "that it can gate a rolling restart; 0 disables the wait, -1 removes the limit.",
+      "How long after registration a broker's /readyz waits for its replicas to be in sync, so that it can gate a rolling restart; " +
+      "0 disables the wait, -1 removes the limit.",
     min: -1,
   },
   "moldau.controller.initial.users": {
@@ -64,15 +64,15 @@ export const deploymentRows = {
     type: "string",
     default: "",
     documentation:
-      "Directory with the initial users of a new cluster: one file per user, named after " +
-      "the user and containing the password. Ignored once the cluster exists.",
+      "Directory with the initial users of a new cluster: " +
+      "one file per user, named after the user and containing the password. Ignored once the cluster exists.",
   },
   "moldau.advertise.map": {
     type: "list",
     default: [],
     documentation:
-      "Advertising modes of a gateway's additional listeners under moldau.advertise=ports or " +
-      "sni, e.g. EXTERNAL:sni. moldau.advertise applies to the first listener.",
+      "Advertising modes of a gateway's additional listeners under moldau.advertise=ports or sni, e.g. EXTERNAL:sni. " +
+      "moldau.advertise applies to the first listener.",
     check: advertiseMap,
   },
   "moldau.advertise.sni.host": {
@@ -106,8 +106,8 @@ export const deploymentRows = {
     type: "boolean",
     default: true,
     documentation:
-      "Whether a gateway subscribes to the partitions whose consumers have caught up, and serves them from one copy of " +
-      "the new records. Otherwise it calls the broker for each Fetch request.",
+      "Whether a gateway subscribes to the partitions whose consumers have caught up, and serves them from one copy of the new records. " +
+      "Otherwise it calls the broker for each Fetch request.",
   },
   "moldau.gateway.linger.ms": {
     type: "int",
@@ -122,8 +122,7 @@ export const deploymentRows = {
     type: "int",
     default: 0,
     documentation:
-      "Under moldau.advertise=ports, clients reach this node at a gateway's bootstrap port plus this " +
-      "offset, which must be unique in the cluster; 0 uses the node id.",
+      "Under moldau.advertise=ports, clients reach this node at a gateway's bootstrap port plus this offset, which must be unique in the cluster; 0 uses the node id.",
     min: 0,
     max: 65_535,
   },
@@ -131,8 +130,8 @@ export const deploymentRows = {
     type: "list",
     default: [],
     documentation:
-      "IP addresses and CIDR ranges of the load balancers that may name their clients " +
-      "with the PROXY protocol, version 1 or 2. Empty disables the protocol.",
+      "IP addresses and CIDR ranges of the load balancers that may name their clients with the PROXY protocol, version 1 or 2. " +
+      "Empty disables the protocol.",
   },
   "moldau.proxy.protocol.listeners": {
     type: "list",
@@ -143,8 +142,8 @@ export const deploymentRows = {
     type: "boolean",
     default: true,
     documentation:
-      "Whether a connection from moldau.proxy.protocol.addresses is rejected without a PROXY protocol " +
-      "header. Disable this only while you enable the protocol on a load balancer.",
+      "Whether a connection from moldau.proxy.protocol.addresses is rejected without a PROXY protocol header. " +
+      "Disable this only while you enable the protocol on a load balancer.",
   },
   "moldau.quota.scope": {
     type: "string",

@@ -25,8 +25,8 @@ export const loginRows = {
     type: "list",
     default: ["GSSAPI"],
     documentation:
-      "The enabled SASL mechanisms: PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER. Kafka's " +
-      "default, GSSAPI (Kerberos), is not supported, so SASL listeners require this key.",
+      "The enabled SASL mechanisms: PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER. " +
+      "Kafka's default, GSSAPI (Kerberos), is not supported, so SASL listeners require this key.",
     ...perBroker,
   },
   "sasl.jaas.config": {
@@ -70,8 +70,8 @@ export const loginRows = {
     type: "boolean",
     default: false,
     documentation:
-      "Whether sasl.oauthbearer.expected.issuer may be omitted. Tokens " +
-      "of all issuers that share the keys are then accepted.",
+      "Whether sasl.oauthbearer.expected.issuer may be omitted. " +
+      "Tokens of all issuers that share the keys are then accepted.",
   },
   "sasl.oauthbearer.jwks.endpoint.url": {
     type: "string",
@@ -128,8 +128,8 @@ export const loginRows = {
   "delegation.token.secret.key": {
     type: "password",
     documentation:
-      "Secret that signs delegation tokens. It must be the same on all " +
-      "nodes; without it, delegation tokens are disabled.",
+      "Secret that signs delegation tokens. It must be the same on all nodes; " +
+      "without it, delegation tokens are disabled.",
   },
   "delegation.token.max.lifetime.ms": {
     type: "long",

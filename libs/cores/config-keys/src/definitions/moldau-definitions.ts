@@ -22,16 +22,16 @@ export const moldauRows = {
     type: "string",
     default: "",
     documentation:
-      "The expected cluster id. If empty, the id in the data directory " +
-      "is used, or a new id is generated for a new cluster.",
+      "The expected cluster id. If empty, the id in the data directory is used, or a new id is generated for a new cluster.",
     ...high,
   },
   "moldau.controller.auto.create.cluster": {
     type: "boolean",
     default: true,
     documentation:
-      "Whether controllers with empty directories create a new cluster. If false, they only join an existing one, unless " +
-      "moldau kafka-storage format has prepared the directory or a restore is requested. Set it to false in production.",
+      "Whether controllers with empty directories create a new cluster. " +
+      "If false, they only join an existing one, unless moldau kafka-storage format has prepared the directory or a restore is requested. " +
+      "Set it to false in production.",
     ...high,
   },
   "moldau.controller.initial.voters": {
@@ -47,8 +47,9 @@ export const moldauRows = {
     type: "string",
     default: "self",
     documentation:
-      "The addresses that are advertised to clients: each broker's own address (self), a gateway port for " +
-      "each node (ports), or a host name for each node on one TLS port of the gateway (sni). A gateway without node.id uses ports by default.",
+      "The addresses that are advertised to clients: " +
+      "each broker's own address (self), a gateway port for each node (ports), or a host name for each node on one TLS port of the gateway (sni). " +
+      "A gateway without node.id uses ports by default.",
     ...high,
     values: ["self", "ports", "sni"],
   },
@@ -64,8 +65,8 @@ export const moldauRows = {
     type: "string",
     default: "buffer",
     documentation:
-      "When an append counts as written: once it is in the page cache " +
-      "(buffer, as in Kafka), or once it is flushed to disk (fsync).",
+      "When an append counts as written: " +
+      "once it is in the page cache (buffer, as in Kafka), or once it is flushed to disk (fsync).",
     ...high,
     values: ["buffer", "fsync"],
   },
@@ -79,8 +80,8 @@ export const moldauRows = {
     type: "boolean",
     default: true,
     documentation:
-      "Whether the replica of a killed broker is compared with the others before it leads. If false, it leads without them " +
-      "unless it shows a sign of loss, so a disk that was reverted to a snapshot can override complete replicas.",
+      "Whether the replica of a killed broker is compared with the others before it leads. " +
+      "If false, it leads without them unless it shows a sign of loss, so a disk that was reverted to a snapshot can override complete replicas.",
   },
   "moldau.state.topic.replication.factor": {
     type: "int",
@@ -92,8 +93,9 @@ export const moldauRows = {
   "moldau.election.witnesses": {
     type: "int",
     documentation:
-      "How many in-sync replicas must return with all their writes before a partition stops waiting for the others. Committed " +
-      "records are lost if all of these replicas are reverted snapshots. If it is not set, a partition waits for all replicas.",
+      "How many in-sync replicas must return with all their writes before a partition stops waiting for the others. " +
+      "Committed records are lost if all of these replicas are reverted snapshots. " +
+      "If it is not set, a partition waits for all replicas.",
     min: 2,
     mode: "cluster-wide",
   },
@@ -128,8 +130,8 @@ export const moldauRows = {
     type: "string",
     default: "loopback",
     documentation:
-      "Where the admin port serves the console. loopback: only if the port is " +
-      "on loopback. network: on any address, to authenticated users.",
+      "Where the admin port serves the console. loopback: only if the port is on loopback. network: " +
+      "on any address, to authenticated users.",
     values: ["off", "loopback", "network"],
   },
   "moldau.console.writes": {
@@ -148,8 +150,8 @@ export const moldauRows = {
     type: "string",
     default: "",
     documentation:
-      "A client's .properties file with bootstrap.servers, security.protocol and ssl.* " +
-      "for the console. If empty, the console chooses a listener itself.",
+      "A client's .properties file with bootstrap.servers, security.protocol and ssl.* for the console. " +
+      "If empty, the console chooses a listener itself.",
   },
   "moldau.console.schema.registry.url": {
     type: "string",
@@ -197,8 +199,8 @@ export const moldauRows = {
     type: "int",
     default: 50,
     documentation:
-      "Maximum number of traces per second, with bursts of five seconds' worth, that a gateway records because the producer sampled " +
-      "them, if a collector is configured; 0 leaves the decision to the sampling ratio.",
+      "Maximum number of traces per second, with bursts of five seconds' worth, that a gateway records because the producer sampled them, if a collector is configured; " +
+      "0 leaves the decision to the sampling ratio.",
     min: 0,
     mode: "cluster-wide",
   },
@@ -206,8 +208,8 @@ export const moldauRows = {
     type: "int",
     default: 1_000,
     documentation:
-      "Requests that take longer than this are traced regardless of the sampling " +
-      "ratio, as are failed requests; 0 traces only failed requests.",
+      "Requests that take longer than this are traced regardless of the sampling ratio, as are failed requests; " +
+      "0 traces only failed requests.",
     min: 0,
     mode: "cluster-wide",
   },
@@ -233,16 +235,16 @@ export const moldauRows = {
     type: "long",
     default: 10 * 1024 * 1024,
     documentation:
-      "Size at which the log file is renamed to FILE.1 and a new one " +
-      "begins; 0 disables rotation, e.g. for use with logrotate.",
+      "Size at which the log file is renamed to FILE.1 and a new one begins; " +
+      "0 disables rotation, e.g. for use with logrotate.",
     min: 0,
   },
   "moldau.audit.log.file": {
     type: "string",
     default: "",
     documentation:
-      "File for the audit log: JSON lines about authentication, denied requests and changes; empty " +
-      "disables it. It is rotated like moldau.log.file, and recreated if it is renamed or removed.",
+      "File for the audit log: JSON lines about authentication, denied requests and changes; empty disables it. " +
+      "It is rotated like moldau.log.file, and recreated if it is renamed or removed.",
   },
   "moldau.broker.accept.older.metadata": {
     type: "boolean",

@@ -16,8 +16,8 @@ export const requestRows = {
     default: [],
     documentation:
       "Per-API overrides of the maximum number of array elements in a request: " +
-      "API:number, e.g. DescribeGroups:200000. Default: 1000000 for requests that " +
-      "name partitions, 100 before authentication, otherwise 100000.",
+      "API:number, e.g. DescribeGroups:200000. Default: " +
+      "1000000 for requests that name partitions, 100 before authentication, otherwise 100000.",
     mode: "cluster-wide",
     check: limitsByApi,
   },

@@ -59,8 +59,8 @@ export const restoreRows = {
     type: "string",
     default: "",
     documentation:
-      "Makes a restore read-only: the new cluster only reads moldau.remote.storage.url, and writes to this empty folder or " +
-      "S3 prefix instead. Set it on all brokers and controllers of that cluster.",
+      "Makes a restore read-only: the new cluster only reads moldau.remote.storage.url, and writes to this empty folder or S3 prefix instead. " +
+      "Set it on all brokers and controllers of that cluster.",
     importance: "low",
   },
 } as const satisfies KeyDeclarations;

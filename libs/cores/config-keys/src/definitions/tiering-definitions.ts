@@ -59,8 +59,9 @@ export const tieringTopicRows = {
     type: "long",
     default: UPLOAD_INTERVAL_MS,
     documentation:
-      "After this time without an upload, new records of the active segment are uploaded too. It limits what a restore " +
-      "from the bucket loses, for tiered and compacted topics. With -1, only closed segments are uploaded.",
+      "After this time without an upload, new records of the active segment are uploaded too. " +
+      "It limits what a restore from the bucket loses, for tiered and compacted topics. " +
+      "With -1, only closed segments are uploaded.",
     min: -1,
     onlyWhenSet: true,
     ...defaultFrom("moldau.log.remote.upload.interval.ms"),

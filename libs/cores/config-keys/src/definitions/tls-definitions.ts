@@ -65,8 +65,9 @@ export const tlsRows = {
     type: "string",
     default: "none",
     documentation:
-      "Whether clients authenticate with a certificate (mutual TLS): required, requested (an invalid " +
-      "certificate is rejected), or none. A SASL_SSL listener uses only the key with its listener prefix.",
+      "Whether clients authenticate with a certificate (mutual TLS): " +
+      "required, requested (an invalid certificate is rejected), or none. " +
+      "A SASL_SSL listener uses only the key with its listener prefix.",
     ...perBroker,
     values: ["required", "requested", "none"],
   },

@@ -14,8 +14,7 @@ export const topicRows = {
     type: "list",
     default: ["delete"],
     documentation:
-      "The retention policy: delete removes old segments by age and size, compact keeps " +
-      "the latest record for each key, and an empty list keeps everything.",
+      "The retention policy: delete removes old segments by age and size, compact keeps the latest record for each key, and an empty list keeps everything.",
     values: ["compact", "delete"],
     synonyms: same("log.cleanup.policy"),
   },
@@ -53,8 +52,7 @@ export const topicRows = {
     type: "long",
     default: 86_400_000,
     documentation:
-      "How long a compacted topic retains tombstones, so that a " +
-      "consumer that reads from the beginning still sees them.",
+      "How long a compacted topic retains tombstones, so that a consumer that reads from the beginning still sees them.",
     min: 0,
     synonyms: same("log.cleaner.delete.retention.ms"),
   },
@@ -110,8 +108,8 @@ export const topicRows = {
     type: "int",
     default: 2_147_483_639,
     documentation:
-      "Maximum decompressed size of a record in a compressed batch. A larger record is " +
-      "rejected; if it is already stored, it stops compaction and searches by timestamp.",
+      "Maximum decompressed size of a record in a compressed batch. A larger record is rejected; " +
+      "if it is already stored, it stops compaction and searches by timestamp.",
     min: 1,
     max: 2_147_483_639,
     synonyms: same("max.decompressed.message.bytes"),
@@ -236,8 +234,7 @@ export const topicRows = {
     type: "boolean",
     default: false,
     documentation:
-      "Whether a replica outside the ISR may be elected leader when no " +
-      "in-sync replica is available, which can lose records.",
+      "Whether a replica outside the ISR may be elected leader when no in-sync replica is available, which can lose records.",
     synonyms: same("unclean.leader.election.enable"),
   },
 } as const satisfies KeyDeclarations;

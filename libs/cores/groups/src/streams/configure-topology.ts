@@ -99,10 +99,7 @@ function copartition(
     const count = largest((deciding.length > 0 ? deciding : repartitions.map(({ name }) => name)).map(countOf));
     const conflict = fixed.find(({ partitions }) => partitions !== count);
     if (conflict !== undefined) {
-      return (
-        `Number of partitions [${conflict.partitions}] of repartition topic [${conflict.name}] ` +
-        `doesn't match number of partitions [${count}] of the source topic.`
-      );
+      return `Number of partitions [${conflict.partitions}] of repartition topic [${conflict.name}] doesn't match number of partitions [${count}] of the source topic.`;
     }
     for (const { name } of repartitions) wanted.set(name, count);
   }

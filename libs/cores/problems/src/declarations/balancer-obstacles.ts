@@ -153,8 +153,8 @@ export const BALANCER_OBSTACLES = {
   "replicas-uneven": {
     level: "waiting",
     text: ({ id, count, mean, limit }: Broker & Limit & { count: number; mean: number }) =>
-      `broker ${id} has ${countText(count, "replica")}, and the mean is ${Math.round(mean)}; each further one would ` +
-      `lose a rack or a machine, fill the disk above ${limit}, or was moved within moldau.balancer.rest.ms`,
+      `broker ${id} has ${countText(count, "replica")}, and the mean is ${Math.round(mean)}; ` +
+      `each further one would lose a rack or a machine, fill the disk above ${limit}, or was moved within moldau.balancer.rest.ms`,
     cause:
       "A broker has few replicas, but each further one would lose a rack or a machine, fill its disk, or was moved recently.",
     remedy: "Wait for `moldau.balancer.rest.ms`, add disk space, or give the racks equally many brokers.",

@@ -59,8 +59,8 @@ export const STORAGE_PROBLEMS = {
     level: "unhealthy",
     isSelfContained: true,
     text: ({ names, ids }: Names & { ids: readonly number[] }) =>
-      `offline partitions have only empty replicas: ${listed(names)}; the logs are missing on ` +
-      `${ids.length > 1 ? "brokers" : "broker"} ${ids.join(", ")}, probably because a data volume is not mounted; ` +
+      `offline partitions have only empty replicas: ${listed(names)}; ` +
+      `the logs are missing on ${ids.length > 1 ? "brokers" : "broker"} ${ids.join(", ")}, probably because a data volume is not mounted; ` +
       "mount it and restart the broker, or give up the records with moldau cluster replicas --stop-waiting",
     cause: "Brokers have started without their logs, and no running replica of these partitions has a record.",
     remedy:

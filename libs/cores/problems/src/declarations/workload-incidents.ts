@@ -11,10 +11,7 @@ type Restored = { connectorName: string; names: readonly string[]; offsetsTarget
 const resume = ({ query }: Query) => `\`moldau sql -e ${shellWord(`RESUME ${query}`)}\``;
 
 export function resetAdvice(applicationId: string): string {
-  return (
-    "To start again from the input topics, stop all instances and run " +
-    `"moldau kafka-streams-application-reset --application-id ${applicationId} --input-topics …", or use a new applicationId.`
-  );
+  return `To start again from the input topics, stop all instances and run "moldau kafka-streams-application-reset --application-id ${applicationId} --input-topics …", or use a new applicationId.`;
 }
 
 const QUERY = { workload: "Query", page: "sql/server.md#results-that-are-out-of-date" } as const;

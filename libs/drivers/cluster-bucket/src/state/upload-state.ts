@@ -93,8 +93,9 @@ function requireFirstBucket({ location }: ObjectStore, image: MetadataImage): vo
   const used = bucketLocationOf(image);
   if (used === undefined) return;
   throw new BucketError(
-    `${location} contains no cluster, but this cluster has uploaded to ${used}; check moldau.remote.storage.url and ` +
-      `.endpoint. If the bucket is lost, set ${ACCEPT_EMPTY_KEY}=true to continue without its records`,
+    `${location} contains no cluster, but this cluster has uploaded to ${used}; ` +
+      "check moldau.remote.storage.url and .endpoint. " +
+      `If the bucket is lost, set ${ACCEPT_EMPTY_KEY}=true to continue without its records`,
   );
 }
 

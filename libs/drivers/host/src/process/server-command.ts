@@ -96,8 +96,8 @@ export async function serverCommand(args: string[], options: ServerCommandOption
   }
   if (given === loaded && isOfKafka(loaded)) {
     telemetry.log.warn(
-      "no other role can reach this node: listeners has no RPC://host:port; to " +
-        "run an Apache Kafka configuration file, use moldau server",
+      "no other role can reach this node: listeners has no RPC://host:port; " +
+        "to run an Apache Kafka configuration file, use moldau server",
     );
   }
   const directories = names.includes("broker") || names.includes("controller") ? directoriesOf(config) : [];

@@ -53,8 +53,8 @@ export async function openClusterSecurity(options: ClusterSecurityOptions): Prom
   const onRefused = refusalLog(log, () => performance.now());
   if (protection.kind === "open") {
     log[config.boolean("moldau.cluster.insecure.warning") ? "warn" : "info"](
-      `INSECURE: ${protection.where} without certificates, since ${protection.because}. Anyone who can ` +
-        "reach the RPC ports can read and change all data. Create certificates with moldau cert node",
+      `INSECURE: ${protection.where} without certificates, since ${protection.because}. ` +
+        "Anyone who can reach the RPC ports can read and change all data. Create certificates with moldau cert node",
     );
   }
   let clusterId: string | undefined;
@@ -73,8 +73,8 @@ export async function openClusterSecurity(options: ClusterSecurityOptions): Prom
   const { acceptsPlaintext } = protection;
   if (acceptsPlaintext) {
     log.warn(
-      "INSECURE: moldau.cluster.insecure=true still accepts processes without " +
-        "certificates; remove it once every node has a certificate",
+      "INSECURE: moldau.cluster.insecure=true still accepts processes without certificates; " +
+        "remove it once every node has a certificate",
     );
   }
   const tls: ClusterTls = {

@@ -82,8 +82,8 @@ function protectSecuredListener(
     return { kind: "single-node", listener: secure.name };
   }
   throw new ConfigError(
-    `listener ${secure.name}, which nodes use to reach each other, is configured for ` +
-      `${secure.protocol}, but this node has no node certificate (${problem}). ${remedy(config, roles)}`,
+    `listener ${secure.name}, which nodes use to reach each other, is configured for ${secure.protocol}, but this node has no node certificate (${problem}). ` +
+      `${remedy(config, roles)}`,
   );
 }
 
@@ -144,15 +144,15 @@ function isProtocol(name: string): boolean {
 function remedy(config: ConfigReader, roles: readonly string[]): string {
   const id = config.isSet("node.id") ? config.number("node.id") : "ID";
   return (
-    `Run: moldau cert node ${id} --roles ${roles.join(",")} and set moldau.cluster.certificates to the ` +
-    "directory that it creates. On a fully trusted network, set moldau.cluster.insecure=true instead"
+    `Run: moldau cert node ${id} --roles ${roles.join(",")} and set moldau.cluster.certificates to the directory that it creates. ` +
+    "On a fully trusted network, set moldau.cluster.insecure=true instead"
   );
 }
 
 function refusal(config: ConfigReader, exposed: readonly string[], roles: readonly string[]): string {
   const them = exposed.length > 1 ? "them" : "it";
   return (
-    `${exposed.join(" and ")} can be reached from other machines, and anyone who ` +
-    `reaches ${them} could read and change all data. ${remedy(config, roles)}`
+    `${exposed.join(" and ")} can be reached from other machines, and anyone who reaches ${them} could read and change all data. ` +
+    `${remedy(config, roles)}`
   );
 }

@@ -29,9 +29,8 @@ export async function readNodeCertificate(folder: string, owner: Owner): Promise
       return await readFile(join(folder, name), "utf8");
     } catch (error) {
       throw new ConfigError(
-        `${key}: cannot read ${join(folder, name)} ` +
-          `(${(error as NodeJS.ErrnoException).code}); moldau cert node creates ` +
-          "this directory",
+        `${key}: cannot read ${join(folder, name)} (${(error as NodeJS.ErrnoException).code}); ` +
+          "moldau cert node creates this directory",
       );
     }
   };

@@ -19,8 +19,8 @@ export function notTls(first: Uint8Array): string | undefined {
 const reasons: readonly (readonly [code: RegExp, meaning: string])[] = [
   [
     /ALERT_(UNKNOWN_CA|CERTIFICATE_UNKNOWN|BAD_CERTIFICATE|UNSUPPORTED_CERTIFICATE)/,
-    "the client does not trust this listener's certificate: its truststore lacks " +
-      "the CA, or the certificate lacks the host name that the client used",
+    "the client does not trust this listener's certificate: " +
+      "its truststore lacks the CA, or the certificate lacks the host name that the client used",
   ],
   [/ALERT_CERTIFICATE_EXPIRED/, "the client reports that this listener's certificate has expired"],
   [

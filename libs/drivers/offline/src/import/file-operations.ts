@@ -57,10 +57,9 @@ export async function requireSpace(directory: string, bytes: number, operations:
   const free = await operations.freeBytes(directory);
   if (free >= bytes + SPARE_BYTES) return;
   throw new OfflineError(
-    `${dirname(directory)} has ${bytesText(free)} free, and ` +
-      `${bytesText(bytes + SPARE_BYTES)} are needed; free some space, or choose another ` +
-      "--data-dir: on the same file system as Kafka's directories, closed segments need no " +
-      "space (--link)",
+    `${dirname(directory)} has ${bytesText(free)} free, and ${bytesText(bytes + SPARE_BYTES)} are needed; ` +
+      "free some space, or choose another --data-dir: " +
+      "on the same file system as Kafka's directories, closed segments need no space (--link)",
   );
 }
 

@@ -63,8 +63,8 @@ function identityOf(path: string): Pick<KafkaDirectory, "clusterId" | "nodeId" |
     (/^\s*broker\.id\s*[=:]/m.test(text) && !/^\s*node\.id/m.test(text))
   ) {
     throw new OfflineError(
-      `${path}: written by a Kafka with ZooKeeper, which holds the metadata; migrate that cluster to KRaft first ` +
-        "(Kafka 3.9, KIP-866), start it once with Kafka 4, and import it then",
+      `${path}: written by a Kafka with ZooKeeper, which holds the metadata; ` +
+        "migrate that cluster to KRaft first (Kafka 3.9, KIP-866), start it once with Kafka 4, and import it then",
     );
   }
   throw new OfflineError(`${file}: not a meta.properties file of version 1; restore it from a backup`);
@@ -83,8 +83,8 @@ function topicIdOf(directory: string): Uuid {
   const topicId = existsSync(file) ? readPartitionMetadata(readFileSync(file, "utf8")) : undefined;
   if (topicId === undefined) {
     throw new OfflineError(
-      `${directory}: no topic id in ${PARTITION_METADATA_FILE}; Kafka writes it since 2.8 when it opens a partition: start the ` +
-        "broker once with Kafka 4, stop it, and import it then",
+      `${directory}: no topic id in ${PARTITION_METADATA_FILE}; Kafka writes it since 2.8 when it opens a partition: ` +
+        "start the broker once with Kafka 4, stop it, and import it then",
     );
   }
   return topicId;

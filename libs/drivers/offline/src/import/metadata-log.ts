@@ -95,8 +95,8 @@ function readRecord(path: string, offset: number, value: Uint8Array | null): Met
     return readMetadataRecord((value ?? new Uint8Array(0)).slice());
   } catch (error) {
     throw new OfflineError(
-      `${path}: the record at offset ${offset} cannot be read (${(error as Error).message}); it is damaged, or this Kafka is ` +
-        "newer than 4.4, the latest supported version",
+      `${path}: the record at offset ${offset} cannot be read (${(error as Error).message}); ` +
+        "it is damaged, or this Kafka is newer than 4.4, the latest supported version",
     );
   }
 }

@@ -56,8 +56,8 @@ async function refuseOldFormat(path: string, bytes: number): Promise<void> {
     const magic = head.readInt8(MAGIC_AT);
     if (magic === 0 || magic === 1) {
       throw new OfflineError(
-        `${path} has messages in format v${magic}, from before Kafka 0.11, which is not supported; rewrite the topic with a ` +
-          "consumer and a producer, or wait until retention has deleted the old segments",
+        `${path} has messages in format v${magic}, from before Kafka 0.11, which is not supported; ` +
+          "rewrite the topic with a consumer and a producer, or wait until retention has deleted the old segments",
       );
     }
   } finally {

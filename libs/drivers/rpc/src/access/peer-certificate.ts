@@ -60,11 +60,7 @@ function chainRefusal(code: string, certificate: X509Certificate): string {
     case "UNABLE_TO_GET_ISSUER_CERT_LOCALLY":
     case "UNABLE_TO_VERIFY_LEAF_SIGNATURE":
     case "CERT_SIGNATURE_FAILURE":
-      return (
-        "the peer's certificate was issued by " +
-        `${certificate.issuer.split("\n").join(", ")}, which is not a CA that ` +
-        "this node trusts (ca.crt)"
-      );
+      return `the peer's certificate was issued by ${certificate.issuer.split("\n").join(", ")}, which is not a CA that this node trusts (ca.crt)`;
     default:
       return `the peer's certificate was rejected: ${code}`;
   }

@@ -142,9 +142,8 @@ export class LogDirectory implements LogHome {
         throw this.#refusal(`${path} is unreadable; restore it, or move the directory away if its data is not needed`);
       if (meta.clusterId !== identity.clusterId) {
         throw this.#refusal(
-          `${this.path} belongs to cluster ${meta.clusterId}, but this is cluster ` +
-            `${identity.clusterId}; choose another directory (log.dirs), or start the cluster that it ` +
-            "belongs to",
+          `${this.path} belongs to cluster ${meta.clusterId}, but this is cluster ${identity.clusterId}; ` +
+            "choose another directory (log.dirs), or start the cluster that it belongs to",
         );
       }
       if (meta.nodeId !== identity.nodeId) {

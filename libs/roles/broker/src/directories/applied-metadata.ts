@@ -108,8 +108,9 @@ export class AppliedMetadata {
     this.#halt?.();
     this.context.fatal(
       new RegistrationRefused(
-        "The controllers have lost metadata that this broker had applied, so it stops to protect its logs. Start the controllers on " +
-          `their newest disks. If those are lost, stop all brokers, and start them once with ${ACCEPT_KEY}=true.`,
+        "The controllers have lost metadata that this broker had applied, so it stops to protect its logs. " +
+          "Start the controllers on their newest disks. " +
+          `If those are lost, stop all brokers, and start them once with ${ACCEPT_KEY}=true.`,
       ),
     );
   }

@@ -94,9 +94,8 @@ export class RemoteLog {
     const { log, settings } = this.#hosted;
     if (!manifest || !hasGap(manifest, log.logStartOffset, settings.tier)) return undefined;
     return (
-      `${manifestKey(bucketPartitionOf(this.#hosted))} ends at offset ${manifest.endOffset}, but the local log begins ` +
-      `at ${log.logStartOffset}; restart the broker with the current bucket, or delete the records before ` +
-      `${log.logStartOffset} if those in between are lost`
+      `${manifestKey(bucketPartitionOf(this.#hosted))} ends at offset ${manifest.endOffset}, but the local log begins at ${log.logStartOffset}; ` +
+      `restart the broker with the current bucket, or delete the records before ${log.logStartOffset} if those in between are lost`
     );
   }
 

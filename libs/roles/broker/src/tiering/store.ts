@@ -120,8 +120,8 @@ export class Store {
     return this.call(signal, async ({ location }, deadline) => {
       if (await (await this.#opening!).enforcesConditions({ signal: deadline.signal })) return;
       throw new UnsafeStore(
-        `${location} does not enforce conditional writes (If-Match and If-None-Match), without which a former ` +
-          "leader could damage a partition; use a store that does, such as Amazon S3, MinIO or SeaweedFS",
+        `${location} does not enforce conditional writes (If-Match and If-None-Match), without which a former leader could damage a partition; ` +
+          "use a store that does, such as Amazon S3, MinIO or SeaweedFS",
       );
     });
   }

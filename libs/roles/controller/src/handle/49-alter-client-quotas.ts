@@ -25,8 +25,8 @@ export const alterClientQuotas = controllerApi({
     const names = hostsOf(request);
     if (names.size > LOOKUPS_MAX) {
       const errorMessage =
-        `The request has ${names.size} host names, but at most ` +
-        `${LOOKUPS_MAX} are resolved. Use IP addresses, or several requests.`;
+        `The request has ${names.size} host names, but at most ${LOOKUPS_MAX} are resolved. ` +
+        "Use IP addresses, or several requests.";
       const refused = { errorCode: KafkaError.INVALID_REQUEST, errorMessage };
       return {
         response: { entries: request.entries.map(({ entity }) => ({ entity, ...refused })) },

@@ -68,10 +68,7 @@ async function reasonOf(
     const known = new Map(features.map(({ name, maxLevel }) => [name, maxLevel]));
     const lacking = raised.find(({ feature, maxVersionLevel }) => maxVersionLevel > (known.get(feature) ?? 0));
     if (lacking === undefined) return undefined;
-    return (
-      `node ${nodeId} runs a release that does not support ` +
-      `${lacking.feature} ${lacking.maxVersionLevel}: upgrade it first`
-    );
+    return `node ${nodeId} runs a release that does not support ${lacking.feature} ${lacking.maxVersionLevel}: upgrade it first`;
   } catch {
     return `node ${nodeId} does not respond, so its release is unknown: start it, or remove it from the cluster`;
   }

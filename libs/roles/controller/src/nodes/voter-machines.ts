@@ -31,7 +31,7 @@ export function sharedMachine(voters: readonly VoterPlace[]): string | undefined
   const host = [...hosts].find((each) => on(each).length > 1);
   if (hosts.size < 2 || host === undefined) return undefined;
   return (
-    `voters ${on(host).join(" and ")} of the metadata quorum share the machine ` +
-    `${host}, so they fail together: run each voter on a separate machine`
+    `voters ${on(host).join(" and ")} of the metadata quorum share the machine ${host}, so they fail together: ` +
+    "run each voter on a separate machine"
   );
 }

@@ -6,8 +6,9 @@ export class QuorumStorageError extends Error {
 }
 
 export const DAMAGE_ADVICE =
-  "If other controllers have the metadata, empty this directory and start again; in a dynamic quorum, then use `moldau cluster quorum` " +
-  "to remove this voter and add it again. Otherwise restore the directory from a backup.";
+  "If other controllers have the metadata, empty this directory and start again; " +
+  "in a dynamic quorum, then use `moldau cluster quorum` to remove this voter and add it again. " +
+  "Otherwise restore the directory from a backup.";
 
 /** Reports damage that a crash cannot cause. It throws, unless the caller is to remove the files at `paths`, or their damaged parts. */
 export type OnDamage = (problem: string, paths: readonly string[]) => Promise<void>;

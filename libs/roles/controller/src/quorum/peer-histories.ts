@@ -16,9 +16,9 @@ function historyText({ clusterId, historyId }: Omit<ForeignController, "nodeId">
 export function conflictText(own: ForeignController, others: readonly ForeignController[]): string {
   const all = [own, ...others].sort((a, b) => a.nodeId - b.nodeId);
   return (
-    `the controllers' metadata logs are unrelated: ${all.map((each) => `controller ${each.nodeId} has ${historyText(each)}`).join(", ")}. ` +
-    "Their files are kept. Restart each controller that runs without its volume on that volume, or move the directory " +
-    "__cluster_metadata-0 away on those whose history you give up"
+    "the controllers' metadata logs are unrelated: " +
+    `${all.map((each) => `controller ${each.nodeId} has ${historyText(each)}`).join(", ")}. Their files are kept. ` +
+    "Restart each controller that runs without its volume on that volume, or move the directory __cluster_metadata-0 away on those whose history you give up"
   );
 }
 

@@ -87,8 +87,9 @@ export async function startQuorum(options: QuorumOptions): Promise<Quorum> {
         lastIndex: opened.entries.at(-1)?.index ?? opened.snapshot?.metadata.index ?? 0,
         lostIndex: opened.lostEnd.index,
       },
-      "entries of the metadata log are missing; this controller votes only for one that has them, and gets them from it. If all " +
-        `controllers run and none is elected, delete the file ${LOG_END_FILE} of each to continue with the longest remaining log`,
+      "entries of the metadata log are missing; " +
+        "this controller votes only for one that has them, and gets them from it. " +
+        `If all controllers run and none is elected, delete the file ${LOG_END_FILE} of each to continue with the longest remaining log`,
     );
   }
   const history = new LogHistory(options.readHistory);

@@ -185,8 +185,8 @@ async function openLog({ disk, directory, segmentBytes }: StorageOptions, end: L
   const lostEnd = end.compare(last);
   if (lostEnd && !isRepairable) {
     throw new QuorumStorageError(
-      `${directory}: the metadata log ends with entry ${last.index}, but was written up to entry ${lostEnd.index}. Restore the directory from a ` +
-        `backup, or delete its file ${LOG_END_FILE} to continue without the lost entries.`,
+      `${directory}: the metadata log ends with entry ${last.index}, but was written up to entry ${lostEnd.index}. ` +
+        `Restore the directory from a backup, or delete its file ${LOG_END_FILE} to continue without the lost entries.`,
     );
   }
   return { files, snapshots, snapshot, entries, tornBytes, damage, lostEnd };
@@ -231,8 +231,8 @@ function writeError(directory: string, error: unknown): Error {
   const advice =
     code === "ENOSPC" || code === "EDQUOT"
       ? "Free space there and start this controller again; it resumes where it stopped"
-      : "Check the disk. If it is lost, start this controller with an empty " +
-        "directory; it gets the log from the other controllers";
+      : "Check the disk. If it is lost, start this controller with an empty directory; " +
+        "it gets the log from the other controllers";
   return new QuorumStorageError(
     `${directory}: the metadata log cannot be written (${(error as Error).message}). ${advice}.`,
     { cause: error },

@@ -94,8 +94,8 @@ export class VoterChanges {
     if (kraftVersion === 0) {
       return refuse(
         KafkaError.UNSUPPORTED_VERSION,
-        "The voters are fixed by controller.quorum.voters " +
-          "(kraft.version 0). Raise the feature kraft.version to 1 first.",
+        "The voters are fixed by controller.quorum.voters (kraft.version 0). " +
+          "Raise the feature kraft.version to 1 first.",
       );
     }
     if (this.#pending || !votersSettled) {

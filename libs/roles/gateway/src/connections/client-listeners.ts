@@ -72,8 +72,8 @@ export class ClientListeners {
       throw new ListenError(
         (error as { cause?: NodeJS.ErrnoException }).cause?.code === "EADDRINUSE" ||
           /EADDRINUSE|in use/.test(String(error))
-          ? `port ${host === "" ? "" : `${host}:`}${port} is in use: stop the process ` +
-              "that listens on it, or choose another port (--port, listeners)"
+          ? `port ${host === "" ? "" : `${host}:`}${port} is in use: ` +
+              "stop the process that listens on it, or choose another port (--port, listeners)"
           : (error as Error).message,
       );
     }

@@ -84,8 +84,8 @@ export class NodePorts {
 
 function problemOf({ port, nodeId }: { port: number; nodeId: NodeId }): string {
   return (
-    `port ${port} of node ${nodeId} cannot be opened: set another ` +
-    "moldau.node.port.offset on that node, or move the listener or process that has the port"
+    `port ${port} of node ${nodeId} cannot be opened: ` +
+    "set another moldau.node.port.offset on that node, or move the listener or process that has the port"
   );
 }
 

@@ -306,8 +306,8 @@ function notEnabled(asked: string, mechanisms: readonly string[]): string {
   const known = mechanisms.join(", ");
   return asked === "GSSAPI"
     ? `the client requested GSSAPI (Kerberos), which Moldau does not support; set sasl.mechanism to one of ${known}`
-    : `the client requested ${JSON.stringify(asked.slice(0, 50))}; this ` +
-        `listener supports ${known} (sasl.enabled.mechanisms)`;
+    : `the client requested ${JSON.stringify(asked.slice(0, 50))}; ` +
+        `this listener supports ${known} (sasl.enabled.mechanisms)`;
 }
 
 /** Whether the account exists is not told. */

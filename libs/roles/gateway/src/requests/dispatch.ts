@@ -107,8 +107,8 @@ function openCall(
     metrics.closing("unsupported");
     throw new CloseConnection(
       served
-        ? `${metrics.nameOf(header.apiKey)} version ${header.apiVersion} is not ` +
-            `supported; the supported versions are ${served.min} to ${served.max}`
+        ? `${metrics.nameOf(header.apiKey)} version ${header.apiVersion} is not supported; ` +
+            `the supported versions are ${served.min} to ${served.max}`
         : `API key ${header.apiKey} is not supported`,
       "unsupported",
     );

@@ -72,13 +72,13 @@ export function adviceOnFatal(code: number, transactionalId: string): string {
   switch (code) {
     case KafkaError.INVALID_TXN_STATE:
       return (
-        "the coordinator has no such transaction; it may have aborted it after a timeout. Close this " +
-        "producer and create a new one; the transaction's records have to be sent again"
+        "the coordinator has no such transaction; it may have aborted it after a timeout. " +
+        "Close this producer and create a new one; the transaction's records have to be sent again"
       );
     case KafkaError.INVALID_PRODUCER_ID_MAPPING:
       return (
-        `transactional id ${transactionalId} has expired, which happens to ids that are not used ` +
-        "for transactional.id.expiration.ms; close this producer and create a new one"
+        `transactional id ${transactionalId} has expired, which happens to ids that are not used for transactional.id.expiration.ms; ` +
+        "close this producer and create a new one"
       );
     case KafkaError.INVALID_TRANSACTION_TIMEOUT:
       return "transactionTimeoutMs is more than the brokers' transaction.max.timeout.ms allows; lower it";

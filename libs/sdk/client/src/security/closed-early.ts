@@ -28,8 +28,8 @@ export async function settingsThatDoNotFit(
   if (stage === "first request" && mechanisms !== undefined) {
     const protocol = encrypted === true ? "SASL_SSL" : "SASL_PLAINTEXT";
     return final(
-      `expects SASL authentication with ${mechanisms.join(" or ")}; set \`sasl\` ` +
-        `(security.protocol=${protocol}, sasl.mechanism, sasl.jaas.config)`,
+      `expects SASL authentication with ${mechanisms.join(" or ")}; ` +
+        `set \`sasl\` (security.protocol=${protocol}, sasl.mechanism, sasl.jaas.config)`,
     );
   }
   return undefined;

@@ -19,8 +19,8 @@ function reasonFor(code: string, certificate: ReturnType<TLSSocket["getPeerCerti
   switch (code) {
     case "ERR_TLS_CERT_ALTNAME_INVALID":
       return (
-        `its certificate is for ${namesOf(certificate)}; connect to one of these names, have a ` +
-        "certificate issued for this one, or set the expected name with `tls.serverName`"
+        `its certificate is for ${namesOf(certificate)}; ` +
+        "connect to one of these names, have a certificate issued for this one, or set the expected name with `tls.serverName`"
       );
     case "CERT_HAS_EXPIRED":
       return `its certificate expired on ${isoOf(certificate.valid_to)} (now: ${now}); renew it, or set this machine's clock`;
@@ -57,8 +57,9 @@ const alerts: readonly (readonly [code: RegExp, meaning: string])[] = [
   [/CERTIFICATE_REQUIRED/, wantsOne],
   [
     /ALERT_(?:UNKNOWN_CA|CERTIFICATE_UNKNOWN|BAD_CERTIFICATE)/,
-    "it does not trust this client's certificate; use one issued by a CA that the cluster trusts. If the keystore has " +
-      "several keys, keep only the one for this cluster: unlike Java, this client cannot choose by the CAs that a server requests",
+    "it does not trust this client's certificate; use one issued by a CA that the cluster trusts. " +
+      "If the keystore has several keys, keep only the one for this cluster: " +
+      "unlike Java, this client cannot choose by the CAs that a server requests",
   ],
   [/ALERT_CERTIFICATE_(?:EXPIRED|REVOKED)/, "this client's certificate has expired or was revoked; request a new one"],
   [/ALERT_HANDSHAKE_FAILURE/, `no common cipher suite, or it requires a client certificate; ${showOne}`],

@@ -34,8 +34,8 @@ export function createProducer(context: KafkaContext, given: ProducerConfig | un
     reportedTexts.add(form);
     const loss = isComplete ? "can omit" : "omits";
     session.logger.warn(
-      `A key, value or header is ${kind}, and is stored as its text. That text ${loss} a part, such as ` +
-        "milliseconds or the boundaries of elements with commas, so convert it to a string or a Buffer",
+      `A key, value or header is ${kind}, and is stored as its text. ` +
+        `That text ${loss} a part, such as milliseconds or the boundaries of elements with commas, so convert it to a string or a Buffer`,
     );
   }
 

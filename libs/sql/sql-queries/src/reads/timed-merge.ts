@@ -139,8 +139,9 @@ export class TimedMerge implements Merge {
   private waitFor({ cursor, partition, headOffset }: Track): void {
     if (performance.now() - (this.waitingSinceMs ??= performance.now()) > LONG_WAIT_MS) {
       this.ports.warn(
-        `The query holds records back, because earlier ones may still arrive in ${partition.span.topic}. Check that topic for an open ` +
-          "transaction, and its queries for a pause, a failure or a backlog. With moldau.upstream.idle.ms = 0, a query does not wait.",
+        `The query holds records back, because earlier ones may still arrive in ${partition.span.topic}. ` +
+          "Check that topic for an open transaction, and its queries for a pause, a failure or a backlog. " +
+          "With moldau.upstream.idle.ms = 0, a query does not wait.",
       );
     }
     if (this.isSampling) return;

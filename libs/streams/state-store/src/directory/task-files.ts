@@ -205,8 +205,8 @@ async function syncFile(path: string): Promise<void> {
 function layoutError(location: TaskLocation, store: string, layouts: { stored: string; planned: string }): Error {
   return new StateStoreError(
     "LAYOUT",
-    `The topology no longer fits its state: the store "${store}" of task ${location.taskId} was written as ${layouts.stored}, but ` +
-      `the topology defines it as ${layouts.planned}. Give the step a new name, or reset the application with ` +
-      `kafka-streams-application-reset and delete ${location.directory}.`,
+    "The topology no longer fits its state: " +
+      `the store "${store}" of task ${location.taskId} was written as ${layouts.stored}, but the topology defines it as ${layouts.planned}. ` +
+      `Give the step a new name, or reset the application with kafka-streams-application-reset and delete ${location.directory}.`,
   );
 }

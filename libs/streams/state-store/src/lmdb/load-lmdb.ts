@@ -15,8 +15,8 @@ export function loadLmdb(load: (name: string) => unknown = createRequire(__filen
   } catch (cause) {
     throw new StateStoreError(
       "UNAVAILABLE",
-      `State on disk needs the package lmdb with its binary for ${process.platform}-${process.arch}, which cannot be loaded ` +
-        `(${messageOf(cause).split("\n")[0]}). Reinstall on this platform without --omit=optional, or set storage to "memory".`,
+      `State on disk needs the package lmdb with its binary for ${process.platform}-${process.arch}, which cannot be loaded (${messageOf(cause).split("\n")[0]}). ` +
+        'Reinstall on this platform without --omit=optional, or set storage to "memory".',
       { cause },
     );
   }

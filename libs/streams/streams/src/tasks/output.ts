@@ -218,9 +218,8 @@ export class Output {
     this.stateTransactions = "unavailable";
     this.services.warn(
       "NO_TRANSACTIONS",
-      "Changelogs are written without transactions, so a crash during a commit can leave stores inconsistent, and results that the " +
-        `network delays are not fenced: ${asError(error).message}. ` +
-        `Allow transactional ids with the prefix ${this.services.settings.groupId}-, and restart the instance.`,
+      "Changelogs are written without transactions, so a crash during a commit can leave stores inconsistent, and results that the network delays are not fenced: " +
+        `${asError(error).message}. Allow transactional ids with the prefix ${this.services.settings.groupId}-, and restart the instance.`,
     );
   }
 

@@ -255,8 +255,8 @@ export class TaskStores {
     this.setOffset(store.name, IS_BACKFILLING, 1);
     this.context.warn(
       "STATE_LOST",
-      `The changelog ${topic}-${partition} was truncated to offset ${offset}. The entries of store ${store.name} are written to it ` +
-        "again, but keys whose deletion it has lost return when the store is restored.",
+      `The changelog ${topic}-${partition} was truncated to offset ${offset}. ` +
+        `The entries of store ${store.name} are written to it again, but keys whose deletion it has lost return when the store is restored.`,
     );
   }
 

@@ -146,8 +146,8 @@ export class Chain {
       if (ordersOutput && tasks <= OUTPUT_WRITERS_MAX) outputWriters.set(subtopology.id, tasks);
       for (const table of subtopology.leadingTables) {
         warnings.push(
-          `Table ${table} is used both before and after a repartition, so the join after it can find a row that is newer than its ` +
-            "record. Give the table historyRetentionMs to join each record with the version at its time.",
+          `Table ${table} is used both before and after a repartition, so the join after it can find a row that is newer than its record. ` +
+            "Give the table historyRetentionMs to join each record with the version at its time.",
         );
       }
     }

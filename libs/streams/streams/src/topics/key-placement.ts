@@ -51,8 +51,8 @@ export class KeyPlacement {
         if (partner === undefined || evidence?.misplaced === undefined || evidence.isReported) continue;
         evidence.isReported = true;
         this.report(
-          `${evidence.misplaced} by the partitioner of ${partner}, so their join misses results. Give a table the option ` +
-            "repartition: true, or call repartition() on a stream, and reset the application.",
+          `${evidence.misplaced} by the partitioner of ${partner}, so their join misses results. ` +
+            "Give a table the option repartition: true, or call repartition() on a stream, and reset the application.",
         );
       }
     }

@@ -162,8 +162,8 @@ class Context implements ProcessorContext<unknown, unknown> {
   private checkInCall(subject: string): void {
     if (this.isInCall) return;
     throw new UsageError(
-      `Step ${this.step.label} used ${subject} outside of its supplier, process, punctuators and close, such as in a timer or ` +
-        "after a promise. Use a step such as mapValuesAsync for asynchronous work, and the stores of KafkaStreams for queries.",
+      `Step ${this.step.label} used ${subject} outside of its supplier, process, punctuators and close, such as in a timer or after a promise. ` +
+        "Use a step such as mapValuesAsync for asynchronous work, and the stores of KafkaStreams for queries.",
     );
   }
 

@@ -167,8 +167,9 @@ class SuppressionBuffer implements Timer {
     const { label: step, task } = this.step;
     const { recordsMax, bytesMax } = this.options;
     return new StreamsError(
-      `The buffer of step ${step} is full: it holds ${this.slots.size} records (recordsMax is ${recordsMax}) and ` +
-        `${this.bytes} bytes (bytesMax is ${bytesMax}). Raise the limit, or shorten the wait.`,
+      `The buffer of step ${step} is full: ` +
+        `it holds ${this.slots.size} records (recordsMax is ${recordsMax}) and ${this.bytes} bytes (bytesMax is ${bytesMax}). ` +
+        "Raise the limit, or shorten the wait.",
       { step, record: task.record },
     );
   }
