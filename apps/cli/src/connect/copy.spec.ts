@@ -18,6 +18,12 @@ let isReachable = true;
 
 function respond(method: string, path: string, body: string): unknown {
   if (path === "/captures") return [];
+  if (path.endsWith("/status")) return { name: path.split("/")[2], connector: { state: "RUNNING" }, tasks: [] };
+  if (method === "GET" && path === "/connectors") return [...stored.keys()];
+  if (method === "DELETE") {
+    stored.delete(/^\/\w+\/([^?]+)/.exec(path)![1]!);
+    return { released: [], topics: [], warnings: [] };
+  }
   if (path.endsWith("/validate")) return { configs: [] };
   if (method === "POST") {
     const { name, config } = JSON.parse(body) as { name: string; config: Keys };
@@ -140,3 +146,22 @@ it.each(["--source-config skipped.operations=t", "--sink-config truncate.enabled
     expect([(await adopt("--allow-data-loss")).exitCode, isCapture()]).toEqual([0, true]);
   },
 );
+
+it.each([
+  "--source-config skipped.operations=t",
+  "--source-config errors.tolerance=none",
+  "--sink-config truncate.enabled=false",
+])("shows and removes a copy with %s, of which release 0.6 made a capture", async (options) => {
+  await copy(options);
+  const shown = await moldau(["capture", "show", "c"]);
+  expect(shown.exitCode).toBe(0);
+  expect(shown.err).toContain("warning: c-source is not a capture");
+  expect([(await moldau(["capture", "remove", "c"])).exitCode, stored.size]).toEqual([0, 0]);
+});
+
+it("still tells a script that a copy of release 0.5 can be adopted", async () => {
+  await copy("", { env: FORMER });
+  const { exitCode, err } = await moldau(["capture", "remove", "c"]);
+  expect([exitCode, stored.size]).toEqual([1, 2]);
+  expect(err).toContain("moldau capture adopt c-source");
+});

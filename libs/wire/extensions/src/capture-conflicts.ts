@@ -6,6 +6,7 @@ import { replacedByCapture } from "./capture-keys";
 type Keys = Readonly<Record<string, string>>;
 
 const isFalse = (value: string | undefined): boolean => value?.trim().toLowerCase() === "false";
+const skipsRemovals = (source: Keys): boolean => /\b[dt]\b/i.test(source["skipped.operations"] ?? "");
 
 /** The keys that select other events than a capture has, or let them expire. `config` has only the keys that the user has set. */
 export function overriddenByCapture(config: Keys): string[] {
@@ -27,12 +28,20 @@ export function ignoredByCapture(config: Keys): string[] {
   ];
 }
 
-/** The keys with which a source's topics keep rows that its tables have lost. A capture writes delete events for these rows. */
-export function keysThatKeepRows(config: Keys): string[] {
+/** The stored keys with which a source or the sink of its copy keeps rows that the tables have lost. A capture writes delete events for these rows. */
+export function keysThatKeepRows(source: Keys, sink: Keys | undefined): string[] {
+  // A sink that skips deletes keeps its rows anyway.
+  if (sink && !isTrue(sink["delete.enabled"])) return [];
   return [
-    ...(/\b[dt]\b/i.test(config["skipped.operations"] ?? "") ? ["skipped.operations"] : []),
-    ...(isFalse(config["provide.cascade.metadata"]) ? ["provide.cascade.metadata"] : []),
+    ...(skipsRemovals(source) ? ["skipped.operations"] : []),
+    ...(isFalse(source["provide.cascade.metadata"]) ? ["provide.cascade.metadata"] : []),
+    ...(sink ? overriddenInSinkOfCapture(sink) : []),
   ];
+}
+
+/** Whether a copy has a stored key that `moldau connect copy` obeys by creating no capture, although a capture would accept it. */
+export function obeysKeysWithoutCapture(source: Keys, sink: Keys): boolean {
+  return skipsRemovals(source) || ignoredByCapture(source).length > 0 || overriddenInSinkOfCapture(sink).length > 0;
 }
 
 /** The keys of a sink that treat truncations differently from deletes. A capture turns a truncation into deletes. */
@@ -45,7 +54,7 @@ export function overriddenInSinkOfCapture(config: Keys): string[] {
 }
 
 /** The keys that keep all events, for a time or without limit. A capture's topics keep the last event of each row. */
-function retentionKeys(config: Keys): string[] {
+export function retentionKeys(config: Keys): string[] {
   return Object.keys(config).filter((key) => {
     const group = /^(topic\.creation\.[^.]+)\.(cleanup\.policy|retention\.(ms|bytes))$/.exec(key)?.[1];
     return group !== undefined && config[`${group}.cleanup.policy`]?.trim() !== "compact";

@@ -16,11 +16,8 @@ const untilCopied = (target: Database, id: number) =>
 
 export function settingTests(site: Site): void {
   const { copy } = site;
-  /** Only a capture is removed with its replication slot. */
-  const remove = async (name: string) => {
-    await moldau(0, "capture", "adopt", name, "--url", site.url, "--allow-data-loss", "--no-wait");
-    await moldau(0, "capture", "remove", name, "--url", site.url);
-  };
+  const remove = async (name: string) =>
+    assert.match(await moldau(0, "capture", "remove", name, "--url", site.url), new RegExp(`connector ${name}-sink`));
 
   test.each([
     { kind: "postgres", option: "--sink-config", key: "truncate.enabled=false" },

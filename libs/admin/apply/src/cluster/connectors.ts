@@ -1,9 +1,10 @@
 import { createHash } from "node:crypto";
 import { JavaPattern } from "@moldau/base";
-import { isCapture, remainingSlotWarning } from "@moldau/extensions";
+import { isCapture, isSinkOfCopy, remainingSlotWarning, sinkNameOfCopy } from "@moldau/extensions";
 import { connectorPath } from "@moldau/http-client";
 import { shownInPlan, withoutSecrets } from "../planner/redact";
 import { type Change, type Fields, fieldsFrom, HIDDEN, STATE } from "../planner/resource";
+import { becomesCapture } from "../planner/risks";
 import { isSame } from "../planner/values";
 import { about, type Warn } from "../problems";
 import { type Driver, newValues } from "./driver";
@@ -46,9 +47,19 @@ export function connectorDriver(api: () => JsonApi, warn: Warn): Driver {
       .catch((error: Error) => {
         throw new Error(withoutSecrets(error.message, config));
       });
+  const storedConfig = (name: string) =>
+    api()
+      .call<Fields>("GET", `${connectorPath(name)}/config`)
+      .catch(unlessNotFound);
   /** A connector can be paused while its system is down, which a validation would not pass. */
   const changesConfig = ({ differences, action }: Change) =>
     action !== "delete" && differences.some(({ key }) => key !== STATE);
+
+  async function sinkOfCopy(name: string, source: Fields): Promise<Fields | undefined> {
+    const sinkName = sinkNameOfCopy(name, source);
+    const sink = sinkName === undefined ? undefined : await storedConfig(sinkName);
+    return isSinkOfCopy(sink, source) ? sink : undefined;
+  }
 
   /** Topics are data, which the removal of a file does not delete. A new capture with this name repairs them. */
   async function remove(change: Change): Promise<void> {
@@ -65,21 +76,21 @@ export function connectorDriver(api: () => JsonApi, warn: Warn): Driver {
     list: () => api().call("GET", "/connectors"),
 
     async read(name, declared) {
-      const config = await api()
-        .call<Fields>("GET", `${connectorPath(name)}/config`)
-        .catch(unlessNotFound);
+      const config = await storedConfig(name);
       if (config === undefined) return undefined;
       const status = await api()
         .call<Status>("GET", `${connectorPath(name)}/status`)
         .catch(unlessNotFound);
       const state = status?.connector.state.toLowerCase() ?? "";
       const hasFailed = status && [status.connector, ...status.tasks].some((each) => each.state === "FAILED");
+      const isConverted = declared !== undefined && becomesCapture(declared.fields, config);
       return {
         fields: fieldsFrom({ ...config, name: undefined, [STATE]: state in VERBS ? state : "running" }),
         revision: revisionOf(config),
         hidesSecret: Object.entries(declared?.fields ?? {}).some(
           ([key, value]) => config[key]?.includes(HIDDEN) && !value.includes(HIDDEN),
         ),
+        sinkOfCopy: isConverted ? await sinkOfCopy(name, config) : undefined,
         warning: hasFailed ? `it has failed; see moldau connect show ${name}` : undefined,
       };
     },

@@ -13,11 +13,11 @@ const worker: JsonApi = {
   close: () => undefined,
 };
 
-async function changeOf(resource: Pick<Resource, "name" | "fields" | "document">, stored?: Fields) {
+async function changeOf(resource: Pick<Resource, "name" | "fields">) {
   const secretKeys = await secretKeysFrom(() => worker)(resource.fields);
   const { changes } = plan({
     declared: [{ type: "connector", at: { file: "f", line: 1 }, secretKeys, ...resource }],
-    observed: new Map(stored && [[`connector ${resource.name}`, { fields: stored }]]),
+    observed: new Map(),
     ownerships: new Map(),
     owner: "default",
   });
@@ -51,24 +51,4 @@ it("hides only the secrets of a connector", async () => {
 it("hides what may be a secret if the worker does not describe a plug-in", async () => {
   const fields = { "connector.class": "Unknown", "tasks.max": "1" };
   expect(await shown({ ...fields, pin: "abc" })).toEqual({ ...fields, pin: "[hidden]" });
-});
-
-describe("a connector that would become a capture", () => {
-  const stored = { "connector.class": "io.debezium.connector.mysql.MySqlConnector", "topic.prefix": "shop" };
-  const fields = { ...stored, capture: "true" };
-
-  it("needs consent", async () => {
-    const { risks, obstacle } = await changeOf({ name: "shop", fields }, stored);
-    expect([risks.map(({ consent }) => consent), obstacle]).toEqual([["data-loss"], undefined]);
-  });
-
-  it("must be adopted if it is the source of a copy", async () => {
-    const { obstacle } = await changeOf({ name: "shop-source", fields }, stored);
-    expect(obstacle).toContain("moldau capture adopt shop-source");
-  });
-
-  it.each([undefined, fields])("needs neither if it is new or a capture already", async (before) => {
-    const change = await changeOf({ name: "shop-source", fields: { ...fields, "tasks.max": "1" } }, before);
-    expect([change.risks, change.obstacle]).toEqual([[], undefined]);
-  });
 });

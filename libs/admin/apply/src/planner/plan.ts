@@ -12,14 +12,7 @@ import {
   type ResourceName,
   STATE,
 } from "./resource";
-import {
-  obstacleOfConnector,
-  obstacleOfTopic,
-  risksOfConnector,
-  risksOfDeletion,
-  risksOfTopic,
-  topicsInUse,
-} from "./risks";
+import { type Hazards, hazardsOfConnector, obstacleOfTopic, risksOfDeletion, risksOfTopic, topicsInUse } from "./risks";
 import { isKept, isSame, wantedValue } from "./values";
 
 export interface PlanInput {
@@ -127,12 +120,13 @@ function writeOf(declared: Resource, input: PlanInput): Change | undefined {
     record.keys.join() === keys.join();
   if (isRecorded && differences.length === 0) return undefined;
   const isForeign = record !== undefined && record.owner !== owner && !input.takeOver;
-  const { risks, obstacle } = hazardsOf(declared, observed, differences);
+  const { risks, obstacle, warning } = hazardsOf(declared, observed, differences, input);
   const common = { type, name, owner, document, id: observed?.id, origin: observed?.origin };
   return {
     ...{ type, name, declared, observed, differences },
     action: observed === undefined ? "create" : differences.length > 0 ? "update" : "adopt",
     risks,
+    warning,
     obstacle: isForeign
       ? `it belongs to the owner ${record.owner}; pass --owner ${record.owner}, or --take-over`
       : obstacle,
@@ -145,12 +139,12 @@ function hazardsOf(
   declared: Resource,
   observed: Observed | undefined,
   differences: readonly Difference[],
-): Pick<Change, "risks" | "obstacle"> {
+  input: PlanInput,
+): Hazards {
   if (observed === undefined) return { risks: [] };
   if (declared.type === "topic")
     return { risks: risksOfTopic(differences, observed), obstacle: obstacleOfTopic(differences) };
-  if (declared.type === "connector")
-    return { risks: risksOfConnector(declared, observed), obstacle: obstacleOfConnector(declared, observed) };
+  if (declared.type === "connector") return hazardsOfConnector(declared, observed, input.declared);
   return { risks: [], obstacle: observed.obstacle };
 }
 

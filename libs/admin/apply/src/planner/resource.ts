@@ -75,6 +75,8 @@ export interface Observed {
   readonly needs?: readonly string[];
   /** Only the fingerprint can show whether the declared secret is in effect. */
   readonly hidesSecret?: boolean;
+  /** For the source of a copy that would become a capture, the configuration of its sink. */
+  readonly sinkOfCopy?: Fields | undefined;
   /** Why the declared state cannot be reached. */
   readonly obstacle?: string | undefined;
   readonly warning?: string | undefined;

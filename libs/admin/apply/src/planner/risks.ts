@@ -1,6 +1,6 @@
 // The changes that need consent, and those that are impossible.
-import { isCapture } from "@moldau/extensions";
-import type { Difference, Observed, Resource, ResourceName, Risk } from "./resource";
+import { isCapture, keysThatKeepRows, retentionKeys } from "@moldau/extensions";
+import type { Change, Difference, Fields, Observed, Resource, ResourceName, Risk } from "./resource";
 
 const loss = (reason: string): Risk => ({ consent: "data-loss", reason });
 
@@ -58,24 +58,39 @@ export function obstacleOfTopic(differences: readonly Difference[]): string | un
 }
 
 /** Whether a change capture connector that exists would become a capture. A custom connector may have a key of that name too. */
-function becomesCapture({ fields }: Resource, observed: Observed): boolean {
-  const readsChanges = /(Postgres|MySql|MariaDb)(Connector)?$/i.test(fields["connector.class"] ?? "");
-  return readsChanges && isCapture(fields) && !isCapture(observed.fields);
+export function becomesCapture(declared: Fields, stored: Fields): boolean {
+  const readsChanges = /(Postgres|MySql|MariaDb)(Connector)?$/i.test(declared["connector.class"] ?? "");
+  return readsChanges && isCapture(declared) && !isCapture(stored);
 }
 
-export function risksOfConnector(declared: Resource, observed: Observed): Risk[] {
-  const reason =
-    "as a capture, it compacts its topics, and deletes the rows that only they and their copies still have";
-  return becomesCapture(declared, observed) ? [loss(reason)] : [];
+export type Hazards = Pick<Change, "risks" | "obstacle" | "warning">;
+
+/** Release 0.6 made any connector a capture without consent, so that stays possible unless a setting has kept data on purpose. */
+export function hazardsOfConnector(
+  { name, fields, document }: Resource,
+  observed: Observed,
+  declared: readonly Resource[],
+): Hazards {
+  if (!becomesCapture(fields, observed.fields)) return { risks: [] };
+  const keys = keysThatKeepData(observed, declared).join(" and ");
+  if (keys === "")
+    return {
+      risks: [],
+      warning: "it becomes a capture, which compacts its topics and keeps them equal to their tables",
+    };
+  const risks = [loss(`as a capture, it deletes the rows or events that it has kept because of ${keys}`)];
+  // The files of a copy are generated, so a newer `moldau connect copy --print` can declare a capture that no user has chosen.
+  if (observed.sinkOfCopy === undefined || document?.startsWith("KafkaCapture ")) return { risks };
+  const obstacle = `because of ${keys}, only moldau capture adopt ${name} makes this source a capture; to keep it as it is, repeat moldau connect copy --print with the worker's --url`;
+  return { risks, obstacle };
 }
 
-/** The files of a copy are generated, so a newer `moldau connect copy --print` can declare a capture that no user has chosen. */
-export function obstacleOfConnector(declared: Resource, observed: Observed): string | undefined {
-  const { name, fields, document } = declared;
-  const isOfCopy = name === `${fields["topic.prefix"]}-source` && !document?.startsWith("KafkaCapture ");
-  return isOfCopy && becomesCapture(declared, observed)
-    ? `only moldau capture adopt ${name} makes the source of a copy a capture; to keep it as it is, repeat moldau connect copy --print with the worker's --url`
-    : undefined;
+/** The same run may change the sink, for example so that it begins to apply deletes. */
+function keysThatKeepData({ fields, sinkOfCopy: sink }: Observed, declared: readonly Resource[]): string[] {
+  const wanted = declared.find(({ type, name }) => type === "connector" && name === sink?.name);
+  const changedSink = sink && { ...sink, ...wanted?.fields };
+  const keys = [...keysThatKeepRows(fields, sink), ...keysThatKeepRows(fields, changedSink), ...retentionKeys(fields)];
+  return [...new Set(keys)];
 }
 
 /** Why each topic that a declared stream, table or connector names cannot be deleted. */

@@ -9,8 +9,7 @@ import {
   plural,
 } from "@moldau/admin-kit";
 import { type Session, sourceKeys, table, tableList, usageError } from "@moldau/admin-kit";
-import { isTrue } from "@moldau/base";
-import { keysThatKeepRows, overriddenInSinkOfCapture } from "@moldau/extensions";
+import { isSinkOfCopy, keysThatKeepRows, obeysKeysWithoutCapture, sinkNameOfCopy } from "@moldau/extensions";
 import { asCapture, type CaptureFormat, convertersOf, isCapture } from "@moldau/extensions";
 import { rejectedByCapture, replacedByCapture, SOURCE_CONNECTOR_KEY } from "@moldau/extensions";
 import { connectorPath } from "@moldau/http-client";
@@ -64,21 +63,37 @@ async function allCaptures(api: WorkerApi): Promise<Capture[]> {
   return captures;
 }
 
+const configOf = (api: WorkerApi, name: string) => optional(api.call<Config>("GET", `${connectorPath(name)}/config`));
+
+/** Undefined unless `moldau connect copy` has created both connectors. */
+async function sinkOf(api: WorkerApi, name: string, source: Config): Promise<Config | undefined> {
+  const sinkName = sinkNameOfCopy(name, source);
+  const sink = sinkName === undefined ? undefined : await configOf(api, sinkName);
+  return isSinkOfCopy(sink, source) ? sink : undefined;
+}
+
 /** A capture is also found by its prefix, which for that of a copy is the copy's name. */
-async function find({ api, name }: CaptureCall): Promise<Capture> {
+async function find(call: CaptureCall): Promise<Capture> {
+  const { api, name } = call;
   const captures = await allCaptures(api);
   const found = captures.find((each) => each.name === name) ?? captures.find((each) => each.topic_prefix === name);
   if (found) return found;
   const connectors = await api.call<string[]>("GET", "/connectors");
   const connector = [name, `${name}-source`].find((each) => connectors.includes(each));
-  throw new CliError(
-    connector
-      ? `the connector ${connector} is not a capture; run moldau capture adopt ${connector} to make it one`
-      : `there is no capture ${name}; see moldau capture list`,
-  );
+  if (connector === undefined) throw new CliError(`there is no capture ${name}; see moldau capture list`);
+  return findSourceOfCopy(call, connector);
 }
 
-const configOf = (api: WorkerApi, name: string) => optional(api.call<Config>("GET", `${connectorPath(name)}/config`));
+/** Release 0.6 made a capture of a copy whose keys now prevent that, so its scripts manage such a copy with these commands. */
+async function findSourceOfCopy({ session, api }: CaptureCall, name: string): Promise<Capture> {
+  const source = await api.call<Config>("GET", `${connectorPath(name)}/config`);
+  const sink = await sinkOf(api, name, source);
+  if (sink === undefined || !obeysKeysWithoutCapture(source, sink))
+    throw new CliError(`the connector ${name} is not a capture; run moldau capture adopt ${name} to make it one`);
+  await note(session, `warning: ${name} is not a capture, because a capture would not obey the settings of its copy`);
+  const status = await api.call<Status>("GET", `${connectorPath(name)}/status`);
+  return { ...status, topic_prefix: source["topic.prefix"]! };
+}
 
 async function store({ session, api }: CaptureCall, config: Config): Promise<void> {
   const { errors, warnings } = await problemsOf(api, config);
@@ -167,7 +182,7 @@ export async function adopt(call: CaptureCall): Promise<void> {
     throw new CliError(
       `with ${rejected.join(" and ")}, the topics of ${name} cannot equal their tables; remove that, or run moldau capture create for a capture beside it`,
     );
-  const sink = await sinkOfCopy(api, name, stored["topic.prefix"]);
+  const sink = await sinkOf(api, name, stored);
   if (!isCapture(stored)) {
     if (!call.options.allowDataLoss) rejectLossOfKeptRows(stored, sink);
     const config = asCapture({ ...stored, "topic.prefix": stored["topic.prefix"] ?? stored["database.server.name"]! });
@@ -183,9 +198,7 @@ export async function adopt(call: CaptureCall): Promise<void> {
 
 /** A capture deletes every row that its table no longer has, also one that the user has kept on purpose. */
 function rejectLossOfKeptRows(source: Config, sink: Config | undefined): void {
-  // A sink that skips deletes keeps its rows anyway.
-  if (sink && !isTrue(sink["delete.enabled"])) return;
-  const keys = [...keysThatKeepRows(source), ...(sink ? overriddenInSinkOfCapture(sink) : [])];
+  const keys = keysThatKeepRows(source, sink);
   if (keys.length > 0)
     throw new CliError(
       `with ${keys.join(" and ")}, the copies of ${source.name} keep rows that the database has removed, and a capture would delete them; confirm this with --allow-data-loss, or run moldau capture create for a capture beside it`,
@@ -245,10 +258,12 @@ export async function show(call: CaptureCall): Promise<void> {
 
 export async function remove(call: CaptureCall): Promise<void> {
   const { session, api, options } = call;
-  const { name, topic_prefix: prefix } = await find(call);
-  const sink = await sinkOfCopy(api, name, prefix);
+  const { name } = await find(call);
+  const source = (await configOf(api, name))!;
+  const sink = await sinkOf(api, name, source);
   const isCopy = sink !== undefined;
-  if (isCopy) await removeSink(call, sink.name!);
+  // Only its sink identifies a source that is not a capture, also when this command is repeated after a failure.
+  if (isCopy && isCapture(source)) await removeSink(call, sink.name!);
   type Removal = Record<"released" | "topics" | "warnings", string[]>;
   const query = `keepTopics=${Boolean(options.keepTopics)}&force=${Boolean(options.force)}`;
   const removal = await api
@@ -259,6 +274,7 @@ export async function remove(call: CaptureCall): Promise<void> {
         `${error.message} The capture is stopped. Run this command again, or pass --force if its database is gone.`,
       );
     });
+  if (isCopy && !isCapture(source)) await removeSink(call, sink.name!);
   for (const warning of removal.warnings) await note(session, `warning: ${warning}`);
   const parts = [
     ...(isCopy ? [`the connector ${sink.name}`] : []),
@@ -270,12 +286,6 @@ export async function remove(call: CaptureCall): Promise<void> {
     data: { name, ...removal },
     text: () => `Removed the capture ${name}, with ${parts.join(", ")}.`,
   });
-}
-
-/** Undefined unless `moldau connect copy` has created both connectors. */
-async function sinkOfCopy(api: WorkerApi, name: string, prefix: string | undefined): Promise<Config | undefined> {
-  const sink = name === `${prefix}-source` ? await configOf(api, `${prefix}-sink`) : undefined;
-  return sink?.["topics.regex"] === `${prefix}\\..+` ? sink : undefined;
 }
 
 /** Its offsets would be wrong for the topics of a later copy with this name. */

@@ -1,5 +1,5 @@
 // A capture is a connector with `capture=true`, which the routes of connectors create and change. Kafka has no captures.
-import { isCapture } from "@moldau/extensions";
+import { isCapture, isSinkOfCopy, sinkNameOfCopy } from "@moldau/extensions";
 import { HttpError } from "@moldau/services-kit";
 import { type Call, connectorOf, flagOf, type WorkerRoute } from "../http/call";
 import { statusView } from "../http/views";
@@ -28,13 +28,18 @@ async function list(call: Call): Promise<unknown> {
   return Promise.all(views);
 }
 
-/** The connector goes last, so a request that fails leaves a stopped capture, and can be repeated. */
+/**
+ * The connector goes last, so a request that fails leaves a stopped capture, and can be repeated.
+ * The source of a copy is removed in the same way if its settings have kept it from being a capture.
+ */
 function remove(call: Call): Promise<unknown> {
   const { herder } = call;
   const { store } = herder;
   return herder.leadership.change(connectorOf(call).name, async (write) => {
     const { name, config, targetState, tasks } = connectorOf(call);
-    if (!isCapture(config))
+    const sinkName = sinkNameOfCopy(name, config);
+    const sink = sinkName === undefined ? undefined : store.config.connectors.get(sinkName)?.config;
+    if (!isCapture(config) && !isSinkOfCopy(sink, config))
       throw new HttpError(400, `The connector ${name} is not a capture. Delete it, or run moldau capture adopt first.`);
     const resolved = await usableConfig(call, name);
     const usedTopics = [...(store.statuses.topics.get(name) ?? [])];
