@@ -10,6 +10,8 @@ export interface Comparison {
   readonly checked: number;
   /** One line for each that a program can no longer rely on. */
   readonly breaks: readonly string[];
+  /** The generated inputs that the release has rejected, each with its message. They are not compared. */
+  readonly rejected?: readonly string[];
 }
 
 /** Every name of the release must still exist. */

@@ -32,3 +32,13 @@ export function load<T>(tree: Tree, source: string): T {
     rmSync(outfile);
   }
 }
+
+const loadedTools = new Map<string, unknown>();
+
+/** Loads the exports of a tree's own test code. `files` are relative to its `tools/verify`, and have no extension. */
+export function loadTools<T>(tree: Tree, files: readonly string[]): T {
+  const paths = files.map((file) => JSON.stringify(join(tree.directory, "tools/verify", file)));
+  const source = paths.map((path) => `export * from ${path};`).join("\n");
+  if (!loadedTools.has(source)) loadedTools.set(source, load(tree, source));
+  return loadedTools.get(source) as T;
+}
