@@ -101,3 +101,16 @@ it("predicts the broker that exits after the recovery", async () => {
   expect(await program.ended).toBe(2);
   expect(program.output).toContain("moldau.broker.accept.older.metadata=true");
 });
+
+it("reports why a node with all roles waits without its volume, and stops it cleanly", async () => {
+  await kill([...nodes.keys()]);
+  const config = configOf(1)
+    .replace("roles=controller", "roles=controller,broker,coordinator,gateway")
+    .replace("listeners=", `listeners=PLAINTEXT://127.0.0.1:${ports[0]},`);
+  rmSync(dataOf(1), { recursive: true });
+  const node = new ServerNode({ name: "node 1", config, file: fileOf(1) });
+  nodes.set(1, node);
+  await until("the reasons", async () => /mount it.*broker 1: .*are empty/.test((await node.whyNotReady()) ?? ""));
+  await node.program.stop("SIGTERM");
+  expect(node.program.exit).toBe("status 0");
+});

@@ -1,4 +1,4 @@
-import { type NodeId, randomUuid, type Uuid } from "@moldau/base";
+import { type NodeId, randomUuid, timerMs, type Uuid } from "@moldau/base";
 import type { Config, DynamicConfig } from "@moldau/config";
 import { NodeDefinition } from "@moldau/contracts";
 import { nodeDisk } from "@moldau/disk";
@@ -51,6 +51,11 @@ export interface HostOptions {
   /** Called once, when a role reports that it cannot continue. */
   onFatal(error: Error): void;
   onStopProgress?: () => void;
+  /**
+   * If a role's start has waited this long for other nodes, `startHost` returns, so that the process can report why it is not ready, and
+   * can stop. The start continues, and its failure is then fatal. Default: `startHost` returns only when all roles have started.
+   */
+  startWaitMs?: number;
   /** Default: the system's clock, random numbers and disk. */
   environment?: Environment;
   /** For tests: wraps the stubs that roles get, for example to encode and decode every message. */
@@ -84,6 +89,8 @@ export const systemEnvironment: Environment = {
 
 /** How long calls between roles may take to finish when a process stops. */
 const rpcGraceMs = 500;
+
+const STARTING = "the node is starting";
 
 /** Controllers start first and stop last. */
 const startOrder = ["controller", "broker", "coordinator", "gateway"] as const;
@@ -123,7 +130,7 @@ export async function startHost(options: HostOptions): Promise<RunningHost> {
   );
   const host = new Host(options, await Promise.all(opened));
   try {
-    await host.start();
+    await host.startOrWait();
   } catch (error) {
     await host.stop();
     throw error;
@@ -150,6 +157,9 @@ class Host implements RunningHost {
   /** Rejects at the first fatal error, so that no role's start waits for a role that has failed. */
   private readonly failure = new Promise<never>((_, reject) => (this.rejectStart = reject));
   private stopping: Promise<void> | undefined;
+  /** Why some roles do not run yet; undefined when all have started. */
+  private unfinishedStart: string | undefined = STARTING;
+  private onStartWaits: () => void = () => undefined;
 
   constructor(
     private readonly options: HostOptions,
@@ -173,7 +183,17 @@ class Host implements RunningHost {
     });
   }
 
-  async start(): Promise<void> {
+  async startOrWait(): Promise<void> {
+    const { startWaitMs } = this.options;
+    const longWait = new Promise<void>((resolve) => {
+      if (startWaitMs !== undefined) this.onStartWaits = () => setTimeout(resolve, timerMs(startWaitMs)).unref();
+    });
+    const starting = this.start();
+    await Promise.race([starting, longWait]);
+    starting.catch((error: Error) => this.fatal(error));
+  }
+
+  private async start(): Promise<void> {
     if (this.nodes.some(({ spec }) => needsHostName(spec.config))) await findHostName();
     for (const node of this.nodes) await this.listen(node);
     // The observer is created before the first role, since every context contains it. It connects once controllers answer.
@@ -203,6 +223,7 @@ class Host implements RunningHost {
     if (this.observes()) observer.resume();
     for (const name of startOrder.slice(1)) await this.startRoles(name, nodes, observer);
     if (hasRealDisk) for (const security of this.securities) security.started();
+    this.unfinishedStart = undefined;
     if (this.environment.clock !== systemEnvironment.clock) return;
     this.view.startSampling();
     this.view.facts.startDepositing();
@@ -211,9 +232,10 @@ class Host implements RunningHost {
   notReady(query?: ReadinessQuery): string[] {
     // A load balancer that asks must not send new clients while the old ones leave.
     if (this.stopping !== undefined) return ["stopping"];
-    return this.started.flatMap(({ role, name, nodeId }) =>
+    const reasons = this.started.flatMap(({ role, name, nodeId }) =>
       role.notReady(query).map((reason) => `${name} ${nodeId}: ${reason}`),
     );
+    return this.unfinishedStart === undefined ? reasons : [...reasons, this.unfinishedStart];
   }
 
   kafkaAddresses(): string[] {
@@ -346,6 +368,11 @@ class Host implements RunningHost {
         if (this.observes()) return;
         this.controllerImage = image;
         this.storedSettings.check(spec, image);
+      },
+      waitDuringStart: (reason, wait) => {
+        this.unfinishedStart = `${role} ${spec.nodeId}: ${reason}`;
+        this.onStartWaits();
+        return wait.finally(() => (this.unfinishedStart = STARTING));
       },
       onStopProgress: this.options.onStopProgress,
       fatal: (error) => this.fatal(error),

@@ -46,6 +46,8 @@ export interface RoleContext<Name extends ClusterRole = ClusterRole> extends Env
    * nodes from them, and warns of the node's settings that they override.
    */
   onControllerImage?(image: MetadataImage): void;
+  /** Marks a step of the role's start that only other nodes can end. The process meanwhile reports `reason`, and can be stopped. */
+  waitDuringStart?<T>(reason: string, wait: Promise<T>): Promise<T>;
   /** A stopping role has finished a part of its work, so the shutdown timeout begins again. */
   onStopProgress?: (() => void) | undefined;
   /** Reports a failure after which the role cannot continue. The host logs it, stops cleanly and exits with status 1. */

@@ -477,9 +477,10 @@ function brokerService(
 }
 
 /** The id of the cluster that a new, empty node joins, from the metadata. */
-function joinedClusterId({ observer }: RoleContext<"broker">): string | Promise<string> {
+function joinedClusterId(context: RoleContext<"broker">): string | Promise<string> {
+  const { observer } = context;
   if (observer.image.clusterId !== "") return observer.image.clusterId;
-  return new Promise((resolve) => {
+  const joined = new Promise<string>((resolve) => {
     const unsubscribe = observer.subscribe((_delta, image) => {
       if (image.clusterId === "") return;
       // The call may come before `subscribe` has returned.
@@ -487,4 +488,5 @@ function joinedClusterId({ observer }: RoleContext<"broker">): string | Promise<
       resolve(image.clusterId);
     });
   });
+  return context.waitDuringStart?.("its directories are empty, so it waits for the cluster's id", joined) ?? joined;
 }

@@ -18,6 +18,9 @@ import { stopTimes } from "./stop-times";
 import { withBalancingDefault, withNodeId } from "../registration/ephemeral-node";
 import type { Role } from "../role";
 
+/** After an ordinary start, the admin port opens last. A node without a quorum opens it after this time, to report what it waits for. */
+const START_WAIT_MS = 3_000;
+
 export interface ServerCommandOptions {
   /** The command as the user types it: `moldau server`, `moldau-broker`. */
   program: string;
@@ -112,6 +115,7 @@ export async function serverCommand(args: string[], options: ServerCommandOption
       telemetry,
       onFatal: life.fatal,
       onStopProgress: life.noteStopProgress,
+      startWaitMs: START_WAIT_MS,
     });
     let admin: AdminServer | undefined;
     const endReports = reportWaiting({ notReady: () => host.notReady(), report: (text) => telemetry.log.info(text) });
