@@ -101,6 +101,13 @@ it.each([
   expect(await historyAt(203)).not.toBe(second);
 });
 
+it("tells the controllers of a new cluster that their cluster ids differ", async () => {
+  await Promise.all(IDS.map((id) => cluster.start(id, { "moldau.cluster.id": `generated-on-${id}` })));
+  const reason = () => cluster.nodes.get(201)!.role.notReady().join();
+  await until("the other ids are known", () => reason().includes("generated-on-202"));
+  expect(reason()).toMatch(/controller 202 has no history id .* format all controllers with the same cluster id/);
+});
+
 it("treats the epoch of a node from another history as stale", async () => {
   await settle();
   const { service } = await cluster.active();

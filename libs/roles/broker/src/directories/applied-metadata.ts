@@ -109,8 +109,8 @@ export class AppliedMetadata {
     this.context.fatal(
       new RegistrationRefused(
         "The controllers have lost metadata that this broker had applied, so it stops to protect its logs. " +
-          "Start the controllers on their newest disks. " +
-          `If those are lost, stop all brokers, and start them once with ${ACCEPT_KEY}=true.`,
+          "Start the controllers on their own volumes, not on empty mount points or older copies. " +
+          `If the volumes are lost, stop all brokers, and start them once with ${ACCEPT_KEY}=true.`,
       ),
     );
   }

@@ -6,19 +6,27 @@ const VALID_MS = 10_000;
 /** Unknown controllers can send any id. */
 const PEERS_MAX = 64;
 
+const OTHER_HISTORY_REMEDY = "move the directory __cluster_metadata-0 away on those whose history you give up";
+/** The cluster id is also in meta.properties, so it is not enough to move the log. */
+const OTHER_CLUSTER_REMEDY =
+  "give empty directories to those whose cluster you give up. For a new cluster, format all controllers with the same cluster id";
+
 /** Completes "controller 1 has". */
 function historyText({ clusterId, historyId }: Omit<ForeignController, "nodeId">): string {
-  const history = historyId === "" ? "a history from before release 0.7" : `history ${historyId}`;
+  // The log is from before release 0.7, or is still empty.
+  const history = historyId === "" ? "no history id" : `history ${historyId}`;
   return clusterId === "" ? history : `${history} (cluster ${clusterId})`;
 }
 
 /** Which node has which history, and what to do. */
 export function conflictText(own: ForeignController, others: readonly ForeignController[]): string {
   const all = [own, ...others].sort((a, b) => a.nodeId - b.nodeId);
+  const clusterIds = new Set(all.map(({ clusterId }) => clusterId).filter((id) => id !== ""));
+  const remedy = clusterIds.size > 1 ? OTHER_CLUSTER_REMEDY : OTHER_HISTORY_REMEDY;
   return (
     "the controllers' metadata logs are unrelated: " +
     `${all.map((each) => `controller ${each.nodeId} has ${historyText(each)}`).join(", ")}. Their files are kept. ` +
-    "Restart each controller that runs without its volume on that volume, or move the directory __cluster_metadata-0 away on those whose history you give up"
+    `Restart each controller that runs without its volume on that volume, or ${remedy}`
   );
 }
 
