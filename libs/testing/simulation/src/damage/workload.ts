@@ -13,6 +13,8 @@ const TIMEOUT_MS = 500;
 const OFFSETS = "__consumer_offsets";
 const GROUPS = ["a", "b", "c", "d", "e", "f"];
 const KEYS = 12;
+/** The committed offsets are sequence numbers, not positions. With this leader epoch, a loss in their topic does not cut them. */
+const LAST_EPOCH = 2 ** 31 - 1;
 const [LATEST, EARLIEST] = [-1, -2];
 const COMMIT = {
   key: ApiKey.OffsetCommit,
@@ -166,7 +168,9 @@ export class Workload {
   async #commitOffset(groupId: string): Promise<boolean> {
     const offset = ++this.#sequence;
     const write = Object.assign(this.models[OFFSETS].send(groupId, `<${offset}>`), { offset });
-    const partitions = [{ partitionIndex: 0, committedOffset: offset, committedMetadata: write.value }];
+    const partitions = [
+      { partitionIndex: 0, committedOffset: offset, committedLeaderEpoch: LAST_EPOCH, committedMetadata: write.value },
+    ];
     const request = { groupId, topics: [{ name: "events", partitions }] };
     const response = await askCoordinator(this.client, { shardTopic: OFFSETS, id: groupId }, COMMIT, request);
     if (!this.#succeeded(response?.topics[0]?.partitions[0])) return false;
