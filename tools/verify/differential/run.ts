@@ -228,7 +228,7 @@ async function main(): Promise<number> {
     return 0;
   }
   const explained = (file: string) => JSON.parse(readFileSync(join(__dirname, file), "utf8")) as Explanation[];
-  const folder = options.secured ? "secured" : options.tiered ? "tiered" : options.tenant ? "tenant" : "";
+  const folder = (["secured", "tiered", "tenant", "certificates"] as const).find((mode) => options[mode]) ?? "";
   const own = explained(join(folder, "explained.json"));
   const explanations = folder === "" ? own : [...own, ...explained("explained.json")];
   const wanted = options.scenarios?.split(",");
