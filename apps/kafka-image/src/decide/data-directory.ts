@@ -5,6 +5,7 @@ import { type Given, isForBitnami, Rejection } from "./given";
 export interface DirectoryFacts {
   readonly kafkaMode: "KRaft" | "ZooKeeper" | undefined;
   readonly hasData: boolean;
+  readonly isInMemory: boolean;
   /** The directory, or its nearest existing parent, if this user cannot write there. */
   readonly unwritable: { readonly path: string; readonly owner: number } | undefined;
 }
@@ -12,17 +13,33 @@ export interface DirectoryFacts {
 export type Inspect = (directory: string) => DirectoryFacts;
 
 /** The image declares this volume. One at Kafka's path would hide a user's volume at the parent of that path. */
-const OWN_DIRECTORY = "/var/lib/moldau/data";
+const OWN_VOLUME = "/var/lib/moldau";
+const OWN_DIRECTORY = `${OWN_VOLUME}/data`;
+/** The original images declare volumes at these paths, so their data outlasts `docker compose up --force-recreate`. */
+const DECLARED_VOLUMES = ["/var/lib/kafka/data", "/bitnami/kafka", "/kafka"];
+/** Apache's image uses the first if it has variables, and the second otherwise. */
+const APACHE_DIRECTORIES = ["/tmp/kafka-logs", "/tmp/kraft-combined-logs"];
 
 /** The data directory of a node without `log.dirs`: that of the original image if a volume is mounted there. */
-export function defaultDirectory({ env }: Given, mounted: ReadonlySet<string>, inspect: Inspect): string {
+export function defaultDirectory({ env, settings }: Given, mounted: ReadonlySet<string>, inspect: Inspect): string {
   const directories = KAFKA_VOLUMES.filter(({ mountPoint }) => mounted.has(mountPoint)).map((each) => each.directory);
+  const mayBeApache = !isForBitnami(env) && !settings.has("zookeeper.connect");
+  if (mayBeApache && mounted.has("/tmp") && !inspect("/tmp").isInMemory) directories.push(...APACHE_DIRECTORIES);
   const withData = directories.find((directory) => inspect(directory).hasData);
   if (withData !== undefined) return withData;
   if (!isForBitnami(env)) return directories[0] ?? OWN_DIRECTORY;
   // Bitnami's image ignores the other paths, so it starts even if they are not writable.
   const own = directories.find((directory) => directory.startsWith("/bitnami/"));
   return own ?? directories.find((directory) => inspect(directory).unwritable === undefined) ?? OWN_DIRECTORY;
+}
+
+/** A directory in the image's own volume, in place of an empty one that only the original image would have had in a volume. */
+export function directoryInVolume(directory: string, mounted: ReadonlySet<string>, inspect: Inspect): string {
+  const contains = (parent: string) => `${directory}/`.startsWith(`${parent}/`);
+  const lacksVolume = DECLARED_VOLUMES.some(contains) && ![...mounted].some(contains);
+  if (!lacksVolume) return directory;
+  const { hasData, kafkaMode } = inspect(directory);
+  return hasData || kafkaMode !== undefined ? directory : OWN_VOLUME + directory;
 }
 
 /** @throws Rejection if the node must not or cannot write to the directory */

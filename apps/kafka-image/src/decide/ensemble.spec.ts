@@ -6,6 +6,7 @@ const candidate = (token: string, nodeId: number | undefined): Candidate => ({
   clusterId: `cluster-${token}`,
   hasMetadata: false,
   expectsOthers: true,
+  mayMissOthers: false,
   address: `${token}:9092`,
 });
 
@@ -16,8 +17,8 @@ const member = (token: string, nodeId: number, id: string, isNew = false): Annou
 });
 
 /** Runs brokers that start at these times and hear each other, and returns the last step of each. */
-function run(ids: readonly (number | undefined)[], startsMs: readonly number[]): Step[] {
-  const brokers = ids.map((id, index) => candidate("cab"[index]!, id));
+function run(ids: readonly (number | undefined)[], startsMs: readonly number[], mayMissOthers = false): Step[] {
+  const brokers = ids.map((id, index) => ({ ...candidate("cab"[index]!, id), mayMissOthers }));
   const steps = brokers.map((): Step => ({ kind: "wait" }));
   for (let nowMs = 0; nowMs <= 60_000; nowMs += 50) {
     const heard = brokers.flatMap(({ token, nodeId }, index) => {
@@ -55,6 +56,29 @@ test.each([[[1, 2, 3]], [[0, 1, 2]], [[13, 11, 12]], [[undefined, undefined, und
 test("a broker with a later id that hears no other is rejected with the line to add", () => {
   const reason = expect.stringContaining("KAFKA_CONTROLLER_QUORUM_VOTERS: 2@c:9092\n") as string;
   expect(run([2], [0])).toEqual([{ kind: "reject", reason }]);
+});
+
+test.each([
+  [
+    [[0], [1], [2, 3]],
+    ["reject", "create", "reject", "reject"],
+  ],
+  [
+    [[undefined], [undefined, undefined]],
+    ["reject", "reject", "reject"],
+  ],
+  [
+    [[0, 1, 2], [101]],
+    ["join", "create", "join", "reject"],
+  ],
+])("machines with the brokers %j create at most one cluster", (machines, expected) => {
+  const steps = machines.flatMap((ids) => run(ids, [0, 0, 0], true));
+  expect(steps.map(({ kind }) => kind)).toEqual(expected);
+});
+
+test("the lines for a rejected broker without an id give it one", () => {
+  const lines = "  KAFKA_BROKER_ID: 1001\n  KAFKA_CONTROLLER_QUORUM_VOTERS: 1001@c:9092\n";
+  expect(run([undefined], [0], true)).toEqual([{ kind: "reject", reason: expect.stringContaining(lines) as string }]);
 });
 
 test("a broker that expects no other listens only briefly", () => {

@@ -2,12 +2,13 @@
 //
 //   candidate → member   "resume": its directory has the metadata of a cluster
 //                        "join":   it hears a member
-//                        "create": it hears no member, and has the lowest id
-//   candidate → exit     its id or its cluster conflicts with a member's, or it is alone although its id is not a first one
+//                        "create": it hears no member, and has the lowest id. If other machines may use its ZooKeeper, its id must be 1.
+//   candidate → exit     its id or its cluster conflicts with a member's, or it hears no member and must not create a cluster
 //
 // A broker that cannot hear the others, for example on another machine, therefore exits instead of creating a second cluster.
 import { splitList } from "@moldau/config";
 import { isLoopback } from "./listeners";
+import type { Location } from "./location";
 
 /** The ZooKeeper servers of `zookeeper.connect`, each followed by the chroot path. */
 export type Ensemble = readonly string[];
@@ -17,6 +18,7 @@ export interface Announcement {
   readonly token: string;
   /** The id is absent while a broker without `broker.id` is a candidate. */
   readonly nodeId?: number;
+  readonly location?: Location;
   /** Only members have it. `isNew`: this process has just created the cluster. */
   readonly cluster?: { readonly id: string; readonly address: string; readonly isNew: boolean };
 }
@@ -28,6 +30,8 @@ export interface Candidate {
   readonly clusterId: string;
   readonly hasMetadata: boolean;
   readonly expectsOthers: boolean;
+  /** Whether brokers of its ZooKeeper may run where its broadcasts do not arrive. */
+  readonly mayMissOthers: boolean;
   readonly address: string;
 }
 
@@ -49,6 +53,8 @@ const THOROUGH_MS = 2_000;
 const PATIENCE_MS = 30_000;
 /** Kafka generates ids above reserved.broker.max.id. */
 const FIRST_GENERATED_ID = 1_001;
+/** Ids are unique, so brokers that cannot hear each other create at most one cluster if only this id may do so. */
+const SOLE_CREATOR_ID = 1;
 
 export function ensembleOf(connect: string): Ensemble {
   const [, servers = "", chroot = ""] = /^([^/]*)(.*?)\/?$/s.exec(connect.trim())!;
@@ -81,11 +87,13 @@ export function nextStep(self: Candidate, peers: readonly Announcement[], waited
   if (self.hasMetadata) return after(members.length > 0 ? BRIEF_MS : listenMs, "resume");
   // Brokers without an id must hear each other before they choose one.
   if (members.length > 0) return after(self.nodeId === undefined ? THOROUGH_MS : BRIEF_MS, "join");
+  const withoutCluster: Step = waitedMs < PATIENCE_MS ? { kind: "wait" } : reject(noClusterFound(self, nodeId));
+  if (self.mayMissOthers) return nodeId === SOLE_CREATOR_ID ? after(listenMs, "create") : withoutCluster;
   const idOf = (peer: Announcement) => peer.nodeId ?? generatedId(peer.token, [...peers, self]);
   if (peers.some((peer) => idOf(peer) < nodeId)) return { kind: "wait" };
   if (isFirstId(nodeId)) return after(listenMs, "create");
   if (peers.length > 0) return after(2 * THOROUGH_MS, "create");
-  return waitedMs < PATIENCE_MS ? { kind: "wait" } : reject(aloneWithLaterId(nodeId, self.address));
+  return withoutCluster;
 }
 
 /** Whether a running member must exit because it hears a member of another cluster. The newer cluster yields. */
@@ -101,10 +109,25 @@ export function separateClusters(otherAddress: string, address: string): string 
   );
 }
 
-function aloneWithLaterId(nodeId: number, address: string): string {
+export function mayHaveMissedOthers({ address }: Candidate, nodeId: number): string {
   return (
-    `broker ${nodeId} has found no other broker of its ZooKeeper in this network, and will not create a separate cluster. ` +
-    `If it is the only broker, add this line to its environment:\n\n  KAFKA_CONTROLLER_QUORUM_VOTERS: ${nodeId}@${address}\n\n` +
+    `broker ${nodeId} has created a cluster, which brokers on other machines or in other pods cannot find. ` +
+    listControllers(`${nodeId}@${address}`)
+  );
+}
+
+export function ofAnotherProject(peerAddress: string, { address }: Candidate): string {
+  return (
+    `the broker at ${peerAddress} has the same zookeeper.connect, but other networks, so it belongs to a separate cluster. ` +
+    `Nothing needs to change if that is intended. ${listControllers(`ID@${address}`)}`
+  );
+}
+
+function noClusterFound({ address, nodeId: givenId }: Candidate, nodeId: number): string {
+  const idLine = givenId === undefined ? `  KAFKA_BROKER_ID: ${nodeId}\n` : "";
+  return (
+    `broker ${nodeId} has found no cluster of its ZooKeeper in this network, and will not create a separate one. ` +
+    `If it is the only broker, add this to its environment:\n\n${idLine}  KAFKA_CONTROLLER_QUORUM_VOTERS: ${nodeId}@${address}\n\n` +
     listControllers(`${nodeId}@${address}`)
   );
 }

@@ -5,7 +5,8 @@ import type { Membership } from "./ensemble";
 import type { Given, Settings } from "./given";
 import { asksForReplicas, internalTopicSettings } from "./internal-topics";
 import { VOTERS } from "./kraft-node";
-import { brokerListeners, type Listener, listenerSettings } from "./listeners";
+import { brokerListeners, isLoopback, type Listener, listenerSettings } from "./listeners";
+import { ELSEWHERE, type Location } from "./location";
 
 /** A host name such as `kafka-2`. A container's default name is hexadecimal, and does not match. */
 const NUMBERED_HOST = /^[^.]*[g-z_-]\d{1,2}(\.|$)/i;
@@ -33,6 +34,11 @@ export function interBrokerAddress(given: Given): string {
 export function expectsOtherBrokers(given: Given): boolean {
   const isScalable = brokerListeners(given).advertised.length === 0;
   return isScalable || asksForReplicas(given) || NUMBERED_HOST.test(interBrokerListener(given).reached.host);
+}
+
+/** Whether further brokers may run on other machines. They could not reach a broker that advertises a loopback address. */
+export function mayMissOtherBrokers(given: Given, { zooKeeper }: Location): boolean {
+  return zooKeeper === ELSEWHERE && !isLoopback(interBrokerListener(given).reached.host);
 }
 
 /** @param membership undefined if the user has listed the controllers */

@@ -13,6 +13,7 @@ test.each([
   { ensemble: "zookeeper" },
   { ensemble: [1] },
   { ensemble: [], from: null },
+  { ensemble: [], from: { ...from, location: { networks: "a" } } },
   { ensemble: [], from: { ...from, nodeId: "1" } },
   { ensemble: [], from: { ...from, cluster: null } },
   { ensemble: [], from: { ...from, cluster: { id: "id", address: "a:1,b:2" } } },

@@ -3,6 +3,7 @@ import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { networkInterfaces } from "node:os";
 import { type Announcement, type Ensemble, isLocal } from "../decide/ensemble";
+import { broadcastAddress, type Interface } from "../decide/location";
 
 /** ZooKeeper uses this port only for TCP. */
 const PORT = 2181;
@@ -37,7 +38,7 @@ export async function openEnsemble(
   return {
     send(from) {
       const text = JSON.stringify({ ensemble, from } satisfies Message);
-      const outer = isLocal(ensemble) ? [] : broadcastAddresses();
+      const outer = isLocal(ensemble) ? [] : outerInterfaces().map(broadcastAddress);
       for (const address of outer.length > 0 ? outer : [LOOPBACK_BROADCAST]) socket.send(text, PORT, address);
     },
     close: () => void socket.close(),
@@ -49,8 +50,8 @@ export function parseMessage(text: string): Message | undefined {
   try {
     const message = JSON.parse(text) as Message;
     const { ensemble, from = { token: "" } } = message;
-    const { token, nodeId = 0, cluster = { id: "", address: "none:0" } } = from;
-    const texts: unknown[] = [token, cluster.id, cluster.address, ...ensemble.values()];
+    const { token, nodeId = 0, cluster = { id: "", address: "none:0" }, location = { networks: [] } } = from;
+    const texts: unknown[] = [token, cluster.id, cluster.address, ...ensemble.values(), ...location.networks.values()];
     const hasTypes = Number.isSafeInteger(nodeId) && texts.every((each) => typeof each === "string");
     return hasTypes && /^[^\s,@]+:\d+$/.test(cluster.address) ? message : undefined;
   } catch {
@@ -58,15 +59,7 @@ export function parseMessage(text: string): Message | undefined {
   }
 }
 
-function broadcastAddresses(): string[] {
+export function outerInterfaces(): Interface[] {
   const own = Object.values(networkInterfaces()).flatMap((addresses) => addresses ?? []);
-  return own
-    .filter(({ family, internal }) => family === "IPv4" && !internal)
-    .map(({ address, netmask }) => {
-      const mask = netmask.split(".").map(Number);
-      return address
-        .split(".")
-        .map((byte, index) => Number(byte) | (255 - mask[index]!))
-        .join(".");
-    });
+  return own.filter(({ family, internal }) => family === "IPv4" && !internal);
 }

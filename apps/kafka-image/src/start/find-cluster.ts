@@ -8,9 +8,11 @@ import {
   type Membership,
   mustYield,
   nextStep,
+  ofAnotherProject,
   separateClusters,
 } from "../decide/ensemble";
 import { Rejection } from "../decide/given";
+import { areOfDifferentProjects, type Location } from "../decide/location";
 import { openEnsemble } from "./ensemble-socket";
 import { say } from "./run-moldau";
 
@@ -26,10 +28,10 @@ const USUAL_START_MS = 150;
 const SLOWDOWN_MAX = 5;
 
 /** Waits until the broker knows its cluster, and from then on announces it to others. @throws Rejection */
-export async function findCluster(ensemble: Ensemble, self: Candidate): Promise<Membership> {
+export async function findCluster(ensemble: Ensemble, self: Candidate, location: Location): Promise<Membership> {
   const { token, address } = self;
   const stored = self.hasMetadata ? { id: self.clusterId, address, isNew: false } : undefined;
-  let own: Announcement = { token, nodeId: self.nodeId, cluster: stored };
+  let own: Announcement = { token, nodeId: self.nodeId, location, cluster: stored };
   let hear = (peer: Announcement): void => {
     if (peers.size < PEERS_MAX || peers.has(peer.token)) peers.set(peer.token, { peer, heardMs: performance.now() });
   };
@@ -39,9 +41,11 @@ export async function findCluster(ensemble: Ensemble, self: Candidate): Promise<
     sentMs = performance.now();
     socket.send(own);
   };
+  const hearOtherProject = otherProjectReporter(self);
   const socket = await openEnsemble(ensemble, (peer) => {
     if (peer?.token === token) return;
-    if (peer !== undefined) hear(peer);
+    if (peer?.location && areOfDifferentProjects(location, peer.location)) hearOtherProject(peer);
+    else if (peer !== undefined) hear(peer);
     // Members do not respond to each other, so no exchange continues by itself.
     if (own.cluster && !peer?.cluster && performance.now() - sentMs >= ROUND_MS / 2) announce();
   });
@@ -58,7 +62,8 @@ export async function findCluster(ensemble: Ensemble, self: Candidate): Promise<
   });
 
   const { kind, nodeId, clusterId } = membership;
-  const announceAs = (isNew: boolean) => (own = { token, nodeId, cluster: { id: clusterId, address, isNew } });
+  const announceAs = (isNew: boolean) =>
+    (own = { token, nodeId, location, cluster: { id: clusterId, address, isNew } });
   announceAs(kind === "create");
   hear = conflictWatcher(() => own);
   announce();
@@ -79,6 +84,15 @@ async function decide(self: Candidate, round: () => { peers: Announcement[]; wai
     if (rounds * ROUND_MS === MEMBER_ROUND_MS) say("Looking for the other brokers of this ZooKeeper.");
     await delay(timerMs(ROUND_MS));
   }
+}
+
+function otherProjectReporter(self: Candidate): (peer: Announcement) => void {
+  let isReported = false;
+  return ({ cluster }) => {
+    if (cluster === undefined || isReported) return;
+    isReported = true;
+    say(`WARNING: ${ofAnotherProject(cluster.address, self)}`);
+  };
 }
 
 /** Two brokers that have missed each other's announcements have created two clusters. */

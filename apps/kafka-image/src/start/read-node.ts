@@ -1,21 +1,32 @@
 // Reads what the decisions need to know about a broker: its settings, and its directories.
-import { accessSync, constants, existsSync, readdirSync, readFileSync, statSync } from "node:fs";
+import { accessSync, constants, existsSync, readdirSync, readFileSync, statfsSync, statSync } from "node:fs";
 import { hostname } from "node:os";
 import { dirname, join } from "node:path";
 import { parseProperties } from "@moldau/base";
-import { mountedConfigFile, readConfigFile, settingsOfEnvironment, splitDirectories } from "@moldau/config";
+import {
+  joinDirectories,
+  mountedConfigFile,
+  readConfigFile,
+  settingsOfEnvironment,
+  splitDirectories,
+} from "@moldau/config";
 import { holdsDataOfKafka, mountPoints } from "@moldau/container";
-import { checkDirectory, defaultDirectory, type DirectoryFacts } from "../decide/data-directory";
+import { checkDirectory, defaultDirectory, directoryInVolume, type DirectoryFacts } from "../decide/data-directory";
 import type { Given, Settings } from "../decide/given";
 
 /** The original images write these files from their variables, or contain them as samples. */
 const FILES_OF_IMAGES = /^\/(etc|opt|opt\/bitnami)\/kafka\/(config\/)?(kraft\/)?(kafka|server)\.properties$/;
+
+/** Source: statfs(2). */
+const TMPFS_MAGIC = 0x01021994;
 
 export interface Node {
   readonly given: Given;
   readonly file: string | undefined;
   readonly logDirs: readonly string[];
   readonly metadataDir: string;
+  /** The new values of the settings that name a directory outside a volume. */
+  readonly moved: Settings;
 }
 
 /** Whether a path stands for the image's own configuration, which exists only in memory here. */
@@ -31,12 +42,19 @@ export function readNode(namedFile: string | undefined, overrides: Settings = ne
   const all = new Map([...entries.map(({ key, value }) => [key, value.trim()] as const), ...overrides]);
   const given = { env, settings: new Map([...all].filter(([, value]) => value !== "")), hostName: hostname() };
   const named = given.settings.get("log.dirs") ?? given.settings.get("log.dir");
-  const logDirs = named === undefined ? [defaultDirectory(given, mountPoints(), inspect)] : splitDirectories(named);
-  const metadataDir = given.settings.get("metadata.log.dir") ?? logDirs[0]!;
+  const mounted = mountPoints();
+  const inVolume = (directory: string) => directoryInVolume(directory, mounted, inspect);
+  const chosen = named === undefined ? [defaultDirectory(given, mounted, inspect)] : splitDirectories(named);
+  const chosenForMetadata = given.settings.get("metadata.log.dir");
+  const logDirs = chosen.map(inVolume);
+  const metadataDir = chosenForMetadata === undefined ? logDirs[0]! : inVolume(chosenForMetadata);
+  const moved = new Map<string, string>();
+  if (logDirs.some((directory, index) => directory !== chosen[index])) moved.set("log.dirs", joinDirectories(logDirs));
+  if (chosenForMetadata !== undefined && metadataDir !== chosenForMetadata) moved.set("metadata.log.dir", metadataDir);
   // The server resolves a reference to a config provider, and then checks the directory itself.
   const paths = [...logDirs, metadataDir].filter((path) => !path.includes("${"));
   for (const directory of new Set(paths)) checkDirectory(directory, inspect(directory));
-  return { given, file, logDirs, metadataDir };
+  return { given, file, logDirs, metadataDir, moved };
 }
 
 /** What an earlier start has left in the metadata directory. */
@@ -59,6 +77,7 @@ function inspect(directory: string): DirectoryFacts {
   return {
     kafkaMode: holdsDataOfKafka(directory),
     hasData: existsSync(join(directory, "meta.properties")),
+    isInMemory: statfsSync(path).type === TMPFS_MAGIC,
     unwritable: isWritable(path) ? undefined : { path, owner: statSync(path).uid },
   };
 }

@@ -7,13 +7,19 @@ import { parseArgs } from "node:util";
 import { randomUuid, splitAddress } from "@moldau/base";
 import { joinDirectories } from "@moldau/config";
 import { onReady } from "@moldau/container";
-import { type Ensemble, ensembleOf, isLocal } from "../decide/ensemble";
+import { type Ensemble, ensembleOf, isLocal, mayHaveMissedOthers } from "../decide/ensemble";
 import { nodeIdOf, Rejection, type Settings } from "../decide/given";
 import { kraftSettings, modeOf, VOTERS } from "../decide/kraft-node";
 import { isUnsecured, listenersIn } from "../decide/listeners";
 import { sortVariables } from "../decide/variables";
-import { expectsOtherBrokers, interBrokerAddress, zooKeeperSettings } from "../decide/zookeeper-node";
+import {
+  expectsOtherBrokers,
+  interBrokerAddress,
+  mayMissOtherBrokers,
+  zooKeeperSettings,
+} from "../decide/zookeeper-node";
 import { findCluster } from "./find-cluster";
+import { readLocation } from "./read-location";
 import { type Node, readNode, storedIdentity } from "./read-node";
 import { runMoldau, say } from "./run-moldau";
 
@@ -26,6 +32,7 @@ export async function startBroker(args: string[]): Promise<void> {
   const { given } = node;
   const { ignored, removed, logLevel } = sortVariables(process.env);
   if (ignored.length > 0) say(`Moldau needs neither Java nor ZooKeeper, and ignores ${ignored.join(", ")}.`);
+  for (const [key, value] of node.moved) say(`No volume is mounted for ${key}, so the data is in ${value}.`);
   if (!storedIdentity(node.metadataDir).hasMetadata) runInitScripts();
 
   const completed = await completeSettings(node);
@@ -33,7 +40,12 @@ export async function startBroker(args: string[]): Promise<void> {
   if (logLevel !== undefined) defaults.set("moldau.log.level", logLevel);
   const listeners = listenersIn({ ...given, settings: completed }, "listeners");
   if (listeners.length > 0 && isUnsecured(given, listeners)) defaults.set("moldau.cluster.insecure.warning", "false");
-  const settings = new Map([...overrides, ...[...defaults].filter(([key]) => !given.settings.has(key)), ...completed]);
+  const settings = new Map([
+    ...overrides,
+    ...[...defaults].filter(([key]) => !given.settings.has(key)),
+    ...node.moved,
+    ...completed,
+  ]);
 
   for (const name of removed) delete process.env[name];
   const nodeId = settings.get("node.id") ?? given.settings.get("node.id") ?? given.settings.get("broker.id") ?? 1;
@@ -79,18 +91,22 @@ async function replaceZooKeeper({ given, metadataDir }: Node): Promise<Settings>
   const ensemble = ensembleOf(given.settings.get("zookeeper.connect")!);
   const stored = storedIdentity(metadataDir);
   const random = { next: () => randomBytes(4).readUInt32BE() / 2 ** 32 };
-  const membership = await findCluster(ensemble, {
+  const location = await readLocation(ensemble);
+  const self = {
     token: randomUuid(random),
     nodeId: nodeIdOf(given) ?? stored.nodeId,
     // As in Kafka with ZooKeeper, CLUSTER_ID has no effect. A random id tells two new clusters apart.
     clusterId: stored.clusterId ?? randomUuid(random),
     hasMetadata: stored.hasMetadata,
     expectsOthers: expectsOtherBrokers(given),
+    mayMissOthers: mayMissOtherBrokers(given, location),
     address: interBrokerAddress(given),
-  });
+  };
+  const membership = await findCluster(ensemble, self, location);
   const { kind, nodeId, clusterId, brokers } = membership;
   const verb = { create: "creates", join: "joins", resume: "returns to" }[kind];
   say(`Broker ${nodeId} ${verb} cluster ${clusterId}, with a controller in place of ZooKeeper.`);
+  if (kind === "create" && self.mayMissOthers) say(`WARNING: ${mayHaveMissedOthers(self, nodeId)}`);
   const settings = zooKeeperSettings(given, membership);
   const replicas = settings.get("offsets.topic.replication.factor");
   if (replicas) say(`Brokers found: ${brokers}. New internal topics get a replication factor of ${replicas}.`);

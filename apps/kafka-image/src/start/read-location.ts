@@ -1,0 +1,24 @@
+import { lookup } from "node:dns/promises";
+import { existsSync } from "node:fs";
+import { setTimeout as delay } from "node:timers/promises";
+import { timerMs } from "@moldau/base";
+import { type Ensemble, isLocal } from "../decide/ensemble";
+import { locate, type Location } from "../decide/location";
+import { outerInterfaces } from "./ensemble-socket";
+
+/** The user may have removed ZooKeeper, and a name server may then take long to respond. */
+const LOOKUP_MS = 1_000;
+
+export async function readLocation(ensemble: Ensemble): Promise<Location> {
+  if (isLocal(ensemble)) return { networks: [] };
+  const names = ensemble.map((server) => server.replace(/:\d+(\/.*)?$/, "")).filter((name) => name !== "localhost");
+  const hosts = await Promise.all(names.map(async (name) => ({ name, address: await addressOf(name) })));
+  // Only a container in the host's network sees Docker's bridge.
+  const spansMachines = process.env.KUBERNETES_SERVICE_HOST !== undefined || existsSync("/sys/class/net/docker0");
+  return locate({ interfaces: outerInterfaces(), spansMachines, hosts });
+}
+
+async function addressOf(name: string): Promise<string | undefined> {
+  const found = lookup(name, { family: 4 }).catch(() => undefined);
+  return (await Promise.race([found, delay(timerMs(LOOKUP_MS), undefined, { ref: false })]))?.address;
+}
