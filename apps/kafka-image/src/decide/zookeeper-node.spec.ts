@@ -2,7 +2,7 @@ import { givenOf } from "../testing/given";
 import type { Membership } from "./ensemble";
 import type { Environment } from "./given";
 import { ELSEWHERE } from "./location";
-import { expectsOtherBrokers, mayMissOtherBrokers, zooKeeperSettings } from "./zookeeper-node";
+import { expectsOtherBrokers, isReachedById, mayMissOtherBrokers, zooKeeperSettings } from "./zookeeper-node";
 
 const alone: Membership = { kind: "create", nodeId: 1, clusterId: "id", others: [], brokers: 1 };
 const brokerOf = (env: Environment) => givenOf({ KAFKA_ZOOKEEPER_CONNECT: "zookeeper:2181", ...env });
@@ -38,6 +38,14 @@ test.each([
 ])("a broker at %s with ZooKeeper in %s may miss others: %s", (host, zooKeeper, expected) => {
   const given = brokerOf({ KAFKA_ADVERTISED_LISTENERS: `PLAINTEXT://${host}:9092` });
   expect(mayMissOtherBrokers(given, { networks: [], zooKeeper })).toBe(expected);
+});
+
+test.each([
+  [{}, "3fa9c1d07b42", true],
+  [{}, "kafka", false],
+  [confluent, "3fa9c1d07b42", false],
+])("%j on the host %s is reached by its container's id: %s", (env, hostName, expected) => {
+  expect(isReachedById({ ...brokerOf(env), hostName })).toBe(expected);
 });
 
 test("listed voters take the place of the search", () => {

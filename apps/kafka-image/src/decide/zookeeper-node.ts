@@ -30,6 +30,11 @@ export function interBrokerAddress(given: Given): string {
   return formatAddress(host, port);
 }
 
+/** Whether other brokers would reach this one by its container's id. */
+export function isReachedById(given: Given): boolean {
+  return /^[\da-f]{12}$/.test(given.hostName) && interBrokerListener(given).reached.host === given.hostName;
+}
+
 /** Whether the settings suggest further brokers. Those of `--scale` are all alike, so they cannot advertise a fixed address. */
 export function expectsOtherBrokers(given: Given): boolean {
   const isScalable = brokerListeners(given).advertised.length === 0;

@@ -23,8 +23,9 @@ const MEMBER_ROUND_MS = 1_000;
 /** After this time, no message can end a running broker. */
 const NEW_CLUSTER_MS = 60_000;
 const PEERS_MAX = 256;
-/** Node takes about this long to get here on an idle machine. */
+/** Node takes about this long to load this module on an idle machine. */
 const USUAL_START_MS = 150;
+const LOADED_MS = performance.now();
 const SLOWDOWN_MAX = 5;
 
 /** Waits until the broker knows its cluster, and from then on announces it to others. @throws Rejection */
@@ -52,7 +53,7 @@ export async function findCluster(ensemble: Ensemble, self: Candidate, location:
 
   // On a busy machine, the other brokers start and respond more slowly too.
   const startMs = performance.now();
-  const slowdown = Math.min(SLOWDOWN_MAX, Math.max(1, startMs / USUAL_START_MS));
+  const slowdown = Math.min(SLOWDOWN_MAX, Math.max(1, LOADED_MS / USUAL_START_MS));
   const membership = await decide(self, () => {
     announce();
     if (stored) socket.send();
@@ -104,7 +105,9 @@ function conflictWatcher(own: () => Announcement): (peer: Announcement) => void 
     const mustExit = mustYield(own(), peer);
     if (mustExit || !isReported) say(`ERROR: ${separateClusters(peer.cluster.address, cluster.address)}`);
     isReported = true;
-    if (mustExit) process.exit(2);
+    if (!mustExit) return;
+    say("This broker exits, because it created its cluster less than a minute ago.");
+    process.exit(2);
   };
 }
 

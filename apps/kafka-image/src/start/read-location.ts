@@ -8,17 +8,20 @@ import { outerInterfaces } from "./ensemble-socket";
 
 /** The user may have removed ZooKeeper, and a name server may then take long to respond. */
 const LOOKUP_MS = 1_000;
+/** The engine resolves a container's name at once, so a broker that expects no others does not delay its start for one. */
+const BRIEF_LOOKUP_MS = 50;
 
-export async function readLocation(ensemble: Ensemble): Promise<Location> {
+export async function readLocation(ensemble: Ensemble, expectsOthers: boolean): Promise<Location> {
   if (isLocal(ensemble)) return { networks: [] };
   const names = ensemble.map((server) => server.replace(/:\d+(\/.*)?$/, "")).filter((name) => name !== "localhost");
-  const hosts = await Promise.all(names.map(async (name) => ({ name, address: await addressOf(name) })));
+  const timeoutMs = expectsOthers || names.some((name) => name.includes(".")) ? LOOKUP_MS : BRIEF_LOOKUP_MS;
+  const hosts = await Promise.all(names.map(async (name) => ({ name, address: await addressOf(name, timeoutMs) })));
   // Only a container in the host's network sees Docker's bridge.
   const spansMachines = process.env.KUBERNETES_SERVICE_HOST !== undefined || existsSync("/sys/class/net/docker0");
   return locate({ interfaces: outerInterfaces(), spansMachines, hosts });
 }
 
-async function addressOf(name: string): Promise<string | undefined> {
+async function addressOf(name: string, timeoutMs: number): Promise<string | undefined> {
   const found = lookup(name, { family: 4 }).catch(() => undefined);
-  return (await Promise.race([found, delay(timerMs(LOOKUP_MS), undefined, { ref: false })]))?.address;
+  return (await Promise.race([found, delay(timerMs(timeoutMs), undefined, { ref: false })]))?.address;
 }

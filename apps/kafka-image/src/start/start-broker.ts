@@ -15,9 +15,11 @@ import { sortVariables } from "../decide/variables";
 import {
   expectsOtherBrokers,
   interBrokerAddress,
+  isReachedById,
   mayMissOtherBrokers,
   zooKeeperSettings,
 } from "../decide/zookeeper-node";
+import { containerName } from "./container-name";
 import { findCluster } from "./find-cluster";
 import { readLocation } from "./read-location";
 import { type Node, readNode, storedIdentity } from "./read-node";
@@ -86,19 +88,22 @@ function completeSettings(node: Node): Settings | Promise<Settings> {
   }
 }
 
-async function replaceZooKeeper({ given, metadataDir }: Node): Promise<Settings> {
-  if (given.settings.has(VOTERS)) return zooKeeperSettings(given, undefined);
-  const ensemble = ensembleOf(given.settings.get("zookeeper.connect")!);
+async function replaceZooKeeper({ given: read, metadataDir }: Node): Promise<Settings> {
+  if (read.settings.has(VOTERS)) return zooKeeperSettings(read, undefined);
+  const ensemble = ensembleOf(read.settings.get("zookeeper.connect")!);
+  const lastingName = !isLocal(ensemble) && isReachedById(read) ? await containerName() : undefined;
+  const given = { ...read, hostName: lastingName ?? read.hostName };
   const stored = storedIdentity(metadataDir);
   const random = { next: () => randomBytes(4).readUInt32BE() / 2 ** 32 };
-  const location = await readLocation(ensemble);
+  const expectsOthers = expectsOtherBrokers(given);
+  const location = await readLocation(ensemble, expectsOthers);
   const self = {
     token: randomUuid(random),
     nodeId: nodeIdOf(given) ?? stored.nodeId,
     // As in Kafka with ZooKeeper, CLUSTER_ID has no effect. A random id tells two new clusters apart.
     clusterId: stored.clusterId ?? randomUuid(random),
     hasMetadata: stored.hasMetadata,
-    expectsOthers: expectsOtherBrokers(given),
+    expectsOthers,
     mayMissOthers: mayMissOtherBrokers(given, location),
     address: interBrokerAddress(given),
   };

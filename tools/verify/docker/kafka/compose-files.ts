@@ -149,10 +149,16 @@ export const composeFiles: Part = (docker) => {
     await expectPasswordCheck(project);
   });
 
-  checkFile("scaled", "brokers without ids form one cluster", async (project) => {
+  checkFile("scaled", "brokers without ids form one cluster, which outlasts their containers", async (project) => {
     await project.compose("up", "--wait");
     await project.shell("kafka", "cub kafka-ready -b localhost:9092 3 120");
     await expectRoundTrip(project);
+    await eventually(async () => {
+      const voters = await project.shell("kafka", `kafka-metadata-quorum ${BOOTSTRAP} describe --replication`);
+      expect(voters.match(/Leader|Follower/g)).toHaveLength(3);
+    });
+    await project.compose("up", "--wait", "--force-recreate");
+    expect(await consume(project.shell, 1)).toBe("tea\n");
   });
 
   check("test-cluster is a command of the image", async () => {
