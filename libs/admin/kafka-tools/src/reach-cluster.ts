@@ -10,7 +10,8 @@ export async function reachCluster(
   { bootstrap, timeoutMs = WAIT_MS }: Pick<ClientOptions, "bootstrap" | "timeoutMs">,
   terminal: Pick<Terminal, "env" | "notes" | "nowMs" | "reach" | "sleep">,
 ): Promise<void> {
-  const deadlineMs = terminal.nowMs() + (waitsForCluster(terminal.env) ? timeoutMs : 0);
+  if (!waitsForCluster(terminal.env)) return terminal.reach(bootstrap);
+  const deadlineMs = terminal.nowMs() + timeoutMs;
   for (let attempt = 0; ; attempt++) {
     try {
       return await terminal.reach(bootstrap);
