@@ -1,4 +1,13 @@
-import { type Announcement, type Candidate, ensembleOf, isLocal, mustYield, nextStep, type Step } from "./ensemble";
+import {
+  type Announcement,
+  type Candidate,
+  ensembleOf,
+  isLocal,
+  mustYield,
+  nextStep,
+  type Step,
+  withAddresses,
+} from "./ensemble";
 
 const candidate = (token: string, nodeId: number | undefined): Candidate => ({
   token,
@@ -101,4 +110,16 @@ test("of two clusters, exactly one new one yields", () => {
 test("an ensemble has ports and its chroot path, and knows whether it is local", () => {
   expect(ensembleOf("Zoo1,zoo2:2182/kafka/")).toEqual(["zoo1:2181/kafka", "zoo2:2182/kafka"]);
   expect([isLocal(ensembleOf("127.0.0.1:2181")), isLocal(ensembleOf("zookeeper"))]).toEqual([true, false]);
+});
+
+test("an ensemble also has the addresses of the servers whose names resolve", () => {
+  const hosts = [
+    { name: "zoo", address: "172.18.0.2" },
+    { name: "zoo2", address: undefined },
+  ];
+  expect(withAddresses(ensembleOf("zoo,zoo2/kafka"), hosts)).toEqual([
+    "zoo:2181/kafka",
+    "zoo2:2181/kafka",
+    "172.18.0.2:2181/kafka",
+  ]);
 });

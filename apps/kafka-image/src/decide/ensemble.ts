@@ -8,7 +8,7 @@
 // A broker that cannot hear the others, for example on another machine, therefore exits instead of creating a second cluster.
 import { splitList } from "@moldau/config";
 import { isLoopback } from "./listeners";
-import type { Location } from "./location";
+import type { Location, Surroundings } from "./location";
 
 /** The ZooKeeper servers of `zookeeper.connect`, each followed by the chroot path. */
 export type Ensemble = readonly string[];
@@ -62,6 +62,14 @@ export function ensembleOf(connect: string): Ensemble {
     const [, host = "", port = "2181"] = /^(.*?)(?::(\d+))?$/s.exec(server)!;
     return `${isLoopback(host) ? "localhost" : host}:${port}${chroot}`;
   });
+}
+
+/** Adds each server under its address, so that brokers meet although they have different names for one ZooKeeper. */
+export function withAddresses(ensemble: Ensemble, hosts: Surroundings["hosts"]): Ensemble {
+  const byAddress = hosts.flatMap(({ name, address = name }) =>
+    ensemble.filter((server) => server.startsWith(`${name}:`)).map((server) => address + server.slice(name.length)),
+  );
+  return [...new Set([...ensemble, ...byAddress])];
 }
 
 /** Whether the ensemble is in the container's own network namespace. Other containers' `localhost` is a different one. */

@@ -96,7 +96,7 @@ async function replaceZooKeeper({ given: read, metadataDir }: Node): Promise<Set
   const stored = storedIdentity(metadataDir);
   const random = { next: () => randomBytes(4).readUInt32BE() / 2 ** 32 };
   const expectsOthers = expectsOtherBrokers(given);
-  const location = await readLocation(ensemble, expectsOthers);
+  const { location, resolved } = await readLocation(ensemble, expectsOthers);
   const self = {
     token: randomUuid(random),
     nodeId: nodeIdOf(given) ?? stored.nodeId,
@@ -107,7 +107,7 @@ async function replaceZooKeeper({ given: read, metadataDir }: Node): Promise<Set
     mayMissOthers: mayMissOtherBrokers(given, location),
     address: interBrokerAddress(given),
   };
-  const membership = await findCluster(ensemble, self, location);
+  const membership = await findCluster(resolved, self, location);
   const { kind, nodeId, clusterId, brokers } = membership;
   const verb = { create: "creates", join: "joins", resume: "returns to" }[kind];
   say(`Broker ${nodeId} ${verb} cluster ${clusterId}, with a controller in place of ZooKeeper.`);

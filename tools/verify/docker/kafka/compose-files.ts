@@ -136,6 +136,12 @@ export const composeFiles: Part = (docker) => {
 
   if (!includesLong) return;
 
+  checkFile("two-names", "they form one cluster", async ({ compose, shell }) => {
+    await compose("up", "--wait");
+    await produce(shell, "tea");
+    expect(await consume(shell, 1, "kafka-2")).toBe("tea\n");
+  });
+
   checkFile("bitnami", "consumer groups and SASL work, and the volume keeps the data", async (project) => {
     await project.compose("up", "--wait");
     await expectRoundTrip(project);
