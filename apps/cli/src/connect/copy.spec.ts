@@ -72,18 +72,36 @@ it.each([
   ["--source-config", "skipped.operations", "t"],
   ["--source-config", "skipped.operations", "none"],
   ["--source-config", "tombstones.on.delete", "false"],
-  ["--source-config", "offset.mismatch.strategy", "trust_offset"],
-  ["--source-config", "errors.tolerance", "none"],
-  ["--source-config", "topic.creation.default.retention.ms", "-1"],
-  ["--source-config", "provide.cascade.metadata", "false"],
   ["--sink-config", "truncate.enabled", "false"],
   ["--sink-config", "transforms=u --sink-config transforms.u.type", "io.debezium.transforms.ExtractNewRecordState"],
 ])("creates and prints no capture with %s %s=%s", async (option, key, value) => {
-  const source = key.includes("cascade") ? MYSQL : POSTGRES;
   const options = `${option} ${key}=${value}`;
-  expect((await copy(`${options} --print`, { source })).out).not.toContain("capture");
-  expect((await copy(options, { source })).err).toContain(`with ${key.split(" ").at(-1)}, the source is not a capture`);
+  expect((await copy(`${options} --print`)).out).not.toContain("capture");
+  expect((await copy(options)).err).toContain(`with ${key.split(" ").at(-1)}, the source is not a capture`);
   expect(isCapture()).toBe(false);
+});
+
+it.each([
+  ["offset.mismatch.strategy", "trust_offset", POSTGRES],
+  ["errors.tolerance", "none", POSTGRES],
+  ["topic.creation.default.retention.ms", "-1", POSTGRES],
+  ["provide.cascade.metadata", "false", MYSQL],
+])("creates and prints a capture with %s=%s, as release 0.6 did, and warns", async (key, value, source) => {
+  const options = `--source-config ${key}=${value}`;
+  expect((await copy(options, { source })).err).toContain(`the source is a capture, which overrides ${key}`);
+  expect(isCapture()).toBe(true);
+  expect((await copy(`${options} --print`, { source })).out).toContain('capture: "true"');
+});
+
+it("keeps truncate events out of the compacted topics of a former capture", async () => {
+  const files: Keys = {};
+  isReachable = false;
+  await copy("--print resources", { files });
+  for (const _print of ["ends the capture", "keeps that form"]) {
+    await copy("--print resources --sink-config truncate.enabled=false", { files });
+    expect(Object.values(files).join()).toMatch(/skipped\.operations: t\n/);
+    expect(Object.values(files).join()).not.toContain("capture");
+  }
 });
 
 it.each([
@@ -147,17 +165,16 @@ it.each(["--source-config skipped.operations=t", "--sink-config truncate.enabled
   },
 );
 
-it.each([
-  "--source-config skipped.operations=t",
-  "--source-config errors.tolerance=none",
-  "--sink-config truncate.enabled=false",
-])("shows and removes a copy with %s, of which release 0.6 made a capture", async (options) => {
-  await copy(options);
-  const shown = await moldau(["capture", "show", "c"]);
-  expect(shown.exitCode).toBe(0);
-  expect(shown.err).toContain("warning: c-source is not a capture");
-  expect([(await moldau(["capture", "remove", "c"])).exitCode, stored.size]).toEqual([0, 0]);
-});
+it.each(["--source-config skipped.operations=t", "--sink-config truncate.enabled=false"])(
+  "shows and removes a copy with %s, of which release 0.6 made a capture",
+  async (options) => {
+    await copy(options);
+    const shown = await moldau(["capture", "show", "c"]);
+    expect(shown.exitCode).toBe(0);
+    expect(shown.err).toContain("warning: c-source is not a capture");
+    expect([(await moldau(["capture", "remove", "c"])).exitCode, stored.size]).toEqual([0, 0]);
+  },
+);
 
 it("still tells a script that a copy of release 0.5 can be adopted", async () => {
   await copy("", { env: FORMER });

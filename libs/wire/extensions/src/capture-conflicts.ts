@@ -41,7 +41,7 @@ export function keysThatKeepRows(source: Keys, sink: Keys | undefined): string[]
 
 /** Whether a copy has a stored key that `moldau connect copy` obeys by creating no capture, although a capture would accept it. */
 export function obeysKeysWithoutCapture(source: Keys, sink: Keys): boolean {
-  return skipsRemovals(source) || ignoredByCapture(source).length > 0 || overriddenInSinkOfCapture(sink).length > 0;
+  return skipsRemovals(source) || overriddenInSinkOfCapture(sink).length > 0;
 }
 
 /** The keys of a sink that treat truncations differently from deletes. A capture turns a truncation into deletes. */

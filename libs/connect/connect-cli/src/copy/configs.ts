@@ -1,6 +1,5 @@
 // Decides whether the source of a copy is a capture, and completes the plan accordingly. Three rules apply, in this order:
-// an explicit setting is obeyed, a copy that exists keeps its form, and a new copy follows `MOLDAU_COMPATIBILITY`.
-import { isTrue } from "@moldau/base";
+// an explicit setting that selects other events is obeyed, a copy that exists keeps its form, and a new copy follows `MOLDAU_COMPATIBILITY`.
 import { asCapture, type CaptureFormat, convertersOf, isCapture, overriddenByCapture } from "@moldau/extensions";
 import {
   ignoredByCapture,
@@ -44,20 +43,24 @@ export function keysAgainstCapture(wishes: Wishes): string[] {
   return [...keysWithOtherEvents(wishes), ...ignoredByCapture(wishes.given.source)];
 }
 
-function keysWithOtherEvents({ plan, given }: Wishes): string[] {
+/** The given keys that select other events than a capture has. A key that a capture merely ignores does not prevent one. */
+export function keysWithOtherEvents(wishes: Wishes): string[] {
+  const { plan, given } = wishes;
   return [
     ...overriddenByCapture(given.source),
     ...rejectedByCapture({ ...plan.source, ...given.source }),
-    ...overriddenInSinkOfCapture({ "delete.enabled": plan.sink["delete.enabled"] ?? "", ...given.sink }),
+    ...sinkKeysAgainstCapture(wishes),
   ];
+}
+
+function sinkKeysAgainstCapture({ plan, given }: Wishes): string[] {
+  return overriddenInSinkOfCapture({ "delete.enabled": plan.sink["delete.enabled"] ?? "", ...given.sink });
 }
 
 /** `stored` is the source, if it exists. */
 export function wantsCapture(wishes: Wishes, stored: Keys | undefined): boolean {
   if (wishes.given.source.capture) return isCapture(wishes.given.source);
-  // A sink that skips deletes keeps all rows of a capture. A truncate event would delete them, which is worse than an ignored key.
-  const skipsDeletes = !isTrue(wishes.given.sink["delete.enabled"] ?? "true");
-  if ((skipsDeletes ? keysWithOtherEvents(wishes) : keysAgainstCapture(wishes)).length > 0) return false;
+  if (keysWithOtherEvents(wishes).length > 0) return false;
   return stored ? isCapture(stored) : !wishes.hasFormerDefaults;
 }
 
@@ -68,8 +71,11 @@ export function configsOf(wishes: Wishes, form: Form): Sides<Config> {
   const { "insert.mode": insertMode, "pk.mode": keyMode } = { ...sink, ...given.sink } as Keys;
   const isRepaired = form.isCapture && insertMode === "upsert" && keyMode !== "kafka";
   const origin = isRepaired && { [SOURCE_CONNECTOR_KEY]: nameOf(wishes, "source") };
+  // The topics of a former capture stay compacted, and would reject a truncate event, which has no key.
+  const keepsSkipping = form.stored.source?.["skipped.operations"] === "t" && sinkKeysAgainstCapture(wishes).length > 0;
+  const ordinary = keepsSkipping ? { ...source, "skipped.operations": "t" } : source;
   return {
-    source: { ...(form.isCapture ? asCapture(source) : source), ...converters, ...given.source },
+    source: { ...(form.isCapture ? asCapture(source) : ordinary), ...converters, ...given.source },
     sink: { ...sink, ...origin, ...converters, ...given.sink },
   };
 }

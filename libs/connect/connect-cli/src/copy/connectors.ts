@@ -9,7 +9,15 @@ import { parseConnectorFile } from "../connector-file";
 import { optional, problemsOf, validatedValues } from "../requests";
 import { problemText } from "../views";
 import { WorkerApi } from "../worker-api";
-import { configsOf, keysAgainstCapture, nameOf, type Sides, wantsCapture, type Wishes } from "./configs";
+import {
+  configsOf,
+  keysAgainstCapture,
+  keysWithOtherEvents,
+  nameOf,
+  type Sides,
+  wantsCapture,
+  type Wishes,
+} from "./configs";
 import type { Config } from "./plan";
 
 type Keys = Readonly<Record<string, string>>;
@@ -35,7 +43,7 @@ async function printedIn({ terminal }: Session, wishes: Wishes, folder: string |
 }
 
 async function warnOfConflicts(session: Session, wishes: Wishes, capturing: boolean): Promise<void> {
-  const keys = keysAgainstCapture(wishes).join(" and ");
+  const keys = (capturing ? keysAgainstCapture(wishes) : keysWithOtherEvents(wishes)).join(" and ");
   if (keys === "") return;
   if (capturing)
     await note(
