@@ -19,4 +19,7 @@ services:
   init:
     image: ${IMAGE}
     entrypoint: [/bin/sh, -c]
-    command: ["/opt/kafka/bin/kafka-topics.sh --bootstrap-server PLAINTEXT://kafka:9092 --create --topic invoices --partitions 3"]
+    command:
+      [
+        "/opt/kafka/bin/kafka-topics.sh --bootstrap-server PLAINTEXT://kafka:9092 --create --topic invoices --partitions 3",
+      ]

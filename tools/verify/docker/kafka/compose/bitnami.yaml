@@ -14,6 +14,7 @@ services:
       KAFKA_CLIENT_USERS: alice
       KAFKA_CLIENT_PASSWORDS: alice-secret
     volumes: ["data:/bitnami"]
-    healthcheck: { test: [CMD, kafka-topics.sh, --bootstrap-server, "localhost:9092", --list], interval: 3s, timeout: 1m }
+    healthcheck:
+      { test: [CMD, kafka-topics.sh, --bootstrap-server, "localhost:9092", --list], interval: 3s, timeout: 1m }
 volumes:
   data:

@@ -19,4 +19,4 @@ services:
     image: ${IMAGE}
     environment: { <<: *broker, KAFKA_BROKER_ID: 3, KAFKA_ADVERTISED_LISTENERS: "PLAINTEXT://kafka-3:9092" }
     volumes: ["third:/var/lib/kafka/data"]
-volumes: { first: , second: , third: }
+volumes: { first, second, third }
