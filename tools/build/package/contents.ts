@@ -44,8 +44,17 @@ export interface SharedPackages {
 export const shared: readonly SharedPackages[] = [
   {
     // They add 1 MB to a bundle. The client, the broker, the gateway and the standalone program have them on their hot paths.
-    folders: ["libs/base", "libs/wire/protocol", "libs/wire/contracts"],
-    usedBy: ["cli", "cluster-bucket", "controller", "coordinator", "mirror-agent", "test-cluster", "testkit"],
+    folders: ["libs/base", "libs/wire/protocol", "libs/wire/contracts", "libs/cores/config-keys"],
+    usedBy: [
+      "cli",
+      "cluster-bucket",
+      "controller",
+      "coordinator",
+      "kafka-image",
+      "mirror-agent",
+      "test-cluster",
+      "testkit",
+    ],
   },
   {
     folders: ["schema-language", "avro", "json-schema", "protobuf", "schema-codecs"].map(
