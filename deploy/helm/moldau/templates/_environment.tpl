@@ -2,7 +2,14 @@
 {{- define "moldau.guardsCreation" -}}
 {{- $key := "moldau.controller.auto.create.cluster" }}
 {{- $isConfigured := or (hasKey (.Values.config | default dict) $key) (hasKey (.Values.controller.config | default dict) $key) }}
-{{- if not (or $isConfigured (regexMatch "^v?0\\.[1-6]($|[.@-])" .Values.image.tag)) }}true{{ end }}
+{{- /* The variable is added to existing pods only with a new image, so that it causes no restart of its own. */}}
+{{- $wouldRestart := false }}
+{{- with lookup "apps/v1" "StatefulSet" .Release.Namespace (print .Release.Name "-controller") }}
+{{- $installed := first .spec.template.spec.containers }}
+{{- $image := print $.Values.image.repository ":" ($.Values.image.tag | default $.Chart.AppVersion) }}
+{{- $wouldRestart = and (eq $installed.image $image) (not (contains "MOLDAU_CONTROLLER_AUTO_CREATE_CLUSTER" (toJson $installed.env))) }}
+{{- end }}
+{{- if not (or $isConfigured $wouldRestart (regexMatch "^v?0\\.[1-6]($|[.@-])" .Values.image.tag)) }}true{{ end }}
 {{- end }}
 
 {{/* The variables that the chart sets, from (list $ ROLE VALUES-OF-THE-ROLE). */}}

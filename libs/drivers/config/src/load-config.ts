@@ -141,7 +141,7 @@ const storageKeys: ReadonlySet<string> = new Set(["node.id", "broker.id", "log.d
  * Reads only a node's id and directories from a file, so that it may contain settings with which a node would not start. `env` is for config
  * providers. Throws ConfigError.
  */
-export function loadStorageConfig(file: string, env: Environment): LoadedConfig {
+export function loadStorageConfig(file: string, env: Environment, hostName?: string): LoadedConfig {
   const found: Findings = { problems: [], mistakes: [], notes: [] };
   const given = new Map<string, ExplicitValue>();
   readFile(file, given, found);
@@ -149,6 +149,7 @@ export function loadStorageConfig(file: string, env: Environment): LoadedConfig 
     problem: (text, key) => void (storageKeys.has(key) && found.problems.push(text)),
     mistake: () => undefined,
   });
+  deriveNodeId(given, found, hostName);
   const kept = [...given].filter(([key]) => storageKeys.has(key));
   for (const [key, { value, where }] of kept) examine(key, value, where, found);
   if (found.problems.length > 0) throw new ConfigError(found.problems.join("\n"));

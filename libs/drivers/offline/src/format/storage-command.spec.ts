@@ -11,6 +11,7 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { PassThrough } from "node:stream";
+import { loadStorageConfig } from "@moldau/config";
 import { record } from "@moldau/metadata";
 import { readMetaProperties } from "@moldau/segment-store";
 import { readMetadataLog } from "../import/metadata-log";
@@ -44,6 +45,11 @@ async function run(...args: string[]): Promise<string> {
 }
 const format = (...more: string[]) => run("format", "-c", config, "-t", CLUSTER, ...more);
 const alice = "SCRAM-SHA-256=[name=alice,password=secret]";
+
+it("takes the node's id from its host name, as a server does", () => {
+  writeFileSync(config, "moldau.node.id.base=100\n");
+  expect(loadStorageConfig(config, {}, "node-2.example").number("node.id")).toBe(102);
+});
 
 it("formats each directory once, and adds the first users to the metadata", async () => {
   expect(await format("--add-scram", alice, "-f", "group.version=0")).toBe(
