@@ -84,7 +84,8 @@ export function randomProgram(seed: number): Program {
       undefined,
       undefined,
       { timestamp: String(BASE_TIME_MS + 86_400_000) },
-      { value: pick<unknown>(["a,b", "c"], new Date(1), {}) as never },
+      // Both libraries reject these values. Only moldau/kafkajs sends a Date or an array of texts, as its guide says.
+      { value: pick<unknown>([{}], new Map(), {}) as never },
     );
     // Only compression makes this one fit.
     const messages = below(12) === 0 ? [{ ...valid(), value: "tea".repeat(500_000) }] : several(3, valid);
