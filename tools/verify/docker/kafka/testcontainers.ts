@@ -47,7 +47,7 @@ const MODULES: Record<string, Module> = {
       // Version 12 needs a newer Node than this project does.
       const node = `node-${process.platform}-${process.arch}`;
       const packages = [`${node}@24`, "@testcontainers/kafka@12.2", "kafka-11@npm:@testcontainers/kafka@11"];
-      await sh("npm", "install", "--prefix", work, "--no-save", "--ignore-scripts", ...packages);
+      await sh("npm", "install", "--prefix", work, "--no-save", "--ignore-scripts", "--no-engine-strict", ...packages);
       const subject = ["-subj", "/CN=localhost", "-addext", "subjectAltName=DNS:localhost,IP:127.0.0.1"];
       const [key, certificate] = [at("key.pem"), at("certificate.pem")];
       await sh(

@@ -3,7 +3,7 @@ services:
   zookeeper:
     image: ${IMAGE}
     command: sleep infinity
-    healthcheck: { disable: true }
+    healthcheck: { test: [CMD, "true"], interval: 1s }
     networks: { default: { aliases: [zoo1] } }
   kafka:
     image: ${IMAGE}
