@@ -16,3 +16,4 @@ export { budgetOf } from "./values/row-budget";
 export { planView, type ViewPlan } from "./views/view-plan";
 export * from "./views/once";
 export { absentColumns } from "./views/steps/absent-columns";
+export type * from "./views/graph/contract";
