@@ -22,6 +22,7 @@ import {
   type Telemetry,
 } from "@moldau/telemetry";
 import type { Access } from "@moldau/security";
+import { systemClock } from "@moldau/timers";
 import { createAccess } from "./access";
 import { clusterSpans } from "./cluster-spans";
 import { ClusterView } from "./console/cluster-view";
@@ -82,7 +83,7 @@ export interface RunningHost {
 
 /** The system's own. Its random numbers are unpredictable, which ids need. */
 export const systemEnvironment: Environment = {
-  clock: { nowMs: () => Date.now(), monotonicMs: () => performance.now() },
+  clock: systemClock,
   random: systemRandom(),
   disk: nodeDisk,
 };

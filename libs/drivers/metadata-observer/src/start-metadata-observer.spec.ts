@@ -2,11 +2,12 @@ import type { MetadataUpdate, WatchMetadataRequest } from "@moldau/contracts";
 import { defaultTimeoutMs, until } from "@moldau/e2e-support";
 import { type MetadataRecord, record, writeMetadataRecord } from "@moldau/metadata";
 import type { CallContext, Peers } from "@moldau/rpc";
+import { systemClock } from "@moldau/timers";
 import { startMetadataObserver } from "./start-metadata-observer";
 
 const ORDERS = "AAAAAAAAAAAAAAAAAAAAAQ";
 const BILLS = "AAAAAAAAAAAAAAAAAAAAAg";
-const clock = { nowMs: () => Date.now(), monotonicMs: () => performance.now() };
+const clock = systemClock;
 
 function topic(name: string, topicId: string): MetadataRecord {
   return record("TopicRecord", { name, topicId });

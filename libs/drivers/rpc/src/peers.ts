@@ -1,4 +1,4 @@
-import { type NodeId, timerMs } from "@moldau/base";
+import type { NodeId } from "@moldau/base";
 import {
   BrokerDefinition,
   ControllerDefinition,
@@ -6,6 +6,7 @@ import {
   NodeDefinition,
   QuorumDefinition,
 } from "@moldau/contracts";
+import { sleep } from "@moldau/timers";
 import { followController } from "./controller-route";
 import { Link, type LinkOptions } from "./link";
 import { implementationOf, serviceOf, type ServiceDefinition } from "./method";
@@ -137,7 +138,7 @@ export function createPeers(options: PeersOptions): OwnedPeers {
     preferred: voters().find((voter) => options.localNode(voter) !== undefined),
     nodeId: options.nodeId,
     monotonicMs: () => performance.now(),
-    sleep: (ms) => new Promise((resolve) => setTimeout(resolve, timerMs(ms))),
+    sleep,
     timeoutMs: options.controllerTimeoutMs,
   });
 

@@ -1,4 +1,4 @@
-import type { BufferPool, Clock, Random, SizedCache } from "@moldau/base";
+import type { BufferPool, TimeSource, Random, SizedCache } from "@moldau/base";
 import type { FoundRecord, RecordCursor, RecordSearch } from "@moldau/record-batch";
 import type { RetentionReason, RollReason } from "@moldau/segments";
 import type { DescriptorCache } from "./caches/descriptor-cache";
@@ -88,7 +88,7 @@ export interface Environment {
   tails: TailCache;
   /** Limits the large segments that are checked at a time, which needs the processor. */
   recoveries: Semaphore;
-  clock: Clock;
+  clock: TimeSource;
   random: Random;
   batches: BatchCodecs;
   /** How many bytes may wait to be written in each log. */

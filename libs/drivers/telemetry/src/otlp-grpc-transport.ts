@@ -1,5 +1,5 @@
 import { createRequire } from "node:module";
-import { timerMs } from "@moldau/base";
+import { sleep } from "@moldau/timers";
 import type * as Otlp from "@opentelemetry/otlp-grpc-exporter-base";
 import { type OtlpTransport, type OtlpTransportOptions, partialSuccessOf } from "./otlp-transport";
 
@@ -58,7 +58,7 @@ export function openGrpcTransport<Request>(options: OtlpTransportOptions<Request
         const { response, error } = await attempt(request);
         if (error === undefined) return partialSuccessOf(response);
         const mayRetry = RETRIABLE.includes(error.code) && performance.now() + pauseMs < deadlineMs;
-        if (mayRetry) await new Promise((resolve) => setTimeout(resolve, timerMs(pauseMs)).unref());
+        if (mayRetry) await sleep(pauseMs, { ref: false });
         if (!mayRetry || isClosed) throw new Error(`gRPC ${error.message.slice(0, 500)}`);
       }
     },

@@ -1,8 +1,8 @@
 import { subscribe, unsubscribe } from "node:diagnostics_channel";
 import type { Agent, ClientRequest, IncomingMessage } from "node:http";
 import { createRequire } from "node:module";
-import { timerMs } from "@moldau/base";
 import { retryAfterMs } from "@moldau/http-client";
+import { sleep } from "@moldau/timers";
 import type * as Api from "@opentelemetry/api";
 import type * as Otlp from "@opentelemetry/otlp-exporter-base/node-http";
 import type { Logger } from "pino";
@@ -75,9 +75,7 @@ export function openOtlpTransport<Request>(options: OtlpTransportOptions<Request
   );
   const whenAllowed = (): Promise<void> | undefined => {
     const waitMs = allowedAtMs - performance.now();
-    return waitMs <= 0
-      ? undefined
-      : new Promise((resolve) => setTimeout(resolve, timerMs(waitMs)).unref()).then(whenAllowed);
+    return waitMs <= 0 ? undefined : sleep(waitMs, { ref: false }).then(whenAllowed);
   };
   return {
     whenAllowed,

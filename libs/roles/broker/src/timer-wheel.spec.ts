@@ -1,8 +1,9 @@
+import { systemClock } from "@moldau/timers";
 import { TimerWheel } from "./timer-wheel";
 
 describe("TimerWheel", () => {
   let nowMs = 0;
-  const clock = { nowMs: () => nowMs, monotonicMs: () => nowMs };
+  const clock = { ...systemClock, nowMs: () => nowMs, monotonicMs: () => nowMs };
   beforeEach(() => {
     nowMs = 12_345;
     jest.useFakeTimers({ doNotFake: ["performance"] });

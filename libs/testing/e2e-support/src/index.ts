@@ -3,6 +3,7 @@ export { quietPeriod, simulateDelay } from "./pauses";
 export { freePort, freePorts } from "./ports";
 export { openIncidents, remedied } from "./remedied";
 export { leavesTurns, turnsOf } from "./turns";
+export { VirtualClock } from "./virtual-clock";
 export { defaultTimeoutMs, eventually, holdsWithin, until } from "./waiting";
 
 /** Whether `npm run verify -- client-tests` has put Apache Kafka in the place of the testkit's cluster. */

@@ -1,6 +1,7 @@
 import { atOnce } from "@moldau/base";
 import { MemoryDisk } from "@moldau/memory-disk";
 import { type MetadataRecord, recordsOf } from "@moldau/metadata";
+import { systemClock } from "@moldau/timers";
 import { ControllerQueue } from "../../../../libs/roles/controller/src/metadata/controller-queue";
 import { MetadataLog } from "../../../../libs/roles/controller/src/metadata/metadata-log";
 import { QuorumStorage, type OpenedStorage } from "../../../../libs/roles/controller/src/quorum/storage";
@@ -12,7 +13,10 @@ function controller(): { quorum: FakeQuorum; queue: ControllerQueue } {
   const quorum = new FakeQuorum();
   const metadata = new MetadataLog();
   metadata.follow(quorum);
-  return { quorum, queue: new ControllerQueue({ quorum, metadata, clock: { nowMs: () => 0, monotonicMs: () => 0 } }) };
+  return {
+    quorum,
+    queue: new ControllerQueue({ quorum, metadata, clock: { ...systemClock, nowMs: () => 0, monotonicMs: () => 0 } }),
+  };
 }
 
 /** A decision with these records; its reply names the features that it found. */

@@ -2,6 +2,7 @@ import type { ServiceReport } from "@moldau/extensions";
 import type { KnownNode } from "@moldau/console-api";
 import type { MetadataImage } from "@moldau/metadata";
 import type { Peers } from "@moldau/rpc";
+import { systemClock } from "@moldau/timers";
 import { ClusterFacts } from "./cluster-facts";
 
 // Nodes 1 and 2 are current, 3 runs an earlier release, and 4 hangs. The gateways 5 and 6 have no RPC listener.
@@ -22,7 +23,7 @@ function start(nodeId: number, processes: Map<number, ClusterFacts>): ClusterFac
   });
   const facts = new ClusterFacts({
     ownIds: [nodeId],
-    clock: { nowMs: () => Date.now(), monotonicMs: () => Date.now() },
+    clock: { ...systemClock, nowMs: () => Date.now(), monotonicMs: () => Date.now() },
     peers: { node } as unknown as Peers,
     image: () => ({ brokers: new Map(nodes.map((each) => [each.nodeId, each])) }) as unknown as MetadataImage,
     nodes: () => Promise.resolve(nodes as unknown as KnownNode[]),

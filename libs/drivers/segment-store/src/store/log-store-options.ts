@@ -1,4 +1,4 @@
-import type { Clock, Random, Uuid } from "@moldau/base";
+import type { TimeSource, Random, Uuid } from "@moldau/base";
 import type { Disk } from "@moldau/disk";
 import type { BatchCodecs, StoreEvent } from "../environment";
 import type { LogConfig } from "../log/log-config";
@@ -7,7 +7,7 @@ import type { DirectoryIdentity } from "./log-directory";
 export interface LogStoreOptions extends DirectoryIdentity {
   /** log.dirs */
   directories: readonly string[];
-  clock: Clock;
+  clock: TimeSource;
   /** For ids and segment.jitter.ms. Default: Math.random. */
   random?: Random;
   /** Settings for the logs that are loaded at the start. The owner may change `log.config` at any time. */

@@ -1,4 +1,4 @@
-import type { Clock } from "@moldau/base";
+import type { TimeSource } from "@moldau/base";
 import { batchesOf, buildBatch } from "@moldau/record-batch";
 import type { StoreEvent } from "../environment";
 import { defaultLogConfig, type LogConfig } from "../log/log-config";
@@ -11,7 +11,7 @@ import { MemoryDisk } from "@moldau/memory-disk";
 export const TOPIC_ID = "AAAAAAAAAAAAAAAAAAAAAQ";
 export const OTHER_TOPIC_ID = "AAAAAAAAAAAAAAAAAAAAAg";
 
-export class TestClock implements Clock {
+export class TestClock implements TimeSource {
   ms = 1_700_000_000_000;
   nowMs(): number {
     return this.ms;

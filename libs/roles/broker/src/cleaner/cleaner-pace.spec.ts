@@ -1,4 +1,5 @@
 import { IoThrottle } from "@moldau/segment-store";
+import { systemClock } from "@moldau/timers";
 import { CleanerPace } from "./cleaner-pace";
 
 /** Time passes only in rests, and when a test advances it. */
@@ -9,7 +10,7 @@ function paceOf(bytesPerSecond = Infinity) {
     time.rests.push(ms);
     queueMicrotask(run);
   }) as typeof setTimeout);
-  const clock = { nowMs: () => time.ms, monotonicMs: () => time.ms };
+  const clock = { ...systemClock, nowMs: () => time.ms, monotonicMs: () => time.ms };
   return { time, pace: new CleanerPace(clock, new IoThrottle(bytesPerSecond), () => time.isAborted) };
 }
 afterEach(() => jest.restoreAllMocks());

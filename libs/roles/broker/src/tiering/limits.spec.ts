@@ -1,3 +1,4 @@
+import { systemClock } from "@moldau/timers";
 import { ChunkMemory } from "./chunk-memory";
 import { ByteQuota } from "./limits";
 import { type Cacheable, ReadCache } from "./read-cache";
@@ -7,7 +8,7 @@ afterEach(() => jest.useRealTimers());
 it("a quota spreads transfers over time, and a new rate applies to those that wait", async () => {
   jest.useFakeTimers({ now: 0 });
   let bytesPerSecond = 1_000;
-  const quota = new ByteQuota({ nowMs: Date.now, monotonicMs: Date.now }, () => bytesPerSecond);
+  const quota = new ByteQuota({ ...systemClock, monotonicMs: Date.now }, () => bytesPerSecond);
   const begunMs: number[] = [];
   for (const bytes of [500, 500, 100_000, 1]) {
     void quota.spend(bytes, new AbortController().signal).then(() => begunMs.push(Date.now()));

@@ -1,6 +1,7 @@
 import type { Steps } from "@moldau/base";
 import type { Decision } from "@moldau/control";
 import { type MetadataImage, type MetadataRecord, record } from "@moldau/metadata";
+import { systemClock } from "@moldau/timers";
 import { ControllerQueue, NotActiveError } from "./controller-queue";
 import { MetadataLog } from "./metadata-log";
 import { ProposalRefusedError } from "../quorum";
@@ -14,7 +15,7 @@ beforeEach(() => {
   quorum = new FakeQuorum();
   metadata = new MetadataLog();
   metadata.follow(quorum);
-  queue = new ControllerQueue({ quorum, metadata, clock: { nowMs: () => 0, monotonicMs: () => performance.now() } });
+  queue = new ControllerQueue({ quorum, metadata, clock: { ...systemClock, nowMs: () => 0 } });
 });
 
 /** Makes a decision with these records. The reply lists the features in its image. */

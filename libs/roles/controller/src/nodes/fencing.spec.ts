@@ -1,4 +1,5 @@
 import { type ControlSettings, NodeSessions } from "@moldau/control";
+import { systemClock } from "@moldau/timers";
 import { ControllerQueue } from "../metadata/controller-queue";
 import { Fencing } from "./fencing";
 import { MetadataLog } from "../metadata/metadata-log";
@@ -28,7 +29,7 @@ beforeEach(() => {
   >;
   const note = (_: unknown, message: string) => void logged.push(message);
   fencing = new Fencing({
-    queue: new ControllerQueue({ quorum, metadata, clock: { nowMs: () => 0, monotonicMs: () => performance.now() } }),
+    queue: new ControllerQueue({ quorum, metadata, clock: { ...systemClock, nowMs: () => 0 } }),
     image: () => metadata.image,
     isActive: () => quorum.isActive,
     sessions,

@@ -25,6 +25,7 @@ import {
 } from "@moldau/metadata";
 import { apis, Reader, Writer } from "@moldau/protocol";
 import { createServiceRegistry, type LocalServices, noContext, PeerUnavailable, type Service } from "@moldau/rpc";
+import { systemClock } from "@moldau/timers";
 import { controllerRole } from "../controller-role";
 
 export interface ControllerNode {
@@ -57,7 +58,7 @@ export class RoleCluster {
    */
   stopClock(): (what: string, condition: () => unknown) => Promise<void> {
     let monotonicMs = 0;
-    this.clock = { nowMs: Date.now, monotonicMs: () => monotonicMs };
+    this.clock = { ...systemClock, monotonicMs: () => monotonicMs };
     return async (what, condition) => {
       const look = async () => (await condition()) || void (monotonicMs += 10);
       await until(what, look, { intervalMs: 20 });

@@ -4,10 +4,11 @@
  * each topic. KIPs: 932, 951 (leader hints), 1206 (acquire mode, v2), 1222 (renewal, v2). Moldau's tagged fields for job workers are
  * described in share.proto.
  */
-import { KafkaError, partitionKey, timerMs } from "@moldau/base";
+import { KafkaError, partitionKey } from "@moldau/base";
 import { shareGroupConfigOf } from "@moldau/config";
 import { newShareResult } from "@moldau/contracts";
 import { readShareFetchRequest, type ShareFetchRequest, writeShareFetchResponse } from "@moldau/protocol";
+import { sleep } from "@moldau/timers";
 import type { Gateway } from "../gateway";
 import { type Call, decode, encodeResponse, type ResponseFrame } from "../requests/call";
 import { CloseConnection } from "../requests/channel";
@@ -139,7 +140,7 @@ async function acquire(
     const hasNews = session.holdsRecords(clock.monotonicMs()) || items.some(({ isAcknowledged }) => isAcknowledged);
     if (hasNews) await askBroker(call, gateway, target, NO_RECORDS);
     const isClosedNext = call.channel.isLeaving === true && !session.holdsRecords(clock.monotonicMs());
-    if (!isClosedNext) await new Promise((resolve) => setTimeout(resolve, timerMs(Math.min(IDLE_WAIT_MS, leftMs()))));
+    if (!isClosedNext) await sleep(Math.min(IDLE_WAIT_MS, leftMs()));
     return;
   }
   const limits = {

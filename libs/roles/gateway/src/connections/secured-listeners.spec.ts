@@ -2,6 +2,7 @@ import { X509Certificate } from "node:crypto";
 import { quietPeriod, until } from "@moldau/e2e-support";
 import { DynamicConfig, loadConfig } from "@moldau/config";
 import { createTestTelemetry } from "@moldau/telemetry";
+import { systemClock } from "@moldau/timers";
 import { createAuthority, issueCertificate } from "@moldau/tls";
 import { SecuredListeners } from "./secured-listeners";
 
@@ -25,7 +26,7 @@ function open(more: Record<string, string> = {}) {
     }),
   );
   const config = new DynamicConfig(loadConfig({ overrides }));
-  const clock = { nowMs: () => Date.now(), monotonicMs: () => performance.now() };
+  const clock = systemClock;
   const prepare = (listener: string) => (listener.startsWith("SASL") ? 1000 : undefined);
   return {
     config,

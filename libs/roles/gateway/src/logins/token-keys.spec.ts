@@ -4,6 +4,7 @@ import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import { until } from "@moldau/e2e-support";
 import { readToken, type SignedToken } from "@moldau/sasl";
+import { systemClock } from "@moldau/timers";
 import { keyUrl, TokenKeys } from "./token-keys";
 
 const encode = (value: unknown) => Buffer.from(JSON.stringify(value)).toString("base64url");
@@ -37,7 +38,7 @@ function open(loginWaitMs = 2_000, refreshMs = 3_600_000): TokenKeys {
     retryMs: 5,
     retryMsMax: 20,
     loginWaitMs,
-    clock: { nowMs: () => clock.ms, monotonicMs: () => clock.ms },
+    clock: { ...systemClock, nowMs: () => clock.ms, monotonicMs: () => clock.ms },
     log: { warn: (fields) => void warnings.push(fields) },
   }));
 }

@@ -1,7 +1,7 @@
 // A job worker on a share group. This file decides which jobs are fetched, started and given back.
 // States: new → running → stopping → stopped. While it stops or is paused, it fetches nothing.
 import { JobInterruptions } from "@moldau/extensions";
-import { withinOrThrow } from "@moldau/timers";
+import { sleep, withinOrThrow } from "@moldau/timers";
 import type { JobHandler, Worker, WorkerOptions } from "../api";
 import { Waker } from "../consumer/waker";
 import { isTracingEnabled } from "../opentelemetry";
@@ -275,9 +275,7 @@ class ShareWorker<K, V> implements Worker<K, V> {
   /** Following a change of leader takes several requests, which must not each wait for a blocking handler. */
   private async secureLocks(untilMs: number): Promise<void> {
     await withinOrThrow(untilMs - performance.now(), this.member.settle(), () => timedOut("acknowledge"));
-    while (this.lostJobs.awaitsReclaim && performance.now() < untilMs) {
-      await new Promise((resolve) => setTimeout(resolve, STALL_MS));
-    }
+    while (this.lostJobs.awaitsReclaim && performance.now() < untilMs) await sleep(STALL_MS);
   }
 
   private yieldUntil(end: Promise<unknown>): void {

@@ -1,7 +1,8 @@
 // Samples what may still arrive in the topics of push queries that depend on time: the ends of all partitions, and the
 // progress of the persistent queries that write them. Queries on the same topics share their samples.
-import { hasCode, timerMs } from "@moldau/base";
+import { hasCode } from "@moldau/base";
 import { type Admin, KafkaError } from "@moldau/client";
+import { sleep } from "@moldau/timers";
 import { firstWriterIdOf, type TopologyPlan, type Upstream, UpstreamProgress } from "@moldau/topology";
 
 /** The pause after a sample is longer if the sample was slow, so that waiting queries do not burden a busy server. */
@@ -57,7 +58,7 @@ export class ProgressWatch {
 
   private async sampleWhenDue(): Promise<Progress | undefined> {
     const pauseMs = this.dueMs - performance.now();
-    if (pauseMs > 0) await new Promise((resolve) => setTimeout(resolve, timerMs(pauseMs)));
+    if (pauseMs > 0) await sleep(pauseMs);
     const startedMs = performance.now();
     return this.sample().finally(() => {
       const nowMs = performance.now();

@@ -3,6 +3,7 @@ import type { HistoryEvent } from "@moldau/history";
 import type { PartitionImage } from "@moldau/metadata";
 import { type RunningMetadataObserver, startMetadataObserver } from "@moldau/metadata-observer";
 import type { CallContext, Peers } from "@moldau/rpc";
+import { systemClock } from "@moldau/timers";
 import type { Network } from "../network/network";
 import { SimulatedProcess } from "../node/process";
 import { simulatedTelemetry } from "../node/simulated-telemetry";
@@ -42,7 +43,7 @@ export class Client {
     network.attach(this.process);
     this.peers = network.peersOf(this.process, voters);
     const { log } = simulatedTelemetry(() => undefined);
-    const clock = { nowMs: () => time.nowMs, monotonicMs: () => time.nowMs };
+    const clock = { ...systemClock, nowMs: () => time.nowMs, monotonicMs: () => time.nowMs };
     this.observer = startMetadataObserver({ peers: this.peers, nodeId, log, clock, paused: true });
   }
 

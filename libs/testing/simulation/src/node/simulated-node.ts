@@ -17,6 +17,7 @@ import { brokerRole } from "@moldau/roles-broker";
 import { controllerRole } from "@moldau/roles-controller";
 import { coordinatorRole } from "@moldau/roles-coordinator";
 import { createGatewayRole } from "@moldau/roles-gateway";
+import { systemClock } from "@moldau/timers";
 import { guardedPeers } from "../network/guarded-peers";
 import type { KafkaPorts } from "../network/kafka-ports";
 import type { Network } from "../network/network";
@@ -156,7 +157,9 @@ export class SimulatedNode {
     const fatal = (error: Error) => {
       if (process.alive) onFatal(this, error);
     };
+    // The simulation has replaced the timers of the system.
     const clock: Clock = {
+      ...systemClock,
       nowMs: () => WALL_START_MS + Math.floor(time.nowMs) + this.wallSkewMs,
       monotonicMs: () => time.nowMs,
     };

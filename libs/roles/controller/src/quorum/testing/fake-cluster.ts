@@ -4,6 +4,7 @@ import type { QuorumDefinition, RaftEnvelope } from "@moldau/contracts";
 import { until } from "@moldau/e2e-support";
 import { type ControllerAddress, noContext, PeerUnavailable, type Service, type ServiceRegistry } from "@moldau/rpc";
 import type { RaftSettings } from "@moldau/raft";
+import { systemClock } from "@moldau/timers";
 import type { CommittedEntry, Leadership, LoadedSnapshot, Quorum } from "../quorum";
 import type { QuorumPeers } from "../member";
 import { startQuorum } from "../start-quorum";
@@ -80,7 +81,7 @@ export class FakeCluster {
       readHistory,
       peers,
       services,
-      clock: { nowMs: () => Date.now(), monotonicMs: () => performance.now() },
+      clock: systemClock,
       random: this.#random,
       log: { info: log, warn: log, error: log },
       fatal: (error) => failures.push(error),
