@@ -1,6 +1,7 @@
 import nx from "@nx/eslint-plugin";
 import { existsSync } from "node:fs";
 import tseslint from "typescript-eslint";
+import { commentSubject } from "./tools/build/workspace/comment-subject.mjs";
 import { noPushInCondition } from "./tools/build/workspace/no-push-in-condition.mjs";
 import { noSleep } from "./tools/build/workspace/no-sleep.mjs";
 import { noTools } from "./tools/build/workspace/no-tools.mjs";
@@ -135,7 +136,8 @@ export default tseslint.config(
   {
     files: ["libs/{base,cores,roles,streams,connect}/**/*.ts"],
     ignores: ["**/*.spec.ts", "**/testing/**", "**/bench/**"],
-    rules: { "no-nested-ternary": "error" },
+    plugins: { comments: { rules: { subject: commentSubject } } },
+    rules: { "no-nested-ternary": "error", "comments/subject": "error" },
   },
   {
     // Cores decide: no I/O, clock, randomness or waiting. The compiler (no node types) and these rules say so.

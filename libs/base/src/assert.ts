@@ -8,7 +8,7 @@ export function assert(condition: unknown, message: string): asserts condition {
   if (!condition) throw new InvariantError(message);
 }
 
-/** For the `default` of an exhaustive switch: does not compile if a case is missing. */
+/** Call this in the `default` of an exhaustive switch, which then does not compile if a case is missing. */
 export function unreachable(value: never, what: string): never {
   throw new InvariantError(`${what}: ${String(value)}`);
 }

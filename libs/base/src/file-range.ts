@@ -4,7 +4,7 @@
  */
 export class FileRange {
   constructor(
-    /** Of the open file. */
+    /** The descriptor of the open file. */
     readonly descriptor: number,
     /** The position of the first byte. Unit: bytes. */
     readonly position: number,

@@ -44,7 +44,7 @@ function base64url(bytes: readonly number[]): string {
   return text;
 }
 
-/** Between the ids of the nodes of `moldau server --processes`, so that machines may count from 1. */
+/** The distance between the ids of the nodes of `moldau server --processes`, so that machines may count from 1. */
 export const SIBLING_ID_STEP = 1_000;
-/** Between the ports of those nodes. */
+/** The distance between the ports of those nodes. */
 export const SIBLING_PORT_STEP = 100;

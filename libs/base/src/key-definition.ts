@@ -57,7 +57,7 @@ export type KeyName<D, T extends string = string> = {
   [Name in keyof D]: D[Name] extends { type: T } ? Name : never;
 }[keyof D];
 
-/** For a parameter that takes computed names too: only a literal must be one of `Known`. */
+/** The type of a parameter that takes computed names too: only a literal must be one of `Known`. */
 export type CheckedKey<Given extends string, Known extends string> = string extends Given
   ? Given
   : Given extends Known

@@ -8,7 +8,8 @@ interface Signal {
 const listeners = new WeakMap<Signal, InFlightSet<() => void>>();
 
 /**
- * Like `addEventListener`, for a signal that many requests share, such as a connection's. Node's own list keeps finished requests alive
+ * Works like `addEventListener`, for a signal that many requests share, such as a connection's. Node's own list keeps
+ * finished requests alive
  * in the way that `InFlightMap` describes. The listener must not throw.
  */
 export function onAbort(signal: Signal | undefined, listener: () => void): void {

@@ -130,7 +130,7 @@ export class Matcher {
     return node.mode === "lazy" ? next(at) || again() : again() || next(at);
   }
 
-  /** Without recursion, so that long names fit on the stack. */
+  /** Repeats a single character without recursion, so that long names fit on the stack. */
   private repeatCharacter({ node, min, max, mode }: Repeat, at: number, next: Next): boolean {
     let count = 0;
     for (; ; count++) {

@@ -78,7 +78,7 @@ class Parser {
     return match;
   }
 
-  /** Like `take`, after the whitespace and comments that the flag `x` allows. */
+  /** Works like `take`, after the whitespace and comments that the flag `x` allows. */
   private token(pattern: RegExp): RegExpExecArray | undefined {
     if (this.flags.includes("x")) this.take(/^(?:[ \t-\r]|#.*)*/);
     return this.take(pattern);
@@ -227,7 +227,7 @@ class Parser {
     return known;
   }
 
-  /** After `[`: unions and nested classes, intersected by `&&`. A leading `^` negates all of it. */
+  /** Parses what follows `[`: unions and nested classes, intersected by `&&`. A leading `^` negates all of it. */
   private characterClass(): CharacterSet {
     const isNegated = this.take(/^\^/) !== undefined;
     const operands: CharacterSet[][] = [[]];

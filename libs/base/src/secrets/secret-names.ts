@@ -9,27 +9,30 @@ const PLUGIN_KEY =
 const SUSPECT_FIELD = /auth|key|token|secret|pass|sig|cookie|credential|session/i;
 const SUSPECT_KEY = /token|credential|auth|(?:^|\.)key\.id$/i;
 
-/** For a parameter of a URL, or a field of a request body. */
+/** Whether a parameter of a URL, or a field of a request body, holds a secret. */
 export function isSecretField(name: string): boolean {
   return SECRET_FIELD.test(name);
 }
 
-/** For a header or a parameter of a request, whose value is only removed from an error message. */
+/** Whether a header or a parameter of a request may hold a secret, whose value is then only removed from error messages. */
 export function mayBeSecretField(name: string): boolean {
   return SUSPECT_FIELD.test(name);
 }
 
-/** For a configuration key without a definition. Its value is also removed from records, so `message.key` must not match. */
+/**
+ * Whether a configuration key without a definition holds a secret. Its value is also removed from records, so
+ * `message.key` must not match.
+ */
 export function isSecretKey(key: string): boolean {
   return SECRET_KEY.test(key);
 }
 
-/** For a key of any vendor's connector, whose value is left out of an export. */
+/** Whether a key of any vendor's connector holds a secret, whose value is left out of an export. */
 export function isSecretPluginKey(key: string): boolean {
   return isSecretKey(key) || PLUGIN_KEY.test(key);
 }
 
-/** For a configuration key whose value is only removed from an error message. */
+/** Whether a configuration key may hold a secret, whose value is then only removed from error messages. */
 export function mayBeSecretKey(key: string): boolean {
   return isSecretPluginKey(key) || isSecretField(key) || SUSPECT_KEY.test(key);
 }

@@ -19,7 +19,7 @@ export interface Status {
   readonly type: string;
   readonly connector: StatusEntry;
   readonly tasks: readonly (StatusEntry & { readonly id: number })[];
-  /** Of change capture. */
+  /** The tables of a change capture connector. */
   readonly tables?: readonly TableStatus[];
   readonly table_count?: number;
   /** The tables are those of a task with an earlier configuration. */

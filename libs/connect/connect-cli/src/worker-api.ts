@@ -39,7 +39,7 @@ export class WorkerApi {
     return new WorkerApi(api, { headers, stallMs });
   }
 
-  /** For requests whose duration depends on the amount of data. The worker limits them itself. */
+  /** Returns an API without a timeout, for requests whose duration depends on the amount of data. The worker limits them itself. */
   withoutTimeout(): WorkerApi {
     return this.withTimeout(0);
   }

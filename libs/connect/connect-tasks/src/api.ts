@@ -45,7 +45,7 @@ export interface PluginInfo {
   /** Whether a converter can also be the `header.converter`. */
   readonly convertsHeaders?: boolean | undefined;
   readonly storesOffsets?: SinkConnector["storesOffsets"];
-  /** For a connector, without the keys that all connectors have. */
+  /** The plugin's keys. For a connector, they omit the keys that all connectors have. */
   readonly keys: readonly KeyInfo[];
 }
 
@@ -92,7 +92,7 @@ export interface TaskError {
     readonly topic: string;
     readonly partition?: number | undefined;
     readonly offset?: number | undefined;
-    /** For a source: the source offset, as JSON text. */
+    /** The offset of a source's record, as JSON text. */
     readonly sourceOffset?: string | undefined;
     /** The start of the value. */
     readonly excerpt: string;
@@ -115,7 +115,7 @@ export interface TaskStatistics {
   readonly lagSeconds?: number | undefined;
   /** Sinks only. */
   readonly lagRecords?: number | undefined;
-  /** For how long the task has been retrying without success. */
+  /** How long the task has been retrying without success. */
   readonly outageMs?: number | undefined;
   readonly lastRecordAtMs?: number | undefined;
   readonly lastError?: TaskError | undefined;
@@ -153,7 +153,7 @@ export interface RunningTask {
   stop(): Promise<void>;
 }
 
-/** As in the REST API (KIP-875). Numbers beyond 2^53 are bigints: use `parseJson` and `formatJson`. */
+/** An offset in the form of the REST API (KIP-875). Numbers beyond 2^53 are bigints: use `parseJson` and `formatJson`. */
 export interface ConnectorOffset {
   readonly partition: Position;
   readonly offset: Position | null;
@@ -203,7 +203,7 @@ export interface SchemaRequest {
   readonly tables: readonly string[];
   /** The reported tables that the source no longer has. */
   readonly gone: readonly string[];
-  /** By table, the messages of the sink's incidents about its schema. */
+  /** The messages of the sink's incidents about its schema, by table. */
   readonly reported: ReadonlyMap<string, readonly string[]>;
   readonly sink: ResolvedConfig;
   readonly signal: AbortSignal;
@@ -223,7 +223,7 @@ export interface Verification {
   readonly columns: readonly string[];
   /** `changing` rows had an event during the comparison, which explains their difference. */
   readonly rows: Readonly<Record<"equal" | "changing" | RowDifference["kind"], number>>;
-  /** At most 100. */
+  /** The list has at most 100 differences. */
   readonly differences: readonly RowDifference[];
   /** The rows that a repair has changed before this comparison. */
   readonly repaired?: Readonly<Record<"written" | "deleted", number>>;
@@ -249,7 +249,7 @@ export interface TaskRuntime {
   secretKeys(properties: Properties): Promise<ReadonlySet<string>>;
   /** Checks all keys. If they have no errors, and unless `connect` is false, it tests the connection. */
   validate(config: ResolvedConfig, options?: { readonly connect?: boolean }): Promise<Validation>;
-  /** For each task, the properties that are added to the connector's. They contain no secrets. */
+  /** Returns the properties that are added to the connector's for each task. They contain no secrets. */
   taskConfigs(config: ResolvedConfig): Promise<readonly Properties[]>;
   /** Returns up to ten records after the transforms. It writes and commits nothing. */
   dryRun(config: ResolvedConfig): Promise<DryRun>;
@@ -267,7 +267,7 @@ export interface TaskRuntime {
   snapshot(config: ResolvedConfig, request: SnapshotRequest): Promise<void>;
   /** Compares a table of a source with its copy, while both connectors run. */
   verify(config: ResolvedConfig, request: VerifyRequest): Promise<Verification>;
-  /** As `verify`, for each table in turn. A table that fails does not stop the others. */
+  /** Works like `verify`, for each table in turn. A table that fails does not stop the others. */
   verifyTables(config: ResolvedConfig, request: VerifyTablesRequest): Promise<readonly TableOutcome[]>;
   /** Rebuilds the sink's table beside the present one, swaps the two, and compares it. */
   resync(config: ResolvedConfig, request: VerifyRequest): Promise<Verification>;

@@ -106,7 +106,7 @@ export function zeroCounters(): Counters {
 
 /** A task sends one each second, which also shows that its thread responds. */
 export interface Report {
-  /** Since the previous report. */
+  /** The counts since the previous report. */
   readonly counters: Counters;
   readonly error: TaskError | undefined;
   readonly lagSeconds?: number | undefined;

@@ -1,6 +1,6 @@
 import { setFlagsFromString } from "node:v8";
 
-/** For a process that runs only a worker. The flags also apply to the threads of its tasks. */
+/** Tunes the heap for a process that runs only a worker. The flags also apply to the threads of its tasks. */
 export function tuneHeap(): void {
   // Records survive a collection while they wait for Kafka. V8 would conclude that all later ones belong in the old
   // generation, where dead records keep their young strings and buffers alive.

@@ -22,13 +22,13 @@ export interface BrokerState extends BrokerLocation {
 export interface PartitionState {
   readonly topic: string;
   readonly partition: number;
-  /** As in the metadata: with those that are being added and removed, and the preferred leader first. */
+  /** The replicas as in the metadata: they include those that are being added and removed, and the preferred leader is first. */
   readonly replicas: readonly NodeId[];
   readonly adding: readonly NodeId[];
   readonly removing: readonly NodeId[];
   readonly isr: readonly NodeId[];
   readonly leader: NodeId;
-  /** In the order of `replicas`. */
+  /** The log directories, in the order of `replicas`. */
   readonly directories: readonly Uuid[];
   /** The replicas whose log directories are offline. */
   readonly failed: readonly NodeId[];
@@ -108,12 +108,12 @@ export interface Plan {
   readonly advised: readonly Move[];
   readonly cancellations: readonly Cancellation[];
   readonly obstacles: readonly BalancerObstacle[];
-  /** As they are before the moves. */
+  /** The brokers as they are before the moves. */
   readonly brokers: readonly BalancerBroker[];
   /** A third of the machines or more are down, and that is more than a single failure. */
   readonly isOutage: boolean;
   /** The goals with an imbalance. */
   readonly uneven: ReadonlySet<TrafficGoal>;
-  /** Of the running moves and of `moves`. */
+  /** The departures of the running moves and of `moves`. */
   readonly departures: ReadonlyMap<string, Departure>;
 }

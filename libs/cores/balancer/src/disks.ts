@@ -18,12 +18,12 @@ export class Disks {
     for (const { volume, bytes } of earlier.values()) add(this.leaving, volume, bytes);
   }
 
-  /** With `bytes` more. Departures do not count, because the new copies may be complete first. */
+  /** Returns the directory's highest usage with `bytes` more. Departures do not count, because the new copies may be complete first. */
   peakUsage({ volume, totalBytes, usableBytes }: DirectoryState, bytes = 0): number {
     return (totalBytes - usableBytes + (this.arriving.get(volume) ?? 0) + bytes) / totalBytes;
   }
 
-  /** After all moves. */
+  /** Returns the directory's usage after all moves. */
   finalUsage(directory: DirectoryState): number {
     return this.peakUsage(directory, -(this.leaving.get(directory.volume) ?? 0));
   }

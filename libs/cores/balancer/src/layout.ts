@@ -17,7 +17,7 @@ export interface Slot {
   /** All partitions of its topic. */
   readonly siblings: readonly Slot[];
   readonly bytes: number;
-  /** After the running and planned moves. */
+  /** The replicas after the running and planned moves. */
   replicas: readonly NodeId[];
   /** This plan moves it already, or cancels its move. */
   isTaken: boolean;

@@ -5,7 +5,7 @@ export type NumberKey = NodeKey<"short" | "int" | "long" | "double">;
 export type StringKey = NodeKey<"string" | "password" | "class">;
 /** Kafka declares these as strings. */
 type ListInString = "metadata.log.dir" | "max.connections.per.ip.overrides";
-/** Also a key for one listener. */
+/** The key of a node, or its form for one listener. */
 export type AnyNodeKey = NodeKey | `listener.name.${string}`;
 
 /**

@@ -3,15 +3,15 @@ import { brokerDefinitionOf } from "./definitions/definitions";
 
 /** The dynamic configuration of brokers, from the metadata. */
 export interface DynamicLayers {
-  /** Of this broker; takes precedence. */
+  /** The values of this broker, which take precedence. */
   own: ReadonlyMap<string, string>;
-  /** Of all brokers (the empty resource name). */
+  /** The values of all brokers (the empty resource name). */
   clusterDefault: ReadonlyMap<string, string>;
 }
 
 export const IGNORE = "moldau.dynamic.config.ignore";
 
-/** Like Kafka, ignores values that another version accepted and this one would refuse, rather than stopping. */
+/** Ignores values that another version accepted and this one would reject, as Kafka does, instead of stopping. */
 export function acceptable(layer: ReadonlyMap<string, string>, only?: UpdateMode): [string, string][] {
   return [...layer].filter(([key, value]) => {
     const definition = brokerDefinitionOf(key);

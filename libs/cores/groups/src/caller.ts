@@ -2,6 +2,6 @@
 export interface Caller {
   readonly apiVersion: number;
   readonly clientId: string;
-  /** In Kafka's format: `/10.0.0.7`. */
+  /** The client's address in Kafka's format, such as `/10.0.0.7`. */
   readonly clientHost: string;
 }

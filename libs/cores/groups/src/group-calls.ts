@@ -77,7 +77,7 @@ export interface GroupCalls extends ShareCalls, StreamsCalls {
       groupId: string;
       topics: readonly { name: string; partitionIndexes: readonly number[] }[] | null;
       requireStable: boolean;
-      /** Since v9: the requesting member of a consumer group, or a null id and epoch -1. */
+      /** The requesting member of a consumer group, or a null id and epoch -1. Requests have it since version 9. */
       member?: { readonly memberId: string | null; readonly memberEpoch: number };
     };
     reply: FetchedGroupOffsets;

@@ -5,7 +5,7 @@ export type GroupEvent =
       readonly groupId: string;
       /** The generation that ends. */
       readonly generation: number;
-      /** For people: the member and what it did. */
+      /** A text for people that names the member and what it did. */
       readonly reason: string;
     }
   | {
@@ -27,7 +27,7 @@ export type GroupEvent =
       readonly reason: string;
       /** Time from the first cause to the assignment. */
       readonly tookMs: number;
-      /** For the consumer protocol: the assignor, and how long each member took to reach its assignment. */
+      /** The assignor, and how long each member took to reach its assignment. Only the consumer protocol has this text. */
       readonly protocol?: string;
       readonly members?: readonly { readonly memberId: string; readonly tookMs: number }[];
     }

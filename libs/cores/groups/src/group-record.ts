@@ -46,7 +46,7 @@ export interface CommittedOffset {
   /** A string from the client, returned unchanged. */
   readonly metadata: string;
   readonly commitTimestampMs: number;
-  /** Only from requests of versions 2 to 4 with a retention time; otherwise -1. */
+  /** The expiry time from a request of versions 2 to 4 with a retention time; otherwise -1. */
   readonly expireTimestampMs: number;
   /** The offset takes account of the partition's rewinds up to this time. It is stored only where the commit's time does not show that. */
   readonly rewindsSeenMs?: number;

@@ -9,7 +9,7 @@ import type { GroupTimer } from "./timer-key";
 /** What groups of all types have. */
 export interface Group {
   readonly groupId: string;
-  /** As ListGroups reports it. */
+  /** The state as ListGroups reports it. */
   readonly state: string;
 }
 
@@ -19,7 +19,7 @@ export interface Group {
  * Source: Group.java of Kafka's group coordinator.
  */
 export interface GroupType<G extends Group = Group> {
-  /** As ListGroups reports it. */
+  /** The name as ListGroups reports it. */
   readonly name: string;
   readonly states: readonly G["state"][];
   groupsIn(state: GroupState): TimelineMap<string, G>;

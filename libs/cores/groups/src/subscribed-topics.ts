@@ -45,7 +45,7 @@ export function subscribedTopics(
   return topics;
 }
 
-/** After an int16 version and an int32 count follow strings with an int16 length. */
+/** Strings with an int16 length follow an int16 version and an int32 count. */
 const TOPICS_FROM = 6;
 
 /** The end of the topic list; undefined if the bytes are incomplete. */

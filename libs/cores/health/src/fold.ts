@@ -1,7 +1,7 @@
 import { addTo } from "@moldau/base";
 import { listed } from "@moldau/problems";
 
-/** Up to so many problems of one kind get a line each. */
+/** Problems of one kind get a line each, up to this number. */
 const LINES_MAX = 3;
 
 interface Reported {
@@ -11,7 +11,7 @@ interface Reported {
   message: string;
 }
 
-/** For people: replaces many problems of one kind and level by the first, which then names the others. */
+/** Replaces many problems of one kind and level by the first, which then names the others. */
 export function foldKinds<T extends Reported>(problems: readonly T[]): T[] {
   const kinds = new Map<string | T, T[]>();
   const kindOf = (each: T) => (each.id === undefined ? each : `${each.id} ${each.level}`);

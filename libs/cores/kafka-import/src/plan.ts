@@ -36,7 +36,7 @@ export interface ImportPlan {
   readonly clusterId: string;
   readonly image: MetadataImage;
   readonly nodes: readonly NodePlan[];
-  /** By topic id. */
+  /** The plans of the partitions, by topic id. */
   readonly partitions: ReadonlyMap<Uuid, readonly PartitionPlan[]>;
   readonly replicas: readonly ReplicaPlan[];
   /** Skip ACLs, credentials and tokens. */
@@ -178,7 +178,7 @@ function nodesOf(directories: readonly KafkaDirectory[], { keepNodeIds }: PlanOp
   }));
 }
 
-/** By topic id and partition, then by the new node id. */
+/** Returns the replicas by topic id and partition, then by the new node id. */
 function replicasFound(
   nodes: readonly NodePlan[],
   image: MetadataImage,

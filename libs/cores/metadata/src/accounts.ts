@@ -8,7 +8,7 @@ export interface AclEntry {
   readonly resourceName: string;
   /** 3 literal, 4 prefixed. */
   readonly patternType: number;
-  /** With its type: `User:alice`. */
+  /** The principal with its type, such as `User:alice`. */
   readonly principal: string;
   readonly host: string;
   readonly operation: number;

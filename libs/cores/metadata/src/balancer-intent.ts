@@ -13,7 +13,10 @@ export function partitionKey({ topicId, partition }: { topicId: Uuid; partition:
   return `${topicId}:${partition}`;
 }
 
-/** By `partitionKey`. A move stays listed for a moment after its end. The result is the same object until the list changes. */
+/**
+ * Returns the balancer's own moves, by `partitionKey`. A move stays listed for a moment after its end. The result is
+ * the same object until the list changes.
+ */
 export function ownMovesOf(image: Pick<MetadataImage, "configs">): ReadonlyMap<string, OwnMove> {
   return moves.move.all(image);
 }

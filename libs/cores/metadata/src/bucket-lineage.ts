@@ -48,7 +48,8 @@ export function isBucketAhead(stored: BucketPosition | undefined, image: Image):
   if (stored.term === undefined) return false;
   const terms = termsOf(image);
   const at = terms.findIndex(([id]) => id === stored.term);
-  if (at >= 0) return stored.offset > (terms[at + 1]?.[1] ?? Infinity);
-  const mayBeForgotten = terms.length === TERMS_KEPT && stored.offset <= terms[0]![1];
+  const startOffsets = terms.map(([, startOffset]) => startOffset);
+  if (at >= 0) return stored.offset > (startOffsets[at + 1] ?? Infinity);
+  const mayBeForgotten = terms.length === TERMS_KEPT && stored.offset <= startOffsets[0]!;
   return !mayBeForgotten;
 }

@@ -26,7 +26,7 @@ interface TopicChange {
   partitions: Set<number>;
 }
 
-/** For values that the builder made in this round, and that are not visible outside it yet. */
+/** The type for values that the builder made in this round, and that are not visible outside it yet. */
 type Mutable<T> = { -readonly [K in keyof T]: T[K] };
 
 /**

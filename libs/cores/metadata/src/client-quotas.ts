@@ -7,7 +7,7 @@ export type QuotaEntity = ReadonlyMap<string, string | null>;
 /** All quotas of one entity. Source: KIP-546, Kafka's ClientQuotaImage. */
 export interface ClientQuotaImage {
   readonly entity: QuotaEntity;
-  /** By quota key, for example `producer_byte_rate`, in the unit of that key. Never empty. */
+  /** The limits by quota key, for example `producer_byte_rate`, in the unit of that key. Never empty. */
   readonly values: ReadonlyMap<string, number>;
 }
 

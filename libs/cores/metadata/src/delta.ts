@@ -17,7 +17,7 @@ export interface TopicDelta {
 export interface MetadataDelta {
   readonly before: MetadataImage;
   readonly after: MetadataImage;
-  /** By topic id. */
+  /** The changes of the topics, by topic id. */
   readonly topics: ReadonlyMap<Uuid, TopicDelta>;
   /** Nodes that registered, changed or were unregistered. */
   readonly nodes: ReadonlySet<NodeId>;

@@ -19,13 +19,13 @@ export interface ImageParts {
   brokers: ReadonlyMap<NodeId, NodeRegistration>;
   topicsByName: ReadonlyMap<string, TopicImage>;
   topicsById: ReadonlyMap<Uuid, TopicImage>;
-  /** By `configKey`. */
+  /** The entries, by `configKey`. */
   configEntries: ReadonlyMap<string, ConfigEntry>;
-  /** By topic id, then partition. */
+  /** The owners, by topic id, then partition. */
   shardOwners: ReadonlyMap<Uuid, ReadonlyMap<number, ShardOwner>>;
   features: ReadonlyMap<string, number>;
   producerIds: ProducerIdsImage;
-  /** By `quotaEntityKey`. */
+  /** The quotas, by `quotaEntityKey`. */
   clientQuotas: ReadonlyMap<string, ClientQuotaImage>;
   acls: ReadonlyMap<Uuid, AclEntry>;
   scramCredentials: ReadonlyMap<string, ReadonlyMap<number, ScramCredentialImage>>;

@@ -19,7 +19,7 @@ export interface NodeRegistration {
   readonly incarnationId: Uuid;
   /** "broker", "coordinator", "gateway". */
   readonly roles: readonly string[];
-  /** By listener name. The other roles call `RPC`. */
+  /** The endpoints, by listener name. The other roles call `RPC`. */
   readonly endpoints: ReadonlyMap<string, NodeEndpoint>;
   readonly rack: string | null;
   readonly fenced: boolean;
@@ -93,13 +93,13 @@ export interface MetadataImage {
   /** Finalized feature levels; a feature at level 0 is absent. */
   readonly features: ReadonlyMap<string, number>;
   readonly producerIds: ProducerIdsImage;
-  /** By `quotaEntityKey`. */
+  /** The quotas, by `quotaEntityKey`. */
   readonly clientQuotas: ReadonlyMap<string, ClientQuotaImage>;
-  /** By id. */
+  /** The ACLs, by id. */
   readonly acls: ReadonlyMap<Uuid, AclEntry>;
-  /** By user name, then by `ScramMechanismCode`. A user without credentials is absent. */
+  /** The credentials, by user name, then by `ScramMechanismCode`. A user without credentials is absent. */
   readonly scramCredentials: ReadonlyMap<string, ReadonlyMap<number, ScramCredentialImage>>;
-  /** By token id. */
+  /** The tokens, by token id. */
   readonly delegationTokens: ReadonlyMap<string, DelegationTokenImage>;
   /** Dynamic configuration of one resource; empty if none is set. */
   configs<Type extends number>(resourceType: Type, name: string): ConfigValues<ResourceKey<Type>>;

@@ -2,21 +2,21 @@
 // every release store those unchanged. Names of listeners are in upper case.
 import type { NodeId } from "@moldau/base";
 
-/** Of a gateway that does not list coordinators as brokers. */
+/** The marker of a gateway that does not list coordinators as brokers. */
 export const BROKERS_ONLY_MARKER = "brokers-only";
 
-/** Of a gateway that can derive addresses from racks and port offsets. */
+/** The marker of a gateway that can derive addresses from racks and port offsets. */
 export const PLACEMENT_MARKER = "racks-and-offsets";
 
-/** Of a gateway or coordinator that the cluster forgets when it has ended. Its host is the name of the node's machine. */
+/** The marker of a gateway or coordinator that the cluster forgets when it has ended. Its host is the name of the node's machine. */
 export const EPHEMERAL_MARKER = "ephemeral";
 
-/** Of a gateway with `moldau.advertise=self`, which has no addresses for other nodes. */
+/** The marker of a gateway with `moldau.advertise=self`, which has no addresses for other nodes. */
 export const SELF_MARKER = "own-address";
 
 const POOL = "pool-";
 
-/** Of every standalone gateway that follows a `ClientPlan`. The default pool has the empty name. */
+/** Returns the marker of every standalone gateway that follows a `ClientPlan`. The default pool has the empty name. */
 export function poolMarker(pool: string): string {
   return POOL + pool;
 }
@@ -28,7 +28,7 @@ export function poolOf({ endpoints }: { readonly endpoints: ReadonlyMap<string, 
 
 const PORT_OFFSET = "port-offset-";
 
-/** Of a node that has `moldau.node.port.offset`. */
+/** Returns the marker of a node that has `moldau.node.port.offset`. */
 export function portOffsetMarker(offset: number): string {
   return PORT_OFFSET + String(offset);
 }
@@ -41,7 +41,7 @@ export function portOffsetOf(nodeId: NodeId, endpointNames: Iterable<string>): n
 
 const CLOSED_PORT = "closed-port-";
 
-/** Of a gateway that cannot open a node's port. Its address is the listener's bootstrap address. */
+/** Returns the marker of a gateway that cannot open a node's port. Its address is the listener's bootstrap address. */
 export function closedPortMarker(listener: string, nodeId: NodeId): string {
   return `${CLOSED_PORT}${nodeId}-${listener}`;
 }

@@ -20,7 +20,7 @@ export interface SourceTopic {
   readonly name: string;
   readonly sourceTopicId: Uuid;
   readonly replicationFactor: number;
-  /** By partition. */
+  /** The leader epoch of each partition. */
   readonly leaderEpochs: readonly number[];
   readonly configs: Record<string, string>;
 }

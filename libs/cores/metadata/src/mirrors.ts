@@ -54,7 +54,7 @@ export function isReadOnly(topic: MirroredTopic | undefined): boolean {
 
 // ---- mirrors -----------------------------------------------------------------------------------------------------------
 
-/** By name. The result is the same object until a mirror changes. */
+/** Returns the mirrors, by name. The result is the same object until a mirror changes. */
 export function mirrorsOf(image: Configs): ReadonlyMap<string, Mirror> {
   return mirrors.mirror.all(image);
 }
@@ -210,7 +210,7 @@ export function mirroredGroupRecord(
   return mirroredGroup.state.record(group, groupId, name);
 }
 
-/** By group id. */
+/** Returns the mirror's groups, by group id. */
 export function groupsOfMirror(image: MetadataImage, name: string): Map<string, MirroredGroup> {
   const groups = new Map<string, MirroredGroup>();
   for (const groupId of mirroredGroup.ids(image)) {

@@ -15,7 +15,7 @@ export interface RetainedTopic {
   readonly retentionMs: number;
   /** The highest leader epoch of its partitions. */
   readonly leaderEpoch: number;
-  /** By partition. */
+  /** The replicas of each partition. */
   readonly replicas: readonly (readonly NodeId[])[];
   readonly leaders: readonly NodeId[];
   readonly configs: ReadonlyMap<string, string>;

@@ -1,5 +1,5 @@
 /**
- * To which side a mirrored group belongs. It belongs to the side on which it has members, and the source wins.
+ * Decides to which side a mirrored group belongs. It belongs to the side on which it has members, and the source wins.
  *
  * - unknown -> following: the source uses it on mirrored topics.
  * - unknown -> local: so does the source, but this cluster has a group of its own with that id.

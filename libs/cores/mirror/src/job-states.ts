@@ -35,7 +35,7 @@ export function planJobStates(
   return { needsReset: false, written: wanted.filter((range) => !known.has(JSON.stringify(range))) };
 }
 
-/** Without the source's members, and with adjacent ranges merged, as a coordinator may store them. */
+/** Returns the state without the source's members, and with adjacent ranges merged, as a coordinator may store them. */
 function normalized(
   ranges: readonly JobRange[],
   { startOffset, endOffset }: { startOffset: number; endOffset: number },

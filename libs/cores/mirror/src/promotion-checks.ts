@@ -8,7 +8,7 @@ export interface LeaderReport {
   readonly lastStableOffset: number;
   /** How long ago the partition last had all records of the source, or -1 if this leader has not seen that. */
   readonly completeAgeMs: number;
-  /** For how long this leader has seen all new writes at the source. */
+  /** How long this leader has seen all new writes at the source. */
   readonly watchedMs: number;
   /** The age of the oldest batch whose writer is still unknown, or -1. */
   readonly unclaimedAgeMs: number;

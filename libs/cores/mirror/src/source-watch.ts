@@ -63,7 +63,7 @@ export class SourceWatch {
     return this.#completeMs;
   }
 
-  /** For how long the source may have had records that are not committed here. A lower bound until it has caught up once. */
+  /** Returns how long the source may have had records that are not committed here. A lower bound until it has caught up once. */
   lagMs(highWatermark: number, nowMs: number): number {
     const ageMs = nowMs - (this.completeMs(highWatermark) ?? this.#beganMs);
     return this.#samples.length === 0 && nowMs - this.#reportedMs < FRESH_MS ? 0 : ageMs;

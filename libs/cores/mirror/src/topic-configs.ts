@@ -11,7 +11,7 @@ const [SET_FOR_TOPIC, KAFKA_DEFAULT] = [1, 5];
 
 /** Always copied, since other defaults here would delete records after a takeover. */
 const PINNED = new Set(["cleanup.policy", "retention.ms", "retention.bytes"]);
-/** Also copied if the source's brokers set them, since applications depend on them. */
+/** These keys are also copied if the source's brokers set them, since applications depend on them. */
 const INHERITED = new Set([
   "compression.type",
   "delete.retention.ms",

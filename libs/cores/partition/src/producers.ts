@@ -20,7 +20,7 @@ interface BatchSeen {
 
 interface Producer {
   epoch: number;
-  /** At most BATCHES_KEPT, oldest first, all of `epoch`. */
+  /** The latest batches of `epoch`, oldest first, and at most BATCHES_KEPT. */
   batches: BatchSeen[];
   lastTimestamp: number;
   /**

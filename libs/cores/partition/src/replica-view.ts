@@ -20,7 +20,7 @@ export abstract class ReplicaView {
   protected addingCount = 0;
   /** Whether the controller lists eligible leader replicas, or may do so after a change that the metadata do not show yet. */
   protected mayHaveElr = false;
-  /** Of a follower: the leader's last high watermark. */
+  /** The last high watermark that a follower has received from the leader. */
   protected leaderHighWatermark = -1;
   protected readonly producerState = new ProducerState();
   protected readonly effects = new EffectCollector();
@@ -160,7 +160,7 @@ export abstract class ReplicaView {
       : KafkaError.OFFSET_OUT_OF_RANGE;
   }
 
-  /** Like `checkEpoch`; also requires that this replica leads. */
+  /** Works like `checkEpoch`, and also requires that this replica leads. */
   checkLeader(currentLeaderEpoch: number): KafkaErrorCode {
     const error = this.checkEpoch(currentLeaderEpoch);
     if (error !== KafkaError.NONE) return error;

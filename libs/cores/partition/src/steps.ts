@@ -15,7 +15,7 @@ export interface PartitionStart {
   settings: PartitionSettings;
   logStartOffset: number;
   logEndOffset: number;
-  /** From the checkpoint; limited to the log end. */
+  /** The high watermark from the checkpoint, which is limited to the log end. */
   highWatermark: number;
 }
 
@@ -24,7 +24,7 @@ export interface AppendCandidate {
   header: BatchHeader;
   /** The content of a control batch. */
   marker?: ControlMarker;
-  /** For transaction markers: the transaction.version of the transaction, which is not on disk. Default: 0. */
+  /** The transaction.version of a marker's transaction, which is not on disk. Default: 0. */
   transactionVersion?: number;
   /** -1 to skip the check. */
   leaderEpoch: number;
@@ -33,7 +33,7 @@ export interface AppendCandidate {
   /** Offset of the claim's marker under which the owner appends; -1 or absent for a client's append. */
   claimOffset?: number;
   /**
-   * For a client's transactional batches: the guard of `beginVerification`, 0 for none. Absent if there is no verification. It
+   * The guard of `beginVerification` for a client's transactional batch, or 0 for none. Absent if there is no verification. It
    * matters only if the producer has no open transaction here.
    */
   verification?: number;

@@ -38,7 +38,7 @@ const compiled = new WeakMap<TopicPolicy, NamePattern | string>();
 export class PolicyCheck {
   /** The violations of policies that only warn, by the topic that has changed, or by "" for the cluster's defaults. */
   readonly warnings = new Map<string, PolicyViolation[]>();
-  /** By new topic: a sentence for each value that a policy has put in place of a default. */
+  /** A sentence for each value that a policy has put in place of a default, by new topic. */
   readonly adjustments = new Map<string, string[]>();
   private patternWork = 0;
   private readonly defaults = new Map<Values, Values>();

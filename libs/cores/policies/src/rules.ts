@@ -14,7 +14,7 @@ export interface TopicShape {
 }
 
 export interface EffectiveTopic extends TopicShape {
-  /** By topic key. */
+  /** The default values, by topic key. */
   readonly defaults: Values;
 }
 

@@ -3,7 +3,7 @@ import { isServiceTopic, isUsedByService, type Tenant, type TopicPolicy } from "
 import { isInternalTopic, matchesPattern, type MetadataImage, storedDocuments } from "@moldau/metadata";
 import { tenantOwning } from "@moldau/tenants";
 
-/** By name. The result is the same object until a policy changes. */
+/** Returns the policies, by name. The result is the same object until a policy changes. */
 export function policiesOf(image: Pick<MetadataImage, "configs">): ReadonlyMap<string, TopicPolicy> {
   return storedDocuments.topicPolicies.policy.all(image);
 }

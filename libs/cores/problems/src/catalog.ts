@@ -17,7 +17,7 @@ export interface CatalogEntry {
   mildIf: string | null;
   /** The checks that report it. */
   checks: readonly string[];
-  /** Of an incident: the kind of workload that reports it, and the form of its key. */
+  /** The kind of workload that reports an incident, and the form of its key. */
   workload: string | null;
   key: string | null;
   cause: string;

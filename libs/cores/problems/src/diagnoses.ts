@@ -9,7 +9,7 @@ export interface Diagnosis {
   level: "ok" | "warning" | "error" | "skipped";
   message: string;
   fix?: string;
-  /** For `moldau explain`. */
+  /** The id for `moldau explain`. */
   id?: string | undefined;
 }
 

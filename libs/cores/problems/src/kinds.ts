@@ -20,7 +20,7 @@ export interface HealthProblem extends Declaration {
 export interface DoctorProblem extends Declaration {
   readonly check: string;
   readonly level: "warning" | "error";
-  /** As for a `HealthProblem`. */
+  /** This field has the same meaning as in a `HealthProblem`. */
   readonly mildIf?: string;
   readonly text: Text;
   /** The line that follows the message; empty if there is none. */

@@ -15,7 +15,7 @@ export type Text = (facts: never) => string;
 
 export type FactsOf<T extends Text> = Parameters<T> extends [infer Facts] ? Facts : unknown;
 
-/** For a message that the raising code has from elsewhere, such as an error. */
+/** Passes on a message that the raising code has from elsewhere, such as an error. */
 export const verbatim = ({ message }: { message: string }): string => message;
 
 const NAMES_SHOWN = 5;

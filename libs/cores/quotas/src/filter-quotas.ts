@@ -18,7 +18,7 @@ type Filtered<T> = { entries: T[] } | { errorCode: KafkaErrorCode; errorMessage:
 
 /** The quotas that match a filter. Source: ClientQuotasImage.describe, KIP-546. */
 export function filterQuotas<T extends QuotaEntry>(entries: Iterable<T>, filter: QuotaFilter): Filtered<T> {
-  /** By type: a name, null for the default entity, undefined for any. */
+  /** The wanted entity of each type: a name, null for the default entity, or undefined for any. */
   const wanted = new Map<string, string | null | undefined>();
   for (const { entityType, matchType, match } of filter.components) {
     if (entityType === "") return invalid("Invalid empty entity type.");

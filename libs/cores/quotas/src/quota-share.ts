@@ -20,7 +20,7 @@ export class QuotaShare implements Expiring {
   lastUsedMs = 0;
   /** Undefined until the controller has responded, and while the client is not reported. */
   grant: Grant | undefined;
-  /** In the counted unit; negative for a debt. The first refill reduces it to the burst. */
+  /** The balance in the counted unit; negative for a debt. The first refill reduces it to the burst. */
   private balance = Infinity;
   private usedSinceReport = 0;
   private wasThrottled = false;
@@ -63,7 +63,8 @@ export class QuotaShare implements Expiring {
   }
 
   /**
-   * Like `throttleMs`, for one of several connections that get nothing while they are throttled. Their mutes end together, so without
+   * Works like `throttleMs`, for one of several connections that get nothing while they are throttled. Their mutes end
+   * together, so without
    * turns the fastest one would take everything.
    */
   turnInMs(connection: number, nowMs: number): number {

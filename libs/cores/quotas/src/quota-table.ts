@@ -6,7 +6,7 @@ export interface AppliedQuota {
   readonly user: string;
   /** Empty if the quota does not distinguish client ids. */
   readonly clientId: string;
-  /** In the unit of the key; undefined for no quota. */
+  /** The limit in the unit of the key; undefined for no quota. */
   readonly limit: number | undefined;
 }
 

@@ -68,7 +68,8 @@ export class RateQuotas {
   }
 
   /**
-   * Like `record`, for a value that is withheld from a throttled client. Under a cluster-wide quota the value itself does not throttle it,
+   * Works like `record`, for a value that is withheld from a throttled client. Under a cluster-wide quota the value
+   * itself does not throttle it,
    * since the value may be more than this gateway's share can save up.
    */
   recordWithholdable(client: QuotaConnection, value: number, nowMs: number): number {

@@ -138,7 +138,7 @@ export interface RaftState {
   readonly settings: RaftSettings;
   /** It may have lost promises with its disk, so it does not vote and counts for no quorum: see recovery.ts. */
   recovering: boolean;
-  /** While `recovering`: the voters that have never promised anything either. */
+  /** The voters that have never promised anything either, while the node is `recovering`. */
   readonly freshVoters: Set<NodeId>;
   /**
    * Where its log ended before the disk lost a part of it. Until the log is as up to date again, the node does not stand for election, and

@@ -26,7 +26,7 @@ export interface Commit {
 interface RestoredPartition {
   readonly report: { readonly endOffset: number; readonly source: string; readonly problem?: string };
   readonly found: FoundPartition;
-  /** Of a partition of `__consumer_offsets`. */
+  /** The commits of a partition of `__consumer_offsets`. */
   readonly commits?: readonly Commit[] | undefined;
 }
 

@@ -23,11 +23,11 @@ export interface AclRules {
   onDenied(denial: Denial): void;
 }
 
-/** After this many decisions all are forgotten. Names beyond the length of a topic's are not remembered. */
+/** After this many decisions, all are forgotten. Names beyond the length of a topic's are not remembered. */
 const DECISIONS_KEPT = 200_000;
 const NAME_LENGTH_KEPT = 249;
 
-/** For each name the operations that were decided, a bit each, and those that are allowed, in the upper half. */
+/** The operations that were decided for each name, a bit each, and those that are allowed, in the upper half. */
 type Decisions = Map<string, number>;
 const ALLOWED_SHIFT = 16;
 
@@ -39,7 +39,7 @@ export class AclAccess implements Access {
   readonly isOn = true;
   private readonly index: AclIndex;
   private acls: MetadataImage["acls"] | undefined;
-  /** By principal and host, then by type of resource. */
+  /** The decisions, by principal and host, then by type of resource. */
   private readonly decisions = new Map<string, Map<string, Decisions[]>>();
   /** The same by tenant, because a user who leaves a tenant no longer has the ACLs for all its users. */
   private readonly decisionsInTenants = new Map<string, AclAccess["decisions"]>();

@@ -4,12 +4,12 @@ import { AclOperation, AclPatternType, AclPermission, type AclResourceType } fro
 import { isInRange, isRange } from "./host-range";
 import { NamePatterns } from "./name-patterns";
 
-/** In an ACL: a resource of any name, any host. */
+/** The value in an ACL that matches a resource of any name, or any host. */
 export const WILDCARD = "*";
-/** In an ACL: anybody. */
+/** The principal in an ACL that matches any user. */
 export const WILDCARD_PRINCIPAL = "User:*";
 
-/** In an ACL: any user of a tenant. */
+/** Returns the principal in an ACL that matches any user of a tenant. */
 export const tenantPrincipal = (tenant: string): string => `Tenant:${tenant}`;
 
 /** `uncovered`: no ACL is about this resource, whoever it is for. */
@@ -50,17 +50,18 @@ export class AclIndex {
   update(acls: ReadonlyMap<string, AclEntry>): void {
     const before = this.acls;
     if (acls === before) return;
-    const earlier = before.entries();
-    let next = earlier.next();
+    const formerIds = before.keys();
+    let formerId = formerIds.next().value;
     for (const [id, acl] of acls) {
-      while (!next.done && next.value[0] !== id && !acls.has(next.value[0])) {
-        this.remove(next.value[1]);
-        next = earlier.next();
+      while (formerId !== undefined && formerId !== id && !acls.has(formerId)) {
+        this.remove(before.get(formerId)!);
+        formerId = formerIds.next().value;
       }
-      if (!next.done && next.value[0] === id) next = earlier.next();
+      if (formerId === id) formerId = formerIds.next().value;
       else if (!before.has(id)) this.add(acl);
     }
-    for (; !next.done; next = earlier.next()) if (!acls.has(next.value[0])) this.remove(next.value[1]);
+    for (; formerId !== undefined; formerId = formerIds.next().value)
+      if (!acls.has(formerId)) this.remove(before.get(formerId)!);
     this.acls = acls;
   }
 

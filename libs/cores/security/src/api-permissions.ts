@@ -103,7 +103,8 @@ const rows: readonly [key: number, name: string, needs: Partial<Record<Authorizi
 ];
 
 /**
- * By API key: what each API asks for. Tests compare it with what the roles really ask, and with the manual. Source: KafkaApis,
+ * The permissions that each API requires, by API key. Tests compare it with what the roles really ask, and with the
+ * manual. Source: KafkaApis,
  * ControllerApis, AclApis, ConfigHelper.
  */
 export const apiPermissions: ReadonlyMap<number, ApiPermissions> = new Map(

@@ -16,7 +16,7 @@ const PRINCIPALS_KEPT = 100_000;
  */
 export class TenantAccess implements Access {
   #image: MetadataImage | undefined;
-  /** By principal; null for a user of the cluster. Undefined while there are no tenants. */
+  /** The membership of each principal; null for a user of the cluster. Undefined while there are no tenants. */
   #memberships: Map<string, Membership | null> | undefined;
   #denials: { readonly acls: MetadataImage["acls"]; readonly index: AclIndex | undefined } | undefined;
 

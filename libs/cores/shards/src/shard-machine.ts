@@ -16,7 +16,7 @@ export interface Outcome<Reply, Entry, Event> {
   /** Replies to this call and to calls that were waiting. A call without a reply waits until a later step answers it. */
   readonly replies: readonly { readonly call: CallId; readonly reply: Reply }[];
   readonly timers: readonly TimerChange[];
-  /** For the driver, which logs or acts on them, for example a rebalance and its reason. */
+  /** The events that the driver logs or acts on, for example a rebalance and its reason. */
   readonly events: readonly Event[];
 }
 

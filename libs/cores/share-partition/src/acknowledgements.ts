@@ -9,12 +9,12 @@ export interface Acknowledgement {
   readonly lastOffset: number;
   /** One type for the whole range, or one for each offset. */
   readonly types: ArrayLike<number>;
-  /** With a release: the delivery does not count as an attempt, and the records are available after `delayMs`. */
+  /** Whether a release does not count the delivery as an attempt. The records are then available after `delayMs`. */
   readonly keepsAttempt?: boolean;
   readonly delayMs?: number;
-  /** With a release or a rejection: the error, for the dead letter. */
+  /** The error of a release or a rejection, for the dead letter. */
   readonly failure?: string;
-  /** With a renewal: the worker starts this job and runs no other. */
+  /** Whether a renewal means that the worker starts this job and runs no other. */
   readonly runsAlone?: boolean;
 }
 

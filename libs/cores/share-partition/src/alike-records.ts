@@ -7,7 +7,7 @@ export interface AlikeRecords {
   readonly lastOffset: number;
   /** Undefined for new records. */
   readonly known: Range | undefined;
-  /** From the delay header; -Infinity if none applies. Unit: ms since the epoch. */
+  /** The time from the delay header; -Infinity if none applies. Unit: ms since the epoch. */
   readonly notBeforeMs: number;
 }
 

@@ -24,7 +24,7 @@ export interface StateBatch {
 /** What the share coordinator has. Offsets between the batches were acquired at most, which is not stored. */
 export interface StoredState {
   readonly startOffset: number;
-  /** Without overlaps. */
+  /** The batches do not overlap. */
   readonly batches: readonly StateBatch[];
 }
 

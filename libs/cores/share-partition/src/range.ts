@@ -59,7 +59,7 @@ export interface Range {
   isScheduled: boolean;
   /** The number of records that were acquired together in the first attempt. */
   span: number;
-  /** With order by key: a positive hash of the key of the range's only record. */
+  /** A positive hash of the key of the range's only record, if the group has order by key. */
   key: number;
   /** The number of the state write that has the last durable change of the range; 0 if there is none. */
   writeNumber: number;

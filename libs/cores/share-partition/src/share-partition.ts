@@ -436,7 +436,7 @@ export class SharePartition {
 
   // ---- dead letters and writes ---------------------------------------------------------------------------------------
 
-  /** Up to `max` failed records from `fromOffset` on. A record is listed once its failure is durable (KIP-1191). */
+  /** Returns up to `max` failed records from `fromOffset` on. A record is listed once its failure is durable (KIP-1191). */
   deadLetters(max: number, fromOffset = 0): DeadLetter[] {
     const letters: DeadLetter[] = [];
     for (const range of this.#window.inState("archiving", fromOffset)) {

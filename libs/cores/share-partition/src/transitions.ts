@@ -95,7 +95,10 @@ export class Transitions {
     this.#pause(range, delayMs, now);
   }
 
-  /** For a waiting range. The retention of a delayed record counts from when it is due. `notBeforeMs` is from its header. */
+  /**
+   * Handles the end of the retention of a waiting range. The retention of a delayed record counts from when it is due.
+   * `notBeforeMs` is from its header.
+   */
   onRetentionEnded(
     range: Range,
     { notBeforeMs, retentionMs }: Record<"notBeforeMs" | "retentionMs", number>,

@@ -32,7 +32,7 @@ export class Window {
   dueMs = Infinity;
   /** Ascending, and none is empty. */
   readonly #blocks: RangeBlock[] = [];
-  /** In the order in which they were unpacked. */
+  /** The unpacked blocks, in the order in which they were unpacked. */
   readonly #unpacked = new Set<RangeBlock>();
   /** The number of acquired records by holder. Entries come and go with each fetch, which a plain `Map` handles badly. */
   readonly #held = new InFlightMap<string, number>();

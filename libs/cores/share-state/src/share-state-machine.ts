@@ -23,7 +23,7 @@ export interface ShareStateConfig {
   /** `share.coordinator.snapshot.update.records.per.snapshot`. */
   readonly updatesPerSnapshot: number;
   readonly pruneIntervalMs: number;
-  /** From the newest metadata; undefined if the topic does not exist. */
+  /** Returns the count from the newest metadata; undefined if the topic does not exist. */
   partitionCount(topicId: Uuid): number | undefined;
 }
 
@@ -36,7 +36,7 @@ const PRUNE_TIMER = "prune";
 /** The most ranges of a write, and of a share-partition. A leader's limit of unfinished records keeps it below the latter. */
 const WRITE_BATCHES_MAX = 32_000;
 const BATCHES_MAX = 5_000_000;
-/** For the ranges of one snapshot record, or of one page of a read. */
+/** The size limit for the ranges of one snapshot record, or of one page of a read. */
 const PAGE_BYTES = 500_000;
 const REWRITE_BYTES_MAX = 200_000;
 /** The offset after a range must be a safe integer too. No log reaches it. */

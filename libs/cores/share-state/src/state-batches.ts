@@ -14,7 +14,7 @@ export interface StateBatch {
   readonly interruptions?: number;
   /** The error for the dead letter. */
   readonly failure?: string;
-  /** With order by key: the member that has acquired the records, and what it has added to the lock duration. */
+  /** The member that has acquired the records, and what it has added to the lock duration, if the group has order by key. */
   readonly member?: string;
   readonly extraLockMs?: number;
 }
@@ -111,7 +111,7 @@ export function copyBatch(batch: StateBatch): StateBatch {
     : plain;
 }
 
-/** At least the bytes of the batch in a record or a message. */
+/** Returns at least the bytes of the batch in a record or a message. */
 export function sizeOfBatch({ failure = "", member = "" }: StateBatch): number {
   return 44 + 3 * (failure.length + member.length);
 }

@@ -26,7 +26,7 @@ export class ConnectionLedger {
 
   constructor(private readonly startedMs: number) {}
 
-  /** By tenant: the open connections at all gateways. */
+  /** Returns each tenant's open connections at all gateways. */
   totals(nowMs: number): Map<string, number> {
     const totals = new Map<string, number>();
     for (const { atMs, open } of this.gateways.values()) {

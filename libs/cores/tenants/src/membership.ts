@@ -38,7 +38,7 @@ function indexOf(image: Configs): Index {
   return index;
 }
 
-/** By name, including the deleted ones. The result is the same object until a tenant changes. */
+/** Returns the tenants by name, including the deleted ones. The result is the same object until a tenant changes. */
 export function tenantsOf(image: Configs): ReadonlyMap<string, Tenant> {
   return tenants.tenant.all(image);
 }

@@ -6,7 +6,7 @@ import { hasRole, isActive, type MetadataImage } from "@moldau/metadata";
 export const MEASURED_BY = { storedBytes: "broker", groups: "coordinator", transactionalIds: "coordinator" } as const;
 
 export type MeasuredAmount = keyof typeof MEASURED_BY;
-/** By tenant. */
+/** An amount for each tenant. */
 export type Amounts = ReadonlyMap<string, number>;
 
 /** A node of an earlier release never reports, so a new ledger waits only this long for all nodes. */

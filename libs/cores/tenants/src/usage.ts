@@ -34,7 +34,7 @@ function countTopics(image: Topics): Map<string, TopicUsage> {
   return byName;
 }
 
-/** By tenant: the assigned principals, and the SCRAM users that belong to it by their names. */
+/** Returns each tenant's assigned principals, and the SCRAM users that belong to it by their names. */
 export function usersByTenant(image: MetadataImage): Map<string, TenantUser[]> {
   const byName = new Map<string, TenantUser[]>();
   const add = (name: string, user: TenantUser) => addTo(byName, name, user);
@@ -65,7 +65,7 @@ export function aclCountOf(image: Pick<MetadataImage, "configs" | "acls">, name:
   return known.byName.get(name) ?? 0;
 }
 
-/** By tenant: how many of these full names it owns. */
+/** Counts how many of these full names each tenant owns. */
 export function countByTenant(image: Pick<MetadataImage, "configs">, fullNames: Iterable<string>): Amounts {
   const counts = new Map<string, number>();
   for (const fullName of fullNames) {

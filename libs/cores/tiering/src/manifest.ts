@@ -60,7 +60,7 @@ export interface Manifest {
   readonly endOffset: number;
   /** When the last upload began, or the manifest was created. */
   readonly uploadedMs: number;
-  /** In the mode `copy`: how far the log was compacted when it was last copied whole. */
+  /** How far the log was compacted when it was last copied whole, in the mode `copy`. */
   readonly cleanOffset: number;
   /** The `retention.ms` in effect at the last leader's claim. A restore needs it if it came from a broker's configuration file. */
   readonly retentionMs?: number;
@@ -236,7 +236,7 @@ export function epochAt({ epochs }: Pick<Manifest, "epochs">, offset: number): n
   return epochs.findLast(({ startOffset }) => startOffset <= offset)?.epoch;
 }
 
-/** Like OffsetForLeaderEpoch, for an epoch that ended within the bucket's segments; otherwise undefined. */
+/** Responds like OffsetForLeaderEpoch, for an epoch that ended within the bucket's segments; otherwise undefined. */
 export function endOfEpoch({ epochs }: Manifest, epoch: number): { epoch: number; endOffset: number } | undefined {
   const next = epochs.findIndex((each) => each.epoch > epoch);
   return next < 1 ? undefined : { epoch: epochs[next - 1]!.epoch, endOffset: epochs[next]!.startOffset };

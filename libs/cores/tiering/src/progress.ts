@@ -38,7 +38,7 @@ export function progressPrefix(generation: number): string {
   return `cluster/progress/${generation}-`;
 }
 
-/** Of samples in time order, keeps the latest that the bucket reaches, and the latest of the next end. */
+/** Keeps the latest sample that the bucket reaches, and the latest of the next end. The samples are in time order. */
 export function usefulSamples(samples: readonly EndSample[], uploadedEndOffset: number): EndSample[] {
   const nextEnd = samples.find(({ endOffset }) => endOffset > uploadedEndOffset)?.endOffset;
   return [

@@ -14,7 +14,7 @@ export interface TierSettings {
   readonly isCopyDisabled: boolean;
   /** remote.log.delete.on.disable */
   readonly deletesOnDisable: boolean;
-  /** For both tiers together. */
+  /** The limits for both tiers together. */
   readonly total: RetentionLimits;
   readonly local: RetentionLimits;
   /** A closed segment is uploaded when it has this age, or this many bytes follow it. Infinity: never. */

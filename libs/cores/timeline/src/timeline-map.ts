@@ -49,7 +49,7 @@ export class TimelineMap<K, V> implements Revertible, Iterable<[K, V]> {
     return this.entriesNow[Symbol.iterator]();
   }
 
-  /** For the timeline. */
+  /** Only the timeline calls this method. */
   undo(key: unknown, previous: unknown): void {
     if (previous === ABSENT) this.entriesNow.delete(key as K);
     else this.entriesNow.set(key as K, previous as V);

@@ -37,7 +37,7 @@ export class TimelineSet<K> implements Revertible, Iterable<K> {
     return this.members[Symbol.iterator]();
   }
 
-  /** For the timeline. */
+  /** Only the timeline calls this method. */
   undo(key: unknown, previous: unknown): void {
     if (previous === ABSENT) this.members.delete(key as K);
     else this.members.add(key as K);

@@ -21,7 +21,7 @@ export class TimelineValue<T> implements Revertible {
     this.now = next;
   }
 
-  /** For the timeline. */
+  /** Only the timeline calls this method. */
   undo(_key: unknown, previous: unknown): void {
     this.now = previous as T;
   }

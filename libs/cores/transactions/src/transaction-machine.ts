@@ -99,7 +99,7 @@ export class TransactionMachine implements ShardMachine<
     return step.outcome();
   }
 
-  /** In transactions v2 the producer may continue: its next EndTxn or InitProducerId is answered with the new epoch. */
+  /** In transactions v2, the producer may continue: its next EndTxn or InitProducerId returns the new epoch. */
   private onTimeout(transactionalId: string, step: Step): void {
     const transaction = this.state.get(transactionalId);
     if (transaction?.value.status !== "Ongoing") return;

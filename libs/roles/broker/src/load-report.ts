@@ -21,7 +21,7 @@ export class LoadReporter {
   readonly #context: RoleContext<"broker">;
   readonly #partitions: Pick<Partitions, "all" | "get">;
   readonly #store: Pick<LogStore, "directories" | "futureLogs">;
-  /** Since the last report; undefined while no controller asks. */
+  /** The traffic since the last report; undefined while no controller asks. */
   #traffic: Map<HostedPartition, Traffic> | undefined;
   /** The sizes that the controller knows. It assumes 0 for the others. */
   readonly #sizes = new WeakMap<HostedPartition, number>();

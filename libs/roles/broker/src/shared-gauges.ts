@@ -1,7 +1,7 @@
 import type { Metrics } from "@moldau/telemetry";
 
 /**
- * For gauges over brokers that share a process, and so its metrics: they are registered once, and read all that is observed.
+ * Registers gauges once for the brokers that share a process, and so its metrics. The gauges read all that is observed.
  * Returns a function that observes one more, and returns how to end that.
  */
 export function sharedGauges<T>(

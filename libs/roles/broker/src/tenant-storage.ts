@@ -12,7 +12,7 @@ export const DELETED_SEGMENTS_CHECK_MS = 1_000;
 /** What the topics of a tenant's services may use beyond its limit: a schema registry writes before it serves consumers. */
 const SERVICE_RESERVE = { share: 0.1, bytesMin: 1024 * 1024 };
 
-/** By tenant: the bytes of its replicas on this broker. */
+/** Returns the bytes of each tenant's replicas on this broker. */
 export function storedBytesOf(partitions: Partitions, image: MetadataImage): Amounts {
   const bytes = new Map<string, number>();
   for (const { topic, log } of partitions.all()) {

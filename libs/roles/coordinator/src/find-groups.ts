@@ -11,7 +11,7 @@ export function createFindGroups(
   states: () => Iterable<GroupState>,
   clock: Pick<Clock, "monotonicMs">,
 ): (request: FindGroupsRequest, call: { callerNodeId: number }) => Promise<FindGroupsReply> {
-  /** By member and partition: the gateway that has asked last, and when another one has. */
+  /** The gateway that has sent the last request, and the time of another gateway's, by member and partition. */
   const askers = new BoundedMap<string, { gatewayId: number; atMs: number; otherMs: number }>(PARTITIONS_MAX);
 
   function isFetchedElsewhere(key: string, gatewayId: number): boolean {

@@ -37,7 +37,7 @@ interface ByPort {
 /** All nodes are at the bootstrap port, each with a host name that clients send in their TLS handshake. */
 interface ByName {
   kind: "sni";
-  /** With `{id}` for the node, and perhaps `{host}` for the gateway. */
+  /** A host name with `{id}` for the node, and perhaps `{host}` for the gateway. */
   hostPattern: string;
 }
 
@@ -89,7 +89,7 @@ export interface AdvertisedEndpoints {
    */
   standInFor(nodeId: NodeId): AdvertisedEndpoint | undefined;
   /**
-   * Like `standInFor`, but prefers a broker whose address has not changed because a gateway stopped. For clients that
+   * Works like `standInFor`, but prefers a broker whose address has not changed because a gateway stopped. For clients that
    * take only the node id from FindCoordinator, and the address from their cached metadata, as kafkajs does.
    */
   unmovedStandInFor(nodeId: NodeId): AdvertisedEndpoint | undefined;

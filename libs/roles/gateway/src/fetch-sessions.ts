@@ -42,7 +42,7 @@ class Session {
   size = 0;
   /** When it last moved to the end of the cache's order. */
   movedMs: number;
-  /** By topic id or name, and by partition. */
+  /** The session's partitions, by topic id or name, and by partition. */
   readonly #topics = new Map<string, Map<number, SessionPartition>>();
   #lastRank = 0;
 

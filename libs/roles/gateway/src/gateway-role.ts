@@ -157,7 +157,7 @@ async function startGateway(context: RoleContext<"gateway">, options: GatewayOpt
     return admit(frame, connection, memory);
   }
 
-  /** For the requests that arrive during the gateway's start, that belong to an authentication, or that follow one. */
+  /** Admits the requests that arrive during the gateway's start, that belong to an authentication, or that follow one. */
   async function admit(frame: Uint8Array, connection: Connection<Session>, memory: ExchangeMemory) {
     try {
       if (!gate.isOpen) await gate.wait(connection.signal);

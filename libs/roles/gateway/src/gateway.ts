@@ -56,7 +56,7 @@ export class Gateway {
    * so each has one.
    */
   controllerListener: (Address & { readonly isOfQuorum: boolean }) | undefined;
-  /** By listener, for those of `moldau.advertise.map`. */
+  /** The policies of the listeners in `moldau.advertise.map`, by listener. */
   readonly furtherPolicies = new Map<string, AdvertisePolicy>();
   /** Set while the clients of a crowd move. */
   crowdMove: ClientPlan["crowdMove"];
@@ -119,7 +119,7 @@ export class Gateway {
     return this.addresses.forClient(origin, this.crowdMove);
   }
 
-  /** From the newest image. */
+  /** The addresses from the newest image. */
   get addresses(): ClientAddresses {
     const { image, policy, knownAddresses } = this;
     if (knownAddresses?.holdFor(image)) return knownAddresses;

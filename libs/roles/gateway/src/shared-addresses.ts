@@ -15,7 +15,7 @@ const KAFKAJS_VERSIONS = new Map<number, number>([
   [ApiKey.FindCoordinator, 2],
 ]);
 
-/** For each broker that a client must not be given, the first broker with the same address. */
+/** The first broker with the same address, for each broker that a client must not be given. */
 export type Substitutes = ReadonlyMap<NodeId, AdvertisedEndpoint>;
 
 const NONE: Substitutes = new Map();

@@ -61,7 +61,7 @@ export class KafkaStreams extends RunningTopology {
     await this.#recorded();
   }
 
-  /** For `await using`: closes. */
+  /** Closes the application, for `await using`. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
   }

@@ -117,7 +117,7 @@ export class RunningTopology {
     return locateKey(this.#topology, store, key, partitioner);
   }
 
-  /** For each partition of a store, where it is. A global store has one entry. */
+  /** Returns where each partition of a store is. A global store has one entry. */
   queryMetadataForStore(store: string): KeyQueryMetadata[] {
     return locatePartitions(this.#topology, store);
   }

@@ -90,7 +90,7 @@ export class StreamsRuntime {
     await Promise.all([...this.#records.values()].flatMap(({ recorded }) => recorded() ?? []));
   }
 
-  /** For `await using`: closes. */
+  /** Closes the runtime, for `await using`. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
   }

@@ -14,7 +14,7 @@ export type Sides<T> = Record<"source" | "sink", T>;
 
 export interface Wishes {
   readonly plan: Sides<Config>;
-  /** From `--source-config` and `--sink-config`. */
+  /** The keys from `--source-config` and `--sink-config`. */
   readonly given: Sides<Keys>;
   readonly format: CaptureFormat | undefined;
   /** Whether a new copy gets the connectors of release 0.5. */

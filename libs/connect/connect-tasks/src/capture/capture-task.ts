@@ -21,7 +21,10 @@ interface Options {
   stored(this: void): Position | undefined;
 }
 
-/** By table: the cluster, the topic's id and its first offsets. If one of them changes, records may be missing. */
+/**
+ * The key under which the cluster, the topic's id and its first offsets are stored for each table. If one of them
+ * changes, records may be missing.
+ */
 const ORIGINS = "topic-origins";
 const REVIEW_MS = 15_000;
 

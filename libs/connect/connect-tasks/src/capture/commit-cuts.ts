@@ -21,7 +21,7 @@ export class Stretch {
 
 export class CommitCuts {
   current = new Stretch();
-  /** By topic and partition, as of the last commit whose records are all acknowledged. */
+  /** The end offsets by topic and partition, as of the last commit whose records are all acknowledged. */
   readonly ends = new Map<string, number[]>();
   private readonly closed: Stretch[] = [];
 

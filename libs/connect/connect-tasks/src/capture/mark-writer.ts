@@ -12,7 +12,7 @@ const STARTING = "The capture has started, and has not yet reached a commit at w
 
 export class MarkWriter {
   private readonly producer;
-  /** As of the commit in `cuts.ends`. */
+  /** The state as of the commit in `cuts.ends`. */
   private stale: Stale | undefined;
   private sent = "";
   private next: string | undefined;

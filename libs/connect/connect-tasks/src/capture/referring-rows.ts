@@ -14,7 +14,7 @@ interface Search {
 }
 
 interface Found {
-  /** By their JSON, the keys whose last record refers to a parent. */
+  /** The keys whose last record refers to a parent, by their JSON. */
   readonly keys: ReadonlyMap<string, Struct>;
   readonly referring: readonly Struct[] | undefined;
 }

@@ -114,7 +114,7 @@ const CALLER_ERRORS: readonly number[] = [
   KafkaError.SASL_AUTHENTICATION_FAILED,
 ];
 
-/** For a request of the admin client that a sink can do without. Only its consumer may have been given credentials. */
+/** Awaits a request of the admin client that a sink can do without. Only its consumer may have been given credentials. */
 export async function unlessForbidden<T>(request: Promise<T>): Promise<T | undefined> {
   try {
     return await request;

@@ -149,7 +149,7 @@ function readPosition(given: Value, name: string): Position {
   throw new ConfigError(`${name} must be an object whose values are strings, numbers, booleans or null.`);
 }
 
-/** Like Kafka, it accepts numbers in strings. */
+/** Accepts numbers in strings, as Kafka does. */
 function sinkPositionOf({ partition, offset }: ConnectorOffset) {
   const integer = (position: Position, name: string): number => {
     const text = String(position[name]);

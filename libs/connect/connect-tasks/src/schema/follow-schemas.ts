@@ -80,7 +80,7 @@ class SchemaJob {
   private readonly incidents;
   /** Any table's reader serves for the catalog. */
   private catalog: TableReader | undefined;
-  /** By topic. The tables that share one wait for it once. */
+  /** The pending waits, by topic. The tables that share one wait for it once. */
   private readonly waits = new Map<string, Promise<void>>();
 
   private constructor(

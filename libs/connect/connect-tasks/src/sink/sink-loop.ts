@@ -44,14 +44,14 @@ export class SinkLoop {
   private readonly added: AddedPartitions;
   /** Set with `errors.isolate.partitions`. */
   private readonly blocked: BlockedPartitions | undefined;
-  /** By partition, the positions that have left the log, until the consumer has found the next one. */
+  /** The positions that have left the log, by partition, until the consumer has found the next one. */
   private readonly outOfRange = new Map<string, PartitionOffset>();
   /** The loop and the consumer's callbacks take turns, because a sink expects one call at a time. */
   private turn: Promise<unknown> = Promise.resolve();
   /** Partitions of which the sink has not been informed yet. */
   private unannounced: TopicPartition[] = [];
   private isFetching = true;
-  /** After an error, the time of the next attempt. */
+  /** The time of the next attempt after an error. */
   private retryAtMs: number | undefined;
   private flushedMs = performance.now();
   private committedMs = performance.now();

@@ -145,7 +145,10 @@ export class SinkWriter {
     }
   }
 
-  /** Of the current `put`. A record without headers or a span adds nothing to the trace of a request. */
+  /**
+   * Returns the entries of these records of the current `put`. A record without headers or a span adds nothing to the
+   * trace of a request.
+   */
   private entriesOf(records: readonly SinkRecord[]): Entry[] {
     const traced = this.batches[0]?.filter(({ span, incoming }) => span ?? incoming.headers.length > 0) ?? [];
     if (traced.length === 0) return traced;

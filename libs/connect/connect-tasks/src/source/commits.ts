@@ -168,7 +168,7 @@ export class TransactionalCommits implements Commits {
   private isDue = false;
   /** The records in the transaction are exactly those before its offsets. */
   private isAtBoundary = true;
-  /** Also, no item is being written, and no later item of the current batch is a boundary. */
+  /** A commit also requires that no item is being written, and that no later item of the current batch is a boundary. */
   private canCommit = true;
 
   constructor(

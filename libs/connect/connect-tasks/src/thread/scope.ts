@@ -27,7 +27,7 @@ export class Scope {
   };
   readonly spans = { isWatched: false, add: (span: FinishedSpan) => this.emit({ type: "span", span }) };
   isPaused = false;
-  /** Like `signal.aborted`, but cheap enough for each record. */
+  /** Works like `signal.aborted`, but cheap enough for each record. */
   isStopping = false;
   /** A source has written records after its last offset, which a restart would write again. */
   repeatsRecords = false;
@@ -41,7 +41,7 @@ export class Scope {
   constructor(
     readonly worker: ThreadServices,
     readonly emit: (event: JobEvent) => void,
-    /** For text that goes to Kafka or to a collector. The main thread redacts what it receives. */
+    /** Removes secrets from text that goes to Kafka or to a collector. The main thread redacts what it receives. */
     readonly redact: Redact,
   ) {
     setMaxListeners(0, this.stopping.signal);
@@ -57,7 +57,7 @@ export class Scope {
     return resource;
   }
 
-  /** For a resource that its user closes, so that a long job does not collect them. */
+  /** Forgets a resource that its user closes, so that a long job does not collect them. */
   disown(resource: object): void {
     const index = this.resources.indexOf(resource);
     if (index >= 0) this.resources.splice(index, 1);

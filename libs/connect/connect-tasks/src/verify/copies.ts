@@ -27,7 +27,7 @@ export interface Copy {
   /** Present if the copy is to have the values of the table's columns as they are. */
   readonly checksums?: CopyReader["checksums"];
   create?(): Promise<void>;
-  /** For rows of the table, after the source's transforms. */
+  /** Returns the comparable form of rows of the table, after the source's transforms. */
   rowsOf(records: readonly ConnectRecord[]): Promise<readonly ComparableRow[]>;
   keysOf(records: readonly IncomingRecord[]): Promise<readonly string[]>;
   /** Its rows, once it has the records of these ranges. `keys` needs `checksums`. */

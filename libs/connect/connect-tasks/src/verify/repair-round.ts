@@ -43,7 +43,7 @@ export class RepairRound {
   private sample!: Sample;
   private extra: ExtraRows | undefined;
   private unequalKeys: readonly KeyRange[] | undefined;
-  /** By partition, the offset up to which `changed` has the keys of the events. */
+  /** The offset of each partition up to which `changed` has the keys of the events. */
   private readonly ends = new Map<number, number>();
   /** A key that it has by mistake is left to the next round. */
   private readonly changed = new KeyFilter();

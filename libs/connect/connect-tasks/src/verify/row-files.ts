@@ -26,7 +26,7 @@ export type Settle = (cell: string | null, index: number) => string | null;
 
 export interface CompareOptions {
   readonly settle?: Settle | undefined;
-  /** Of the table's rows that share a key, the copy can hold only one. A topic holds them all. */
+  /** Whether the copy can hold only one of the table's rows that share a key. A topic holds them all. */
   readonly hasOneRowPerKey?: boolean;
   /** Called for every key that differs, also beyond the listed ones, or that only a truncate event has removed. */
   readonly onDifference?: ((key: string) => void) | undefined;
@@ -36,11 +36,19 @@ export interface CompareOptions {
 
 /** A value, or the digest of a long one. */
 type Cell = string | null | readonly [number, number];
+/** An entry as the files store it, without the names of its fields. */
 type Item = readonly [key: string, side: number, cells: readonly Cell[] | null, place: Place | null, locator?: string];
 
+interface Row {
+  /** A deletion has no cells. */
+  readonly cells: readonly Cell[] | null;
+  readonly place: Place | null;
+  readonly locator: string | undefined;
+}
+
 interface Sides {
-  table: Item | undefined;
-  copy: Item | undefined;
+  table: Row | undefined;
+  copy: Row | undefined;
   hasEvent: boolean;
   tableRows: number;
 }
@@ -60,15 +68,20 @@ function isSameCell(a: Cell, b: Cell): boolean {
 
 /** Only their times order the records of different partitions. */
 function isBefore(a: Place | null | undefined, b: Place | null | undefined): boolean {
-  return Boolean(a && b && (a[0] === b[0] ? a[1] < b[1] : a[2] < b[2]));
+  if (!a || !b) return false;
+  const [partitionOfA, offsetOfA, timestampMsOfA] = a;
+  const [partitionOfB, offsetOfB, timestampMsOfB] = b;
+  return partitionOfA === partitionOfB ? offsetOfA < offsetOfB : timestampMsOfA < timestampMsOfB;
 }
 
 /** Keeps the last item of each side. */
-function withItem(known: Sides | undefined, item: Item): Sides {
+function withItem(known: Sides | undefined, { 1: side, 2: cells, 3: place, 4: locator }: Item): Sides {
   const sides = known ?? { table: undefined, copy: undefined, hasEvent: false, tableRows: 0 };
-  if (item[1] === SIDES.event) sides.hasEvent = true;
-  else if (item[1] === SIDES.table) [sides.table, sides.tableRows] = [item, sides.tableRows + 1];
-  else if (!isBefore(item[3], sides.copy?.[3])) sides.copy = item;
+  if (side === SIDES.event) sides.hasEvent = true;
+  else if (side === SIDES.table) {
+    sides.table = { cells, place, locator };
+    sides.tableRows++;
+  } else if (!isBefore(place, sides.copy?.place)) sides.copy = { cells, place, locator };
   return sides;
 }
 
@@ -112,9 +125,10 @@ export class RowFiles {
     const unreported: Difference[] = [];
     for await (const part of this.files.fold(withItem)) {
       for (const [key, { table, copy, hasEvent, tableRows }] of part) {
-        const [wanted, found] = [table?.[2], isBefore(copy?.[3], this.truncation) ? undefined : copy?.[2]];
+        const wanted = table?.cells;
+        const found = isBefore(copy?.place, this.truncation) ? undefined : copy?.cells;
         // Compaction removes a truncate event, and the rows before it would return.
-        if (!wanted && !found && copy?.[2] && !hasEvent) onDifference?.(key);
+        if (!wanted && !found && copy?.cells && !hasEvent) onDifference?.(key);
         if (!wanted && !found) continue;
         const differing =
           wanted && found ? columns.filter((_, index) => !isSame(wanted[index]!, found[index]!, index)) : [];
@@ -122,7 +136,7 @@ export class RowFiles {
         rows[hasEvent && kind !== "equal" ? "changing" : kind]++;
         if (!hasEvent && kind !== "equal") {
           onDifference?.(key);
-          if (onDifferences) unreported.push({ kind, key, locator: copy?.[4] });
+          if (onDifferences) unreported.push({ kind, key, locator: copy?.locator });
           if (differences.length < DIFFERENCES_MAX) differences.push({ kind, key, columns: differing });
         }
         if (!hasOneRowPerKey || tableRows < 2) continue;

@@ -42,10 +42,10 @@ export interface CompareOptions {
 
 const POLL_MS = 500;
 const STALL_MS = 60_000;
-/** By then, a sink has tried a bad record again, and has resolved its incident if the cause is gone. */
+/** After this time, a sink has tried a bad record again, and has resolved its incident if the cause is gone. */
 const BLOCKED_MS = 20_000;
 
-/** For a comparison outside the source's task. */
+/** Returns the options for a comparison outside the source's task. */
 export async function optionsOfJob(
   source: Connector,
   { table: name, directory, createsTable }: InputOf<"verify">,

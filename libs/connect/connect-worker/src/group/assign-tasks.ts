@@ -23,7 +23,7 @@ export interface GroupView {
 }
 
 export interface Plan {
-  /** By instance id. */
+  /** The assigned tasks, by instance id. */
   readonly assigned: ReadonlyMap<string, readonly TaskId[]>;
   /** Tasks that wait, because they may still run on a worker that dropped out. */
   readonly held: readonly TaskId[];

@@ -16,7 +16,7 @@ const shownStates = { STARTED: "RUNNING", PAUSED: "PAUSED", STOPPED: "STOPPED" }
 /** On the leader, keeps one connector's tasks, fencing and status in line with its configuration. */
 export class ConnectorSupervisor {
   state: State = "UNASSIGNED";
-  /** For the workload record. Undefined until the plug-in is known. */
+  /** The target that stores the connector's offsets, for the workload record. Undefined until the plug-in is known. */
   offsetsTarget: string | undefined;
   private seen: StoredConnector | undefined;
   /** The last result of the plug-in. `dueMs` is when it is asked again. */

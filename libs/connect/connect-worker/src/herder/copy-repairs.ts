@@ -26,7 +26,7 @@ interface Review {
 }
 
 export class CopyRepairs {
-  /** By sink. */
+  /** The reviews, by sink. */
   private readonly reviews = new Map<string, Review>();
   private readonly reconciler: Reconciler;
   private readonly schemas: CopySchemas;

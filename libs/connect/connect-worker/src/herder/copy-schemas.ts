@@ -27,14 +27,14 @@ interface Attempt {
 
 interface Watch {
   readonly copy: Copy;
-  /** By table. */
+  /** The attempts, by table. */
   readonly attempts: Map<string, Attempt>;
   reported: SchemaRequest["reported"];
   running: AbortController | undefined;
 }
 
 export class CopySchemas {
-  /** By sink. */
+  /** The watches, by sink. */
   private readonly watches = new Map<string, Watch>();
   private readonly reconciler: Reconciler;
   private incidentsDueMs = 0;

@@ -19,7 +19,7 @@ export interface WorkerRoute {
   readonly path: string;
   /** The permission that the caller needs for the connector in the path. Routes without one check for themselves. */
   readonly needs?: ConnectorOperation;
-  /** For a route that changes nothing although its method is not GET. */
+  /** Marks a route that changes nothing although its method is not GET. */
   readonly isReadOnly?: true;
   /** How long a forwarded request may take, if that is longer than usual. */
   readonly timeoutMs?: number;

@@ -11,7 +11,7 @@ import type { Call } from "./call";
 import { captureProblems, withCaptureFormat } from "./capture-config";
 
 export interface Submitted {
-  /** With the stored secrets in place of masked values. */
+  /** The configuration, with the stored secrets in place of masked values. */
   readonly config: Properties;
   readonly resolved: ResolvedConfig;
   /** Problems that the plug-in cannot know of. */

@@ -141,7 +141,7 @@ async function showVerification({ herder, params }: Call, runs: Map<string, Run>
   return { id: params.id, ...run.view };
 }
 
-/** For requests that use the connector's credentials for the caller. The checks are those of a dry run. */
+/** Returns the configuration for requests that use the connector's credentials for the caller. The checks are those of a dry run. */
 export async function usableConfig(call: Call, connector: string): Promise<ResolvedConfig> {
   await call.permissions.require("alter", connector);
   const { config } = connectorOf({ ...call, params: { connector } });

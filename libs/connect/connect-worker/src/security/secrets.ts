@@ -2,7 +2,7 @@
 import { isProviderReference, replaceSecrets } from "@moldau/base";
 import type { Properties } from "@moldau/connect";
 
-/** As Kafka prints a password. */
+/** The text with which Kafka prints a password. */
 export const HIDDEN = "[hidden]";
 
 /** Keys that decide where a secret is sent, or how it is protected on the way. */

@@ -24,7 +24,7 @@ export interface Status {
 export interface TablesStatus {
   readonly tables: readonly TableStatus[];
   readonly table_count: number;
-  /** Of the configuration with which the task runs. */
+  /** The offset of the configuration with which the task runs. */
   readonly config_offset?: number | undefined;
 }
 
@@ -56,9 +56,9 @@ export const StatusKey = {
   task: (id: TaskId) => TASK + id,
   /** KIP-558. */
   topic: (connector: string, topic: string) => TOPIC + topic + TOPIC_OF + connector,
-  /** Not in Kafka. */
+  /** Kafka's workers have no such key. */
   tables: (connector: string) => TABLES + connector,
-  /** Not in Kafka. The record proves that the worker at this URL may write to the status topic. */
+  /** Kafka's workers have no such key. The record proves that the worker at this URL may write to the status topic. */
   worker: (url: string) => WORKER + url,
 };
 

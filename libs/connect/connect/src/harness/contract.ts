@@ -13,7 +13,7 @@ export interface Contract {
   readonly outage?: (() => Promise<() => Promise<unknown>>) | undefined;
 }
 
-/** By name. Pass each to your test runner's `test`, and run them one at a time. */
+/** The checks of a contract, by name. Pass each to your test runner's `test`, and run them one at a time. */
 export type ContractChecks = Record<string, () => Promise<void>>;
 
 export const CONTRACT_TIMEOUT_MS = 120_000;

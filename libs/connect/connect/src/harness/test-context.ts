@@ -6,7 +6,7 @@ import type { Access, PluginDescription, TaskContext } from "../plugins/context"
 export interface HarnessOptions {
   /** The connector's configuration. Numbers and booleans are converted to text. */
   readonly config?: Readonly<Record<string, string | number | boolean>>;
-  /** As `errors.tolerance=all`: rejected records are collected instead of failing the task. */
+  /** Works like `errors.tolerance=all`: rejected records are collected instead of failing the task. */
   readonly tolerateErrors?: boolean;
   /** By default, everything is allowed. */
   readonly access?: Access;

@@ -71,6 +71,6 @@ export interface ConnectorDescription<D extends ConfigDefinition> extends Plugin
    * @throws ConfigError
    */
   validate?(context: Context<ConfigOf<D>>): Promise<void> | void;
-  /** For each task, the properties that are added to the connector's. They are stored, so they must not contain secrets. */
+  /** Returns the properties that are added to the connector's for each task. They are stored, so they must not contain secrets. */
   tasks?(context: Context<ConfigOf<D>>, tasksMax: number): Promise<readonly Properties[]> | readonly Properties[];
 }

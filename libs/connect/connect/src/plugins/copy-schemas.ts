@@ -27,7 +27,7 @@ export type SavedRows = { readonly place: string } | { readonly rows: number; re
 
 /** An empty table beside that of a copy. */
 export interface TableRebuild {
-  /** For rows and events. It rejects if one has another definition than the example. */
+  /** Writes both rows and events. It rejects if one has another definition than the example. */
   write(records: readonly SinkRecord[]): Promise<void>;
   /**
    * Writes the `latest` events, and replaces the copy's table. Rows that only the copy has stay. If the new types cannot hold them,

@@ -23,7 +23,7 @@ export interface Report {
 }
 
 export interface RequestTrace {
-  /** To be sent with the request: `traceparent` and `tracestate`, if a record has them. */
+  /** The headers to send with the request: `traceparent` and `tracestate`, if a record has them. */
   readonly headers: Readonly<Record<string, string>>;
   /** `status` is undefined if there was no response. */
   end(status: number | undefined): void;
@@ -58,7 +58,10 @@ export interface SinkContext<C> extends TaskContext<C> {
    * their new partitions, whichever task has those. Each call continues where the last one ended. The worker provides it.
    */
   readAfterMove?(this: void, records: readonly SinkRecord[]): AsyncIterable<readonly SinkRecord[]>;
-  /** For a sink that fences its former writer in the target. The worker provides it. It is undefined for Apache Kafka. */
+  /**
+   * Identifies the cluster, for a sink that fences its former writer in the target. The worker provides it. It is
+   * undefined for Apache Kafka.
+   */
   writingCluster?(this: void): Promise<WritingCluster | undefined>;
   /** The task receives dead letters at their original offsets, in any order, while the connector's other tasks run. */
   readonly isReplay?: boolean;
@@ -73,7 +76,8 @@ export interface SinkTask {
    */
   put(records: readonly SinkRecord[]): Promise<void> | void;
   /**
-   * For a task that buffers records. The worker calls it about once a second, and commits no further than the offsets that it returns.
+   * This method is for a task that buffers records. The worker calls it about once a second, and commits no further
+   * than the offsets that it returns.
    * With `isFinal`, partitions are about to be revoked or the task is stopping. The buffered records of the partitions in `expiring`
    * have used half of their topic's retention, and should be written now.
    */
@@ -93,18 +97,21 @@ export interface SinkTask {
 export interface SinkConnector<D extends ConfigDefinition = ConfigDefinition> extends ConnectorDescription<D> {
   readonly kind: "sink";
   /**
-   * For a sink whose target identifies records by their offsets. A restore that changes offsets advises a new `target`,
+   * This property is for a sink whose target identifies records by their offsets. A restore that changes offsets advises a new `target`,
    * such as "table". With `when`, this applies only if those keys have those values.
    */
   readonly storesOffsets?: { readonly target: string; readonly when?: Readonly<Record<string, string>> };
   /** Starts a task. A sink without `tasks` has `tasks.max` of them. */
   start(context: SinkContext<ConfigOf<D>>): Promise<SinkTask> | SinkTask;
-  /** For a sink of tables. It opens the table for `sample`, to compare those of `fields` that it writes. @throws ConfigError */
+  /**
+   * This method is for a sink of tables. It opens the table for `sample`, to compare those of `fields` that it writes.
+   * @throws ConfigError
+   */
   openCopy?(context: Context<ConfigOf<D>>, sample: SinkRecord, fields: readonly string[]): Promise<CopyReader>;
-  /** For a sink with `openCopy` whose tables can be repaired. */
+  /** This method is for a sink with `openCopy` whose tables can be repaired. */
   openRepair?(context: SinkContext<ConfigOf<D>>): Promise<CopyRepair>;
   /**
-   * For a sink that keeps offsets in the target (KIP-875). It is called while the connector is stopped, before the
+   * This method is for a sink that keeps offsets in the target (KIP-875). It is called while the connector is stopped, before the
    * offsets of these partitions are changed. Without `partitions`, all offsets are reset.
    */
   alterOffsets?(context: Context<ConfigOf<D>>, partitions?: readonly TopicPartition[]): Promise<void> | void;

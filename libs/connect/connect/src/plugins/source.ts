@@ -30,7 +30,10 @@ export interface SourceContext<C> extends TaskContext<C> {
    * delivered again unless a later offset is stored. Absent in a dry run.
    */
   openSignals?(options: SignalOptions): Promise<() => string[]>;
-  /** For a source of tables. The worker calls `current` about once a second, and stores the result in the connector's status. */
+  /**
+   * This method is for a source of tables. The worker calls `current` about once a second, and stores the result in the
+   * connector's status.
+   */
   reportTables?(current: () => readonly TableStatus[]): void;
   /**
    * Compares a table of `openTable` with its topic. The task must go on yielding offsets meanwhile. It rejects if the topic
@@ -61,7 +64,7 @@ export interface SourceConnector<D extends ConfigDefinition = ConfigDefinition> 
   /** Whether the source sets `endsTransaction`. */
   readonly definesTransactions?: boolean;
   /**
-   * For a source of tables, which must then accept Debezium's signals `execute-snapshot` and `stop-snapshot`.
+   * This method is for a source of tables, which must then accept Debezium's signals `execute-snapshot` and `stop-snapshot`.
    * @throws ConfigError if the table is not captured, or cannot be read in parts
    */
   openTable?(context: Context<ConfigOf<D>>, name: string): Promise<TableReader>;

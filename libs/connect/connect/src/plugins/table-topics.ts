@@ -24,7 +24,7 @@ export interface TopicDifference {
   readonly hasNewKey: boolean;
   /** If present, no row with another key differs. */
   readonly keys?: readonly Struct[] | undefined;
-  /** For an extent of references: the `carried` fields of the rows that an action may have changed. Absent if they are unknown. */
+  /** The `carried` fields of the rows that an action may have changed, if the extent is one of references. Absent if they are unknown. */
   readonly referring?: readonly Struct[] | undefined;
   /** It may also accept a row that did not differ. */
   includes(row: SourceRecord): Promise<boolean>;

@@ -42,7 +42,10 @@ export interface TableChecksums {
   readonly keys: readonly string[];
   /** The key of the last of the next `rows` rows. Undefined if fewer remain. */
   keyAfter(request: { after: KeyRange["after"]; rows: number }): Promise<readonly string[] | undefined>;
-  /** Of the keys, followed by these fields. It rejects if the records do not have the values of those columns, as with a mask. */
+  /**
+   * Returns the checksum of the keys, followed by these fields. It rejects if the records do not have the values of
+   * those columns, as with a mask.
+   */
   of(range: KeyRange, fields: readonly string[]): Promise<Checksum>;
 }
 
@@ -81,7 +84,7 @@ export interface CopyReader {
     readonly withLocators?: boolean;
     readonly range?: KeyRange | undefined;
   }): AsyncIterable<readonly ComparableRow[]>;
-  /** Of the keys, followed by the cells. */
+  /** The checksums of the keys, followed by the cells. */
   readonly checksums?: { readonly keys: readonly string[]; of(range: KeyRange): Promise<Checksum> } | undefined;
   /** Another table, through the same connection. It takes the arguments of `openCopy`. */
   sibling?(sample: SinkRecord, fields: readonly string[]): Promise<CopyReader>;
@@ -95,9 +98,9 @@ export interface CopyReader {
 }
 
 export interface RowArchive {
-  /** For a message, such as "the table moldau_removed_rows of reports". */
+  /** A name for messages, such as "the table moldau_removed_rows of reports". */
   readonly place: string;
-  /** As `CopyRepair.delete`, but saves the rows in the same transaction. */
+  /** Works like `CopyRepair.delete`, but saves the rows in the same transaction. */
   remove(table: string, locators: readonly string[], mayCommit: () => Promise<boolean>): Promise<void>;
 }
 

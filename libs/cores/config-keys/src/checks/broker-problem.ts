@@ -11,7 +11,7 @@ import { hasClientListener, listenerProblems, protocolsOf, samePorts } from "./l
 
 type Values = ReadonlyMap<string, string>;
 
-/** At 0 no client could connect to change the value back. Source: ListenerConnectionQuota.validateReconfiguration. */
+/** If these keys were 0, no client could connect to change the value back. Source: ListenerConnectionQuota.validateReconfiguration. */
 const CONNECTIONS = ["max.connections", "max.connection.creation.rate"];
 const CLEANER_THREADS = "log.cleaner.threads";
 const LISTENERS = "listeners";
@@ -84,7 +84,7 @@ function listenersContradiction(values: Values, config: Pick<Config, "text">): s
   return wrong && `Error creating broker listeners from '${listeners}': ${wrong}`;
 }
 
-/** As Java prints a set. */
+/** Formats the keys as Java prints a set. */
 function listOf(keys: readonly string[]): string {
   return `[${keys.join(", ")}]`;
 }

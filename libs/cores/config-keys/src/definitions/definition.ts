@@ -20,7 +20,7 @@ export interface Synonym {
 export interface ConfigDefinition {
   readonly name: string;
   readonly type: ConfigType;
-  /** As DescribeConfigs shows it; null for a key without a default. */
+  /** The default as DescribeConfigs shows it; null for a key without a default. */
   readonly default: string | null;
   readonly importance: Importance;
   readonly mode: UpdateMode;
@@ -31,7 +31,7 @@ export interface ConfigDefinition {
   readonly allowed?: readonly string[];
   /** Returns what is wrong with a value of the right type; undefined if it is valid. */
   readonly check?: (value: string) => string | undefined;
-  /** In order of precedence. For a topic key: the broker keys that set its default. */
+  /** The synonyms, in order of precedence. For a topic key: the broker keys that set its default. */
   readonly synonyms: readonly Synonym[];
   /**
    * DescribeConfigs shows the key only where it was set, and without its default, as Kafka does for keys that exist only as

@@ -137,7 +137,7 @@ function validateFrom(definitions: ConfigDefinitions, kind: string, name: string
   return `Invalid value ${wrongPart(definition, value)} for configuration ${name}: ${kafkaProblemText(definition, value) ?? wrong}`;
 }
 
-/** For a list Kafka names the first invalid item, otherwise the value. */
+/** Returns the part that Kafka names: the first invalid item of a list, or else the value. */
 function wrongPart({ type, allowed }: ConfigDefinition, value: string): string {
   const item = type === "list" && allowed && splitList(value).find((each) => !allowed.includes(each));
   return item || value;

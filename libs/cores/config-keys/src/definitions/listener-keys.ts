@@ -1,6 +1,6 @@
 /** A key that holds for one listener, and perhaps for one of its mechanisms: `listener.name.NAME.[MECHANISM.]KEY`. */
 export interface ListenerKey {
-  /** In lower case, as Kafka looks it up. */
+  /** The listener's name in lower case, as Kafka looks it up. */
   readonly listener: string;
   readonly mechanism: string | undefined;
   readonly key: string;

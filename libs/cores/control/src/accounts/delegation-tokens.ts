@@ -14,7 +14,7 @@ export interface TokenSettings {
 /** An answer without a message: these responses have no room for one. */
 export interface TokenAnswer {
   readonly errorCode: KafkaErrorCode;
-  /** As it is afterwards. */
+  /** The token after the change. */
   readonly token?: DelegationTokenImage;
 }
 

@@ -34,7 +34,7 @@ export class ClusterLoad {
   version = 0;
   /** Incremented by any change of a size or a rate. */
   revision = 0;
-  /** By `partitionKey`: what new replicas have copied. `local` is set for a copy to another directory of the same broker. */
+  /** What new replicas have copied, by `partitionKey`. `local` is set for a copy to another directory of the same broker. */
   copies: ReadonlyMap<string, { bytes: number; local: ReplicaPlace | undefined }> = new Map();
   private readonly topics = new Map<Uuid, Map<number, PartitionLoad>>();
   private readonly active = new Set<PartitionLoad>();

@@ -8,7 +8,7 @@ const EXAMPLES_MAX = 3;
 
 /** Follows the copies of the balancer's moves, and finds those that do not get closer to their end. */
 export class MoveProgress {
-  /** By `partitionKey`: the fewest bytes that were left to copy, and when. */
+  /** The fewest bytes that were left to copy and the time of that, by `partitionKey`. */
   private closest = new Map<string, { leftBytes: number; copiedBytes: number; atMs: number }>();
   obstacles: BalancerObstacle[] = [];
 

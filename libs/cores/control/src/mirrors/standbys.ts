@@ -66,7 +66,7 @@ function acceptReport(context: MirrorContext, report: StandbyReport): MirrorOutc
   ];
 }
 
-/** For the entry in which this cluster takes these topics over. */
+/** Returns the records for the entry in which this cluster takes these topics over. */
 export function writerRecords(context: MirrorContext, topics: readonly TopicOfMirror[]): MetadataRecord[] {
   const { image } = context;
   const names = connectConfigTopics(image);

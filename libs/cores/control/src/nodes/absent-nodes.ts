@@ -13,12 +13,12 @@ import type { Decision } from "../decision";
 import type { NodeSessions } from "./sessions";
 
 const FORGET_MS = 5_000;
-/** For so long, health reports a pool that has lost its last gateway. */
+/** Health reports a pool that has lost its last gateway for this long. */
 const EMPTY_POOL_MS = 3_600_000;
 
 /** Unregisters the ephemeral nodes that have ended. One that was only disconnected registers again when it returns. */
 export class AbsentNodes {
-  /** By node epoch, which is unique in a cluster. Unit: monotonic ms. */
+  /** The time since which each node is absent, by node epoch, which is unique in a cluster. Unit: monotonic ms. */
   #absentSince = new Map<number, number>();
 
   constructor(private readonly sessions: Pick<NodeSessions, "isLive">) {}

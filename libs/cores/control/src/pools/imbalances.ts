@@ -1,7 +1,10 @@
 // Tells an imbalance that is worth moving clients from the noise of their traffic.
 import type { NodeId } from "@moldau/base";
 
-/** As fractions of the mean load. The lower one lets a correction that has begun finish well below the upper one. */
+/**
+ * The deviations at which an imbalance begins and continues, as fractions of the mean load. The lower one lets a
+ * correction that has begun finish well below the upper one.
+ */
 const DEVIATION = { begins: 0.18, continues: 0.12 };
 /** The same gateway must deviate in the same direction in so many consecutive windows. */
 const WINDOWS_MIN = 3;
@@ -11,7 +14,7 @@ type Peers = readonly { readonly nodeId: NodeId; readonly total: number }[];
 
 /** Counts for how many windows of reports each gateway has deviated from its peers. */
 export class Imbalances {
-  /** By peers, and then by gateway. The count is negative for a gateway below the mean. */
+  /** The windows, by peers, and then by gateway. The count is negative for a gateway below the mean. */
   #windows = new Map<string, Map<NodeId, number>>();
 
   /** Call it once for each window, with all sets of peers. */

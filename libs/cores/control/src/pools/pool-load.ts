@@ -27,7 +27,7 @@ export interface LoadedGateway extends GatewayLoad {
 }
 
 export interface Pool {
-  /** In the order of their ids, as are the brokers. */
+  /** The gateways, in the order of their ids, as are the brokers. */
   readonly gateways: readonly LoadedGateway[];
   readonly brokerIds: readonly NodeId[];
   readonly plan: ClientPlan;

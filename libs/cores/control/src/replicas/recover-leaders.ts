@@ -50,7 +50,7 @@ import { changePartition, type Elected } from "./partition-change";
 
 export interface BrokerLogs {
   readonly brokerEpoch: number;
-  /** By `partitionKey`. Each has the leader epoch that the broker knew. */
+  /** The broker's logs, by `partitionKey`. Each has the leader epoch that the broker knew. */
   readonly logs: ReadonlyMap<string, DescribedLog & { readonly leaderEpoch: number }>;
 }
 
@@ -60,7 +60,7 @@ export type LogSurvey = ReadonlyMap<NodeId, BrokerLogs | "earlier-release">;
 export type TopicPartitionImage = readonly [TopicImage, PartitionImage];
 
 export interface Comparison {
-  /** In the order of the assignment. */
+  /** The replicas' logs, in the order of the assignment. */
   readonly logs: ReadonlyMap<NodeId, DescribedLog | ReplicaSilence>;
   /** The replicas that may be more complete than `best`. */
   readonly awaited: readonly NodeId[];
@@ -77,7 +77,8 @@ export interface Comparison {
 
 export function leaderlessPartitions(image: MetadataImage): TopicPartitionImage[] {
   const found: TopicPartitionImage[] = [];
-  for (const each of partitionsOf(image)) if (each[1].leader === NO_NODE) found.push(each);
+  for (const [topic, partition] of partitionsOf(image))
+    if (partition.leader === NO_NODE) found.push([topic, partition]);
   return found;
 }
 

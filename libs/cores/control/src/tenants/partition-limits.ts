@@ -5,7 +5,7 @@ import { type ApiError, apiError } from "../decision";
 
 /** The tenants' limits on partitions, for one decision. They apply to every user, including administrators. */
 export class PartitionLimits {
-  /** By tenant: the partitions that this decision has added. */
+  /** The number of partitions that this decision has added, by tenant. */
   private readonly added = new Map<string, number>();
 
   constructor(private readonly image: MetadataImage) {}

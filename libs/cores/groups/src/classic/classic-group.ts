@@ -178,8 +178,7 @@ export class ClassicGroup {
       assert(vote !== undefined, `group ${this.groupId}: member ${member.memberId} offers no protocol that all share`);
       votes.set(vote.name, (votes.get(vote.name) ?? 0) + 1);
     }
-    const winner = [...votes].reduce((best, next) => (next[1] > best[1] ? next : best));
-    return winner[0];
+    return [...votes.keys()].reduce((best, name) => (votes.get(name)! > votes.get(best)! ? name : best));
   }
 
   change(facts: Partial<Facts>): void {

@@ -15,7 +15,7 @@ export interface ClassicMember {
   readonly clientHost: string;
   readonly rebalanceTimeoutMs: number;
   readonly sessionTimeoutMs: number;
-  /** In the member's order of preference. */
+  /** The protocols, in the member's order of preference. */
   readonly protocols: readonly MemberProtocol[];
   readonly assignment: Uint8Array;
   /** Its first JoinGroup is not answered yet, so it cannot send heartbeats. */

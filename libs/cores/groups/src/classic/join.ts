@@ -221,7 +221,7 @@ function replaceStaticMember(
 }
 
 /**
- * During the join phase only members that have joined count, so the last to join are rejected. Otherwise all members of
+ * During the join phase, only members that have joined count, so the last to join are rejected. Otherwise all members of
  * the generation count.
  */
 function hasRoom(group: ClassicGroup, memberId: string, groupMaxSize: number): boolean {

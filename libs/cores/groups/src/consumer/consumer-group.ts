@@ -48,7 +48,7 @@ export class ConsumerGroup {
   readonly members: TimelineMap<string, ConsumerMember>;
   /** Target assignment by member. */
   readonly target: TimelineMap<string, Assignment>;
-  /** By expression, as long as a member subscribes with it. */
+  /** The resolved form of each expression, as long as a member subscribes with it. */
   readonly expressions: TimelineMap<string, ResolvedExpression>;
   /** Time that each member took to reach its target in the current rebalance. */
   readonly reconcileTimes: TimelineMap<string, number>;
@@ -154,7 +154,7 @@ export class ConsumerGroup {
     return new Set(this.subscriptions());
   }
 
-  /** Like `subscribedNames`, without a set; names may be repeated. */
+  /** Works like `subscribedNames`, without a set; names may be repeated. */
   *subscriptions(): Generator<string> {
     const lists = new Set<readonly string[]>();
     for (const { subscribedTopicNames } of this.members.values()) lists.add(subscribedTopicNames);

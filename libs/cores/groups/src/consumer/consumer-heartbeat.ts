@@ -30,7 +30,7 @@ interface Refusal {
   readonly errorMessage: string;
 }
 
-/** Since this version clients choose their member ids (KIP-1082). */
+/** Since this version, clients choose their member ids (KIP-1082). */
 const CLIENT_MEMBER_ID_VERSION = 1;
 /** Limit of an expression in an error message. */
 const SHOWN_MAX = 200;

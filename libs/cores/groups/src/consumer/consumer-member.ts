@@ -34,7 +34,7 @@ export interface MemberFacts {
   readonly clientHost: string;
   /** Sorted, without duplicates. */
   readonly subscribedTopicNames: readonly string[];
-  /** In RE2 syntax, for whole topic names; empty for none. */
+  /** An expression in RE2 syntax, for whole topic names; empty for none. */
   readonly subscribedTopicRegex: string;
   /** How long the member may take to revoke partitions. */
   readonly rebalanceTimeoutMs: number;

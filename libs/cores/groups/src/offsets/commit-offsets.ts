@@ -56,7 +56,7 @@ interface AskedOffset {
   readonly partitionIndex: number;
   readonly committedOffset: number | bigint;
   readonly committedLeaderEpoch: number;
-  /** Only in version 1 of OffsetCommit. */
+  /** Only version 1 of OffsetCommit has this field. */
   readonly commitTimestamp?: number;
   readonly committedMetadata: string | null;
 }

@@ -33,7 +33,7 @@ export interface ShareCalls {
   sharePartitions: { ask: { groupId: string }; reply: Assignment };
   /** Returns the subscribed partitions that have no state yet, and the partitions that have. */
   shareBeginInitialize: { ask: { groupId: string }; reply: { missing: Assignment; initialized: Assignment } };
-  /** For AlterShareGroupOffsets. The group must be empty, and is created if it does not exist. */
+  /** This call is for AlterShareGroupOffsets. The group must be empty, and is created if it does not exist. */
   shareBeginReset: { ask: { groupId: string; partitions: Assignment }; reply: ShareRejection | null };
   /** The state of these partitions is written, so they may be assigned. */
   shareEndInitialize: { ask: { groupId: string; partitions: Assignment }; reply: null };

@@ -25,7 +25,7 @@ export interface StatePartitions {
 
 interface Epochs {
   readonly epoch: number;
-  /** Of the partitions that could be assigned at `epoch`. */
+  /** The hash of the partitions that could be assigned at `epoch`. */
   readonly metadataHash: bigint;
   readonly assignmentEpoch: number;
 }
@@ -37,7 +37,7 @@ const FIRST_EPOCH = 1;
 /** A share group (KIP-932). Only `replay` changes what is stored. Source: ShareGroup.java. */
 export class ShareGroup {
   readonly members: TimelineMap<string, ShareMember>;
-  /** By member id. */
+  /** The target assignments, by member id. */
   readonly targets: TimelineMap<string, Assignment>;
   /** The `topicsVersion` at which `metadataHash` was last compared; -1 after a change of the group. Not stored. */
   readonly topicsSeen: TimelineValue<number>;

@@ -76,7 +76,7 @@ function processesOf({ members: given, rackAwareAssignmentTags }: AssignorInput)
   return { members, processes: [...processes.values()] };
 }
 
-/** In the order of the subtopologies. */
+/** Returns the tasks in the order of the subtopologies. */
 function tasksOf({ subtopologies }: AssignorInput, members: readonly Member[]): Task[] {
   const tasks = new Map<TaskId, Task>();
   for (const { subtopologyId, taskCount, isStateful } of subtopologies) {

@@ -42,7 +42,7 @@ export interface StreamsMember {
   readonly current: CurrentAssignment;
 }
 
-/** For each task, the sum of the changelog offsets that an instance has on its disk, and of the changelogs' ends. */
+/** The sum of the changelog offsets that an instance has on its disk for each task, and the sum of the changelogs' ends. */
 export interface TaskOffsets {
   readonly offsets: ReadonlyMap<TaskId, number>;
   readonly endOffsets: ReadonlyMap<TaskId, number>;

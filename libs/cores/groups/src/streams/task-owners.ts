@@ -8,7 +8,7 @@ import { hasTask, type TaskId, type TaskRole, taskRoles } from "./tasks";
  */
 export class TaskOwners {
   private readonly active: TimelineMap<TaskId, number>;
-  /** By process and task, in any role. */
+  /** The number of owners, by process and task, in any role. */
   private readonly inProcess: TimelineMap<string, number>;
 
   constructor(timeline: Timeline) {

@@ -12,9 +12,9 @@ import {
 export type CheckCounts = Partial<Record<HealthCheckName, number>>;
 
 interface CheckTexts {
-  /** For a check that has examined `count` things, and found nothing. */
+  /** The text for a check that has examined `count` things, and found nothing. */
   passed(count: number): string;
-  /** For a check without anything to examine. */
+  /** The text for a check without anything to examine. */
   unused: string;
   fix: string;
 }

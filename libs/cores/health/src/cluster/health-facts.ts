@@ -53,7 +53,7 @@ export interface HealthFacts {
   topics: readonly TopicFacts[];
   /** Undefined where the cluster is too old to report it. */
   reassigning?: readonly { topic: string; partition: number; adding: readonly number[] }[];
-  /** By topic; only for topics with replicas out of sync. */
+  /** The minimum number of in-sync replicas of each topic that has replicas out of sync. */
   minInSync: ReadonlyMap<string, number>;
   logDirs?: readonly BrokerLogDirs[];
   stuckDeadLetters?: readonly StuckDeadLetters[];

@@ -1,7 +1,7 @@
 import { type HealthFinding, STOPPED_BY_RESTORE } from "@moldau/extensions";
 import { finding } from "@moldau/problems";
 
-/** As in marker.ts of the package `backup`, which is too large to load for a name. */
+/** This name repeats the one in marker.ts of the package `backup`, which is too large to load for a name. */
 const RESTORE_MARKER = "moldau-restore-unfinished-";
 
 /** A restore marks its unfinished work with topics. */

@@ -6,7 +6,7 @@ import type { BrokerLogDirs } from "./health-facts";
 import { partitionName } from "./partition-name";
 
 export interface StorageFigures {
-  /** On the leaders' disks. */
+  /** The bytes on the leaders' disks. */
   localBytes: number;
   /** -1 if a leader has not been able to read its manifest. */
   remoteBytes: number;

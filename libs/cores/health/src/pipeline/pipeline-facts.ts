@@ -15,7 +15,7 @@ export interface ClientFlow {
   rate: number;
   /** Recent failed requests. */
   errors: number;
-  /** Of the last request. */
+  /** The error code of the last request. */
   errorCode: number;
 }
 
@@ -29,11 +29,11 @@ export interface GroupFacts {
   /** Unread records, or the jobs that wait for a worker. Null until it has been measured. */
   lag: number | null;
   lagSeconds: number | null;
-  /** Of a queue: how long its oldest waiting job has been due. A coordinator of an earlier release does not report it. */
+  /** How long the oldest waiting job of a queue has been due. A coordinator of an earlier release does not report it. */
   waitedSeconds?: number;
   /** Committed records per second; null until the group has been observed twice. */
   rate: number | null;
-  /** For how long the committed offsets are known not to have changed. */
+  /** How long the committed offsets are known not to have changed. */
   stillSeconds: number;
   deadLettersPending: number;
   /** The share of the retention that the oldest unfinished job has used. */
@@ -44,7 +44,7 @@ export interface GroupFacts {
 export interface ServiceSighting {
   report: ServiceReport;
   ageMs: number;
-  /** Since the first report after the process's start. */
+  /** The time since the first report after the process's start. */
   knownMs: number;
   /** It stands for a restored or mirrored record, whose service has never run in this cluster. */
   isCopy?: boolean | undefined;

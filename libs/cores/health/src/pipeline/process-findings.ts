@@ -40,8 +40,8 @@ export function certificateFindings(certificate: { holder: string; subject: stri
 export function differingSettings(digests: readonly SettingDigest[]): HealthFinding[] {
   return [...new Set(digests.map(([, key]) => key))].flatMap((key) => {
     const nodes = new Map<string, NodeId[]>();
-    for (const [nodeId, , digest] of digests.filter((each) => each[1] === key).sort(([a], [b]) => a - b))
-      nodes.set(digest, [...(nodes.get(digest) ?? []), nodeId]);
+    const ofKey = digests.filter(([, digestKey]) => digestKey === key).sort(([a], [b]) => a - b);
+    for (const [nodeId, , digest] of ofKey) nodes.set(digest, [...(nodes.get(digest) ?? []), nodeId]);
     return nodes.size < 2 ? [] : finding("settings-differ", { subject: key, groups: [...nodes.values()] });
   });
 }

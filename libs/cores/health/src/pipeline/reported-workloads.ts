@@ -18,7 +18,7 @@ export function declarationOfService(report: ServiceReport): WorkloadDeclaration
   return { groups, inputs: [], outputs: [], stateTopics: internalTopics, contents, replicationFactor, isStandalone };
 }
 
-/** For the services of release 0.4 and earlier. */
+/** Returns the groups for the services of release 0.4 and earlier. */
 export function undeclaredGroupsOf(kind: ServiceReport["kind"], groupId: string): string[] {
   return kind === "sql" ? [groupId, groupId.replace(/servers$/, "tasks")] : [groupId];
 }

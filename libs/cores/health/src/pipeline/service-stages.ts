@@ -8,7 +8,7 @@ import { BEHIND_SECONDS, judgeProgress } from "./group-stages";
 import { mark, newStage, type Stage, sumOf } from "./stage";
 import { isReporting, SILENT_MS } from "./stored-services";
 
-/** For so long a process is missed if others do its work, or if it stopped cleanly and left no work. */
+/** A process is missed for this long if others do its work, or if it stopped cleanly and left no work. */
 const MISSED_MS = 3_600_000;
 /** The groups of a SQL service; see `newApplicationId` of the SQL server. */
 export const SQL_GROUP = /^(_moldau-sql-.+-)(?:servers|tasks|query_(\w+)_[0-9a-f]{12})$/;

@@ -18,7 +18,7 @@ export interface Stage {
   finding?: HealthFinding | undefined;
   /** An error message, which may quote a record. */
   cause?: string | undefined;
-  /** Of a service, a query or a connector: the group of the service. */
+  /** The group of the service, if the stage is a service, a query or a connector. */
   serviceGroup?: string;
   workload?: WorkloadId;
   /** It uses more topics than its view has, so the ACLs of those do not show who may read `cause`. */

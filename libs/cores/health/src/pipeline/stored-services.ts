@@ -18,7 +18,7 @@ interface Surroundings {
   records: readonly WorkloadRecord[];
   /** False for the copy in a mirror, whose service waits for a takeover. */
   hasTopic: (name: string) => boolean;
-  /** For how long this gateway has been receiving reports. */
+  /** How long this gateway has been receiving reports. */
   uptimeMs: number;
   /** Unit: ms since 1970. */
   nowMs: number;

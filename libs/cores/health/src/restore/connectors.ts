@@ -20,7 +20,7 @@ interface Source {
   readonly topics: readonly RestoredTopic[];
   /** Its topics have all records that it wrote until this time. */
   readonly completeMs: number;
-  /** By source partition, as JSON: the last offset, and the last one that was stored until `completeMs`. */
+  /** The last offset, and the last one that was stored until `completeMs`, by the JSON of the source partition. */
   readonly offsets: Map<string, { last: TextRecord; safe?: TextRecord }>;
 }
 
@@ -158,7 +158,7 @@ function damageOfSink(
   };
 }
 
-/** For the sinks in Kafka's workers and in earlier releases, which have no records. */
+/** Guesses where a sink stores its offsets, because the sinks in Kafka's workers and in earlier releases have no records. */
 function guessOffsetsTarget(config: Config): string | undefined {
   const type = config.get("connector.class") ?? "";
   if (/(S3|Hdfs3?|Directory)Sink/i.test(type)) return "topics.dir";

@@ -25,7 +25,7 @@ export interface Findings {
   readonly workloads: Workload[];
   readonly rebuilds: Rebuild[];
   readonly notes: string[];
-  /** By topic: the records that the restore must append to partition 0. */
+  /** The records that the restore must append to partition 0, by topic. */
   readonly appends: Map<string, TextRecord[]>;
   /** The empty topics that the restore must create. */
   readonly markers: string[];

@@ -1,10 +1,10 @@
 import type { TextRecord } from "./restored-cluster";
 
-/** By the name of a query. */
+/** The problems, by the name of a query. */
 export type Problems = ReadonlyMap<string, string>;
 
 export interface RestoredQueries {
-  /** Of all queries that the topic has ever started. */
+  /** The groups of all queries that the topic has ever started. */
   readonly groupIds: readonly string[];
   readonly queries: readonly {
     readonly name: string;

@@ -6,7 +6,7 @@ import { fieldsOf, type TextRecord } from "./restored-cluster";
 /** More schemas than are registered between two backups. Ids have 31 bits, which allows 20,000 restores. */
 const ID_MARGIN = 100_000;
 const NOTE_KEY = '{"keytype":"NOOP","magic":0}';
-/** As in registered-schemas.ts of the package `schemas`. */
+/** This value repeats the one in registered-schemas.ts of the package `schemas`. */
 const ALL_CONTEXTS = "*";
 
 /** The schema that a record of the registry's topic defines, if any. */

@@ -23,7 +23,7 @@ export function* findServiceTopics(cluster: RestoredContents): Reading<ServiceTo
   return found;
 }
 
-/** For the services of other vendors and of earlier releases. */
+/** Guesses what a topic holds, for the services of other vendors and of earlier releases. */
 function* guessContents(topic: RestoredTopic): Reading<keyof ServiceTopics | undefined> {
   const { name, partitions } = topic;
   if (hasStateTopicName(name)) return undefined;

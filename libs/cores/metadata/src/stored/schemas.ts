@@ -54,7 +54,7 @@ export interface ClientPlan {
   readonly crowds: readonly number[];
   /** Differs from plan to plan. Gateways carry out `sheds` and `crowdMove` once. */
   readonly round: number;
-  /** By gateway: the fraction of its connections that it sends away. They are those of `crowdMove`, or else of a load balancer. */
+  /** The fraction of its connections that each gateway sends away. They are those of `crowdMove`, or else of a load balancer. */
   readonly sheds: Readonly<Record<NodeId, number>>;
   readonly crowdMove?: (Route & { readonly gatewayId: NodeId }) | undefined;
 }
@@ -76,7 +76,7 @@ export interface Mirror {
   readonly isHandingBack?: boolean;
   /** When it began to follow its source again, after a takeover. */
   readonly returnedMs?: number;
-  /** Of a failback: the ACLs from before the takeover count as copies, so that their deletions follow. */
+  /** Whether a failback counts the ACLs from before the takeover as copies, so that their deletions follow. */
   readonly hasClaimedAcls?: boolean;
 }
 
@@ -93,7 +93,7 @@ export interface MirroredTopic {
   /** The zero UUID if the source has no topic ids. */
   readonly sourceTopicId: Uuid;
   readonly state: MirroredTopicState;
-  /** From `sealing` on: identifies the control records that end the mirror in the partitions. */
+  /** Identifies the control records that end the mirror in the partitions. It is set from the state `sealing` on. */
   readonly sealId?: number;
   /** `partitionChangesOf` the topic at its takeover. */
   readonly partitionChanges?: number;
@@ -103,11 +103,14 @@ export interface MirroredTopic {
   readonly completeAtMs: number;
   /** Whether the first copy has ended. */
   readonly hasCaughtUp?: boolean;
-  /** Of `saving`: when it began. */
+  /** The time at which the state `saving` began. */
   readonly frozenMs?: number;
-  /** Of `saving`, except in a failback. The topic has its own handovers if it shares records with the source's. */
+  /**
+   * Whether the topic returns to its source after the state `saving`. A failback does not set it. The topic has its own handovers if it shares records
+   * with the source's.
+   */
   readonly isReturning?: boolean;
-  /** Of `saving`, once the records are saved: by partition, where the source's log differs; -1 if it does not. */
+  /** The offset of each partition at which the source's log differs, or -1. It is set in the state `saving`, once the records are saved. */
   readonly truncationOffsets?: readonly number[];
 }
 
@@ -117,7 +120,7 @@ export interface MirroredGroup {
   readonly isShareGroup: boolean;
   /** Changes with each transition, so that a delayed one is rejected. */
   readonly version: number;
-  /** Of `following`: when the source took the group back while it had members in both clusters. */
+  /** The time at which the source took the group back while it had members in both clusters. It is set in the state `following`. */
   readonly overlapMs?: number | undefined;
 }
 
@@ -152,6 +155,6 @@ export interface StoredRewind {
   readonly leaderEpoch?: number;
   /** The first offset that is used again. It is absent until the elected leader has reported it. */
   readonly offset?: number;
-  /** Only for a loss that was found later: the end of the lost records. */
+  /** The end of the lost records, if the loss was found later. */
   readonly lostEndOffset?: number;
 }

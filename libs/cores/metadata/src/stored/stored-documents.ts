@@ -58,7 +58,7 @@ export const storedDocuments = {
     terms: short("terms", json<readonly BucketTerm[]>()),
     outdatedAt: short("outdatedAt", decimal),
   }),
-  /** By topic id: a deleted topic whose objects are still in the bucket. */
+  /** A deleted topic whose objects are still in the bucket, by topic id. */
   retainedTopic: resource(BUCKET, "*", {
     name: short("name", text),
     deletedMs: short("deletedMs", decimal),
@@ -71,72 +71,72 @@ export const storedDocuments = {
 
   /** It is written once, and never changes. A restored cluster has a history of its own. */
   quorum: resource(CLUSTER, "quorum", { history: short("history", json<QuorumHistory>()) }),
-  /** By `partitionKey`: the reassignments that the balancer has begun. */
+  /** The reassignments that the balancer has begun, by `partitionKey`. */
   moves: resource(CLUSTER, "moves", { move: short("*", json<OwnMove>()) }),
-  /** By node id: `draining` until a decommissioned broker is unregistered, and then the ids of its log directories. */
+  /** The value for each node id is `draining` until a decommissioned broker is unregistered, and then the ids of its log directories. */
   cordons: resource(CLUSTER, "cordons", { cordon: short("*", text) }),
-  /** By node id: how often a broker has been fenced. */
+  /** How often each broker has been fenced, by node id. */
   fencings: resource(CLUSTER, "fencings", { count: short("*", decimal) }),
-  /** By node id, and then by directory id or `partitionKey`: the replicas that should not lead. */
+  /** The replicas that should not lead, by node id, and then by directory id or `partitionKey`. */
   demotions: resource(CLUSTER, "demotions-*", { demoted: short("*", present) }),
-  /** By `partitionKey`, and then by node id. */
+  /** The doubts about replicas, by `partitionKey`, and then by node id. */
   replicaDoubts: resource(CLUSTER, "replica-doubts-*", { doubt: short("*", json<ReplicaDoubt>()) }),
-  /** By `partitionKey`: the lost offsets that no administrator has acknowledged. */
+  /** The lost offsets that no administrator has acknowledged, by `partitionKey`. */
   recordLosses: resource(CLUSTER, "record-losses-*", { ranges: short("ranges", json<LostRange[]>()) }),
-  /** By `partitionKey`, and then by the controller's time. They outlast the acknowledgement of a loss. */
+  /** The rewinds of partitions, by `partitionKey`, and then by the controller's time. They outlast the acknowledgement of a loss. */
   rewinds: resource(CLUSTER, "rewinds-*", { rewind: short("*", json<StoredRewind>()) }),
   security: resource(CLUSTER, "security", { aclPolicy: short("acls", json<AclPolicy>()) }),
-  /** By `poolMarker`. */
+  /** The plan of each pool of gateways, by `poolMarker`. */
   gatewayPools: resource(CLUSTER, "gateway-pools", { plan: long("*", json<ClientPlan>(), ONE_ENTRY) }),
-  /** By the id of a topic with the configurations of connectors; standbys also by `standbyKeyOf`. */
+  /** The writers of connectors, by the id of a topic with the configurations of connectors; standbys also by `standbyKeyOf`. */
   connectorWriters: resource(CLUSTER, "writers:*", {
     question: short("question", decimal),
     standby: short("standby.*", json<Standby>()),
     term: short("term", json<WriterTerm>()),
   }),
 
-  /** By name. */
+  /** The mirrors, by name. */
   mirrors: resource(MIRROR, "mirrors", { mirror: short("*", json<Mirror>()) }),
-  /** By mirror. */
+  /** The source of each mirror. */
   mirrorSource: resource({ ...MIRROR, readers: "nodes", inBucket: "source" }, "source:*", {
     source: long("part", json<StoredMirrorSource>(), ONE_ENTRY),
   }),
-  /** By mirror; the notes also by task. */
+  /** The notes of each mirror, which are also kept by task. */
   mirrorNotes: resource(MIRROR, "notes:*", {
     notes: long("*", json<MirrorNote[]>(), ONE_ENTRY),
     review: long("review", json<MirrorReview>(), ONE_ENTRY),
   }),
   producerIds: resource(MIRROR, "producer-ids", { firstOwn: short("first", decimal) }),
-  /** By topic id; stops and handovers also by partition. */
+  /** The state of each mirrored topic, by topic id. Stops and handovers are also kept by partition. */
   mirroredTopic: resource(MIRROR, "topic:*", {
     state: short("state", json<MirroredTopic>()),
     copiedConfigs: long("configs", json<Record<string, string>>(), ONE_ENTRY),
     stop: short("stop.*", json<MirrorStop>()),
     handover: short("end.*", json<MirrorHandover>()),
   }),
-  /** By topic id. It lasts as long as its topic, also after the mirror is deleted. */
+  /** The former ids of each topic, by topic id. It lasts as long as its topic, also after the mirror is deleted. */
   formerTopicIds: resource(MIRROR, "former-ids:*", { list: short("ids", json<Uuid[]>()) }),
-  /** By group id, and then by mirror. */
+  /** The states of mirrored groups, by group id, and then by mirror. */
   mirroredGroup: resource(MIRROR, "group:*", { state: short("*", json<MirroredGroup>()) }),
-  /** By ACL id, and then by mirror. It is `true` for a long ACL, and for one that release 0.4 has copied. */
+  /** The copied ACLs, by ACL id, and then by mirror. It is `true` for a long ACL, and for one that release 0.4 has copied. */
   mirroredAcl: resource(MIRROR, "acl:*", { copy: short("*", json<MirrorAcl | true>()) }),
-  /** By mirror, and then by name or principal: what the mirror has copied, and keeps equal to the source. */
+  /** What each mirror has copied and keeps equal to the source, by mirror, and then by name or principal. */
   mirroredTenancy: resource(MIRROR, "tenancy:*", {
     tenant: short("tenant:*", present),
     member: short("member:*", present),
     policy: short("policy:*", present),
   }),
 
-  /** By name. Tenants share a resource, so that one comparison tells whether any has changed. */
+  /** The tenants, by name. Tenants share a resource, so that one comparison tells whether any has changed. */
   tenants: resource(MIRROR, "tenants", { tenant: short("*", json<Tenant>()) }),
-  /** By principal: those that are assigned to a tenant. */
+  /** The principals that are assigned to a tenant. */
   tenantMembers: resource(MIRROR, "tenant-members", { member: short("*", json<TenantMember>()) }),
-  /** By `quotaEntityKey`, and then by quota key: the value that a tenant has set itself. All other quotas are the cluster's. */
+  /** The values that a tenant has set itself, by `quotaEntityKey`, and then by quota key. All other quotas are the cluster's. */
   tenantQuota: resource(MIRROR, "tenant-quota:*", { value: short("*", decimal) }),
-  /** By name. */
+  /** The policies, by name. */
   topicPolicies: resource(MIRROR, "topic-policies", { policy: short("*", json<TopicPolicy>()) }),
 
-  /** By `workloadKeyOf`. The controller also limits the sum of the records, for each owner and for the cluster. */
+  /** The workload records, by `workloadKeyOf`. The controller also limits the sum of the records, for each owner and for the cluster. */
   workload: resource(WORKLOAD, "*", { record: long("record", json<WorkloadRecord>(), { bytesMax: 16 * MIB }) }),
 };
 

@@ -8,7 +8,7 @@ type Reset = { connectorName: string; partition: string; offset: number; nextOff
 type DifferingCopy = Subject &
   Record<"different" | "missing" | "extra", number> & { source: string; sink: string; note?: string | undefined };
 
-/** For a repair that needs no facts, and that is therefore the remedy too. */
+/** Describes a repair that needs no facts, and that is therefore the remedy too. */
 const repairedBy = (remedy: string) => ({ remedy, repair: () => remedy });
 
 const CAPTURE = { workload: "Change capture", page: "connect/copies-reference.md" } as const;

@@ -9,7 +9,7 @@ import type { AppendAck, HeartbeatAck, Observe, SnapshotAck } from "../messages"
 import { type Progress, newProgress } from "./progress";
 import { type Leader, type RaftState, configurationOf, selfOf } from "../state";
 
-/** After this many election timeouts without a message an observer is forgotten. */
+/** After this many election timeouts without a message, an observer is forgotten. */
 const OBSERVER_SILENCE = 10;
 /** How many former disks of a node a leader remembers. */
 const RETIRED_MAX = 8;

@@ -12,7 +12,7 @@ interface Spellings {
   readonly canonical?: string;
   /** Avro's generated classes send their schema with the referenced types inside. */
   readonly inlined?: string | false;
-  /** Only if another registry has changed the order of its keys. */
+  /** This spelling is set only if another registry has changed the order of the schema's keys. */
   readonly normalized?: string | false;
 }
 const spellings = new WeakMap<RegisteredSchema, Spellings>();

@@ -141,7 +141,7 @@ export class RegisteredSchemas {
     return this.byId.get(`${contextOf(scope)}/${id}`);
   }
 
-  /** Like `holdersOf`, in the context in which the subject has this id. @throws RegistryError if there are none */
+  /** Works like `holdersOf`, in the context in which the subject has this id. @throws RegistryError if there are none */
   withId(id: number, subject = ""): readonly RegisteredSchema[] {
     const holder = this.candidatesFor(subject).find((name) =>
       this.holdersOf(id, name).some((each) => each.subject === name),

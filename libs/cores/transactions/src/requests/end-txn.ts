@@ -19,10 +19,10 @@ import type { NeedsProducerId, TransactionCalls } from "../transaction-calls";
 import type { TransactionState } from "../transaction-state";
 
 type Ask = TransactionCalls["endTxn"]["ask"];
-/** On success, the producer id and epoch with which the client continues. */
+/** The producer id and epoch with which the client continues, or an error. */
 type Decision = Producer | { readonly errorCode: KafkaErrorCode } | NeedsProducerId;
 
-/** Since this version the client continues with the epoch in the answer (transactions v2). */
+/** Since this version, the client continues with the epoch in the response (transactions v2). */
 const EPOCH_RISES_SINCE = 5;
 
 /**

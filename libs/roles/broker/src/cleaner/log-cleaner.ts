@@ -43,7 +43,7 @@ export function dirtiestOf<C extends { dirtiness: Dirtiness }>(candidates: reado
 export interface CleanerReport {
   /** Partitions that cannot be cleaned, by log directory. */
   uncleanable: ReadonlyMap<string, { partitions: number; bytes: number }>;
-  /** As of the last check of all logs. */
+  /** The highest dirty ratio, as of the last check of all logs. */
   dirtiestRatio: number;
   maxDelayMs: number;
   lastRunMs: number;

@@ -24,7 +24,7 @@ export interface RecordId extends IdDigest {
 }
 
 export interface BatchIds {
-  /** At most one more than `BATCH_IDS_MAX`. */
+  /** The list has at most one id more than `BATCH_IDS_MAX`. */
   readonly ids: RecordId[];
   /** The records whose period is malformed, or longer than the topic's. `ids` has them with the topic's period. */
   readonly recordErrors: RecordError[];

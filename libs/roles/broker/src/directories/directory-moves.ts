@@ -28,7 +28,7 @@ export class DirectoryMoves {
   readonly #throttle: ReplicationThrottle;
   readonly #balancerThrottle = new StrictThrottle();
   readonly #moves = new Map<HostedPartition, ReplicaMove>();
-  /** By `topic-partition`: the directory for a replica that this broker does not have yet. */
+  /** The directory for a replica that this broker does not have yet, by `topic-partition`. */
   readonly #preferred = new BoundedMap<string, string>(PREFERRED_MAX);
   /** Requests are handled one at a time. */
   readonly #turns = new Semaphore(1);

@@ -3,7 +3,7 @@ import type { Uuid } from "@moldau/base";
 import type { LostLogs } from "@moldau/contracts";
 import { type Disk, isMissing, readText, replaceFile, writeFile } from "@moldau/disk";
 
-/** In each log directory while a broker runs on it. Kafka's tools ignore files whose names begin with a dot. */
+/** This file is in each log directory while a broker runs on it. Kafka's tools ignore files whose names begin with a dot. */
 const INCARNATION_FILE = ".moldau_incarnation";
 
 /** Which incarnations of the broker wrote to a directory, and whether their writes survive a power failure. */

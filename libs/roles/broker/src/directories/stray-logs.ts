@@ -14,7 +14,7 @@ interface Stray {
   readonly topicId: Uuid;
   readonly partition: number;
   readonly highWatermark: number;
-  /** Of its last committed record; undefined if it has none. */
+  /** The epoch of its last committed record; undefined if it has none. */
   readonly leaderEpoch: number | undefined;
 }
 

@@ -16,7 +16,7 @@ export class MirroredPartition {
 
   constructor(public topic: MirroredTopic) {}
 
-  /** For the leader. `nowMs` is monotonic. */
+  /** Returns the leader's watch on the source. `nowMs` is monotonic. */
   watch(nowMs: number): SourceWatch {
     return (this.#watch ??= new SourceWatch(nowMs));
   }

@@ -7,7 +7,7 @@ import type { LogRead, LogReadRequest } from "../partitions/log-read";
 import { readLog } from "../partitions/read-log";
 
 /**
- * Like `readLog`, without the control records up to the last takeover. A `read_committed` consumer still gets the markers
+ * Works like `readLog`, without the control records up to the last takeover. A `read_committed` consumer still gets the markers
  * of transactions. If nothing else is left to read, `bounds` are lowered so that the consumer is at the log's end.
  */
 export async function readWithoutSeals(

@@ -40,7 +40,7 @@ export interface QueuedBatch {
 /** One end of a replication stream that carries the partition, or a gateway's subscription to it. */
 export interface StreamListener {
   onEffects(effects: Effects): void;
-  /** At a leader: a batch is written, and about to become readable. */
+  /** Called at a leader when a batch is written, and is about to become readable. */
   onWritten?(batch: PushedBatch, nowMs: number): void;
   /** Compaction or a repair has replaced committed batches. */
   onReplacement?(): void;
@@ -100,7 +100,7 @@ export class HostedPartition {
   traced: TracedAppends | undefined;
   /** Created for the first record that its producer has sampled. */
   sampled: SampledOffsets | undefined;
-  /** By producer id, while a coordinator verifies its transaction: the batches that wait behind the one in question. */
+  /** The batches that wait while a coordinator verifies the transaction of an earlier one, by producer id. */
   #verifying: Map<number, QueuedBatch[]> | undefined;
   /** Created by the first fetch that returns records. */
   repeatedFetches: RepeatedFetches | undefined;

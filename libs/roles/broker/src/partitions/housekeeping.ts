@@ -100,7 +100,7 @@ export class Housekeeping {
     for (const { running } of this.#chores) await running;
   }
 
-  /** For a stop: writes the producer snapshots of all partitions with appends since the last one. */
+  /** Writes the producer snapshots of all partitions with appends since the last one, before a stop. */
   async writeSnapshots(): Promise<void> {
     await forEachLimited([...this.#partitions.all()], FILES_AT_ONCE, async (hosted) => {
       if (!hosted.isBusy) await hosted.snapshots.write();

@@ -7,7 +7,7 @@ export interface LogReadRequest extends ReadRequest {
 
 export interface LogRead {
   readonly read: ReadResult;
-  /** For `read_committed`: the aborted transactions with records in the batches. */
+  /** The aborted transactions with records in the batches, for `read_committed`. */
   readonly skipped: readonly AbortedTransaction[];
   /** Set if the read is empty because its records are being downloaded. Read again when it resolves. */
   readonly loading?: Promise<void> | undefined;

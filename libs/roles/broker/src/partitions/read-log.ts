@@ -48,7 +48,7 @@ function skipToEnd({ fetchOffset, upToOffset }: ReadRequest): LogRead {
   };
 }
 
-/** Like `readLog`, for a reader of a single partition: it waits a moment for a download before it returns nothing. */
+/** Works like `readLog`, for a reader of a single partition: it waits a moment for a download before it returns nothing. */
 export async function readLogPatiently(
   hosted: HostedPartition,
   wanted: ReadRequest,

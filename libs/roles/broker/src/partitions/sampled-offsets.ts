@@ -2,7 +2,7 @@ import type { Clock } from "@moldau/base";
 import type { SampledRecord, SampledRecords } from "@moldau/contracts";
 import type { Tracing } from "@moldau/telemetry";
 
-/** For all partitions of a process together: about 15 MB, or almost three hours at ten sampled records a second. */
+/** The limit for all partitions of a process together is about 15 MB, or almost three hours at ten sampled records a second. */
 export const SAMPLED_MAX = 100_000;
 
 interface Entry {

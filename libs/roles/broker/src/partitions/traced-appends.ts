@@ -7,7 +7,7 @@ const APPENDS_MAX = 256;
 interface TracedAppend {
   readonly baseOffset: number;
   readonly endOffset: number;
-  /** By follower: the wait for it. */
+  /** The span of the wait for each follower. */
   readonly waits: Map<NodeId, Span>;
 }
 

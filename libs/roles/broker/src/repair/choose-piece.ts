@@ -18,9 +18,10 @@ export interface OfferedPiece extends RepairPiece {
 function commonEnd(a: LogHistory, b: LogHistory): number {
   const endsOf = ({ epochs, logEndOffset }: LogHistory) =>
     new Map(epochs.map(({ epoch }, i) => [epoch, epochs[i + 1]?.startOffset ?? logEndOffset]));
-  const ends = endsOf(b);
-  const common = [...endsOf(a)].findLast(([epoch]) => ends.has(epoch));
-  return common ? Math.min(common[1], ends.get(common[0])!) : -1;
+  const endsOfA = endsOf(a);
+  const endsOfB = endsOf(b);
+  const commonEpoch = [...endsOfA.keys()].findLast((epoch) => endsOfB.has(epoch));
+  return commonEpoch === undefined ? -1 : Math.min(endsOfA.get(commonEpoch)!, endsOfB.get(commonEpoch)!);
 }
 
 /** Whether a log ends before tombstones or markers that the other one has removed, so that it may have records that they had ended. */

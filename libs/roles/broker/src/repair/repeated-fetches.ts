@@ -10,7 +10,7 @@ const INTERVAL_MS = 5_000;
  * the leader verify those batches, so it learns of the damage without a cost for other fetches.
  */
 export class RepeatedFetches {
-  /** By replica id, which all consumers share. */
+  /** The readers, by replica id, which all consumers share. */
   readonly #readers = new Map<number, { offset: number; repeats: number; notBeforeMs: number }>();
 
   constructor(private readonly clock: Clock) {}

@@ -28,7 +28,7 @@ export class AbsentReplicas {
   private constructor(
     private readonly context: RoleContext<"broker">,
     private readonly store: LogStore,
-    /** By `partitionKey`. */
+    /** The bounds, by `partitionKey`. */
     private readonly bounds: Map<string, Bound[]>,
   ) {}
 

@@ -10,7 +10,7 @@ const CALL_TIMEOUT_MS = 10_000;
 const RETRY_MS = 200;
 /** The most changes in one request. The controller makes no other decision meanwhile. */
 const CHANGES_MAX = 2_000;
-/** After these errors the change was certainly not made. Source: handleAlterPartitionError. */
+/** After these errors, the change was certainly not made. Source: handleAlterPartitionError. */
 const REFUSALS: ReadonlySet<number> = new Set([
   KafkaError.INELIGIBLE_REPLICA,
   KafkaError.OPERATION_NOT_ATTEMPTED,

@@ -25,7 +25,7 @@ export class IsrGate {
 
   constructor(private readonly options: IsrGateOptions) {}
 
-  /** To be asked when the broker is otherwise ready; the time limit begins with the first question. */
+  /** Call this when the broker is otherwise ready; the time limit begins with the first call. */
   notReady({ inSync = false } = {}): string[] {
     const { clock, timeoutMs, warn } = this.options;
     if (timeoutMs === 0 || (this.#hasOpened && !inSync)) return [];

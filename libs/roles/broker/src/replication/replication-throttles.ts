@@ -44,7 +44,7 @@ export class ReplicationThrottles {
     }
   }
 
-  /** As a leader: whether this follower gets no records of the partition now. */
+  /** Whether this broker, as the leader, gives this follower no records of the partition now. */
   holdsBackReader(hosted: HostedPartition, followerId: number): boolean {
     const { replica, settings, partition } = hosted;
     if (replica.isr.has(followerId)) return false;
@@ -53,7 +53,7 @@ export class ReplicationThrottles {
     return this.#throttles.leader.isExceeded(this.#nowMs());
   }
 
-  /** As a follower: whether the partition is not asked for now. `inSync`: it had everything at the last answer. */
+  /** Whether this broker, as a follower, does not fetch the partition now. `inSync`: it had everything at the last answer. */
   holdsBackFetch(hosted: HostedPartition, inSync: boolean): boolean {
     if (inSync) return false;
     const { settings, partition } = hosted;

@@ -10,7 +10,7 @@ import type { WheelTimer } from "../timer-wheel";
 import { type AppendOwner, ClientAppend } from "./client-append";
 import { recordSlowAppend } from "./trace-append";
 
-/** In larger requests only the appends of sampled records have spans of their own. A request with thousands would fill a trace. */
+/** In larger requests, only the appends of sampled records have spans of their own. A request with thousands would fill a trace. */
 const TRACED_PARTITIONS_MAX = 32;
 
 /**

@@ -17,9 +17,9 @@ export interface ValidBatch extends Omit<AppendCandidate, "marker"> {
   readonly records: Uint8Array;
   /** Set if the one in the header is wrong. */
   readonly maxTimestamp?: number | undefined;
-  /** From a coordinator or from this broker, so it may have any size. */
+  /** Whether the batch is from a coordinator or from this broker, so that it may have any size. */
   readonly internal: boolean;
-  /** Of the caller's metadata. */
+  /** The offset of the caller's metadata. */
   readonly metadataOffset?: number | undefined;
   /** If the request is sampled. */
   readonly span?: Span | undefined;

@@ -44,11 +44,11 @@ interface ReadPass {
   withheld: HostedPartition[];
   /** The partitions that were read; the read may wait for more of their records. */
   hosted: HostedPartition[];
-  /** By the index of `hosted`: up to which offset it was readable. */
+  /** The offset up to which each partition was readable, by the index of `hosted`. */
   bounds: number[];
-  /** By the index of `hosted`: its `changes` at that time. */
+  /** The `changes` of each partition at that time, by the index of `hosted`. */
   changes: number[];
-  /** By the index of `hosted`: the total of its readable bytes at that time. */
+  /** The total of each partition's readable bytes at that time, by the index of `hosted`. */
   totalBytes: number[];
   /** Downloads from remote storage. The read may wait for them, but only while it has too few other records. */
   loading: Promise<void>[];

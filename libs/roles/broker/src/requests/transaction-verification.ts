@@ -53,7 +53,7 @@ export class TransactionVerification {
     return addsPartitions(produceVersion) || this.#context.config.boolean(ENABLE);
   }
 
-  /** Until when to ask again about a transaction that cannot begin yet. */
+  /** Returns the time until which a transaction that cannot begin yet is verified again. */
   retryDeadlineMs(): number {
     const { config, clock } = this.#context;
     return clock.monotonicMs() + Math.min(config.number(RETRY_MAX), config.number("request.timeout.ms"));

@@ -41,7 +41,7 @@ export function createWriteMarkers(core: BrokerCore): (request: WriteMarkersRequ
   };
 }
 
-/** Like one partition of a request, but the marker is appended before this returns, so no batch can come between a decision and it. */
+/** Writes a marker like one partition of a request, but appends it before returning, so no batch can come between a decision and it. */
 export async function writeMarker(
   core: BrokerCore,
   asked: TopicPartitionRef,

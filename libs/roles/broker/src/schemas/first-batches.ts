@@ -2,7 +2,7 @@ import { BoundedMap } from "@moldau/base";
 import type { BatchHeader } from "@moldau/record-batch";
 
 const ENTRIES_MAX = 10_000;
-/** Since the batch's last attempt. Its producer has given up by then. */
+/** The expiry counts the time since the batch's last attempt. Its producer has given up by then. */
 const EXPIRY_MS = 60_000;
 
 type Batch = Pick<BatchHeader, "producerId" | "producerEpoch" | "baseSequence">;

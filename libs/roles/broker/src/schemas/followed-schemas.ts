@@ -6,7 +6,7 @@ import { CALL_TIMEOUT_MS, leaderOf } from "./leader-of";
 /** Deletions are noticed only by reading. A batch starts that after `REFRESH_MS`, and waits for it after `STALE_MS`. */
 const REFRESH_MS = 1_000;
 const STALE_MS = 10_000;
-/** After so long a pause compaction may have removed tombstones, so the topic is read from its start. */
+/** After a pause of this length, compaction may have removed tombstones, so the topic is read from its start. */
 const REPLAY_MS = 3_600_000;
 const READ_BYTES = 1024 * 1024;
 const CONSUMER = -1;

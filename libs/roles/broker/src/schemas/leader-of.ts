@@ -5,7 +5,7 @@ import type { CallContext, Service, ServiceFor } from "@moldau/rpc";
 export type Broker = Service<typeof BrokerDefinition>;
 type OtherBroker = ServiceFor<typeof BrokerDefinition, "broker">;
 
-/** Of each call that validation makes. The partition's other appends wait meanwhile. */
+/** The timeout of each call that validation makes. The partition's other appends wait meanwhile. */
 export const CALL_TIMEOUT_MS = 5_000;
 
 /** @throws if the partition has no leader */

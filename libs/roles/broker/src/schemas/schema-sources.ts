@@ -10,7 +10,7 @@ type Batch = Omit<BatchToCheck, "schemaTopic">;
 
 /** The schemas of the cluster and of its tenants, each followed from the first batch that needs them. */
 export class SchemaSources {
-  /** By the topic of the schemas. */
+  /** The followed schemas, by the topic of the schemas. */
   readonly #followed = new Map<string, FollowedSchemas>();
   readonly #clusterSchemaTopic: string;
   #isStopped = false;

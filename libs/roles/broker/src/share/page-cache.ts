@@ -4,7 +4,7 @@ import type { Page } from "./read-page";
 const NEW_BYTES = 1024 * 1024;
 const RETRY_BYTES = 64 * 1024;
 const PAGES_MAX = 4;
-/** For the pages of all share-partitions of a broker. Above it, pages are small and are dropped after their first use. */
+/** The memory budget for the pages of all share-partitions of a broker. Above it, pages are small and are dropped after their first use. */
 const BUDGET_BYTES = 32 * 1024 * 1024;
 
 /** The memory of cached pages, and of reads in progress. */

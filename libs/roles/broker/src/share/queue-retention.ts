@@ -40,7 +40,7 @@ interface Hold {
 }
 
 export class QueueRetention {
-  /** By partition and group. */
+  /** The holds, by partition and group. */
   readonly #holds = new WeakMap<HostedPartition, Map<string, Hold>>();
   #isStopped = false;
 

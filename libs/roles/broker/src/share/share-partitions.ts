@@ -69,7 +69,7 @@ export class SharePartitions {
     return opened;
   }
 
-  /** Like `open`, but also waits a moment for the stored state. */
+  /** Works like `open`, but also waits a moment for the stored state. */
   async load(groupId: string, address: TopicPartitionRef): Promise<LedSharePartition | Rejection> {
     const led = this.open(groupId, address);
     if (!(led instanceof LedSharePartition)) return led;

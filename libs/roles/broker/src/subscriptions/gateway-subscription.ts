@@ -55,7 +55,7 @@ export class GatewaySubscription {
   nextSequence = 0;
   readonly #core: BrokerCore;
   readonly #sharesReads: true | undefined;
-  /** Of a partition that is added. */
+  /** The isolation levels with which an added partition begins. */
   readonly #followed: Followed;
   readonly #rackId: string;
   readonly #byHandle = new Map<number, Subscribed>();

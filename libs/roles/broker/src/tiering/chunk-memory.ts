@@ -1,4 +1,4 @@
-/** As many as the downloads that run at a time by default. */
+/** There are as many spare buffers as downloads run at a time by default. */
 const SPARES_MAX = 10;
 
 /** A downloaded chunk. Its memory is used for another download when the cache and all readers have released it. */

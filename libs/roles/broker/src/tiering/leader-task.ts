@@ -238,7 +238,7 @@ export class LeaderTask {
     }
   }
 
-  /** For a task that runs no rounds. Its claim fences the uploads of earlier tasks. */
+  /** Truncates the remote log of a task that runs no rounds. Its claim fences the uploads of earlier tasks. */
   truncate(offset: number): Promise<Manifest> {
     return this.#expiry.truncate(offset);
   }

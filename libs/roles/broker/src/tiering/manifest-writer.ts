@@ -83,7 +83,7 @@ export class ManifestWriter {
     return this.#writes.run(() => this.#claim());
   }
 
-  /** Like `claim`, but reads the manifest even if this leader has the claim, so that an idle leader notices its loss. */
+  /** Works like `claim`, but reads the manifest even if this leader has the claim, so that an idle leader notices its loss. */
   confirmClaim(): Promise<Manifest> {
     return this.#writes.run(async () => {
       // The new claim reports a failure.

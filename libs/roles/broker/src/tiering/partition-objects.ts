@@ -96,7 +96,7 @@ export class PartitionObjects {
     throw await this.damaged({ key: this.manifestKey, defect: stored.defect });
   }
 
-  /** Also returns the version of a corrupt manifest, so that it can be replaced. */
+  /** Returns the manifest, and also the version of a corrupt one, so that it can be replaced. */
   storedManifest(): Promise<StoredManifest> {
     return this.store.call<StoredManifest>(this.signal, async (objects, { signal }) => {
       const found = await objects.getVersioned(this.manifestKey, { signal });

@@ -22,7 +22,7 @@ export interface Cacheable<T> {
  */
 export class ReadCache {
   readonly #limitBytes: () => number;
-  /** In the order of their last use. */
+  /** The entries, in the order of their last use. */
   readonly #entries = new Map<string, Entry>();
   readonly #downloads = new Map<string, Promise<unknown>>();
   /** When each partition was last read sequentially, least recent first. */

@@ -21,7 +21,7 @@ import type { SharedTiering } from "./shared";
 
 /** After a failed download, its readers wait this long for the next attempt. */
 const RETRY_MS = 500;
-/** For this long, reads of a damaged object fail without another download. */
+/** Reads of a damaged object fail without another download for this long. */
 const DAMAGE_KEPT_MS = 5_000;
 /** For this long, a failed read is reported as the partition's problem. */
 const PROBLEM_KEPT_MS = 10 * 60_000;

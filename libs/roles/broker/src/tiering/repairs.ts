@@ -31,7 +31,7 @@ export class Repairs {
   readonly #checks = new Semaphore(1);
   /** The names of objects that a read has found damaged. The next check reads them whole. */
   readonly #suspects = new Set<string>();
-  /** By name: what the last check could not repair. */
+  /** The objects that the last check could not repair, by name. */
   #losses = new Map<string, Loss>();
   #problem: string | undefined;
   #pausedUntilMs = 0;

@@ -40,16 +40,16 @@ export interface SharedTiering {
   readonly chunkMemory: ChunkMemory;
   readonly uploads: Semaphore;
   readonly downloads: Semaphore;
-  /** For claims and sweeps, of which thousands may be due at once. */
+  /** Limits claims and sweeps, of which thousands may be due at once. */
   readonly chores: Semaphore;
-  /** For reads of whole segments, which must not delay those of consumers. */
+  /** Limits reads of whole segments, which must not delay those of consumers. */
   readonly verifications: Semaphore;
   readonly copyQuota: ByteQuota;
   readonly fetchQuota: ByteQuota;
   readonly counters: TieringCounters;
   /** Rejects unless the bucket belongs to this cluster. */
   requireOwnBucket(): Promise<void>;
-  /** Like `requireOwnBucket`, but only until its first success. A broker on older disks never passes it. */
+  /** Works like `requireOwnBucket`, but only until its first success. A broker on older disks never passes it. */
   requireCurrentDisks(): Promise<void>;
   /** Logs and counts the replacement of a damaged object. */
   noteRepair(partition: string, damage: { key: string; defect: string }): void;

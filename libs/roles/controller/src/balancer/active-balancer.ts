@@ -128,13 +128,13 @@ export class ActiveBalancer {
     this.memory.noteOperatorMove(key, this.nowMs);
   }
 
-  /** With the current metadata and the latest load. */
+  /** Describes the balancer with the current metadata and the latest load. */
   async describe(): Promise<BalancerStatus> {
     if (this.collectedMs === undefined || this.isOff) await this.collect();
     return this.statusOf((await this.plan({ isExact: true })).plan);
   }
 
-  /** As of the last plan, without any work. */
+  /** Returns the status as of the last plan, without any work. */
   lastStatus(): BalancerStatus | undefined {
     return this.last && this.statusOf(this.last.plan);
   }

@@ -44,7 +44,7 @@ export const describeQuorum = controllerApi({
   refuse: (errorCode, errorMessage) => ({ errorCode, errorMessage, topics: [], nodes: [] }),
 });
 
-/** Like Kafka, returns errors for all partitions unless the request contains only the partition of the metadata log. */
+/** Returns errors for all partitions, as Kafka does, unless the request contains only the partition of the metadata log. */
 function unknownTopic({ topicName, partitions }: { topicName: string; partitions: { partitionIndex: number }[] }) {
   const errorCode = KafkaError.UNKNOWN_TOPIC_OR_PARTITION;
   const errorMessage = "This server does not host this topic-partition.";

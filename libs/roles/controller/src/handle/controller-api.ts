@@ -84,7 +84,7 @@ export interface RequestMutations {
 export interface Answered<S> {
   readonly response: Draft<S>;
   readonly offset: number | undefined;
-  /** For the audit log: the delegation token that has changed, which most responses do not name. */
+  /** The delegation token that has changed, for the audit log. Most responses do not name it. */
   readonly token?: DelegationTokenImage | undefined;
 }
 

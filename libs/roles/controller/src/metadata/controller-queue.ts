@@ -91,7 +91,7 @@ export class ControllerQueue {
     return this.enqueue(decide, false);
   }
 
-  /** Like `decide`, for the first records of a new or restored cluster. */
+  /** Works like `decide`, for the first records of a new or restored cluster. */
   decideEarly<R>(decide: (image: MetadataImage) => Deciding<R>): Promise<Decided<R>> {
     return this.enqueue(decide, true);
   }

@@ -18,7 +18,7 @@ export interface WantedLevel {
   readonly maxVersionLevel: number;
 }
 
-/** By node: the last heartbeat that this controller has accepted. */
+/** The last heartbeat of each node that this controller has accepted. */
 export type LastHeartbeats = Map<NodeId, Pick<NodeHeartbeatRequest, "nodeEpoch" | "release">>;
 
 export interface ClusterNodes {

@@ -8,7 +8,7 @@ export interface VoterPlace {
   readonly host: string;
 }
 
-/** From so many machines on, one voter on each is enough to survive the loss of any. */
+/** With this many machines or more, one voter on each is enough to survive the loss of any. */
 const MACHINES_ENOUGH = 3;
 
 /**

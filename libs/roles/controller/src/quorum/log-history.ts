@@ -14,7 +14,7 @@ interface Mark {
  * repeats the identity, so it is also right after an earlier release has written the log.
  */
 export class LogHistory {
-  /** At most four: the first data entry and the one with the id, each with its successor. */
+  /** There are at most four marks: the first data entry and the one with the id, each with its successor. */
   #marks: Mark[] = [];
   /** A snapshot has replaced the log, but cannot be read before it is on disk. The entries after it say nothing alone. */
   #awaitsSnapshot = false;

@@ -57,7 +57,7 @@ export class LogWriter {
     return received;
   }
 
-  /** After a failure: writes nothing more. */
+  /** Writes nothing more, after a failure. */
   stop(): void {
     this.#stopped = true;
   }

@@ -37,7 +37,7 @@ export interface QuorumOptions {
   readHistory: HistoryReader;
   /** If false, a controller without metadata only joins an existing quorum. Default: true. */
   mayCreate?: boolean;
-  /** For `moldau recover-quorum`. */
+  /** Returns the waiting brokers, for `moldau recover-quorum`. */
   waitingBrokers?(): WaitingBroker[];
   peers: QuorumPeers;
   services: ServiceRegistry;

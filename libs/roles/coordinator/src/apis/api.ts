@@ -27,7 +27,7 @@ export interface ApiContext {
   /** `offsets.topic.num.partitions`: the number of shards of groups, as long as their topic does not exist. */
   readonly groupShards: number;
   readonly clock: Pick<Clock, "monotonicMs">;
-  /** For member ids. */
+  /** The source of randomness for member ids. */
   readonly random: Random;
   /** Who may do what. */
   readonly access: Access;

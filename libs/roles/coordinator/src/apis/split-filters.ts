@@ -10,7 +10,7 @@ const HASHED_MAX = 16_383;
 export interface SplitFilters {
   /** Empty only if the filter was empty, which matches everything. */
   readonly known: string[];
-  /** Without duplicates, except for very long names. */
+  /** The unknown names, without duplicates except for very long names. */
   readonly unknown: string[];
 }
 

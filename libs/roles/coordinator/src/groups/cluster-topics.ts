@@ -35,11 +35,11 @@ const REQUESTERS_KEPT = 100_000;
 export class ClusterTopics implements ClusterView {
   private version: number;
   private readonly expressions: TopicExpressions;
-  /** By topic id; computed on demand. */
+  /** The racks of each topic, by topic id. They are computed on demand. */
   private readonly racks = new Map<Uuid, TopicRacks>();
-  /** By group. */
+  /** The last requester of each group. */
   private readonly requesters = new BoundedMap<string, Requester>(REQUESTERS_KEPT);
-  /** By the topics that an expression matches: those that its last user may describe. */
+  /** The topics that the last user of an expression may describe, by the topics that it matches. */
   private described = new WeakMap<readonly string[], Requester & { readonly topics: readonly string[] }>();
 
   constructor(
@@ -75,7 +75,10 @@ export class ClusterTopics implements ClusterView {
     return this.image().topicsById.get(id)?.name;
   }
 
-  /** For a group, without the topics that the sender of its last heartbeat may not describe. Source: TopicRegexResolver. */
+  /**
+   * Returns the matching topics. For a group, it omits those that the sender of its last heartbeat may not describe.
+   * Source: TopicRegexResolver.
+   */
   topicsMatching(expression: string, groupId?: string): MatchedTopics | undefined {
     const matched = this.expressions.matching(expression);
     if (groupId === undefined || !this.access.isOn || matched === undefined || "refused" in matched) return matched;
@@ -118,7 +121,7 @@ export class ClusterTopics implements ClusterView {
     };
   }
 
-  /** Without those whose offset no leader has reported yet. */
+  /** Returns the partition's rewinds, except those whose offset no leader has reported yet. */
   rewinds(name: string, partition: number): readonly PartitionRewind[] {
     const topicId = this.image().topicsByName.get(name)?.id;
     const all = topicId === undefined ? [] : rewindsOf(this.image(), { topicId, partition });

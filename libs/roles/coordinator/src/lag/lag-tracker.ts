@@ -23,7 +23,7 @@ export class LagTracker {
   private readonly starts = new Map<string, number>();
   /** The last run of transaction markers that has ended a log, and the end offset at which the log was last examined. */
   private readonly markers = new Map<string, { from: number; to: number; examinedEnd: number }>();
-  /** By offset: when the records were written that groups read next, if they predate the history. */
+  /** The times at which the records that groups read next were written, by offset, if they predate the history. */
   private readonly earlier = new Map<string, Map<number, number>>();
 
   /** Returns the positions of groups whose time only the leader knows, and forgets the times of those that they have left. */

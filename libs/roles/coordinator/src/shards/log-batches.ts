@@ -42,7 +42,7 @@ export function buildShardBatch(
 export interface BatchMeaning<Entry> {
   /** `producer` is set for records of a transaction. */
   record(key: Uint8Array, value: Uint8Array | null, producer: BatchProducer | undefined): Entry | undefined;
-  /** Not needed by shards without transactional records. */
+  /** Shards without transactional records do not need this method. */
   marker?(end: EndOfTransaction): Entry | undefined;
 }
 

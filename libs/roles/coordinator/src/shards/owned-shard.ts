@@ -85,7 +85,7 @@ export class OwnedShard<C extends ShardCalls<C>, Entry, Event, State> {
   private readonly shard: Shard<RequestOf<C>, ReplyOf<C>, Entry, Event>;
   private readonly calls = new Map<CallId, (answer: Answer<ReplyOf<C>>) => void>();
   private readonly loadWait = new LoadWait();
-  /** From `readAhead` until the first claim. */
+  /** This state exists from `readAhead` until the first claim. */
   private ahead: ReadAhead | undefined;
   private lastCall = 0;
   private machine: StatefulMachine<C, Entry, Event, State> | undefined;
@@ -126,7 +126,7 @@ export class OwnedShard<C extends ShardCalls<C>, Entry, Event, State> {
     return this.shard.nextDeadlineMs;
   }
 
-  /** For a kind of shard that prunes its own log. */
+  /** The log, for a kind of shard that prunes its own log. */
   get log(): Pick<ShardLog, "committedOffset" | "deleteBelow"> {
     return this.shardLog;
   }
@@ -136,7 +136,7 @@ export class OwnedShard<C extends ShardCalls<C>, Entry, Event, State> {
     return this.shard.phase === "active" ? this.machine?.state : undefined;
   }
 
-  /** Before `start`: loads what is committed so far. If this rejects, the shard must not be started. */
+  /** Loads what is committed so far, before `start`. If this rejects, the shard must not be started. */
   readAhead(): Promise<void> {
     this.ahead = new ReadAhead(this.shardLog);
     return this.ahead.run((bytes, bounds) => {
@@ -299,8 +299,8 @@ export class OwnedShard<C extends ShardCalls<C>, Entry, Event, State> {
   private async append(entries: readonly Entry[]): Promise<void> {
     const { log, nowMs } = this.context;
     this.appendStartedAtMs = this.context.monotonicMs();
-    const newest = [...this.sampled].at(-1);
-    const appending = newest && { call: newest[0], span: newest[1].child("append") };
+    const call = [...this.sampled.keys()].at(-1);
+    const appending = call === undefined ? undefined : { call, span: this.sampled.get(call)!.child("append") };
     this.appending = appending;
     const outcome = await this.write(entries, appending?.span.traceparent);
     appending?.span.end(outcome.is === "committed" ? undefined : outcome.is);

@@ -18,7 +18,7 @@ const GROUPS_AT_ONCE = 4;
 
 /** The metrics of this node's share groups. Lag and queue figures come from the leaders, once in each interval. */
 export class QueueMetrics {
-  /** By group, from the last round. */
+  /** The readings of the last round, by group. */
   private readonly readings = new Map<string, { labels: string[]; figures: QueueFigures }[]>();
   private timer: NodeJS.Timeout | undefined;
   private isStopped = false;
@@ -93,7 +93,7 @@ export class QueueMetrics {
     return [...this.context.states()].flatMap(({ shareGroups }) => [...shareGroups.values()]);
   }
 
-  /** Only the groups that this node still owns. */
+  /** Iterates only over the groups that this node still owns. */
   private each() {
     return this.groups().flatMap(({ groupId }) => this.readings.get(groupId) ?? []);
   }

@@ -18,9 +18,9 @@ export interface ShareGroupsContext {
  * failure. The changes of one group run one after the other. Source: GroupCoordinatorService.
  */
 export class ShareGroups {
-  /** By group: the last change that is queued. */
+  /** The last queued change of each group. */
   private readonly queues = new Map<string, Promise<unknown>>();
-  /** By group: an initialization that has not begun, which further members can join. */
+  /** The initialization of each group that has not begun, which further members can join. */
   private readonly initializations = new Map<string, Promise<void>>();
 
   constructor(private readonly context: ShareGroupsContext) {}

@@ -58,7 +58,7 @@ const MARKERS_PER_REQUEST = 1_000;
 const ROUTED_PER_TURN = 5_000;
 const WRITE_TIMEOUT_MS = 5_000;
 const BACKOFF = { firstMs: 5, maxMs: 250 };
-/** After this many attempts a warning is logged. */
+/** After this many attempts, a warning is logged. */
 const ATTEMPTS_BEFORE_WARNING = 20;
 
 /** Codes after which a partition needs no further marker: written, or a newer epoch of the producer or coordinator is there. */

@@ -64,7 +64,7 @@ export class TransactionCoordinator {
     this.watch.changed();
   }
 
-  /** For calls that may need a new producer id. Few do, so an id is taken only if the shard asks for it. */
+  /** Makes a call that may need a new producer id. Few do, so an id is taken only if the shard asks for it. */
   async askWithProducerId<K extends "initProducerId" | "endTxn">(
     transactionalId: string,
     call: K,

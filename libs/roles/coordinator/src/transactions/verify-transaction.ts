@@ -49,7 +49,7 @@ export async function verifyTransaction(
 /** Partitions that are checked per step. Added partitions belong in a single record, so they are not split. */
 const VERIFIED_PER_STEP = 2_000;
 
-/** Like `verifyTransaction`, with partitions by topic name. */
+/** Works like `verifyTransaction`, with partitions by topic name. */
 export async function verifyPartitions(
   { transactionalId, producerId, producerEpoch, add, partitions }: TransactionCalls["verify"]["ask"],
   { transactions, image, clock }: VerificationContext,

@@ -84,7 +84,8 @@ class ProduceCall implements Delivery<ResponseFrame> {
   }
 
   /**
-   * For a request that is split over several event-loop iterations, or is held for a mirror's promotion. The connection's next requests
+   * Serves a request that is split over several event-loop iterations, or is held for a mirror's promotion. The
+   * connection's next requests
    * wait until its records are sent on, since they must keep their order.
    */
   async #serveInTurns(): Promise<ResponseFrame> {
@@ -229,7 +230,7 @@ function routed(
   return { append, sequenced, leaderId, leaderEpoch, result, topic, recordCount: claimedRecordCount(records) };
 }
 
-/** With acks=0 there is no response: closing the connection is the only way to report that records were rejected. */
+/** With acks=0, there is no response: closing the connection is the only way to report that records were rejected. */
 function endWithoutResponse(call: Call, gateway: Gateway, failed: PartitionAppend | undefined): null {
   gateway.quotas.countExemptWork(call);
   if (failed) throw new Error(`a produce request with acks=0 failed with error ${failed.result!.errorCode}`);

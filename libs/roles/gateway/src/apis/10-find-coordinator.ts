@@ -30,7 +30,7 @@ const shareVersion = 6;
 /** `group:topicId:partition`; the group id may contain colons. */
 const shareKey = /.:[\w-]{22}:\d+$/s;
 const isValidKey = (keyType: number, key: string) => keyType !== SHARE || shareKey.test(key);
-/** By key type: the topic whose partitions are the shards, and what the client must be allowed to describe. */
+/** The topic whose partitions are the shards, and what the client must be allowed to describe, by key type. */
 const kinds = new Map([
   [0, { shardTopic: GROUP_METADATA_TOPIC, resource: GROUP }],
   [1, { shardTopic: TRANSACTION_STATE_TOPIC, resource: TRANSACTIONAL_ID }],

@@ -40,7 +40,7 @@ import { type ResponseFrame, encodeResponse, type Call, decode, relay } from "..
 import { askController } from "../routing/forward";
 import type { Gateway, Handler } from "../gateway";
 
-/** For requests that do not name a timeout. Unit: ms. */
+/** The timeout for requests that do not name a timeout. Unit: ms. */
 export const defaultTimeoutMs = 30_000;
 export const errorMessage = "the active controller cannot be reached; try again";
 

@@ -56,7 +56,7 @@ export async function offsetFetch(call: Call, gateway: Gateway): Promise<Respons
   });
 }
 
-/** Up to v7 a request names one group. Before v2 an error can only be given for each partition. */
+/** Up to version 7, a request names one group. Before v2 an error can only be given for each partition. */
 async function offsetFetchOfOneGroup(
   call: Call,
   gateway: Gateway,

@@ -10,7 +10,7 @@ const EXPIRY_MS = 60_000;
 /** How often expired instances are removed. */
 const SWEEP_MS = 10_000;
 const CODECS = { none: 0, gzip: 1, snappy: 2, lz4: 3, zstd: 4 } as const;
-/** In order of preference. Source: ClientMetricsManager. */
+/** The codecs, in order of preference. Source: ClientMetricsManager. */
 const ACCEPTED_CODECS: readonly number[] = [CODECS.zstd, CODECS.lz4, CODECS.gzip, CODECS.snappy];
 /** Kafka reserves the ids 0 and 1. */
 const RESERVED: ReadonlySet<Uuid> = new Set([ZERO_UUID, "AAAAAAAAAAAAAAAAAAAAAQ"]);

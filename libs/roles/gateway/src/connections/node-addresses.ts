@@ -24,7 +24,7 @@ export interface NodeAddresses {
 export interface OpenListener extends SharedListener {
   /** The port at which it listens. */
   readonly bound: number;
-  /** Under `ports`, the port to which the nodes' offsets are added; 0 for `bound`. */
+  /** The port to which the nodes' offsets are added under `ports`; 0 for `bound`. */
   readonly firstPort: number;
 }
 

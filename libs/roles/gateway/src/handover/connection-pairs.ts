@@ -32,8 +32,9 @@ export class ConnectionPairs {
   }
 
   /**
-   * Like `hold`, but assumes that two handshakes with the same address and client id are a pair, and completes them at
-   * once. A busy client reopens its connections together, so it does not wait. A wrong guess wastes the attempt.
+   * Works like `hold`, but assumes that two handshakes with the same address and client id are a pair, and completes
+   * them at once. A busy client reopens its connections together, so it does not wait. A wrong guess wastes the
+   * attempt.
    */
   async holdUntilSecond({ clientId, client, channel }: Handshake): Promise<void> {
     const key = `${client.address} ${clientId}`;

@@ -18,7 +18,7 @@ type Nodes = ReadonlyMap<NodeId, AdvertisedNode>;
 export class CoordinatorResets {
   private nodes: Nodes = new Map();
   private untilMs = -Infinity;
-  /** By key type: the connections that have had their error since the last gateway left. */
+  /** The connections that have had their error since the last gateway left, by key type. */
   private done = new Map<number, WeakSet<ClientInformation>>();
 
   constructor(

@@ -5,7 +5,7 @@ import { isLibrdkafka, keepsAddresses } from "./client-families";
 import { ConnectionPairs, type Handshake } from "./connection-pairs";
 import { redirectFetch, redirectHeartbeat, redirectJoinGroup, redirectProduce } from "./redirect-responses";
 
-/** By default kafkajs sends a heartbeat after the first fetch (5 s) that ends 3 s or more after the last heartbeat. */
+/** By default, kafkajs sends a heartbeat after the first fetch (5 s) that ends 3 s or more after the last heartbeat. */
 const HEARTBEAT_GAP_MS = 8_000;
 
 /** Covers the requests that a client has already sent, which must fail together to keep their order. It is shorter than a backoff. */

@@ -74,7 +74,7 @@ export class Accounts {
     return (image.delegationTokens.get(tokenId)?.expirationTimestamp ?? 0) > this.sources.nowMs();
   }
 
-  /** Of the user's credentials for these mechanisms, the one that was set last. Another one may have an older password. */
+  /** Returns the one of these mechanisms for which the user's credential was set last. Another one may have an older password. */
   latestMechanism(user: string, among: readonly string[] = scramMechanisms): ScramMechanism | undefined {
     const codes = [...(this.sources.image().scramCredentials.get(user)?.keys() ?? [])];
     return codes

@@ -24,7 +24,7 @@ export interface LoginSources {
 }
 
 const PLAIN_MODULE = "org.apache.kafka.common.security.plain.PlainLoginModule";
-/** As `sasl.oauthbearer.expected.audience`: tokens for everybody. */
+/** This value of `sasl.oauthbearer.expected.audience` accepts tokens for any audience. */
 const ANY_AUDIENCE = "*";
 
 /** The SASL settings of a listener, read from the configuration at each use. */

@@ -47,7 +47,7 @@ export interface Reply {
   readonly answer: ResponseFrame;
   /** The connection ends with this answer. */
   readonly ends?: true;
-  /** For the operator. */
+  /** The reason of a rejection, for the operator. */
   readonly refused?: Refused;
   /** The connection is in since this answer. */
   readonly entered?: Authenticated;

@@ -16,14 +16,14 @@ import type { Call } from "../requests/call";
 const JOIN_WAIT_MS = 5_000;
 /** kafkajs restarts its consumer after six failed attempts to join. */
 const KAFKAJS_JOIN_WAIT_MS = 30_000;
-/** For requests whose clients expect a prompt response, and retry by themselves. */
+/** The longest wait for requests whose clients expect a prompt response, and retry by themselves. */
 const WAIT_MS = 2_000;
 
 type Pending = Promise<unknown> | undefined;
 /** Resolves with an error if the gateway has to reject the request itself, as the coordinator would. */
 type Admission = Promise<KafkaErrorCode | undefined> | undefined;
 
-/** Before JoinGroup. Half of the client's timeout is left for the rebalance. */
+/** Call this before JoinGroup. Half of the client's timeout is left for the rebalance. */
 export function admitMember(
   call: Call,
   gateway: Gateway,
@@ -38,7 +38,7 @@ export function admitMember(
   return admitJoin(call, gateway, { groupId, waitMs, errorCode: KafkaError.UNKNOWN_MEMBER_ID });
 }
 
-/** Before the heartbeat of a consumer, share or streams group. A member joins with epoch 0. */
+/** Call this before the heartbeat of a consumer, share or streams group. A member joins with epoch 0. */
 export function admitHeartbeat(
   call: Call,
   gateway: Gateway,
@@ -48,7 +48,7 @@ export function admitHeartbeat(
   return admitJoin(call, gateway, { groupId, waitMs: WAIT_MS, errorCode: KafkaError.COORDINATOR_LOAD_IN_PROGRESS });
 }
 
-/** Before a commit. `generation` is negative for tools, and for consumers that assign partitions themselves. */
+/** Call this before a commit. `generation` is negative for tools, and for consumers that assign partitions themselves. */
 export function admitCommit(
   call: Call,
   gateway: Gateway,
@@ -57,13 +57,13 @@ export function admitCommit(
   return generation < 0 && isGroupHeld(gateway.image, groupId) ? admit(call, gateway, groupId, WAIT_MS) : undefined;
 }
 
-/** Before OffsetFetch, so that a consumer that assigns partitions itself continues after its last commit at the source. */
+/** Call this before OffsetFetch, so that a consumer that assigns partitions itself continues after its last commit at the source. */
 export function refreshOffsets(call: Call, gateway: Gateway, groupId: string): Pending {
   if (!isGroupHeld(gateway.image, groupId)) return undefined;
   return withAgent(call, gateway, { groupId, operation: AclOperation.DESCRIBE }, (groups) => groups.refresh(groupId));
 }
 
-/** After OffsetCommit and before its response, so that a consumer that goes back to the source repeats nothing. */
+/** Call this after OffsetCommit and before its response, so that a consumer that goes back to the source repeats nothing. */
 export function writeOffsetsBack(call: Call, gateway: Gateway, groupId: string): Pending {
   const { image } = gateway;
   const entries = activeMirroredGroupOf(image, groupId);
@@ -81,7 +81,7 @@ export function after<T>(pending: Pending, next: () => Promise<T>): Promise<T> {
   return pending === undefined ? next() : pending.then(next);
 }
 
-/** Like `after`, for a member that joins. */
+/** Works like `after`, for a member that joins. */
 export function ifAdmitted<T>(
   admission: Admission,
   next: () => Promise<T>,

@@ -5,7 +5,7 @@ import { followsMetadata } from "../handover/client-families";
 import type { Call, ResponseFrame } from "../requests/call";
 import type { ClientAddresses, Origin } from "./client-addresses";
 
-/** So many bytes cost a gateway about as much as a request. */
+/** This many bytes cost a gateway about as much as a request. */
 const BYTES_PER_REQUEST = 65_536;
 
 /** A move causes these requests. If they counted, its target would look overloaded, and the next plan would move the clients away again. */

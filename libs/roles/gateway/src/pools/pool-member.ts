@@ -80,7 +80,10 @@ export class PoolMember {
     this.gateway.crowdMove = undefined;
   }
 
-  /** Otherwise a connection is closed only when a change of the nodes moves its address, and no request is rejected. */
+  /**
+   * Whether the gateway may balance its clients. Otherwise, a connection is closed only when a change of the nodes
+   * moves its address, and no request is rejected.
+   */
   get #mayBalance(): boolean {
     return this.gateway.config.boolean(BALANCE);
   }

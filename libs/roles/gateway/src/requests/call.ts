@@ -98,14 +98,14 @@ export type Request = Pick<Call, "apiKey" | "version" | "correlationId" | "body"
 /** The program at the other end of a connection. */
 export interface ClientInformation {
   readonly port: number;
-  /** As Node writes it; `Requester.host` is the form that ACLs use. */
+  /** The address as Node writes it; `Requester.host` is the form that ACLs use. */
   readonly address?: string;
   /** The name that the client gave with ApiVersions 3 or later. */
   softwareName?: string;
   softwareVersion?: string;
-  /** With standalone gateways, the group of clients that receive the same addresses; see `shareOf`. */
+  /** The group of clients that receive the same addresses from standalone gateways; see `shareOf`. */
   share?: number;
-  /** With standalone gateways, its requests since the last load report; see `countLoad`. */
+  /** The connection's requests at a standalone gateway since the last load report; see `countLoad`. */
   load?: number;
   carriesRecords?: boolean;
   /** Its Produce and Fetch requests are rejected until then, so that it requests metadata. Monotonic ms. */
@@ -115,7 +115,7 @@ export interface ClientInformation {
   /** Set while a Produce request is routed over several event-loop iterations. Resolves when the latest one has been sent on. */
   routing?: Promise<void> | undefined;
   sampler?: BatchSampler;
-  /** By topic, for the search for trace contexts. */
+  /** The writer of each topic, for the search for trace contexts. */
   writers?: Map<string, TopicWriter>;
   /** Set by its first Fetch request, to identify the group of its deliveries. */
   fetcher?: Fetcher;
@@ -161,7 +161,7 @@ export function encodeResponse<T>(call: Request, write: Write<T>, message: T): U
   return written(call, write, message).chunks();
 }
 
-/** Like `encodeResponse`, for messages with parts that may lie in files. */
+/** Works like `encodeResponse`, for messages with parts that may lie in files. */
 export function encodeResponseWithFiles<T>(call: Request, write: Write<T>, message: T): Piece[] {
   return written(call, write, message).pieces();
 }

@@ -12,7 +12,7 @@ export interface Channel {
   /** See `Connection`. */
   readonly isLeaving?: boolean;
   isNeeded?: (() => boolean) | undefined;
-  /** While a request is handed over: since when it waited for the end of a mute; 0 if it did not. */
+  /** The time since which the request that is being handed over waited for the end of a mute; 0 if it did not wait. */
   readonly heldSinceMs?: number;
 }
 

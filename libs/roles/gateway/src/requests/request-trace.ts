@@ -29,8 +29,9 @@ function describe(call: Call, span: Span): void {
   if (tenant !== undefined)
     for (const each of [span, ...(call.otherSpans ?? [])]) each.setAttribute("moldau.tenant", tenant);
   if (operation !== undefined) {
-    span.setAttribute("messaging.operation.name", operation[0]);
-    span.setAttribute("messaging.operation.type", operation[1]);
+    const [name, type] = operation;
+    span.setAttribute("messaging.operation.name", name);
+    span.setAttribute("messaging.operation.type", type);
   }
   if (heldSinceMs > 0) span.child("quota wait", { startMs: heldSinceMs }).end(undefined, startedMs);
 }

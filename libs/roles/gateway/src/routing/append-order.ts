@@ -113,7 +113,7 @@ export class SequencedBatch {
 
 /** The latest batch that a connection has sent for each partition. */
 export class AppendOrder {
-  /** By the topic's name or id, whichever the client uses: the gateway may not know the topic yet. */
+  /** The latest batches, by the topic's name or id, whichever the client uses: the gateway may not know the topic yet. */
   readonly #latest = new Map<string, Map<number, SequencedBatch>>();
   #size = 0;
   #requests = 0;

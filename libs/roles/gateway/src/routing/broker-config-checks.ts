@@ -80,7 +80,7 @@ async function problemOf(call: Call, gateway: Gateway, resource: ConfigResource,
   return problems.find((problem) => problem !== undefined);
 }
 
-/** As the controller computes them. It rejects the malformed operations that are skipped here. */
+/** Returns the new values as the controller computes them. It rejects the malformed operations that are skipped here. */
 function valuesAfter(current: Values, configs: ConfigResource["configs"]): Values {
   const values = new Map(current);
   for (const { name, value, configOperation = ConfigOperation.SET } of configs) {

@@ -19,7 +19,7 @@ interface FetchLimits {
   isolationLevel: number;
 }
 
-/** As `maxWaitMs`: the broker does not even wait for a download from remote storage. */
+/** With this `maxWaitMs`, the broker does not even wait for a download from remote storage. */
 const AT_ONCE = -1;
 
 type ReadFrom = (leaderId: NodeId, group: PartitionRead[], maxWaitMs: number, minBytes: number) => Promise<void>;

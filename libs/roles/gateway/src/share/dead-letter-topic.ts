@@ -5,7 +5,7 @@ import { createTopicOnce } from "../internal-topics";
 
 const RETRY_MS = 5_000;
 
-/** By gateway: when it may try again. */
+/** The time at which each gateway may try again. */
 const nextAttemptMs = new WeakMap<Gateway, number>();
 
 /** Creates a group's dead-letter topic if it is missing and the cluster allows that (KIP-1191). Brokers cannot create topics. */

@@ -27,7 +27,7 @@ export class ShareSession {
   hasExtensions = false;
   /** When the session has noticed that its connection is to be closed. Unit: monotonic ms. */
   leavingSinceMs: number | undefined;
-  /** By partition with acquired records: when their locks expire at the latest. Unit: monotonic ms. */
+  /** The latest time at which the locks expire, for each partition with acquired records. Unit: monotonic ms. */
   readonly #heldUntilMs = new Map<string, number>();
 
   constructor(

@@ -46,7 +46,7 @@ export interface SessionName {
 export class ShareSessions {
   readonly #sessions = new Map<string, ShareSession>();
   readonly #byClient = new Map<ClientInformation, Set<ShareSession>>();
-  /** By addressed node, since the limit is that of a broker. */
+  /** The number of sessions by addressed node, since the limit is that of a broker. */
   readonly #counts = new Map<string, number>();
   #opened = 0;
   #isStopping = false;

@@ -44,14 +44,14 @@ export class BrokerSubscription {
   confirmedMark = -1;
   readonly announcements = new MarkAnnouncements();
   #requestedMark = -1;
-  /** Of the latest call. */
+  /** The mark of the latest call. */
   #sentMark = -1;
   #announcedMs = -Infinity;
   #announcing: NodeJS.Timeout | undefined;
   /** The readers that wait for a higher `confirmedMark`, and the highest of their marks. */
   #unconfirmed = new Set<PartitionReader>();
   #awaitedMark = -1;
-  /** By topic id and partition. */
+  /** The partitions, by topic id and partition. */
   readonly #partitions = new Map<string, Map<number, CachedPartition>>();
   readonly #byHandle = new Map<number, CachedPartition>();
   readonly #calls: WaitingCall[] = [];

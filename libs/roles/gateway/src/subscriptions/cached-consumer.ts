@@ -73,7 +73,7 @@ export class CachedConsumer implements PartitionReader, ReadWaiter {
   hasMissed = false;
   /** Set when its fetches can no longer be served. */
   #failure: Exclude<WaitOutcome, "ready"> | undefined;
-  /** Of the current fetch. */
+  /** The mark of the current fetch. */
   #mark = Infinity;
   #hasRecords = false;
   #wait: Wait | undefined;

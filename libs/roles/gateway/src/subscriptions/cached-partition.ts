@@ -83,7 +83,7 @@ export class CachedPartition {
     return isolation === "committed" ? this.lastStableOffset : this.highWatermark;
   }
 
-  /** For the batches of a read from this offset. */
+  /** Returns the retention for the batches of a read from this offset. */
   retentionOf(fetchOffset: number): Retention {
     const isFollowed = this.followed.committed || this.followed.uncommitted;
     return isFollowed && fetchOffset >= this.#followedOffset ? "tail" : "replay";

@@ -23,7 +23,7 @@ const always = (): boolean => true;
  * and those that have changed.
  */
 export class ConsumerPositions {
-  /** By name: how many of a topic's partitions are fetched, and one that counts those fetches for the broker. */
+  /** How many of a topic's partitions are fetched, and one that counts those fetches for the broker, by topic name. */
   readonly topics = new Map<string, { partitions: number; counting: CachedPartition }>();
   /** The partitions that the next response may have to mention, in the order in which they get its bytes. */
   readonly changed = new Set<CachedPartition>();

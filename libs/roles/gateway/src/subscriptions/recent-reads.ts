@@ -53,7 +53,7 @@ class PartitionReads {
  * cache, so they may be inexact.
  */
 export class RecentReads {
-  /** By topic id and partition. */
+  /** The reads, by topic id and partition. */
   readonly #topics = new Map<string, Map<number, PartitionReads>>();
   #count = 0;
 

@@ -43,7 +43,7 @@ export class SharedRead extends Lent implements CallContext, ReadInFlight {
   readonly waiters = new Set<ReadWaiter>();
   readonly mayWait: boolean;
   readonly isStable: boolean;
-  /** By the index of `gaps`. */
+  /** The retentions, by the index of `gaps`. */
   readonly #retentions: readonly Retention[];
 
   constructor(

@@ -6,7 +6,7 @@ import type { FetchMarks } from "./fetch-marks";
 
 export interface SubscriptionOptions {
   readonly subscriptionId: number;
-  /** Of the first consumer. It is the only one that a broker serves unless it shares reads. */
+  /** The isolation level of the first consumer. It is the only one that a broker serves unless it shares reads. */
   readonly isolationLevel: number;
   readonly rackId: string;
   /** False for a broker in the same process, whose reads cost no more than those of the cache. */

@@ -24,7 +24,7 @@ import { type TenantMapping, TenantUser } from "./tenant-user";
 
 let table: Map<number, EntityFields> | undefined;
 
-/** By API key. The table is built for the first tenant. */
+/** Returns the marked fields, by API key. The table is built for the first tenant. */
 export function markedFields(): Map<number, EntityFields> {
   return (table ??= entityFields());
 }

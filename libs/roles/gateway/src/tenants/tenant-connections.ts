@@ -74,7 +74,7 @@ export class TenantConnections {
     return (tenancy.decided = decided.then(() => (tenancy.decided = undefined)));
   }
 
-  /** For a connection that has ended. */
+  /** Releases a connection that has ended. */
   release({ client }: TenantSession): void {
     if (client.tenantTraffic !== undefined) client.tenantTraffic.connections--;
     client.tenantTraffic = undefined;

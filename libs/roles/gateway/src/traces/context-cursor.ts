@@ -1,4 +1,4 @@
-/** Of version 00, which ends with the flags. Later versions may append fields. */
+/** The length of version 00, which ends with the flags. Later versions may append fields. */
 export const TRACEPARENT_BYTES = 55;
 
 const KEY = Buffer.from("traceparent");

@@ -16,7 +16,7 @@ import { type Boot, currentBoot, isComplete, readStatus, STATUS_SUFFIX } from ".
 export interface StateDirectoryOptions {
   readonly path: string;
   readonly applicationId: string;
-  /** For stores whose plan does not choose. Default: "disk". */
+  /** The storage for stores whose plan does not choose. Default: "disk". */
   readonly storage?: "memory" | "disk" | undefined;
 }
 

@@ -108,7 +108,7 @@ export class TaskFiles {
     });
   }
 
-  /** For changes of which a crash may leave any part. */
+  /** Writes changes of which a crash may leave any part. */
   writeInParts(name: string, changes: readonly Change[]): void {
     this.#whileWriting(() => this.#file.writeInParts(this.#writesOf(name, changes)));
   }
@@ -143,7 +143,7 @@ export class TaskFiles {
 
   #writesOf(name: string, changes: readonly Change[]): Write[] {
     const table = this.#tableOf(name);
-    return changes.map((change) => [table, change[0], change[1]]);
+    return changes.map(({ 0: key, 1: value }) => [table, key, value]);
   }
 
   #tableOf(name: string): number {

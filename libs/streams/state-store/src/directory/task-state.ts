@@ -17,9 +17,9 @@ export interface TaskState {
   store(name: string): ByteStore;
   /** A read-only view of the store as of the last commit. */
   committed(name: string): ByteStore;
-  /** As `committed`, but later commits do not change it. */
+  /** Works like `committed`, but later commits do not change the result. */
   snapshot(name: string): ByteSnapshot;
-  /** As of the last commit. */
+  /** Returns the offsets as of the last commit. */
   offsets(): ChangelogOffsets;
   /** An estimate of the heap that uncommitted writes occupy. */
   readonly uncommittedBytes: number;

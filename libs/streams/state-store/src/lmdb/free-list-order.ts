@@ -37,7 +37,10 @@ interface NativeEnvironment {
 /** Call it at the start of each write transaction. It must not be called after the environment was closed. */
 export type OrderFreeList = () => void;
 
-/** For an environment that was opened with `FREE_LIST_OPTIONS`, outside of a transaction. Undefined if its structures are unknown. */
+/**
+ * The environment must have been opened with `FREE_LIST_OPTIONS`, and be outside of a transaction. Undefined if its
+ * structures are unknown.
+ */
 export function findFreeListOrder(lmdb: LmdbModule, environment: Environment): OrderFreeList | undefined {
   const { nativeAddon } = lmdb as unknown as NativeModule;
   const wordsAt = (address: number, count: number): BigUint64Array =>

@@ -7,7 +7,7 @@ const HEADER_BYTES = 12;
 
 export function encodeJournal(writes: readonly Write[]): Buffer {
   let size = 0;
-  for (const write of writes) size += HEADER_BYTES + write[1].length + (write[2]?.length ?? 0);
+  for (const { 1: key, 2: value } of writes) size += HEADER_BYTES + key.length + (value?.length ?? 0);
   const journal = Buffer.allocUnsafe(size);
   const view = new DataView(journal.buffer, journal.byteOffset, size);
   let position = 0;

@@ -86,7 +86,7 @@ export class LmdbFile {
     this.#applyJournal(writes);
   }
 
-  /** Not atomic. */
+  /** These writes are not atomic. */
   writeInParts(writes: readonly Write[]): void {
     for (let start = 0; start < writes.length; start += TRANSACTION_WRITES_MAX) {
       this.#transact(writes.slice(start, start + TRANSACTION_WRITES_MAX));

@@ -53,7 +53,7 @@ class FileCheck {
   readonly #page = Buffer.alloc(PAGE_BYTES);
   readonly #tables: Buffer[] = [];
   #transaction = 0;
-  /** For each page, 1 if a tree or the free list has it. */
+  /** The entry of each page is 1 if a tree or the free list has it. */
   #claimed = new Uint8Array();
 
   constructor(descriptor: number) {

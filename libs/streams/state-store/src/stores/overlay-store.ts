@@ -41,7 +41,7 @@ export class OverlayStore implements ByteStore {
   #growthBytes = 0;
   /** Changes when entries leave the overlay or the undo log in bulk. Scans then find their position again. */
   #generation = 0;
-  /** For each open snapshot, a function that keeps an entry that the next commit replaces. */
+  /** Each open snapshot has a function that keeps an entry that the next commit replaces. */
   readonly #snapshots = new Set<(key: StoreKey) => void>();
   /** A range without entries. A store that serves as a queue would otherwise pass all its deleted keys in every scan. */
   #gap: { from: StoreKey; to: StoreKey } | undefined;

@@ -35,7 +35,7 @@ export interface SharedOptions extends ClientOptions {
   heartbeatIntervalMs?: number | undefined;
   /** It must exceed the duration of the slowest asynchronous step. Default: 30,000. */
   transactionTimeoutMs?: number | undefined;
-  /** For all records that the application writes. Default: "none". */
+  /** The compression for all records that the application writes. Default: "none". */
   compression?: ProducerOptions["compression"];
   /** Whether a broker with `auto.create.topics.enable` may create a missing output topic with its defaults. Default: true. */
   allowAutoTopicCreation?: boolean | undefined;
@@ -49,11 +49,11 @@ export interface SharedOptions extends ClientOptions {
 export interface TopologyOptions {
   /** Where to start without a committed offset, or if that offset no longer exists; "none" fails instead. Default: "earliest". */
   offsetReset?: "earliest" | "latest" | "none" | undefined;
-  /** For stores that do not name their storage. Default: "disk". */
+  /** The storage for stores that do not name their storage. Default: "disk". */
   storage?: "memory" | "disk" | undefined;
   /** Limits this topology's part of the record caches; 0 forwards every update. Default: an equal share for each task. */
   cacheBytesMax?: number | undefined;
-  /** Of internal topics. Default: the broker's `default.replication.factor`. */
+  /** The replication factor of internal topics. Default: the broker's `default.replication.factor`. */
   replicationFactor?: number | undefined;
   /** Further configuration for new internal topics, such as `max.message.bytes`. What a store or the runtime sets takes precedence. */
   internalTopicConfigs?: Readonly<Record<string, string>> | undefined;
@@ -68,7 +68,10 @@ export interface TopologyOptions {
    * meanwhile, so that the other topologies of a runtime continue. Default: none; the commit is repeated after `timeoutMs`.
    */
   stallMsMax?: number | undefined;
-  /** For a tracer other than OpenTelemetry's: called before each input record is processed. It returns undefined unless it starts a span. */
+  /**
+   * Called before each input record is processed, for a tracer other than OpenTelemetry's. It returns undefined unless
+   * it starts a span.
+   */
   traceRecord?: ((record: InputRecord) => RecordTrace | undefined) | undefined;
   /** How long a task with several inputs waits for an empty one (`max.task.idle.ms`); -1 never waits, not even for upstream tasks. Default: 0. */
   taskIdleMsMax?: number | undefined;
@@ -133,7 +136,7 @@ export interface CutSource {
 }
 
 export interface StreamsRuntimeOptions extends SharedOptions {
-  /** For the topologies with `inLockstep`. */
+  /** The source of cuts for the topologies with `inLockstep`. */
   cuts?: CutSource | undefined;
   /** The group in which the instances share their tasks, and the prefix of transactional ids. */
   groupId: string;

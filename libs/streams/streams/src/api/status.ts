@@ -38,9 +38,9 @@ export interface StreamsWarning {
   /** The application id, or the runtime's group id if all topologies are affected. */
   readonly applicationId: string;
   readonly message: string;
-  /** For OFFSET_RESET: true if the input is known to be complete, so that no record is skipped. */
+  /** Whether the input of an OFFSET_RESET is known to be complete, so that no record is skipped. */
   readonly isLossless?: boolean;
-  /** For OFFSET_RESET and STATE_LOST: the partition, as `TOPIC-N`, if a restart can report the same loss with the same message. */
+  /** The partition of an OFFSET_RESET or STATE_LOST, as `TOPIC-N`, if a restart can report the same loss with the same message. */
   readonly damagedPartition?: string;
 }
 
@@ -68,7 +68,7 @@ export interface TaskStatus {
   readonly hasUncommittedInitialInput?: true;
   /** The changelog offsets that remain to be restored. */
   readonly restoreLag: number;
-  /** By name, the watermark of each step that depends on time, in milliseconds since the epoch; -1 until it is known. */
+  /** The watermark of each step that depends on time, by name, in milliseconds since the epoch; -1 until it is known. */
   readonly watermarks?: Readonly<Record<string, number>>;
   /** Set while the task's next record waits for an upstream task or for another input. */
   readonly waitingFor?: string;
@@ -99,7 +99,7 @@ export interface StoreSnapshot {
   readonly problem: string | undefined;
   /** An estimate of the heap for the entries that later commits have replaced. */
   readonly retainedBytes: number;
-  /** Of a key-value store, the keys that commits have written or deleted between the snapshot and this call. */
+  /** Returns the keys of a key-value store that commits have written or deleted between the snapshot and this call. */
   changedKeys(): Iterable<unknown>;
   close(): void;
 }

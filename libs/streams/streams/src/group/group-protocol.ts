@@ -8,7 +8,7 @@ export const PROTOCOL_NAME = "moldau-streams";
 export interface MemberData extends Omit<MemberState, "memberId"> {
   readonly transactionalId: string;
   readonly endpoint?: string | undefined;
-  /** For tools: the inputs of the topology whose application id is the group id. */
+  /** The inputs of the topology whose application id is the group id, for tools. */
   readonly inputs: readonly { readonly topic: string; readonly partitions: number; readonly subtopology: number }[];
 }
 

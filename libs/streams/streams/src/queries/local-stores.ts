@@ -8,7 +8,7 @@ import type { HostedTopology } from "../runtime/hosted-topology";
 export interface StoreQueryOptions {
   /** Reads one partition. Default: all that this instance holds. */
   partition?: number | undefined;
-  /** Also reads standby replicas, which may lag. Default: false. */
+  /** Whether the query also reads standby replicas, which may lag. Default: false. */
   includeStandbys?: boolean | undefined;
 }
 

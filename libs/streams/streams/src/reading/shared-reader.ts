@@ -35,7 +35,7 @@ type Lane = "head" | "catchUp";
 
 interface Partition {
   readonly topicId: string | undefined;
-  /** In the order in which they get their turn. */
+  /** The cursors, in the order in which they get their turn. */
   readonly cursors: Set<Cursor>;
   head: PartitionReader | undefined;
   catchUp: PartitionReader | undefined;

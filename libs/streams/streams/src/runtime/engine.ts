@@ -30,7 +30,7 @@ import { Preparations } from "./preparations";
 import { Rebalances } from "./rebalances";
 import { Mutex } from "./scheduling";
 
-/** While the loop is busy. An update visits all tasks. */
+/** The number of steps between updates of the state, while the loop is busy. An update visits all tasks. */
 const STEPS_PER_STATE_UPDATE = 8;
 const LAST_OFFSET_CHECK_MS = 2000;
 

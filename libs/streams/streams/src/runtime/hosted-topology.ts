@@ -44,7 +44,7 @@ export class HostedTopology {
   /** Resolves when the topology first runs, or has been stopped. */
   readonly started: Promise<void>;
   readonly stopped: Promise<void>;
-  /** As `stopped`, but it never rejects. */
+  /** Settles like `stopped`, but never rejects. */
   readonly finished: Promise<void>;
   private readonly finishing = deferred();
   private readonly starting = deferred();

@@ -13,7 +13,7 @@ import type { CutSource } from "../api/options";
 interface Cut {
   readonly number: number;
   readonly takenMs: number;
-  /** By topic, the exclusive end of its only partition. */
+  /** The exclusive end of each topic's only partition. */
   readonly ends: Map<string, number>;
 }
 
@@ -47,7 +47,7 @@ interface LockstepServices {
 
 /** How long the next cut waits for a follower. */
 const PATIENCE_MS = 500;
-/** For records that precede the end of their cut. */
+/** The backoff for records that precede the end of their cut. */
 const BACKOFF = { firstMs: 2, maxMs: 50 };
 /** While a follower has not reached its cut, the ends are requested at least this often. */
 const RECHECK_MS = 5000;

@@ -102,7 +102,10 @@ function checkSingleTask(
   throw new StreamsRuntimeError("INVALID_OPTION", message);
 }
 
-/** Of the stores' topics and `others`. A changelog whose configuration is unreadable is taken to be as it was created. */
+/**
+ * Returns the configurations of the stores' topics and `others`. A changelog whose configuration is unreadable is taken
+ * to be as it was created.
+ */
 async function configsOf(
   admin: Admin,
   { plan, options }: HostedTopology,

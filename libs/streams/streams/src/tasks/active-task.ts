@@ -42,7 +42,7 @@ export class ActiveTask extends LocalTask {
   isAwaited = false;
   /** The last committed positions. */
   committed: readonly InputPosition[] = [];
-  /** By store, its time at that commit. */
+  /** The time of each store at that commit. */
   readonly storeTimes = new Map<string, number>();
   /** Set while the task is running. */
   writer: TaskWriter | undefined;
@@ -50,7 +50,7 @@ export class ActiveTask extends LocalTask {
   private task: Task | undefined;
   private cursors: InputCursor[] = [];
   private follower: CutFollower | undefined;
-  /** In lockstep: the high watermark of the output when the task started. */
+  /** The high watermark of the output when the task started, if it runs in lockstep. */
   private outputStart = 0;
   private unfollowProgress: (() => void) | undefined;
   private namedSources: readonly SourceEntry[] | undefined;

@@ -43,7 +43,7 @@ export interface OutputServices {
   readonly admin: Admin;
   readonly timeouts: Timeouts;
   readonly transactionalId: string;
-  /** For temporary files. */
+  /** The directory for temporary files. */
   readonly directory: string;
   /** Whether no other instance can own this instance's tasks. */
   mayWrite(): boolean;
@@ -51,9 +51,9 @@ export interface OutputServices {
 }
 
 export class Output {
-  /** With exactly-once, the producer of all records. Otherwise that of the held records, from the first commit that has any. */
+  /** The producer of all records, with exactly-once. Otherwise that of the held records, from the first commit that has any. */
   transactions: (TransactionalProducer & ProducerQueue) | undefined;
-  /** For the records that wait for asynchronous steps. */
+  /** The values for the records that wait for asynchronous steps. */
   readonly values: ValueSpool;
   private producer: Queue;
   /** Records for which the producer has no space. */
@@ -171,7 +171,7 @@ export class Output {
     if (this.isFenceable) this.producer.identifyWith(() => this.nextIdentity());
   }
 
-  /** As `flush`, for the held records. */
+  /** Works like `flush`, for the held records. */
   release(): Promise<void> {
     assert(this.overflow.bytes === 0 && this.producer.pendingBytes === 0, "state is written before its results");
     return this.write(this.held, this.transactions ?? this.producer);

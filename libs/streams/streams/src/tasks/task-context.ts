@@ -20,12 +20,12 @@ import type { SerdeOutages } from "./serde-outages";
 export interface TaskContext {
   readonly plan: TopologyPlan;
   readonly options: TopologyOptions;
-  /** As commits record it. */
+  /** The cluster's id as commits record it. */
   readonly clusterId: string;
   readonly topics: Topics;
   /** Undefined unless a record that its topic would reject is to fail like any other. */
   readonly outputChecks: OutputChecks | undefined;
-  /** For each topic that a store is restored from: how long it keeps tombstones. */
+  /** How long each topic that a store is restored from keeps tombstones. */
   readonly tombstoneMs: ReadonlyMap<string, number>;
   readonly inputs: InputStarts;
   /** Undefined for a topology without stores. */
@@ -37,7 +37,7 @@ export interface TaskContext {
   readonly isPaused: () => boolean;
   readonly keyPlacement: KeyPlacement;
   readonly untimely: UntimelyRecords;
-  /** For each partition of an ordered repartition topic. */
+  /** The limit for each partition of an ordered repartition topic. */
   readonly mergedBytesMax: number;
   readonly sources: SharedReader;
   readonly changelogs: SharedReader;

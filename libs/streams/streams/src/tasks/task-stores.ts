@@ -63,7 +63,7 @@ export class TaskStores {
   private pending = new Map<string, Map<number, number>>();
   /** Stores that must be rebuilt, with the reason. */
   private readonly outdated = new Map<string, string>();
-  /** By partition name. */
+  /** The changelog tails, by partition name. */
   private readonly tails = new Map<string, ChangelogTail>();
   /** The changelogs that have had records since the last commit. */
   private readonly grown = new Set<Changelog>();
@@ -71,7 +71,7 @@ export class TaskStores {
   private readonly written = new Map<Changelog, { end: number; hasGrown: boolean }>();
   /** Stores with entries from a time without a changelog. The entries are kept if the changelog turns out to be empty. */
   private readonly unlogged = new Set<string>();
-  /** By store: the changelog has no committed record from this offset on. */
+  /** The offset of each store's changelog from which it has no committed record. */
   private readonly ends = new Map<string, number>();
   private writer: number | undefined;
 
@@ -189,7 +189,7 @@ export class TaskStores {
     return incomplete.length === 0 ? undefined : this.backfill(incomplete);
   }
 
-  /** For an active task, which has one partition of each changelog. */
+  /** Returns the writes of an active task, which has one partition of each changelog. */
   writesTo(topic: string): ChangelogWrites {
     const changelog = this.changelogs.find((each) => each.topic === topic)!;
     const tail = this.tails.get(nameOf(changelog))!;
@@ -205,7 +205,7 @@ export class TaskStores {
     return { tail, onLogged };
   }
 
-  /** For the commit in progress, whose changelog records have all been acknowledged. */
+  /** Returns the facts for the commit in progress, whose changelog records have all been acknowledged. */
   prepareCommit(hasProcessed: boolean): StoreFacts {
     const { topics, directory } = this.context;
     if (hasProcessed)

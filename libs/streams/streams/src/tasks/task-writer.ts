@@ -9,7 +9,7 @@ import type { ChangelogWrites, TaskStores } from "./task-stores";
 export class TaskWriter implements DeliveryListener {
   /** Records that are on their way, and have neither been acknowledged nor failed. */
   unacknowledged = 0;
-  /** For a task that writes one partition: the end of its acknowledged results, or 0. */
+  /** The end of the acknowledged results of a task that writes one partition, or 0. */
   outputEnd = 0;
   private held = 0;
   private state: "open" | "rejected" | "closed" = "open";

@@ -131,7 +131,7 @@ export class TestOutputTopic<K, V> {
     return records;
   }
 
-  /** For serdes that return promises. */
+  /** Use this method for serdes that return promises. */
   async readRecordsToListAsync(): Promise<TestRecord<K, V>[]> {
     const records = this.queue().splice(0);
     return Promise.all(records.map(async (record) => this.decode(record)));

@@ -32,12 +32,13 @@ export interface TestDriverOptions {
   readonly cacheBytesMax?: number;
   /** With "watermarks", windows close as they do in an application. The default is "java", the behavior of Java's driver. */
   readonly streamTime?: "watermarks" | "java";
-  /** As the option of an application, by the driver's wall clock. It needs `streamTime: "watermarks"`. */
+  /** Works like the option of an application, by the driver's wall clock. It needs `streamTime: "watermarks"`. */
   readonly closeWindowsAfterIdleMs?: number;
-  /** As the option of an application. There is no limit by default, so that a test can close windows with any timestamp. */
+  /** Works like the option of an application. There is no limit by default, so that a test can close windows with any timestamp. */
   readonly futureMsMax?: number;
   /**
-   * For comparisons with Java's driver. It keeps three of its faults: the aggregate of a suppressed table subtracts values that it never
+   * This option is for comparisons with Java's driver. It keeps three of its faults: the aggregate of a suppressed
+   * table subtracts values that it never
    * received, an expired session that a late record extends is not deleted, and a late record extends a session after its final result.
    */
   readonly retractsAsJava?: boolean;
@@ -91,7 +92,7 @@ export class TopologyTestDriver {
   private isRunning = false;
   private failure: { readonly error: unknown } | undefined;
 
-  /** For topologies whose serdes must be prepared, such as those of a schema registry. */
+  /** Use this method for topologies whose serdes must be prepared, such as those of a schema registry. */
   static async create(topology: Topology, options: TestDriverOptions = {}): Promise<TopologyTestDriver> {
     const own = { ...options };
     const plan = planOf(topology, own);
@@ -170,7 +171,7 @@ export class TopologyTestDriver {
     );
   }
 
-  /** Also for changelog, repartition and dead-letter topics. */
+  /** This method also reads changelog, repartition and dead-letter topics. */
   createOutputTopic<K = Bytes, V = Bytes>(topic: string, serdes: TestSerdes<K, V> = {}): TestOutputTopic<K, V> {
     return new TestOutputTopic(topic, serdes, () => {
       this.checkSettled();

@@ -19,9 +19,9 @@ import type { TimeOrder } from "./time-order";
 
 /** Records that a producer sends together reach their partitions a few milliseconds apart. */
 export const WRITE_SPREAD_MS = 20;
-/** While a record waits. Each repartition on its way takes two or three samples. */
+/** The pace of samples while a record waits. Each repartition on its way takes two or three samples. */
 const SAMPLE_PACE = { gapMs: WRITE_SPREAD_MS, intervalMs: 60, burst: 12 };
-/** While only watermarks are needed, and during a long wait. */
+/** The interval of samples while only watermarks are needed, and during a long wait. */
 const SLOW_SAMPLE_MS = 500;
 const LONG_WAIT_MS = 5000;
 const WARNING_MS = 60_000;
@@ -44,7 +44,7 @@ interface ProgressServices {
   warn(code: StreamsWarning["code"], message: string): void;
 }
 
-/** Since when a task has waited without processing a record. */
+/** The time since which a task has waited without processing a record. */
 interface Wait {
   processed: number;
   sinceMs: number | undefined;
@@ -56,7 +56,7 @@ export class ProgressWatch {
   private readonly readers = new Map<ProgressReader, Wait>();
   private readonly pace: Pace;
   private readonly alarm = new Alarm();
-  /** By topic, since when a writer that holds results has kept its watermark back. */
+  /** The time since which a writer that holds results has kept its watermark back, by topic. */
   private readonly stalledSinceMs = new Map<string, number>();
   private isRunning = false;
   private isHurrying = false;

@@ -13,13 +13,13 @@ const PAUSE_MS_MAX = 1000;
 const SHARED_MS_MAX = 5000;
 
 interface SampleRequest {
-  /** By application id, the partitions whose committed offsets are needed. */
+  /** The partitions whose committed offsets are needed, by application id. */
   readonly groups: readonly (readonly [id: string, partitions: readonly TopicPartitionName[]])[];
   /** The partitions whose ends and topics are needed. */
   readonly partitions: readonly TopicPartitionName[];
 }
 
-/** In the order in which the parts were requested. It may have more than one topology has requested. */
+/** The parts of a sample, in the order in which the parts were requested. It may have more than one topology has requested. */
 interface RawSample {
   readonly offsets: ReadonlyMap<string, readonly CommittedOffset[]>;
   readonly atMs: number;

@@ -23,9 +23,9 @@ export interface TimeOrder {
   readonly writers: ReadonlyMap<string, readonly number[]>;
   /** The writers of these topics, and of all topics before them. */
   readonly upstreams: ReadonlyMap<string, readonly Upstream[]>;
-  /** Of the topics that the topology or one of these writers reads. */
+  /** The partition counts of the topics that the topology or one of these writers reads. */
   readonly partitionCounts: ReadonlyMap<string, number>;
-  /** By subtopology, the number of its tasks, if they name themselves in output topics. */
+  /** The number of tasks of each subtopology, if they name themselves in output topics. */
   readonly outputWriters: ReadonlyMap<number, number>;
   /** The subtopologies whose every update matters, because a later topology depends on time. They have no cache. */
   readonly eager: ReadonlySet<number>;

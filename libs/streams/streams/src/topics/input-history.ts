@@ -31,7 +31,7 @@ export interface Suspect extends TopicPartitionName {
 export class InputHistory {
   private readonly inputs = new Map<string, InputNotes>();
   private changelogIds: readonly string[];
-  /** By topic: the number of partitions that the commits of the current state name as its input. */
+  /** The number of partitions of each topic that the commits of the current state name as its input. */
   private readonly attested = new Map<string, number>();
   private knownSources: readonly SourceEntry[] | undefined;
 
@@ -59,7 +59,7 @@ export class InputHistory {
     return { clusterId: this.clusterId, inputs: [...this.inputs], changelogIds: this.changelogIds };
   }
 
-  /** For the commits of tasks with state. It is the same array until there is news. */
+  /** The entries for the commits of tasks with state. It is the same array until there is news. */
   get sources(): readonly SourceEntry[] {
     return (this.knownSources ??= [...this.inputs].flatMap(([topic, { topicId, committed }]) => {
       if (committed.length === 0 || this.plan.repartitionTopics.some(({ name }) => name === topic)) return [];

@@ -2,9 +2,9 @@
 import { partitionOfKey } from "@moldau/base";
 import type { InputRecord, TopologyPlan } from "@moldau/topology";
 
-/** Of each delivery to a task. */
+/** The number of inspected records of each delivery to a task. */
 const INSPECTED_MAX = 4;
-/** So many different keys are not all in their partitions by chance. */
+/** This many different keys are not all in their partitions by chance. */
 const KEYS_AS_PROOF = 24;
 
 interface Evidence {

@@ -35,7 +35,7 @@ export interface SourceEntry {
 export interface CommitFacts {
   readonly sources: readonly SourceEntry[];
   readonly input: InputIdentity;
-  /** For stores without a changelog: a hash of the id of the process that has last processed a record. */
+  /** A hash of the id of the process that has last processed a record, for stores without a changelog. */
   readonly writer: number | undefined;
   readonly stores: readonly StoreEntry[];
 }

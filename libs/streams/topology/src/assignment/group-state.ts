@@ -28,7 +28,7 @@ export interface MemberState {
    * members join at different times, and the owner continues to write meanwhile.
    */
   readonly caughtUp?: readonly TaskKey[];
-  /** For each task with local state, the sum of its changelog offsets. */
+  /** The sum of the changelog offsets of each task with local state. */
   readonly offsetSums: Readonly<Record<TaskKey, number>>;
 }
 

@@ -31,7 +31,10 @@ export interface Keyed<K> {
   readonly [keyType]?: (key: NonNullable<K>) => NonNullable<K>;
 }
 
-/** As `Keyed`, under a name that explains the compiler's error. That error may show only a method's last overload, which must use it. */
+/**
+ * This type equals `Keyed`, under a name that explains the compiler's error. That error may show only a method's last
+ * overload, which must use it.
+ */
 interface SameKeyTypeOnBothSides<K> {
   readonly [keyType]?: (key: NonNullable<K>) => NonNullable<K>;
 }
@@ -119,7 +122,7 @@ export interface KStream<K, V> extends Keyed<K> {
     joiner: ValueJoiner<Present<K>, Present<V>, NoInfer<Present<VO>>, R>,
     options?: Joined<K, V>,
   ): KStream<Present<K>, R>;
-  /** For keys that are a union of literals, and a table with all keys of their type. */
+  /** This overload is for keys that are a union of literals, and a table with all keys of their type. */
   join<VO, R>(
     table: SameKeyTypeOnBothSides<Widened<K>> & KTable<Widened<K>, VO>,
     joiner: ValueJoiner<Present<K>, Present<V>, NoInfer<Present<VO>>, R>,
@@ -144,7 +147,7 @@ export interface KStream<K, V> extends Keyed<K> {
     joiner: ValueJoiner<K, Present<V>, NoInfer<VO | null>, R>,
     options?: Joined<K, V>,
   ): KStream<K, R>;
-  /** For keys that are a union of literals, and a table with all keys of their type. */
+  /** This overload is for keys that are a union of literals, and a table with all keys of their type. */
   leftJoin<VO, R>(
     table: SameKeyTypeOnBothSides<Widened<K>> & KTable<Widened<K>, VO>,
     joiner: ValueJoiner<K, Present<V>, NoInfer<VO | null>, R>,
@@ -156,14 +159,14 @@ export interface KStream<K, V> extends Keyed<K> {
     joiner: ValueJoiner<K, Present<V>, NoInfer<VO | null>, R>,
     options?: Named,
   ): KStream<K, R>;
-  /** As `join`. A record that finds no partner is joined with null, after its window has closed. */
+  /** Works like `join`. A record that finds no partner is joined with null, after its window has closed. */
   leftJoin<VO, R>(
     other: SameKeyTypeOnBothSides<K> & (KStream<Present<K>, VO> | KStream<K | null, VO>),
     joiner: ValueJoiner<K, Present<V>, NoInfer<VO | null>, R>,
     options: StreamJoined<K, V, VO>,
   ): KStream<K, R>;
 
-  /** As `leftJoin`, for the records of both streams. */
+  /** Works like `leftJoin`, for the records of both streams. */
   outerJoin<KO extends K | null, VO, R>(
     other: SameKeyTypeOnBothSides<K> & KStream<KO, VO>,
     joiner: ValueJoiner<K | KO, V | null, NoInfer<VO | null>, R>,

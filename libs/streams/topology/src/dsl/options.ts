@@ -150,11 +150,11 @@ export interface EmitOptions {
 export interface BufferOptions extends Pick<StoreOptions, "logging" | "storage"> {
   /** The step's name. Its store is `NAME-store`. */
   readonly name: string;
-  /** For an application that had a generated name in Java. */
+  /** The store's name, for an application that had a generated name in Java. */
   readonly storeName?: string;
   /** Unlimited by default. */
   readonly recordsMax?: number;
-  /** For each task; 64 MiB by default. */
+  /** The limit for each task; 64 MiB by default. */
   readonly bytesMax?: number;
 }
 

@@ -62,13 +62,16 @@ export function inspectKeys<K, V>(
   return streamOf({ ...flow, node: addStep(flow, flow.graph.name("KSTREAM-PEEK"), operator) });
 }
 
-/** Before a repartition topic: adds what `checkOrigins` needs after it. */
+/** Adds before a repartition topic what `checkOrigins` needs after it. */
 export function addOrigins<K, V>(stream: KStream<K, V>): KStream<K, V> {
   const flow = flowOf(stream);
   return streamOf({ ...flow, node: addStep(flow, `${flow.node.name}-origin`, addOrigin) });
 }
 
-/** Before the table with the store `storeName`: reports each row that replaces a newer one while its key is in several input partitions. */
+/**
+ * Reports each row that replaces a newer one while its key is in several input partitions. It precedes the table with
+ * the store `storeName`.
+ */
 export function checkOrigins<K, V>(stream: KStream<K, V>, storeName: string, onOlderRow: () => void): KStream<K, V> {
   const flow = flowOf(stream);
   const origins = keyValueStore({ name: `${storeName}-origins`, key: flow.key!, value: Serdes.int });
@@ -77,7 +80,7 @@ export function checkOrigins<K, V>(stream: KStream<K, V>, storeName: string, onO
   return streamOf({ ...flow, node: addStep(flow, origins.name, operator, { stores: [origins] }) });
 }
 
-/** Before the table with the store `storeName`: replaces a record whose key matches with a tombstone for each row of the table. */
+/** Replaces a record whose key matches with a tombstone for each row of the table. It precedes the table with the store `storeName`. */
 export function clearTableOn<K, V>(
   stream: KStream<K, V>,
   storeName: string,

@@ -31,7 +31,10 @@ export interface TaskContext extends RecordScope {
   dropNull(step: string, missing: "key" | "value"): void;
   /** Whether a timestamp is too far ahead of the clock and of stream time to be believed. */
   isFuture(timestampMs: number): boolean;
-  /** By code, the header that names this task in the records of a topic; undefined if no reader merges the topic's writers by time. */
+  /**
+   * Returns a function from a code to the header that names this task in the records of a topic; undefined if no reader
+   * merges the topic's writers by time.
+   */
   writerHeaders(topic: TopicRef): ((code: number) => Header) | undefined;
   store<S extends OpenStore>(definition: StoreDefinition<S>): S;
   globalStore(name: string): OpenStore | undefined;
@@ -87,7 +90,7 @@ export interface Step {
   /** Passes a record to all children. */
   readonly forward: Receiver;
   readonly children: ReadonlyMap<string, Receiver>;
-  /** For an asynchronous step, the queue that it shares with the records that bypass it. Other steps get a queue of their own. */
+  /** Returns the queue that an asynchronous step shares with the records that bypass it. Other steps get a queue of their own. */
   queue(): OrderedQueue;
   schedule(intervalMs: number, type: PunctuationType, punctuate: (timestampMs: number) => void): Cancellable;
   /** Runs when all steps exist, parents first. */

@@ -81,7 +81,7 @@ const DOUBLINGS_MAX = 5;
 class Calls implements Pending {
   readonly queue: OrderedQueue;
   private readonly startable = new Fifo<Call>();
-  /** In the order of their deadlines. */
+  /** The running calls, in the order of their deadlines. */
   private readonly running = new Set<Call>();
   /** They keep their places, so that a failing service gets fewer calls. */
   private readonly pausing = new Set<Call>();

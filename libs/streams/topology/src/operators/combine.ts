@@ -13,13 +13,13 @@ export interface Combining<K, V> {
   identify(key: K): unknown;
   /** Associative and commutative. It may return its first argument, changed in place. */
   merge(first: V, second: V): V;
-  /** Of the aggregation that follows. */
+  /** The windows of the aggregation that follows. */
   readonly windows?: TimeWindows | SessionWindows | undefined;
 }
 
 /** An estimate of a group, its key, its value and its slot in a map. The record that it keeps alive is added. */
 const GROUP_BYTES = 256;
-/** So few groups without windows are forwarded by their last timestamps, which is the order in which a cache would emit them. */
+/** Up to this many groups without windows are forwarded by their last timestamps, which is the order in which a cache would emit them. */
 const SORTED_GROUPS_MAX = 64;
 
 interface Group {

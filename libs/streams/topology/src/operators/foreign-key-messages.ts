@@ -8,7 +8,7 @@ import type { Serde } from "../serdes/serde";
 export const Instruction = { delete: 0, deleteAndRespond: 1, respondAlways: 2, respondIfPresent: 3 } as const;
 
 export interface Subscription {
-  /** Of the left value; null if it was deleted. */
+  /** The hash of the left value; null if it was deleted. */
   readonly hash: Uint8Array | null;
   readonly instruction: number;
   readonly primaryKey: Uint8Array;
@@ -19,7 +19,7 @@ export interface Subscription {
 export interface Response {
   readonly hash: Uint8Array | null;
   readonly foreignValue: Uint8Array | null;
-  /** Not serialized. */
+  /** This field is not serialized. */
   readonly partition?: number | undefined;
 }
 

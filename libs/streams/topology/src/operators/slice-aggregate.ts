@@ -42,7 +42,10 @@ export function sliceAggregate(definition: StoreDefinition<WindowRecords>, slici
     };
     let dueStartMs = nextStartOf(firstStartOf(emitted.value));
 
-    /** By the tails of their ids. A slice is final once one of its windows has closed, because later records belong to fewer windows. */
+    /**
+     * The kept entries, by the tails of their ids. A slice is final once one of its windows has closed, because later
+     * records belong to fewer windows.
+     */
     const kept = new Map<StoreKey, readonly Entry[]>();
     let keptCount = 0;
 

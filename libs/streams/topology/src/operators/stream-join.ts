@@ -84,10 +84,10 @@ export function streamJoin(join: StreamJoin): readonly [Operator, Operator] {
         if (toMs + windows.graceMs < streamTime.value) task.dropLate(step.label, timestampMs);
         const partners = other.search(storeKey, timestampMs - beforeMs, toMs);
         for (let i = 0; i < partners.length; i++) {
-          const partner = partners[i]!;
-          const partnerMs = other.layout.timeOf(partner[0]);
+          const { 0: id, 1: stored } = partners[i]!;
+          const partnerMs = other.layout.timeOf(id);
           unmatched?.remove(storeKey, !isLeft, partnerMs, timestampMs);
-          const joined = synchronous(combine(value, other.values.decode(valueOf(partner[1])), key));
+          const joined = synchronous(combine(value, other.values.decode(valueOf(stored)), key));
           forward(key, joined, Math.max(timestampMs, partnerMs), headers);
         }
         if (!isOuter || partners.length > 0) return;

@@ -21,7 +21,7 @@ export interface StreamTableJoin {
   readonly joiner: Joiner;
   readonly isLeft: boolean;
   readonly isVersioned?: boolean | undefined;
-  /** For a global table. */
+  /** Selects the key, if the table is global. */
   readonly keyOf?: KeyValueFunction | undefined;
   readonly buffer?: GraceBuffer | undefined;
 }

@@ -72,8 +72,9 @@ export const toStream: Operator =
 /** Sends the old value to its group, and the new value to its group: in one record if the groups are the same (KIP-904). */
 export function regroup(selector: KeyValueFunction<Pair>, isVersioned: boolean): Operator {
   const pairOf = (key: unknown, value: unknown) => {
-    const pair = value === null ? undefined : checkedPair(selector(key, value));
-    return pair && pair[0] !== null && synchronous(pair[1]) !== null ? pair : undefined;
+    if (value === null) return undefined;
+    const { 0: newKey, 1: newValue } = checkedPair(selector(key, value));
+    return newKey === null || synchronous(newValue) === null ? undefined : { key: newKey, value: newValue };
   };
   return ({ forward }) =>
     (key, changed, timestampMs, headers) => {
@@ -81,10 +82,10 @@ export function regroup(selector: KeyValueFunction<Pair>, isVersioned: boolean):
       if (isVersioned && !isLatest) return;
       const added = pairOf(key, newValue);
       const removed = pairOf(key, oldValue);
-      if (added && removed && identityOf(added[0]) === identityOf(removed[0])) {
-        return forward(removed[0], change(added[1], removed[1]), timestampMs, headers);
+      if (added && removed && identityOf(added.key) === identityOf(removed.key)) {
+        return forward(removed.key, change(added.value, removed.value), timestampMs, headers);
       }
-      if (removed) forward(removed[0], change(null, removed[1]), timestampMs, headers);
-      if (added) forward(added[0], change(added[1], null), timestampMs, headers);
+      if (removed) forward(removed.key, change(null, removed.value), timestampMs, headers);
+      if (added) forward(added.key, change(added.value, null), timestampMs, headers);
     };
 }

@@ -10,6 +10,15 @@ import type { JoinWindows } from "./windows";
 
 const VARIABLE_SIZE = 1;
 
+type Side = "left" | "right";
+
+/** Sides that wait equally long are emitted together, in the order of time. */
+const TOGETHER: readonly (readonly Side[])[] = [["right", "left"]];
+const SEPARATELY: readonly (readonly Side[])[] = [["right"], ["left"]];
+
+const sideOf = (isLeft: boolean): Side => (isLeft ? "left" : "right");
+const isLeftId = (id: StoreKey): boolean => id[8] === "\x01";
+
 function idOf(key: StoreKey, isLeft: boolean, timestampMs: number): StoreKey {
   return int64Key(timestampMs) + (isLeft ? "\x01" : "\0") + key;
 }
@@ -33,8 +42,8 @@ export class UnmatchedRecords {
    * so results may come up to a window later than they could.
    */
   private nextMs = Infinity;
-  /** For the right and the left side: no record of it is older. */
-  private readonly firstMs: [number, number] = [Infinity, Infinity];
+  /** No record of a side is older than that side's time. */
+  private readonly firstMs: Record<Side, number>;
 
   constructor(
     private readonly store: InternalRecords,
@@ -46,12 +55,12 @@ export class UnmatchedRecords {
       this.nextMs = int64OfKey(id, 0);
       break;
     }
-    this.firstMs.fill(this.nextMs);
+    this.firstMs = { left: this.nextMs, right: this.nextMs };
   }
 
   /** Records that have found a partner may still count until their windows close. */
   get isEmpty(): boolean {
-    return this.firstMs[0] === Infinity && this.firstMs[1] === Infinity;
+    return this.firstMs.left === Infinity && this.firstMs.right === Infinity;
   }
 
   add({ key, isLeft, timestampMs, data }: Unmatched): void {
@@ -66,7 +75,8 @@ export class UnmatchedRecords {
       .raw(data);
     this.store.putBytes(id, list.finish(), timestampMs, NO_HEADERS);
     this.nextMs = Math.min(this.nextMs, timestampMs);
-    this.firstMs[isLeft ? 1 : 0] = Math.min(this.firstMs[isLeft ? 1 : 0], timestampMs);
+    const side = sideOf(isLeft);
+    this.firstMs[side] = Math.min(this.firstMs[side], timestampMs);
   }
 
   /** Forgets records that have found a partner. */
@@ -77,30 +87,32 @@ export class UnmatchedRecords {
 
   isDue(isLeft: boolean, streamTimeMs: number): boolean {
     if (!this.isPunctual) return this.isClosed(this.nextMs, isLeft, streamTimeMs);
-    return this.isClosed(this.firstMs[0], false, streamTimeMs) || this.isClosed(this.firstMs[1], true, streamTimeMs);
+    return (
+      this.isClosed(this.firstMs.right, false, streamTimeMs) || this.isClosed(this.firstMs.left, true, streamTimeMs)
+    );
   }
 
   emitClosed(streamTimeMs: number, emit: (record: Unmatched) => void): void {
     if (!this.isPunctual) return this.emitAsJava(streamTimeMs, emit);
-    // Sides that wait equally long are emitted together, in the order of time.
     const { beforeMs, afterMs } = this.windows;
-    for (const sides of beforeMs === afterMs ? [[0, 1]] : [[0], [1]]) {
-      const fromMs = Math.min(...sides.map((side) => this.firstMs[side]!));
-      if (!this.isClosed(fromMs, sides[0] === 1, streamTimeMs)) continue;
+    for (const sides of beforeMs === afterMs ? TOGETHER : SEPARATELY) {
+      const isLeft = sides[0] === "left";
+      const fromMs = Math.min(...sides.map((side) => this.firstMs[side]));
+      if (!this.isClosed(fromMs, isLeft, streamTimeMs)) continue;
       for (const side of sides) this.firstMs[side] = Infinity;
       for (const [id, stored] of this.store.layout.bytes.range({ from: int64Key(fromMs) })) {
         const timestampMs = int64OfKey(id, 0);
-        if (!this.isClosed(timestampMs, sides[0] === 1, streamTimeMs)) {
+        if (!this.isClosed(timestampMs, isLeft, streamTimeMs)) {
           for (const side of sides) this.firstMs[side] = timestampMs;
           break;
         }
-        if (sides.includes(id.charCodeAt(8))) this.emitEntry(id, stored, streamTimeMs, emit);
+        if (sides.includes(sideOf(isLeftId(id)))) this.emitEntry(id, stored, streamTimeMs, emit);
       }
     }
   }
 
   private emitEntry(id: StoreKey, stored: Uint8Array, streamTimeMs: number, emit: (record: Unmatched) => void): void {
-    const [key, isLeft, timestampMs] = [id.slice(9), id[8] === "\x01", int64OfKey(id, 0)];
+    const [key, isLeft, timestampMs] = [id.slice(9), isLeftId(id), int64OfKey(id, 0)];
     for (const item of itemsOf(stored)) emit({ key, isLeft, timestampMs, data: item.slice(1) });
     this.store.putBytes(id, null, streamTimeMs, NO_HEADERS);
   }
@@ -115,7 +127,7 @@ export class UnmatchedRecords {
       if (timestampMs > streamTimeMs) return void (this.nextMs = Math.min(this.nextMs, timestampMs));
       this.nextMs = timestampMs;
       if (isLeftOpen && isRightOpen) return;
-      const isLeft = id[8] === "\x01";
+      const isLeft = isLeftId(id);
       if (this.isClosed(timestampMs, isLeft, streamTimeMs)) {
         this.emitEntry(id, stored, streamTimeMs, emit);
         continue;

@@ -15,7 +15,7 @@ export interface TopologyPlan {
   readonly repartitionTopics: readonly RepartitionTopic[];
   /** The topics of each group must have the same number of partitions. */
   readonly copartitionGroups: readonly (readonly string[])[];
-  /** By topic, for the sources that have their own. */
+  /** The reset policies of the sources that have their own, by topic. */
   readonly offsetResets: ReadonlyMap<string, OffsetReset>;
   /** A message for each option of a step that has no effect. */
   readonly unknownOptions: readonly string[];

@@ -14,7 +14,7 @@ export interface TaskHost {
   readonly spill?: (<T>(values: readonly T[]) => SpilledValues<T>) | undefined;
   /** If the error of a serde is an outage for which the task waits, repeats the call until the outage has ended. */
   readonly outlast?: (<T>(error: unknown, call: () => T | Promise<T>) => Promise<T> | undefined) | undefined;
-  /** For a user's partitioner. */
+  /** Returns a topic's partition count, for a user's partitioner. */
   partitionCount(topic: string): number;
   /** An asynchronous step or serde has finished, so `process` can continue. */
   wake(): void;
@@ -72,7 +72,7 @@ export interface WriterProgress {
   readonly timeMs: number;
   /** It has processed all input that was written before this cut, so the records before the cut do not wait for it. */
   readonly passed: InputCut | undefined;
-  /** As `passed`, and no task up to this one holds results. */
+  /** The cut that is like `passed`, while no task up to this one holds results. */
   readonly emptied: InputCut | undefined;
   /** Unless it is active, its watermark stands still. An idle task holds no results either, so time continues without it. */
   readonly activity: "active" | "holding" | "idle";
@@ -92,7 +92,7 @@ export type InputCut = ReadonlyMap<string, { readonly offset: number; readonly t
 
 /** An input partition that still ends at this offset has reached this time. */
 export interface IdleInput {
-  /** Otherwise the time is that of the other partitions of its topic. */
+  /** Whether the input's time follows the clock. Otherwise, it is that of the other partitions of its topic. */
   readonly followsClock: boolean;
   readonly offset: number;
   readonly timeMs: number;
@@ -126,7 +126,7 @@ export interface TaskOptions {
   readonly futureMsMax?: number | undefined;
   /** Whether a timestamp within `futureMsMax` advances the watermark only as far as the clock has come. */
   readonly waitsForClock?: boolean | undefined;
-  /** For a host that adds one record at a time: whether later records have shown that this one's timestamp is ahead of time. */
+  /** Whether later records have shown that this one's timestamp is ahead of time, for a host that adds one record at a time. */
   readonly hasWrongClock?: (() => boolean) | undefined;
   /**
    * Requests the current high watermarks of the task's inputs, by topic. Without it, a task takes an input for empty on the word of
@@ -151,7 +151,7 @@ export interface TaskOptions {
   readonly onAhead?: ((ahead: UntimelyRecord) => void) | undefined;
   /** Whether the host calls `Task.passBarrier`. Otherwise each flush is a barrier. */
   readonly hasBarriers?: boolean | undefined;
-  /** From the metadata of the committed offsets. */
+  /** The positions from the metadata of the committed offsets. */
   readonly committed?: readonly TaskPosition[] | undefined;
   /** With "fail", `process` throws a `StreamsError` that names the topic, partition, offset and step. */
   onFailure(failure: RecordFailure): "fail" | "continue";
@@ -205,11 +205,11 @@ export interface Task {
   /** Applies the reports to the watermarks of the inputs. Returns whether one has moved, so that `process` has new work. */
   updateWatermarks?(nowMs: number): boolean;
   /**
-   * For the single task of a topology, once it has processed all records of its repartition topics: passes the watermarks through those
-   * topics, which may cause new records. Returns whether it must be called again.
+   * Passes the watermarks through the repartition topics, which may cause new records. It is for the single task of a
+   * topology, once that has processed all records of those topics. Returns whether it must be called again.
    */
   passWatermarks?(): boolean;
-  /** By step, for those that depend on time; -1 if it is unknown. */
+  /** The watermark of each step that depends on time; -1 if it is unknown. */
   readonly watermarks?: Readonly<Record<string, number>>;
   /** Whether any result waits for a watermark. */
   readonly holdsResults?: boolean;

@@ -54,7 +54,7 @@ export class Codec {
     return bytesNow(this.serde, value, this.context);
   }
 
-  /** As `bytes`, for a caller that copies the result before the next call of any serde. Text stays a string. */
+  /** Works like `bytes`, for a caller that copies the result before the next call of any serde. Text stays a string. */
   data(value: unknown): Uint8Array | string | null {
     return serializeNow(this.serde, value, this.context);
   }

@@ -16,7 +16,7 @@ export function triggerOf(record: InputRecord | ReleasedRecord | undefined): Inp
 /** A number that is committed with the task's offsets, such as the stream time of an operator. */
 export interface Mark {
   value: number;
-  /** For a stream time: the highest timestamp that was ahead of the watermark. It is not committed. */
+  /** The highest timestamp that was ahead of the watermark, in the mark of a stream time. It is not committed. */
   aheadMs?: number;
 }
 

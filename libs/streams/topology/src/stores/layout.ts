@@ -40,7 +40,7 @@ export function closedAt(closeMs: number): Header {
   return timeHeader(CLOSED, closeMs);
 }
 
-/** As `AHEAD`, with the watermark, by which a restored store expires its entries although all of its records may be ahead. */
+/** Returns `AHEAD` with the watermark, by which a restored store expires its entries although all of its records may be ahead. */
 export function aheadOf({ horizonMs, usesWatermarks }: Horizon): Header {
   return usesWatermarks ? timeHeader(AHEAD.name, horizonMs) : AHEAD;
 }

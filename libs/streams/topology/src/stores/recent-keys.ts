@@ -68,6 +68,6 @@ export class RecentKeys {
   }
 }
 
-function sizeOf(entry: StoredEntry): number {
-  return ENTRY_BYTES + entry[0].length + entry[1].length;
+function sizeOf({ 0: id, 1: stored }: StoredEntry): number {
+  return ENTRY_BYTES + id.length + stored.length;
 }

@@ -144,7 +144,7 @@ export abstract class RecordStore<L extends Layout = Layout> implements OpenStor
     return entry.flushed && { value: this.values.decode(entry.flushed), timestampMs: entry.timestampMs };
   }
 
-  /** As `get`, but adds nothing to the cache, whose size is only enforced while records are processed. */
+  /** Works like `get`, but adds nothing to the cache, whose size is only enforced while records are processed. */
   peek(id: StoreKey): Timestamped<unknown> | null {
     if (this.entries.has(id)) return this.get(id);
     const stored = this.layout.get(id);

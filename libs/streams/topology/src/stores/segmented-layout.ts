@@ -88,7 +88,7 @@ export class SegmentedLayout implements Layout {
     return this.filters?.lacks(key, this.segmentOf(fromMs)) === true;
   }
 
-  /** As `write`, for an id that is given in its parts. If the key is new, the search that is likely to follow needs no scan. */
+  /** Works like `write`, for an id that is given in its parts. If the key is new, the search that is likely to follow needs no scan. */
   append({ id, key, timeMs, tail }: SplitId, stored: Uint8Array): void {
     const { filters, recent } = this;
     if (filters?.lacks(key, filters.firstSegment) && this.segmentOf(timeMs) >= filters.firstSegment) {
@@ -114,7 +114,7 @@ export class SegmentedLayout implements Layout {
     return timeMs < this.firstLiveMs || timeMs > this.latestMs ? undefined : this.bytes.get(this.locate(id, timeMs));
   }
 
-  /** As `get`, for an entry that has expired and has not been deleted yet. */
+  /** Works like `get`, for an entry that has expired and has not been deleted yet. */
   getExpired(id: StoreKey): Uint8Array | undefined {
     return this.bytes.get(this.locate(id, this.timeOf(id)));
   }
@@ -180,7 +180,7 @@ export class SegmentedLayout implements Layout {
     return found;
   }
 
-  /** As `fetch`, and keeps the key's entries until the next checkpoint. All writes must pass through this object. */
+  /** Works like `fetch`, and keeps the key's entries until the next checkpoint. All writes must pass through this object. */
   search(key: StoreKey, fromMs: number, toMs: number): StoredEntry[] {
     const firstMs = Math.max(fromMs, 0);
     let recent = this.recent.find(key, firstMs);

@@ -10,7 +10,8 @@ const LENGTH_MAX = 1024;
 const scratch = new Uint8Array(3 * LENGTH_MAX);
 
 /**
- * As `stamp`, without an allocation outside the heap for each value. One value keeps its whole slab alive, so this suits only a store
+ * Works like `stamp`, without an allocation outside the heap for each value. One value keeps its whole slab alive, so
+ * this suits only a store
  * whose values are never replaced and expire in about the order in which they were written.
  */
 export class ValueSlabs {

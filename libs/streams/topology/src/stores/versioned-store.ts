@@ -33,7 +33,7 @@ function versionOf(location: StoreKey, stored: Uint8Array): Version {
 
 export class VersionedLayout {
   private observedMs: number;
-  /** After `observedMs` if a version was ahead of time. */
+  /** This time is after `observedMs` if a version was ahead of time. */
   private latestMs: number;
   private writes = 0;
 

@@ -40,7 +40,7 @@ export abstract class SegmentedRecords extends RecordStore<SegmentedLayout> {
     return layout.fetch(key, fromMs, toMs).filter(([id]) => layout.isLive(id) || this.isInCache(id));
   }
 
-  /** As `fetch`, for an operator that searches the same keys again and again. */
+  /** Works like `fetch`, for an operator that searches the same keys again and again. */
   search(key: StoreKey, fromMs: number, toMs: number): StoredEntry[] {
     const layout = this.currentFor(key, fromMs);
     if (!this.isCached) return layout.search(key, Math.max(fromMs, layout.firstLiveMs), toMs);

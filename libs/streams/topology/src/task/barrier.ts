@@ -6,5 +6,5 @@ export interface Barrier {
   readonly releases: (() => boolean)[];
 }
 
-/** For `TaskContext.shared`. */
+/** Creates a task's barrier, for `TaskContext.shared`. */
 export const barrierOfTask = (): Barrier => ({ isPassing: false, releases: [] });

@@ -1,5 +1,5 @@
 const OBJECT_BYTES = 32;
-/** Of a longer array, evenly spaced items stand for the others. */
+/** Evenly spaced items of a longer array stand for the others. */
 const SAMPLES_MAX = 16;
 /** Ends the walk through a large or cyclic graph of objects. */
 const OBJECTS_MAX = 256;

@@ -20,7 +20,7 @@ export interface Merging {
   readonly isInternal: boolean;
   /** The ids of the upstream tasks whose progress is reported. */
   readonly writers: readonly number[];
-  /** By writer, the next offset of each queue, as it was committed. */
+  /** The next offset of each writer's queue, as it was committed. */
   readonly offsets: ReadonlyMap<number, number>;
   /** Above this, queues with more than their share stop following the reader. All queues together stay below twice as much. */
   readonly bytesMax: number;
@@ -113,7 +113,7 @@ export class InputPartition {
     return this.furthestOffset >= this.endOffset && this.furthestOffset >= this.lookedUpEnd;
   }
 
-  /** As `isAtEnd`, including the records that the last fetch has missed, or that an open transaction hides. */
+  /** Works like `isAtEnd`, including the records that the last fetch has missed, or that an open transaction hides. */
   get isAtConfirmedEnd(): boolean {
     return this.isAtEnd && (this.confirmedOffset === Infinity || this.furthestOffset >= this.confirmedOffset);
   }
@@ -123,7 +123,7 @@ export class InputPartition {
     return Math.max(this.furthestOffset, this.lookedUpEnd, this.endOffset === Infinity ? 0 : this.endOffset);
   }
 
-  /** By writer, the offset of the next record to process; empty if it is unknown. */
+  /** The offset of each writer's next record to process; empty if it is unknown. */
   get offsets(): Map<number, number> {
     return new Map(this.readOffset === undefined ? [] : this.queues.map(({ writer, position }) => [writer, position]));
   }

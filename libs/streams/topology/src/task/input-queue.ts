@@ -98,7 +98,7 @@ export class InputQueue {
   private readonly records = new Fifo<InputRecord>();
   private hasSharedRecords = false;
   private decoded = new Fifo<PromiseSettledResult<[unknown, unknown]>>();
-  /** From the writer header of the head. */
+  /** The code from the writer header of the head. */
   private code: number | undefined;
   /** The timestamps of the first records, as far as they were needed. */
   private readonly timestamps = new Fifo<number>();

@@ -27,7 +27,7 @@ export class Inputs {
   private readonly isMerging: boolean;
   /** Set if there is nothing to choose. */
   private readonly only: InputQueue | undefined;
-  /** By topic. Whatever was written before the records up to `dueOffset` has arrived by `endOffset`. */
+  /** The backlog, by topic. Whatever was written before the records up to `dueOffset` has arrived by `endOffset`. */
   private readonly backlog = new Map<string, { dueOffset: number; endOffset: number }>();
   private isLookingUp = false;
 

@@ -22,7 +22,7 @@ export interface InputTemplate {
 
 export interface OpenInputs {
   readonly lanes: readonly Inputs[];
-  /** By topic, a partition for each of its readings. */
+  /** A partition for each reading of a topic, by topic. */
   readonly readings: ReadonlyMap<string, readonly InputPartition[]>;
 }
 

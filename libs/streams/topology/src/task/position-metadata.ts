@@ -46,7 +46,7 @@ export function decodePositionMetadata(metadata: string): PositionMetadata {
 
 /** How far one lane has read a partition. */
 export interface Reading {
-  /** By writer, the offset of the next record to process. The writer -1 stands for all records without a known one. */
+  /** The offset of each writer's next record to process. The writer -1 stands for all records without a known one. */
   readonly offsets: ReadonlyMap<number, number>;
   /** The watermark. */
   readonly timeMs: number;

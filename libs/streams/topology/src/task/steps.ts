@@ -17,7 +17,7 @@ function toAll(receivers: readonly Receiver[]): Receiver {
 
 /** The operators of one task, connected to each other. */
 export class Steps {
-  /** By lane. */
+  /** The stream-time punctuators of each lane. */
   readonly streamTime: readonly Punctuators[];
   readonly watermarks: StepWatermarks | undefined;
   readonly wallClock = new Punctuators();

@@ -38,7 +38,7 @@ export interface TaskTemplate extends InputTemplate {
   readonly nodes: readonly Node[];
   readonly lanes: Lanes;
   readonly stages: ReadonlyMap<Node, number>;
-  /** In the order of their first steps, so that one pass over the caches reaches the sinks. */
+  /** The stores, in the order of their first steps, so that one pass over the caches reaches the sinks. */
   readonly stores: readonly StoreDefinition[];
   /** The stores of which a window or join needs every update. */
   readonly eagerStores: readonly StoreDefinition[];

@@ -14,7 +14,7 @@ export interface InputRules {
 
 export class InputWatermarks {
   private nowMs = 0;
-  /** For each lane, its partitions and those of the lanes that follow it. An idle input gives way to these. */
+  /** The partitions of each lane, and those of the lanes that follow it. An idle input gives way to these. */
   private readonly others: readonly (readonly InputPartition[])[];
 
   constructor(

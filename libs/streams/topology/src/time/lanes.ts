@@ -17,7 +17,7 @@ export interface Feed {
 export interface Lanes {
   /** The feeds of each lane. A lane follows those with a higher index. */
   readonly feeds: readonly (readonly Feed[])[];
-  /** For each step, the lanes whose records reach it, in ascending order. */
+  /** The lanes whose records reach each step, in ascending order. */
   readonly ofStep: ReadonlyMap<Node, readonly number[]>;
 }
 
@@ -27,7 +27,10 @@ export function descendantsOf(nodes: readonly Node[]): Set<Node> {
   return reached;
 }
 
-/** For each step, how many cyclic topics must follow it. The steps before a join or window get the same number if that is possible. */
+/**
+ * Returns for each step how many cyclic topics must follow it. The steps before a join or window get the same number if
+ * that is possible.
+ */
 export function leadsOf(nodes: readonly Node[], cyclic: ReadonlySet<TopicRef>): ReadonlyMap<Node, number> {
   const users = usersOfStores(nodes);
   const assign = (groups: readonly (readonly Node[])[]) => {

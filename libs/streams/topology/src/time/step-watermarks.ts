@@ -30,11 +30,11 @@ interface Firing {
   firedMs: number;
   /** Whether a held result depends on it. */
   readonly closes: boolean;
-  /** For a lookup with a grace period, the sources of its table, each with the step that it feeds. */
+  /** The sources of the table of a lookup with a grace period, each with the step that it feeds. */
   readonly tableFeeds: readonly (readonly [source: Node, child: Node])[];
 }
 
-/** In the mark of a processor. A higher value is the highest timestamp that it has chosen. */
+/** This value stands in the mark of a processor. A higher value is the highest timestamp that it has chosen. */
 const HAS_NOT_FORWARDED = -1;
 const KEEPS_TIMESTAMPS = 0;
 
@@ -47,7 +47,7 @@ export class StepWatermarks {
   private readonly inputs = new Map<Node, Watermark>();
   private readonly own = new Map<Node, Watermark>();
   private readonly outputs = new Map<Node, Watermark>();
-  /** By stage, parents first. */
+  /** The updates, by stage, parents first. */
   private readonly updates: (() => void)[][];
   private readonly timers = new Map<Node, Timer>();
   /** Parents first. */
@@ -115,7 +115,7 @@ export class StepWatermarks {
     );
   }
 
-  /** By label, for the steps that depend on time. */
+  /** The times of the steps that depend on time, by label. */
   get times(): Record<string, number> {
     const timed = [...this.own].filter(([{ time, isProcessor, sink }]) => time ?? isProcessor ?? sink);
     return Object.fromEntries(timed.map(([{ label }, { timeMs }]) => [label, timeMs]));

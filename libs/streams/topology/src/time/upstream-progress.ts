@@ -30,10 +30,10 @@ interface Position {
 
 /** Partitions are named `TOPIC-PARTITION`. The ends must have been requested after the offsets had arrived. */
 export interface ProgressSample {
-  /** On a monotonic clock. */
+  /** The time of the sample, on a monotonic clock. */
   readonly atMs: number;
   readonly wallClockMs: number;
-  /** By application id and partition. */
+  /** The committed positions, by application id and partition. */
   readonly committed: ReadonlyMap<string, ReadonlyMap<string, Position>>;
   /** The high watermarks of all topics that the writers and readers of ordered topics read. */
   readonly ends: ReadonlyMap<string, number>;
@@ -63,13 +63,13 @@ interface Cut {
 
 interface Passage {
   readonly passed: Cut;
-  /** As `passed`, while neither the writer nor any task before it holds results. */
+  /** The cut that is like `passed`, while neither the writer nor any task before it holds results. */
   readonly emptied: Cut;
 }
 
 interface Round extends Snapshot {
   readonly cut: Cut;
-  /** For each ordered topic, the latest cut that each of its writers had passed. */
+  /** The latest cut that each writer of an ordered topic had passed, by topic. */
   readonly passed: Map<string, readonly Passage[]>;
 }
 

@@ -15,6 +15,8 @@ import type { Header } from "../ports";
 const NAME = "__writer";
 const SHORT_BYTES = 3;
 const LONG_BYTES = 6;
+/** The positions of the fields in the header's value. */
+const AT = { partitionHigh: 0, partitionLow: 1, code: 2, tasks: 3, hashHigh: 4, hashLow: 5 } as const;
 export const AHEAD_CODE = 1;
 const CODE_MAX = 255;
 const CODES_PER_DOUBLING = 7;
@@ -61,15 +63,16 @@ function valueIn(headers: readonly Header[], isInternal: boolean): Uint8Array | 
 /** The writer's id, or -1 if it is unknown. */
 export function writerOf(headers: readonly Header[], isInternal: boolean): number {
   const value = valueIn(headers, isInternal);
-  if (value === undefined || value[0] !== 0) return -1;
-  return value[1]! + (isInternal ? 0 : ((value[4]! << 8) | value[5]!) * WRITERS_MAX);
+  if (value === undefined || value[AT.partitionHigh] !== 0) return -1;
+  const hash = isInternal ? 0 : (value[AT.hashHigh]! << 8) | value[AT.hashLow]!;
+  return hash * WRITERS_MAX + value[AT.partitionLow]!;
 }
 
 /** The ids of all tasks of the subtopology that has written a record to an output topic. */
 export function siblingsOf(headers: readonly Header[]): number[] {
   const value = valueIn(headers, false)!;
-  const firstId = writerOf(headers, false) - value[1]!;
-  return Array.from({ length: value[3]! }, (_, partition) => firstId + partition);
+  const firstId = writerOf(headers, false) - value[AT.partitionLow]!;
+  return Array.from({ length: value[AT.tasks]! }, (_, partition) => firstId + partition);
 }
 
 /** Removes the header. Returns its code, or undefined if the record had no such header. */
@@ -77,7 +80,7 @@ export function takeWriterHeader(headers: Header[], isInternal: boolean): number
   const value = valueIn(headers, isInternal);
   if (value === undefined) return undefined;
   headers.pop();
-  return value[2];
+  return value[AT.code];
 }
 
 function shortName(applicationId: string, topic: string): string {

@@ -13,7 +13,7 @@ export interface RackTask {
 }
 
 /**
- * For members that may all have any partition. In order of priority:
+ * Balances the partitions among members that may all have any partition. In order of priority:
  * 1. Each member gets the same number of partitions, or one more.
  * 2. As many partitions as possible are local: they have a replica in the rack of their member.
  * 3. Partitions stay with their members, unless another partition needs the place.

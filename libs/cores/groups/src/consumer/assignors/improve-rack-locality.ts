@@ -104,13 +104,13 @@ class Exchange {
   private readonly owners: number[] = [];
   private readonly former: number[] = [];
   private readonly racksOf: (readonly number[])[] = [];
-  /** By member; NONE for members without a rack. */
+  /** The rack of each member; NONE for members without a rack. */
   private readonly rackOf: readonly number[];
   /** A number for each different subscription, by member. */
   private readonly subscriptions: number[];
   /** Subscribers by topic and rack. */
   private readonly subscribersIn: number[][][] = [];
-  /** By rack of the members and kind; see `REMOTE`. */
+  /** The offers, by rack of the members and kind; see `REMOTE`. */
   private readonly offers: Offers[][] = [];
   /** False until a partition is found that is not local. `offers` is empty until then. */
   private offered = false;
@@ -267,7 +267,7 @@ const noOffers = (): Offers => ({ indexes: new Set(), failed: new Set() });
 
 /** Kind of a partition that is not local at its member. */
 const REMOTE = 0;
-/** Not local at its member, but it would be in this rack. */
+/** The kind of a partition that is not local at its member, but would be local in this rack. */
 const remoteWithReplicaIn = (rack: number): number => 1 + 2 * rack;
 /** Local at its member, and it would be in this rack, too. */
 const localWithReplicaIn = (rack: number): number => 2 + 2 * rack;

@@ -39,13 +39,13 @@ export class StreamFromLeader {
   #failures = 0;
   #isStopped = false;
   #lastHandle = 0;
-  /** Of the current connection. */
+  /** The released bytes of the current connection. */
   #released = { bytes: 0 };
   /** The contents of the next report. */
   #joined: JoinedPartition[] = [];
   #queued: JoinedReplica[] = [];
   readonly #reports: CoalescedWrite;
-  /** While a push is applied: whether it has caused something to report. */
+  /** Whether the push that is being applied has caused something to report. */
   #push: "none" | "unchanged" | "changed" = "none";
   /** Partitions that are about to be fetched again. */
   #returning: JoinedReplica[] = [];

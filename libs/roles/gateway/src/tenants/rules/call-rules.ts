@@ -19,7 +19,7 @@ type CallRule<Name extends CallName> =
       response?(response: CallResponse<Name>, scope: Scope): CallResponse<Name>;
     };
 
-/** For a call whose handler shows or changes the whole cluster for a caller with a permission on it. */
+/** Adapts a call whose handler shows or changes the whole cluster for a caller with a permission on it. */
 function withoutCluster<Request>(request: Request, scope: Scope): Request {
   scope.withholdCluster();
   return request;

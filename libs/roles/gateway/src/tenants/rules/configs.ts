@@ -38,7 +38,7 @@ export const describeConfigs: Adapter<DescribeConfigsRequest, DescribeConfigsRes
   };
 };
 
-/** Also for IncrementalAlterConfigs, which has the same fields. */
+/** This adapter also serves IncrementalAlterConfigs, which has the same fields. */
 export const alterConfigs: Adapter<AlterConfigsRequest, AlterConfigsResponse> = (request, { names }) => {
   const others = request.resources.filter((each) => !isOwn(each));
   request.resources = request.resources.filter(isOwn);
