@@ -14,7 +14,7 @@ export function byteRate(flag: string): (text: string) => number {
   };
 }
 
-/** In the unit in which an option has set it. */
+/** Formats a rate limit in the unit in which an option has set it. */
 export function rateLimitText(bytesPerSecond: number): string {
   return `${sizeLimitText(bytesPerSecond)}/s`;
 }

@@ -12,7 +12,7 @@ interface Options {
 }
 
 const LOOK_MS = 1_000;
-/** Between two lines of progress. */
+/** The interval between two lines of progress. */
 const REPORT_MS = 5_000;
 
 export function brokerCommands(program: Command, session: Session): void {

@@ -25,7 +25,7 @@ const NO_MIRRORS = "this cluster has no mirrors; see moldau mirror create --help
 const WAIT_POLL_MS = 500;
 /** Between two lines of `--watch`, and between the two samples of a single estimate. */
 const SAMPLE_MS = 2_000;
-/** Between two lines of progress. */
+/** The interval between two lines of progress. */
 const REPORT_MS = 5_000;
 /** An estimate uses the samples of this period. */
 const ESTIMATE_MS = 30_000;

@@ -32,7 +32,7 @@ const PAGE_SIZE = 1000;
 /** The subject, or the version, was deleted before. */
 const ALREADY_DELETED = [40404, 40406];
 
-/** For any registry with the interface of Confluent's. */
+/** Adds the schema commands, which work for any registry with the interface of Confluent's. */
 export function schemaCommands(parent: Command, session: Session): void {
   const command = (
     name: string,

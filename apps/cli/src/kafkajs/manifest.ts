@@ -7,7 +7,7 @@ export type Versions = Record<string, unknown>;
 export interface Manifest {
   name?: string;
   version?: string;
-  /** In the replacement for kafkajs: the release that has packed it. */
+  /** The release that has packed the replacement for kafkajs. */
   moldau?: string;
   license?: string;
   engines?: Versions;

@@ -14,7 +14,7 @@ export function describeMirror(admin: Admin, name: string, includesPartitions = 
   return requestMirror(admin, { action: "describe", name, includesPartitions });
 }
 
-/** Like `Session.withAdmin`. The cluster's errors may quote the source, so their control characters are escaped. */
+/** Works like `Session.withAdmin`. The cluster's errors may quote the source, so their control characters are escaped. */
 export async function withMirrorAdmin<T>(session: Session, run: (admin: Admin) => Promise<T>): Promise<T> {
   try {
     return await session.withAdmin(run);

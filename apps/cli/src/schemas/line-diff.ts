@@ -19,7 +19,7 @@ export function lineDiff(before: readonly string[], after: readonly string[]): s
     .filter((line, i, all) => line !== "…" || all[i - 1] !== "…");
 }
 
-/** By the longest common subsequence. */
+/** Finds the edits by the longest common subsequence. */
 function edits(a: readonly string[], b: readonly string[]): string[] {
   if (a.length * b.length > CELLS_MAX) return [...a.map((line) => `-${line}`), ...b.map((line) => `+${line}`)];
   const common = Array.from({ length: a.length + 1 }, () => new Uint16Array(b.length + 1));

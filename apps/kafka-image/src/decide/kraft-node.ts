@@ -21,7 +21,10 @@ const COMPLETED_KEYS = ["node.id", "broker.id", "process.roles", "listeners", "a
 const CONTROLLER_PORT = 9093;
 const USUAL_PROTOCOLS = "PLAINTEXT:PLAINTEXT,SSL:SSL,SASL_PLAINTEXT:SASL_PLAINTEXT,SASL_SSL:SASL_SSL";
 
-/** For whom the settings were written. Settings for Moldau itself name a role or a listener that Kafka does not have. */
+/**
+ * Returns the kind of broker for which the settings were written. Settings for Moldau itself name a role or a listener
+ * that Kafka does not have.
+ */
 export function modeOf(given: Given): "KRaft" | "ZooKeeper" | "Moldau" {
   const { settings } = given;
   const roles = splitList(settings.get("process.roles") ?? "");

@@ -77,7 +77,7 @@ export interface StatefulSet extends KubeObject {
 }
 
 export interface Secret extends KubeObject {
-  /** In base64. */
+  /** The values, in base64. */
   readonly data?: Texts;
 }
 

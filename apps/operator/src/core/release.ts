@@ -3,7 +3,7 @@
 export interface PodSet {
   /** The name of the StatefulSet. */
   readonly name: string;
-  /** Also the name of the container. */
+  /** The role is also the name of the container. */
   readonly role: string;
   /** The node id of pod 0. Pools and HTTP services have none. */
   readonly firstId?: number;
@@ -58,7 +58,7 @@ export interface WantedCertificate {
 export interface OperatorSettings extends Release {
   readonly patienceSeconds: number;
   readonly resyncSeconds: number;
-  /** By the name of the Secret. Empty unless the operator issues them. */
+  /** The certificates, by the name of the Secret. Empty unless the operator issues them. */
   readonly certificates: Readonly<Record<string, WantedCertificate>>;
   /** The address of the listener for client certificates, if there is one. */
   readonly mutualTlsBootstrap?: string;

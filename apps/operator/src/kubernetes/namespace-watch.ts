@@ -100,7 +100,10 @@ export class NamespaceWatch {
     return { resources, unlistedKinds: unlisted.map(({ kind }) => kind) };
   }
 
-  /** For one pass. A Secret is requested only if it has changed since the former pass, or if that is unknown. */
+  /**
+   * Returns the API for a namespace's Secrets, which is valid for one pass. A Secret is requested only if it has
+   * changed since the former pass, or if that is unknown.
+   */
   secretsIn(namespace: string): SecretApi {
     const { api } = this.options;
     const { secretVersions } = this;

@@ -26,7 +26,7 @@ export interface WatchOptions<T> {
 }
 
 export class Watched<T extends KubeObject> {
-  /** By namespace and name. */
+  /** The objects, by namespace and name. */
   private readonly objects = new Map<string, Map<string, T>>();
   private listing: Promise<unknown> = Promise.resolve();
   private readonly stopped = new AbortController();

@@ -21,7 +21,7 @@ import { userSecrets } from "./user-secrets";
 
 /** What spares the next pass work. It is never needed for a correct result. */
 export interface PassMemory extends TenantMemory {
-  /** By owner. */
+  /** The fingerprints, by owner. */
   readonly fingerprints: Map<string, Map<string, { secret: string; fingerprint: string }>>;
 }
 

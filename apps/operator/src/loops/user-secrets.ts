@@ -16,7 +16,7 @@ const VALIDITY_DAYS = 365;
 type Credentials = Pick<LiveDocument, "provideCredentials" | "publishCredentials">;
 type Access = Pick<ClientAccess, "bootstrap" | "credential">;
 
-/** For one pass over a namespace. `secrets` is asked only for that namespace. */
+/** Gives access to the users' Secrets for one pass over a namespace. `secrets` is asked only for that namespace. */
 export function userSecrets(
   { api, settings }: Context,
   secrets: SecretApi,

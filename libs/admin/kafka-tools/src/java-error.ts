@@ -168,7 +168,7 @@ const connectionFailures: readonly number[] = [
   KafkaError.SASL_AUTHENTICATION_FAILED,
 ];
 
-/** Like `Throwable.getMessage()`. */
+/** Works like `Throwable.getMessage()`. */
 export function messageOf(error: unknown): string {
   if (isKafkaClientError(error)) {
     return connectionFailures.includes(error.code)
@@ -178,7 +178,7 @@ export function messageOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
 
-/** Like `Throwable.toString()`: the full class name of the exception, and its text. */
+/** Returns the full class name of the exception and its text, like `Throwable.toString()`. */
 export function toText(error: unknown): string {
   if (!isKafkaClientError(error)) return messageOf(error);
   return `${PACKAGE}.${exceptionOf(error)}: ${messageOf(error)}`;

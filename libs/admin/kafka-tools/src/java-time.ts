@@ -1,4 +1,4 @@
-/** Like Java's `yyyy-MM-dd HH:mm:ss` with milliseconds after `separator`, in the local time zone. */
+/** Formats a time like Java's `yyyy-MM-dd HH:mm:ss` with milliseconds after `separator`, in the local time zone. */
 export function javaTime(wallMs: number, separator: ":" | ","): string {
   const date = new Date(wallMs);
   const two = (number: number): string => String(number).padStart(2, "0");

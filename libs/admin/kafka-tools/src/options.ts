@@ -4,7 +4,7 @@ import { Command, CommanderError, Option } from "commander";
 import { ToolUsageError } from "./tool-error";
 
 export interface OptionDefinition {
-  /** Without dashes. */
+  /** The option's name, without dashes. */
   flag: string;
   /** A second name, without dashes. Kafka renames options and keeps the old names for a while. */
   also?: string;
@@ -51,7 +51,7 @@ export class Options {
     return values[0] ?? this.definition(flag)?.default;
   }
 
-  /** For required options, or those with a default. */
+  /** Returns the value of an option that is required or has a default. */
   required(flag: string): string {
     const value = this.value(flag);
     if (value === undefined) throw new ToolUsageError(`Missing required argument "[${flag}]"`);
@@ -140,7 +140,7 @@ export function rejectCombination(options: Options, used: string, ...others: rea
   }
 }
 
-/** For options that require one of the others. */
+/** Checks an option that requires one of the others. */
 export function requireOneOf(options: Options, flag: string, ...others: readonly string[]): void {
   if (options.has(flag) && !others.some((other) => options.has(other))) {
     throw new ToolUsageError(`Option(s) ${bracketed(flag)} are unavailable given other options on the command line`);

@@ -21,7 +21,7 @@ export function usageError(message: string): CliError {
   return new CliError(message, 2);
 }
 
-/** By name, because a package that is loaded late has its own copy of the class. */
+/** Recognizes the error by its name, because a package that is loaded late has its own copy of the class. */
 export function isCliError(error: unknown): error is CliError {
   return error instanceof Error && error.name === "CliError";
 }

@@ -12,7 +12,7 @@ export function wholeNumber(name: string, min: number): (text: string) => number
   };
 }
 
-/** For repeatable options. */
+/** Collects the values of a repeatable option. */
 export function collect(text: string, before: readonly string[] | undefined): string[] {
   return [...(before ?? []), text];
 }

@@ -2,7 +2,7 @@ import { affectedTopicWarning } from "@moldau/extensions";
 import type { Admin } from "@moldau/client";
 import type { Session } from "./session";
 
-/** For the commands that read topics. */
+/** Warns of incidents, for the commands that read topics. */
 export async function warnOfIncidents(
   session: Pick<Session, "terminal">,
   admin: Admin,

@@ -1,6 +1,6 @@
 import { usageError } from "@moldau/admin-kit";
 
-/** Of record timestamps: `sinceMs` is inclusive, and `untilMs` is exclusive. An open end is infinite. */
+/** A range of record timestamps: `sinceMs` is inclusive, and `untilMs` is exclusive. An open end is infinite. */
 export interface TimeRange {
   readonly sinceMs: number;
   readonly untilMs: number;

@@ -13,7 +13,7 @@ export function tableTopic(config: ChangeCaptureConfig, { namespace, name }: Tab
   return parts.join(config["topic.delimiter"]).replace(/[^A-Za-z\d.-]/g, escape);
 }
 
-/** For each table whose topic has another table too, such as one whose name has as many letters outside ASCII, what to do. */
+/** Returns a remedy for each table whose topic has another table too, such as one whose name has as many letters outside ASCII. */
 export function sharedTopics(config: ChangeCaptureConfig, tables: Iterable<TableId>): Map<string, string> {
   const firstByTopic = new Map<string, string>();
   const texts = new Map<string, string>();

@@ -44,7 +44,7 @@ export interface EventTime {
   readonly ts_ns: Int64;
 }
 
-/** For microseconds since the epoch. */
+/** Converts microseconds since the epoch. */
 export function eventTime(micros: number): EventTime {
   return { ts_ms: Math.floor(micros / 1000), ts_us: micros, ts_ns: int64(BigInt(micros) * 1000n) };
 }

@@ -4,13 +4,13 @@ export interface TableId {
   /** The schema in PostgreSQL, the database in MySQL. */
   readonly namespace: string;
   readonly name: string;
-  /** Of a partition: the partitioned tables above it, whose exclusions and masks apply to it too. */
+  /** The partitioned tables above a partition, whose exclusions and masks apply to it too. */
   readonly ancestors?: readonly TableId[] | undefined;
 }
 
 export interface Column {
   readonly name: string;
-  /** With the column's optionality and default value. */
+  /** The schema, with the column's optionality and default value. */
   readonly schema: Schema;
   /** The type as the database names it. */
   readonly typeName: string;
@@ -21,7 +21,7 @@ export interface Column {
   readonly placeholder?: Value;
   /** A generated column that the log lacks, and that the connector adds. */
   readonly isComputed?: boolean;
-  /** For a type in which different values can be the same key. */
+  /** The column's form in a key, for a type in which different values can be the same key. */
   readonly asKey?: { readonly schema: Schema; readonly map: (value: Value) => Value } | undefined;
 }
 

@@ -55,7 +55,7 @@ function scaled(seconds: number, unitsPerSecond: number, rest: number): Int64 {
   throw new DataError("The timestamp does not fit into 64 bits. Set time.precision.mode to isostring.");
 }
 
-/** For a date of the proleptic Gregorian calendar, in which 1 BC is the year 0. */
+/** Counts the days since the epoch to a date of the proleptic Gregorian calendar, in which 1 BC is the year 0. */
 export function epochDays(year: number, month: number, day: number): number {
   // The year starts in March here, so that the leap day is its last day.
   const shifted = month > 2 ? year : year - 1;
@@ -63,13 +63,13 @@ export function epochDays(year: number, month: number, day: number): number {
   return shifted * 365 + leapDays + Math.floor((153 * ((month + 9) % 12) + 2) / 5) + day - 719_469;
 }
 
-/** In UTC. The fraction has no trailing zeros beyond `digitsMin`. */
+/** Formats an instant in UTC. The fraction has no trailing zeros beyond `digitsMin`. */
 export function isoTimestamp({ seconds, micros }: Instant, digitsMin = 0): string {
   const days = Math.floor(seconds / SECONDS_PER_DAY);
   return `${isoDate(days)}T${isoTime((seconds - days * SECONDS_PER_DAY) * 1e6 + micros, digitsMin)}Z`;
 }
 
-/** For microseconds since midnight, without a zone. */
+/** Formats microseconds since midnight, without a zone. */
 export function isoTime(micros: number, digitsMin = 0): string {
   const text = formatMicros(micros);
   const [time, fraction] = [text.slice(0, -7), text.slice(-6).replace(/0+$/, "").padEnd(digitsMin, "0")];

@@ -5,7 +5,7 @@ import { anyOf, patternsOf } from "./filters";
 export interface KnownNames {
   readonly namespaces: readonly string[];
   readonly tables: readonly string[];
-  /** Of the captured tables. Those of a partition also appear under the names of its ancestors. */
+  /** The columns of the captured tables. Those of a partition also appear under the names of its ancestors. */
   readonly columns: readonly string[];
 }
 

@@ -10,7 +10,10 @@ import { decimalText, doubleText } from "./java-text";
 const OPTIONAL_STRING = Schemas.string({ optional: true });
 const OPTIONAL_BYTES = Schemas.bytes({ optional: true });
 
-/** As Java's `toString`, except where that is useless: bytes are Base64, times are ISO 8601, and objects without a schema are JSON. */
+/**
+ * Formats a value as Java's `toString` does, except where that is useless: bytes are Base64, times are ISO 8601, and
+ * objects without a schema are JSON.
+ */
 export function stringOf(value: Value, schema: Schema | undefined): string {
   if (typeof value === "number") return numberText(value, schema);
   if (typeof value !== "object" || value === null) return String(value);

@@ -6,7 +6,7 @@ import type { Position } from "@moldau/connect";
 export interface Bookmark {
   readonly inode: string;
   readonly position: number;
-  /** Of the first bytes of the file, and of the last ones before the position. */
+  /** The checksum of the first bytes of the file, and of the last ones before the position. */
   readonly checksum: number;
 }
 

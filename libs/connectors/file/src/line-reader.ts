@@ -3,7 +3,7 @@ import { type FileHandle, open } from "node:fs/promises";
 import { type Bookmark, checksumOf, type Sample, SAMPLE_BYTES, sampleAt } from "./bookmark";
 
 export interface Line {
-  /** After the line's terminator. */
+  /** The position after the line's terminator. */
   readonly bookmark: Bookmark;
   readonly bytes: Buffer;
   /** Undefined if the line is too long, or not valid in the file's encoding. */
@@ -35,9 +35,9 @@ export class LineReader {
 
   private constructor(
     private readonly file: FileHandle,
-    /** After the last complete line. */
+    /** The position after the last complete line. */
     public bookmark: Bookmark,
-    /** At the start of `rest`. */
+    /** The sample at the start of `rest`. */
     private sample: Sample,
   ) {
     this.position = bookmark.position;

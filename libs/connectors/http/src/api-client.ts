@@ -87,7 +87,7 @@ const SCANNED_BYTES = 32 << 10;
 
 export class ApiClient {
   private token: string | undefined;
-  /** Of the last request. */
+  /** The credentials of the last request. */
   private credentials: readonly string[] = [];
 
   private constructor(
@@ -134,7 +134,7 @@ export class ApiClient {
     this.http.close();
   }
 
-  /** For the last response. A server may quote the credentials that it was sent. */
+  /** Removes the credentials from a text of the last response. A server may quote the credentials that it was sent. */
   withoutCredentials(text: string): string {
     return this.credentials.reduce((rest, secret) => rest.replaceAll(secret, "[hidden]"), text);
   }

@@ -35,7 +35,7 @@ export function announcedCascades({ headers }: ConnectRecord): readonly ForeignK
   return (typeof value === "string" ? JSON.parse(value) : value) as ForeignKey[] | undefined;
 }
 
-/** From the result of MySQL's SHOW CREATE TABLE. Keys to other databases are left out. */
+/** Reads the foreign keys from the result of MySQL's SHOW CREATE TABLE. Keys to other databases are left out. */
 export function parseForeignKeys(table: string, { statement }: { statement: string }): ForeignKey[] {
   const name = "`(?:[^`]|``)+`";
   const list = `\\(((?:${name}(?:, ?)?)+)\\)`;

@@ -26,7 +26,7 @@ export function comparableText(value: Value, schema: Schema | undefined): string
   return ArrayBuffer.isView(value) ? Buffer.from(value).toString("hex") : jsonOf(value, schema);
 }
 
-/** Without an exponent and final zeros. Text that is not a number stays as it is. */
+/** Returns the number without an exponent and final zeros. Text that is not a number stays as it is. */
 export function comparableNumber(text: string): string {
   if (!/^-?(0|[1-9]\d*)(\.\d+)?([eE][+-]?\d{1,3})?$/.test(text)) return text;
   if (!/[.eE]/.test(text)) return text;
@@ -37,7 +37,7 @@ export function comparableNumber(text: string): string {
     .replace(/\.?0*$/, "");
 }
 
-/** With sorted fields and without spaces. Text that is not JSON stays as it is. */
+/** Returns the JSON with sorted fields and without spaces. Text that is not JSON stays as it is. */
 export function comparableJson(text: string): string {
   try {
     return jsonOf(parseJson(text), undefined);

@@ -11,9 +11,9 @@ export { basicAuthorization, type HttpResponse, registryCredentials, retryAfterM
 export interface ConnectorHttpOptions {
   readonly access: Access;
   readonly signal: AbortSignal;
-  /** For a whole exchange. */
+  /** The timeout for a whole exchange. */
   readonly timeoutMs: number;
-  /** After decompression. */
+  /** The limit of a response after decompression. */
   readonly responseBytesMax?: number;
   readonly tls?: ConnectionOptions | undefined;
   readonly proxy?: URL | undefined;

@@ -15,7 +15,7 @@ const MODE_NAMES: Readonly<Record<TlsMode, readonly string[]>> = {
   "verify-full": ["verify_identity"],
 };
 
-/** Also accepts the names of Connector/J and MariaDB Connector/J. */
+/** This function also accepts the names of Connector/J and MariaDB Connector/J. */
 export function tlsModeNamed(name: string): TlsMode | undefined {
   return (Object.keys(MODE_NAMES) as TlsMode[]).find((mode) => mode === name || MODE_NAMES[mode].includes(name));
 }

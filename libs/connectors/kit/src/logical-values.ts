@@ -95,7 +95,7 @@ function ofContainer(schema: Schema, compile: (inner: Schema, name?: string) => 
   };
 }
 
-/** For `formatJson`, whose readers have no schema: times become ISO 8601, and decimals become numbers. */
+/** The rule for `formatJson`, whose readers have no schema: times become ISO 8601, and decimals become numbers. */
 export const jsonRule: TypeRule = (type, schema) => {
   if (schema.type === "string" || type.kind === "duration") return undefined;
   if (type.kind !== "decimal") return { schema: Schemas.string(), convert: (value) => logicalText(type, value) };
@@ -126,7 +126,7 @@ export const logicalTypesKey = {
   },
 } as const;
 
-/** For a sink that writes values with `formatJson`. The returned function throws a `DataError`. */
+/** This function is for a sink that writes values with `formatJson`. The returned function throws a `DataError`. */
 export function withJsonTypes({
   config,
   log,

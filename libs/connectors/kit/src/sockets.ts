@@ -20,7 +20,7 @@ export function checkedLookup(access: Access): LookupFunction {
   };
 }
 
-/** For hosts that no socket looks up: a literal address, or a name that a proxy resolves. @throws ConfigError */
+/** Checks a host that no socket looks up: a literal address, or a name that a proxy resolves. @throws ConfigError */
 export function checkHost(access: Access, url: URL): Promise<void> {
   return new Promise((resolve, reject) => {
     // A name that cannot be resolved is reported by the request.

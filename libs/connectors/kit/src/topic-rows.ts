@@ -45,7 +45,7 @@ export class TopicRows {
     this.firstDefaults = this.columns.map(() => new Map<number | undefined, Cell>());
   }
 
-  /** For a current row of the table. */
+  /** Returns the cells of a current row of the table. */
   cellsOf(record: ConnectRecord): Cell[] {
     return this.columns.map((name) => this.cellOf(record, name));
   }
@@ -73,7 +73,7 @@ export class TopicRows {
     return others.length === 0 ? first : UNKNOWN;
   }
 
-  /** As `settle`, but also for the readers that take a missing field as null, whatever the column's default is. */
+  /** Works like `settle`, but also for the readers that take a missing field as null, whatever the column's default is. */
   settleForAllReaders(cell: Cell, index: number): Cell {
     return cell === OLDER && this.settle(cell, index) !== null ? UNKNOWN : this.settle(cell, index);
   }

@@ -126,7 +126,7 @@ async function* readFrom(scope: StreamScope, stored: Offset | undefined, serverL
   yield* streamChanges(scope, { from: { lsn } });
 }
 
-/** For `snapshot.mode=initial_only` and for dry runs. It creates nothing on the server. */
+/** Reads only a snapshot, for `snapshot.mode=initial_only` and for dry runs. It creates nothing on the server. */
 async function* readSnapshotOnly(scope: TaskScope, stored: Offset | undefined, lsn: Lsn): Batches {
   if (stored === undefined || stored.snapshot) {
     const snapshot = await Snapshot.open(scope, { lsn }, stored?.snapshot);

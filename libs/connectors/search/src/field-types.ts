@@ -28,7 +28,7 @@ export interface Scalar {
  */
 export type Loss = "meaning" | "digits" | "fraction";
 
-/** As dynamic mapping does. */
+/** Text is mapped as dynamic mapping does it. */
 const TEXT: Mapping = { type: "text", fields: { keyword: { type: "keyword", ignore_above: 256 } } };
 /** A `date` has milliseconds, and a `date_nanos` has only the years 1970 to 2262. */
 const FINE_DATE: Mapping = { type: "date", fields: { nanos: { type: "date_nanos", ignore_malformed: true } } };
@@ -74,7 +74,7 @@ export function mappingOfNumber({ value, schema }: Scalar): Mapping | undefined 
   return typeof value === "number" || isDecimal(value) ? numeric("double") : undefined;
 }
 
-/** For a field that the cluster is about to infer, from JSON alone. @throws ValueError */
+/** Returns the value of a field that the cluster is about to infer from JSON alone. @throws ValueError */
 export function inferableValueOf({ value, schema, logical }: Scalar): Value {
   const number = logical?.kind === "decimal" ? logical.read(value) : value;
   if (isDecimal(number)) return number.withScale(Math.max(1, number.scale));
@@ -83,7 +83,7 @@ export function inferableValueOf({ value, schema, logical }: Scalar): Value {
   return isConnectType(schema!) ? encodedValueOf({ value, schema, logical }) : logicalText(logical, value);
 }
 
-/** As the topic has it, except that Connect's dates are in milliseconds, like its other times. */
+/** Returns the value as the topic has it, except that Connect's dates are in milliseconds, like its other times. */
 export function encodedValueOf({ value, schema, logical }: Scalar): Value {
   return logical?.kind === "date" && isConnectType(schema!) ? Number(value) * DAY_MS : value;
 }

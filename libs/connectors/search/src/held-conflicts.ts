@@ -26,7 +26,7 @@ const CHARACTERS_MAX = 8 << 20;
 
 export class HeldConflicts {
   private readonly partitions = new Map<string, Partition>();
-  /** By document. */
+  /** The conflicts, by document. */
   private readonly held = new Map<string, Conflict>();
   private characters = 0;
 

@@ -100,7 +100,7 @@ export class Indices {
     }
   }
 
-  /** For a document that was written. */
+  /** Reports the losses of a document that was written. */
   reportLosses({ target: { name }, fit }: Operation): void {
     for (const { field, type, loss } of fit.losses) {
       if (!this.isNew(`${name} ${field} ${loss}`)) continue;

@@ -23,7 +23,7 @@ import { describe, type Failure, failureOf, verdictOf } from "./failures";
 
 export interface SearchRequest {
   readonly method: "GET" | "PUT" | "POST";
-  /** Without a leading slash. Names in it must be percent-encoded. */
+  /** The path, without a leading slash. Names in it must be percent-encoded. */
   readonly path: string;
   readonly body?: string;
   readonly contentType?: string;
@@ -138,7 +138,7 @@ export function notSearch(): ConfigError {
   return new ConfigError(message, { key: "connection.url" });
 }
 
-/** For a failure that is not the fault of a record. */
+/** Returns the error for a failure that is not the fault of a record. */
 export function errorOf(
   what: string,
   response: { failure: Failure; retryAfterMs?: number | undefined },

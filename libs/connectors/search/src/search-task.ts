@@ -49,7 +49,7 @@ export class SearchTask implements SinkTask {
   private readonly operationOf: OperationOf;
   private readonly moved = new MovedKeys();
   private readonly successors: Successors;
-  /** For the records of other partitions, whose own tasks report their outcomes. */
+  /** The writer for the records of other partitions, whose own tasks report their outcomes. */
   private readonly rewriter: BulkWriter;
   private readonly held = new HeldConflicts();
   /** A batch that is retried sends only the records that have no outcome. */

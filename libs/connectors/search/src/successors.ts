@@ -14,7 +14,7 @@ export interface Overtaken {
 interface Successor {
   readonly partition: number;
   readonly timestampMs: number;
-  /** Of all records that were read ahead. */
+  /** The paths of all records that were read ahead. */
   readonly paths: Paths;
 }
 
@@ -25,7 +25,7 @@ const PATHS_LENGTH_MAX = 8 << 20;
 const RECORDS_MAX = 1_000_000;
 
 export class Successors {
-  /** By document. The task clears it when it has written them again. */
+  /** The overtaken records, by document. The task clears it when it has written them again. */
   readonly overtaken: Map<string, Overtaken> = new Map();
   private readonly latest = new Map<string, Successor>();
   /** Most documents have the same fields, and share one set. */

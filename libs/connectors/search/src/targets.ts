@@ -55,7 +55,7 @@ export function targetsOf(config: SearchConfig): (topic: string) => Target {
   };
 }
 
-/** By topic. @throws ConfigError */
+/** Returns the mapped names, by topic. @throws ConfigError */
 export function mappedNames(config: SearchConfig): ReadonlyMap<string, string> {
   return new Map(
     config[MAPPING_KEY].map((pair) => {

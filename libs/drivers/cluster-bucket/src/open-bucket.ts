@@ -16,7 +16,7 @@ export async function openBucket({ config }: { config: Pick<Config, "string"> })
   }
 }
 
-/** Like `checkAccess`, for a controller that must not start without the owner. It rejects if the store fails. */
+/** Works like `checkAccess`, for a controller that must not start without the owner. It rejects if the store fails. */
 export async function requireOwner(store: ObjectStore): Promise<Owner | undefined> {
   const deadline = new AbortController();
   const expire = () => deadline.abort(new Error(`${store.location} did not respond within ${REQUIRED_CHECK_MS} ms`));

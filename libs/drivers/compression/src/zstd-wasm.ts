@@ -112,7 +112,10 @@ function binary(): Uint8Array {
   }
 }
 
-/** In an application's bundle. Without a target, esbuild decodes it with `Uint8Array.fromBase64`, which Node has from 25 on. */
+/**
+ * Returns the binary that is in an application's bundle. Without a target, esbuild decodes it with
+ * `Uint8Array.fromBase64`, which Node has from 25 on.
+ */
 function bundledBinary(): Uint8Array {
   const statics = Uint8Array as { fromBase64?: (text: string) => Uint8Array };
   const isMissing = statics.fromBase64 === undefined;

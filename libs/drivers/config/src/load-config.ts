@@ -49,7 +49,7 @@ export interface ConfigSources {
   directories?: readonly string[];
   /** Refuses what `mistakes()` would report. */
   strict?: boolean;
-  /** For `moldau.node.id.base`. Default: this machine's. */
+  /** The host's name, for `moldau.node.id.base`. Default: this machine's. */
   hostName?: string;
 }
 

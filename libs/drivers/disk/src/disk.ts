@@ -62,7 +62,7 @@ export interface Disk {
   close(descriptor: number): Promise<void>;
   /** Fills `into` from `position`. Returns fewer bytes only at the end of the file. */
   read(descriptor: number, into: Uint8Array, position: number): Promise<number>;
-  /** Like `read`, but synchronous, if that is probably only a copy out of memory. Undefined: nothing was read, call `read`. */
+  /** Works like `read`, but synchronous, if that is probably only a copy out of memory. Undefined: nothing was read, call `read`. */
   readNow(descriptor: number, into: Uint8Array, position: number): number | undefined;
   /**
    * Whether these bytes are probably in the page cache, so that sending them straight from the file does not wait for the disk.
@@ -72,7 +72,7 @@ export interface Disk {
   /** Writes all parts, one after the other. */
   write(descriptor: number, parts: readonly Uint8Array[], position: number): Promise<void>;
   /**
-   * Like `write`, but synchronous, if that is probably only a copy into memory. False: nothing was written, call `write`. If it
+   * Works like `write`, but synchronous, if that is probably only a copy into memory. False: nothing was written, call `write`. If it
    * throws, a part may be written.
    */
   writeNow(descriptor: number, parts: readonly Uint8Array[], position: number): boolean;

@@ -14,7 +14,7 @@ export interface Kernel {
   lockFile(descriptor: number): LockOutcome;
   /** The process whose lock conflicts with `lockFile`; 0 if it is unknown; undefined if there is none. */
   lockHolder(descriptor: number): number | undefined;
-  /** Like `lockFile`, for a directory, which cannot be opened for writing. Source: flock(2). */
+  /** Works like `lockFile`, for a directory, which cannot be opened for writing. Source: flock(2). */
   lockFolder(descriptor: number): LockOutcome;
   /** The unit in which a file system counts its blocks. Source: statvfs(3), f_frsize. */
   blockBytes(path: string): Promise<number>;

@@ -59,7 +59,7 @@ export interface HostOptions {
   startWaitMs?: number;
   /** Default: the system's clock, random numbers and disk. */
   environment?: Environment;
-  /** For tests: wraps the stubs that roles get, for example to encode and decode every message. */
+  /** Lets tests wrap the stubs that roles get, for example to encode and decode every message. */
   wrapPeers?(peers: Peers): Peers;
 }
 

@@ -28,7 +28,7 @@ export interface ForwardOptions {
   readonly timeoutMs: number;
 }
 
-/** As in a CreateTopics request. */
+/** A topic as in a CreateTopics request. */
 export interface NewTopic {
   readonly name: string;
   readonly numPartitions: number;

@@ -35,7 +35,7 @@ export interface RoleContext<Name extends ClusterRole = ClusterRole> extends Env
   access: Access;
   /** Where changes, denials and logins are recorded, if the configuration asks for it. */
   audit?: AuditLog | undefined;
-  /** For the health checks and the pipeline's graph. */
+  /** The facts for the health checks and the pipeline's graph. */
   facts?: FactExchange | undefined;
   /** Facts that a role adds to the node's registration. */
   markers?: NodeMarkers | undefined;

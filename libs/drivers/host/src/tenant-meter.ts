@@ -24,7 +24,7 @@ type Context = Pick<
 export class TenantMeter {
   #own = new Map<string, number>();
   #elsewhere: Amounts = new Map();
-  /** By tenant: the time of the last rejection. */
+  /** The time of each tenant's last rejection. */
   readonly #rejectedMs = new Map<string, number>();
   readonly #rejections;
   readonly #unsubscribe: () => void;
@@ -65,7 +65,7 @@ export class TenantMeter {
     return message;
   }
 
-  /** Among the tenants that have a part on this node. */
+  /** Whether any tenant that has a part on this node is at a limit. */
   get isAnyAtLimit(): boolean {
     if (!this.isLimited) return false;
     const tenants = Array.from(this.#own.keys(), (name) => tenantNamed(this.context.observer.image, name));

@@ -14,7 +14,7 @@ import { ResponseBody } from "./response-memory";
 
 /** A request's options replace its client's. */
 interface ExchangeOptions {
-  /** For the whole exchange of `send`, and until the response begins for `open`. Default: none. */
+  /** The timeout for the whole exchange of `send`, and until the response begins for `open`. Default: none. */
   timeoutMs?: number | undefined;
   /** An exchange fails if no byte moves for this long. Default: none. */
   stallMs?: number | undefined;

@@ -5,7 +5,7 @@ import { basicAuthorization } from "./headers";
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 
-/** Without the brackets of an IPv6 address. */
+/** Returns the host, without the brackets of an IPv6 address. */
 export function hostOf(url: URL): string {
   return url.hostname.replace(/^\[|\]$/g, "");
 }

@@ -41,7 +41,7 @@ export const GET_BYTES_MAX = 1024 ** 3;
  * that fails or is cancelled may still take effect, but never in part.
  */
 export interface ObjectStore {
-  /** For messages. It contains no credentials. */
+  /** The store's location, for messages. It contains no credentials. */
   readonly location: string;
   /** Returns undefined if the object does not exist. */
   get(key: string, options?: GetOptions): Promise<Buffer | undefined>;

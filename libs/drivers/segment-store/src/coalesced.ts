@@ -43,7 +43,7 @@ export class Coalesced {
   }
 }
 
-/** Like Promise.all, but if one promise rejects, it waits for the others before it throws. */
+/** Works like Promise.all, but if one promise rejects, it waits for the others before it throws. */
 export async function allDone(work: readonly Promise<unknown>[]): Promise<void> {
   const outcomes = await Promise.allSettled(work);
   for (const outcome of outcomes) if (outcome.status === "rejected") throw outcome.reason;

@@ -12,7 +12,7 @@ import type { TransactionIndex } from "./files/transaction-index";
 
 /** Events for the owner, which logs them or acts on them. The store itself logs nothing. */
 export type StoreEvent =
-  /** From now on all calls to the logs in this directory fail with KAFKA_STORAGE_ERROR. */
+  /** From now on, all calls to the logs in this directory fail with KAFKA_STORAGE_ERROR. */
   | { type: "directoryOffline"; directory: string; error: StorageError }
   /** The free space fell below the reserve, or rose above it again. */
   | { type: "directoryFull" | "directoryWritable"; directory: string; usableBytes: number; reserveBytes: number }

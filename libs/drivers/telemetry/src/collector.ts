@@ -67,7 +67,7 @@ export class Delivery {
   }
 }
 
-/** In one line: the error itself may contain megabytes of a response. */
+/** Returns the reason in one line, because the error itself may contain megabytes of a response. */
 function reasonOf(error: (Error & { code?: unknown }) | undefined): string {
   if (error === undefined) return "unknown";
   if (typeof error.code === "number") return `HTTP ${error.code} ${error.message}`.trim();

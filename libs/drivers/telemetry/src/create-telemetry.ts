@@ -21,7 +21,7 @@ export interface TelemetryOptions {
    * terminal.
    */
   file?: string;
-  /** With `file`: the lowest level that also goes to the terminal; none if undefined. */
+  /** The lowest level that also goes to the terminal if there is a `file`; none if undefined. */
   terminalLevel?: string;
 }
 

@@ -15,7 +15,7 @@ import { LineWriter, type LossListener } from "./line-writer";
 
 export interface LogFileOptions {
   path: string;
-  /** At this size the file is renamed to `path.1` and a new one begins; Infinity for never. */
+  /** At this size, the file is renamed to `path.1` and a new one begins; Infinity for never. */
   maxBytes: number;
   /** The number of files, with the current one; the oldest is removed. At least 1. */
   maxFiles: number;

@@ -17,11 +17,11 @@ export interface LoggingOptions {
   level: string;
   /** A file for JSON lines. Without it, lines go to standard error, formatted if that is a terminal. */
   file?: string;
-  /** With `file`: the size in bytes at which it is rotated; 0 or absent for never. */
+  /** The size in bytes at which `file` is rotated; 0 or absent for never. */
   fileMaxBytes?: number;
   /** With `fileMaxBytes`: the number of files, with the current one. */
   fileMaxCount?: number;
-  /** With `file`: the lowest level that also goes to the terminal; none if undefined. */
+  /** The lowest level that also goes to the terminal if there is a `file`; none if undefined. */
   terminalLevel?: string;
   /** Returns the counter of lost lines for an output. */
   lost?: (output: string) => Cell;

@@ -18,7 +18,7 @@ export interface RecordSpans {
 
 export interface TracedRecord {
   readonly span: Span;
-  /** For what results from the record. Watching never changes records, so they name the span only in a sampled trace. */
+  /** The headers for what results from the record. Watching never changes records, so they name the span only in a sampled trace. */
   readonly headers: readonly Header[];
 }
 

@@ -51,7 +51,7 @@ export class ServiceTracing {
     return new RecordedSpan(this.#sink, name, parent, options);
   }
 
-  /** For a failed request that was not sampled. Undefined if there were many in the last second. */
+  /** Opens a span for a failed request that was not sampled. Undefined if there were many in the last second. */
   openLate(name: string, options: SpanOptions): Span | undefined {
     return take(this.#failures) ? this.open(name, "", options) : undefined;
   }

@@ -36,7 +36,7 @@ export interface RunningTracing extends Tracing {
 const RECENT_MAX = 4_096;
 /** Slow and failed requests that are recorded in a second without having been sampled. */
 const LATE_PER_SECOND = 20;
-/** Between two traces for `moldau trace`. */
+/** The interval between two traces for `moldau trace`. */
 const WATCH_EVERY_MS = 10;
 
 /** A producer that lingers or has stalled sends the sampled records of several seconds at once. */

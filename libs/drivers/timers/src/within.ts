@@ -6,7 +6,7 @@ export function within<T, U>(timeoutMs: number, work: Promise<T>, otherwise: U, 
   return race(timeoutMs, work, () => otherwise, clock);
 }
 
-/** Like `within`, but rejects with the error that `late` returns. */
+/** Works like `within`, but rejects with the error that `late` returns. */
 export function withinOrThrow<T>(timeoutMs: number, work: Promise<T>, late: () => Error, clock?: Timers): Promise<T> {
   return race<T, never>(timeoutMs, work, () => Promise.reject(late()), clock);
 }

@@ -26,7 +26,7 @@ interface Loaded {
   readonly certificate: CertificateSummary | undefined;
   readonly pem: PemCredentials;
   readonly trusted: readonly X509Certificate[];
-  /** Of the settings, and of what their files contain. */
+  /** The digest of the settings, and of what their files contain. */
   readonly digest: string;
 }
 

@@ -7,7 +7,7 @@ import { TlsError } from "./tls-error";
 
 interface PemBlock {
   label: string;
-  /** In the strict form that OpenSSL reads. */
+  /** The block in the strict form that OpenSSL reads. */
   text: string;
   bytes: Buffer;
 }

@@ -42,7 +42,7 @@ export function incompatibilities(reader: AvroSchema, writer: AvroSchema, sides 
 
 interface Place {
   readonly path: string;
-  /** Of the nearest field, for messages. */
+  /** The name of the nearest field, for messages. */
   readonly name: string;
 }
 

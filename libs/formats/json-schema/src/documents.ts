@@ -9,9 +9,9 @@ export interface Place {
   readonly base: string;
   /** The schema that `#` stands for. */
   readonly resource: Json;
-  /** Of its document. */
+  /** The root of its document. */
   readonly root: Json;
-  /** For messages. */
+  /** The path, for messages. */
   readonly path: string;
 }
 

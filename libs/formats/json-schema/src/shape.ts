@@ -35,7 +35,7 @@ export class Shape {
     readonly json: JsonObject,
     private readonly draft: Draft,
     private readonly shapes: Shapes,
-    /** Of a combination that the text does not spell out. */
+    /** The parts of a combination that the text does not spell out. */
     readonly parts?: Shape[],
   ) {}
 

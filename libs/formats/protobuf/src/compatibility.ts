@@ -217,7 +217,7 @@ function typeText({ label, type, mapKey }: Field): string {
   return mapKey === undefined ? `${label ?? ""} ${type.name}`.trim() : `map<${mapKey}, ${type.name}>`;
 }
 
-/** Without the package. */
+/** Returns the name without the package. */
 function localName({ name, target }: TypeName): string {
   return target?.fullName.slice(target.file.package.length).replace(/^\./, "") ?? name;
 }

@@ -29,7 +29,7 @@ export class Names {
     private readonly budget = new Budget("resolving the names"),
   ) {}
 
-  /** For names that are not to stay. */
+  /** Returns a scope for names that are not to stay. */
   inner(): Names {
     return new Names(() => this, this.budget);
   }
@@ -78,7 +78,7 @@ export class Names {
     for (const { target } of [...types, ...keys]) if (target !== undefined) links.used.add(target.path);
   }
 
-  /** From the innermost scope outwards. */
+  /** Resolves a name from the innermost scope outwards. */
   private resolve<T>(name: string, innermost: string, find: (fullName: string) => T | undefined): T | undefined {
     if (name.startsWith(".")) return find(name.slice(1));
     for (let scope = innermost; ; scope = scope.slice(0, Math.max(0, scope.lastIndexOf(".")))) {

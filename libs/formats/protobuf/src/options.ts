@@ -28,7 +28,7 @@ export function itemsOf(value: Value): Value[] {
   return value.kind === "list" ? value.items : [value];
 }
 
-/** As it is written inside braces. */
+/** Returns the key as it is written inside braces. */
 export function keyText({ name, isExtension }: Key): string {
   return isExtension ? `[${name}]` : name;
 }
@@ -44,7 +44,7 @@ export function folded({ path: [key, ...rest], value }: Option): Entry {
   };
 }
 
-/** In the order in which the keys first occur. */
+/** Returns the groups in the order in which the keys first occur. */
 export function grouped<T>(items: readonly T[], keyOf: (item: T) => string | number): [T, ...T[]][] {
   const groups = new Map<string | number, [T, ...T[]]>();
   for (const item of items) {
@@ -64,7 +64,7 @@ export function messageValue(entries: readonly Entry[]): Value {
   return { kind: "message", entries: grouped(entries, ({ key }) => keyText(key)).map(joined) };
 }
 
-/** By name and by number. */
+/** The fields of a message, by name and by number. */
 export const fieldIndex = cached((message: Message) => {
   const index = new Map<string | number, Field>();
   for (const field of fieldsOf(message))

@@ -43,7 +43,7 @@ export interface Message extends Declaration, Container {
 
 export interface Field extends Declaration {
   label?: "optional" | "required" | "repeated";
-  /** Of a map: the type of its values. */
+  /** The field's type, or the type of a map's values. */
   type: TypeName;
   number: number;
   mapKey?: string;
@@ -145,7 +145,7 @@ const scalarTypes = {
 
 export type Scalar = keyof typeof scalarTypes;
 
-/** With their numbers in descriptors. */
+/** The scalar types, with their numbers in descriptors. */
 export const scalars: ReadonlyMap<string, number> = new Map(Object.entries(scalarTypes));
 
 export function emptyMessage(name: string, at: number): Message {

@@ -27,7 +27,7 @@ export function withMeaning(type: DataType, name: unknown): DataType {
   return copy;
 }
 
-/** For a scalar type within the type of a `RowSchema`. */
+/** Returns the meaning of a scalar type within the type of a `RowSchema`. */
 export function meaningOf(type: DataType): Meaning | undefined {
   return meanings.get(type);
 }
@@ -45,14 +45,14 @@ const charLengths = new WeakMap<DataType, number>();
 /** PostgreSQL's limit. The JDBC driver reports a greater length for a `bpchar` that has none. */
 const CHAR_LENGTH_MAX = 10_485_760;
 
-/** For a connector with `column.propagate.source.type`: the n of PostgreSQL's `char(n)`, and 0 for any other text. */
+/** Returns the n of PostgreSQL's `char(n)`, and 0 for any other text, if the connector has `column.propagate.source.type`. */
 export function charLengthOf(type: DataType): number | undefined {
   return charLengths.get(type);
 }
 
 const textMeanings = new WeakMap<DataType, "citext" | "unordered">();
 
-/** For a connector with `column.propagate.source.type`. */
+/** This function needs a connector with `column.propagate.source.type`. */
 export function textMeaningOf(type: DataType): "citext" | "unordered" | undefined {
   return textMeanings.get(type);
 }
@@ -102,7 +102,7 @@ export function withLogicalType(
   }
 }
 
-/** For a type within the type of a `RowSchema` or a `ConnectRow`. */
+/** Returns the logical type of a type within the type of a `RowSchema` or a `ConnectRow`. */
 export function logicalTypeIn(type: DataType): LogicalType | undefined {
   return logicalTypes.get(type) ?? (type.kind === "BIGINT" ? avroLogicalType(meaningOf(type)) : undefined);
 }

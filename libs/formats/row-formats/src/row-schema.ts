@@ -32,7 +32,8 @@ export function rowSchema(source: SchemaSource, codec: Codec, options: MessageOp
 }
 
 /**
- * For reading records of `source` when the columns come from `reader`. With Avro, the type also has the reader's fields that
+ * Returns the schema for reading records of `source` when the columns come from `reader`. With Avro, the type also has
+ * the reader's fields that
  * have a default or an alias. With Protobuf, it has those whose numbers have other names in `source`. @throws FormatError
  */
 export function resolvedRowSchema(

@@ -51,7 +51,7 @@ export function parseScalar(type: DataType, text: string): Value {
   throw new ValueError(`${excerpt(text)} is not a value of type ${type.kind}`);
 }
 
-/** For the types that an integer represents. @throws ValueError */
+/** Checks a value of one of the types that an integer represents. @throws ValueError */
 export function checkedInteger({ kind }: DataType, value: number | bigint): Value {
   if (kind === "BIGINT" || kind === "TIMESTAMP(6)") return value;
   if (typeof value === "number") {

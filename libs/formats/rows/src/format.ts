@@ -7,9 +7,9 @@ export interface RowFormat {
   readonly name: FormatName;
   /** The only column is written as a bare value, not as the field of an object. */
   readonly unwrapped?: boolean | undefined;
-  /** For JSON: a number with a fraction is an error in an integer column. Otherwise, as in ksqlDB, it is truncated. */
+  /** Whether a JSON number with a fraction is an error in an integer column. Otherwise, as in ksqlDB, it is truncated. */
   readonly rejectsFractions?: boolean | undefined;
-  /** For DELIMITED: one character; a comma by default. */
+  /** The one character that separates the fields of DELIMITED; a comma by default. */
   readonly delimiter?: string | undefined;
   /** The name of the Avro record or of the Protobuf message. */
   readonly fullName?: string | undefined;

@@ -12,7 +12,7 @@ export interface CivilDate {
 
 /** Days in 400 years, after which the calendar repeats. */
 const ERA_DAYS = 146_097;
-/** From 0000-03-01 to 1970-01-01. Years that begin in March have their leap day last. */
+/** The days from 0000-03-01 to 1970-01-01. Years that begin in March have their leap day last. */
 const EPOCH_DAY = 719_468;
 
 /** Days since the epoch. */

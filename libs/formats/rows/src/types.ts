@@ -31,7 +31,7 @@ export type DataType =
       readonly kind: PrimitiveKind;
       /** An inferred STRING whose samples were all ISO 8601 timestamps. */
       readonly holdsTimes?: boolean;
-      /** Of a STRING that is an enum, in its order. */
+      /** The labels of a STRING that is an enum, in its order. */
       readonly labels?: readonly string[];
       /** A timestamp without a time zone. False if it is known to be a `timestamptz`. */
       readonly isLocal?: boolean;
@@ -108,7 +108,7 @@ export function typesEqual(a: DataType, b: DataType): boolean {
   return a === b || formatType(a, JSON.stringify) === formatType(b, JSON.stringify);
 }
 
-/** As SQL writes it, for example `ARRAY<DECIMAL(4, 2)>`. `quote` formats the names of fields. */
+/** Formats a type as SQL writes it, for example `ARRAY<DECIMAL(4, 2)>`. `quote` formats the names of fields. */
 export function formatType(type: DataType, quote: (name: string) => string = (name) => name): string {
   switch (type.kind) {
     case "DECIMAL":

@@ -95,7 +95,7 @@ export class ByteWriter {
     this.length += bytes.length;
   }
 
-  /** After its length. */
+  /** Writes a text after its length. */
   text(text: string): void {
     if (text.length < SHORT_TEXT && this.ascii(text)) return;
     const length = Buffer.byteLength(text);
@@ -103,7 +103,7 @@ export class ByteWriter {
     this.length += this.withRoom(length).write(text, this.length);
   }
 
-  /** For short texts this loop is faster than two calls into Node. False if the text has other characters. */
+  /** For short texts, this loop is faster than two calls into Node. False if the text has other characters. */
   private ascii(text: string): boolean {
     const { length } = text;
     const bytes = this.withRoom(length + 1);

@@ -20,7 +20,7 @@ export interface Frame {
   open(schema: CompiledSchema, hints?: MessageHints): { codec: Codec; payload: Uint8Array };
 }
 
-/** By the first byte. */
+/** The lengths of ids, by the first byte. */
 const idLengths = [5, 17];
 
 export function schemaHeaderName(isKey: boolean): string {

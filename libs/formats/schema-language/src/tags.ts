@@ -8,7 +8,7 @@ export interface SchemaEntity {
   readonly entityType: "sr_record" | "sr_field";
 }
 
-/** As in the registry's HTTP API. */
+/** The tags as in the registry's HTTP API. */
 export interface SchemaTags {
   readonly schemaEntity: SchemaEntity;
   readonly tags: readonly string[];

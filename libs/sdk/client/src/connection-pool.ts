@@ -51,10 +51,10 @@ export class ConnectionPool {
   private features: { epoch: number; levels: ReadonlyMap<string, number> } = { epoch: -1, levels: new Map() };
   private readonly tls: TlsConnector | undefined;
   private readonly sasl: SaslOptions | undefined;
-  /** By `laneKey`. */
+  /** The connections, by `laneKey`. */
   private readonly connections = new Map<string, Opening>();
   private readonly backoff: ReconnectBackoff;
-  /** Since when addresses owe an answer to a simple question. */
+  /** The time since which each address has owed the response to a simple request. */
   private readonly silentSinceMs = new Map<string, number>();
   private answeredLast: string | undefined;
   private readonly examined = new Map<string, Promise<Error | undefined>>();

@@ -24,7 +24,10 @@ export class LeaderRefresh {
     private readonly onRefreshed: () => void,
   ) {}
 
-  /** For partitions without a leader: asks unless a request is under way, and not again within `pauseMs`. Returns whether it asks. */
+  /**
+   * Requests the metadata of partitions without a leader, unless a request is under way, and not again within
+   * `pauseMs`. Returns whether it asks.
+   */
   ofLeaderless(topics: Iterable<string>, pauseMs: number): boolean {
     if (this.isRunning || this.cluster.signal.aborted) return false;
     for (const topic of topics) this.topics.add(topic);
@@ -33,7 +36,10 @@ export class LeaderRefresh {
     return true;
   }
 
-  /** For a partition whose request failed. If its node is `unreachable`, the pause lasts until the answer: a second refusal costs more. */
+  /**
+   * Call this for a partition whose request failed. If its node is `unreachable`, the pause lasts until the answer: a
+   * second refusal costs more.
+   */
   afterFailure(partition: Pausing, unreachable: boolean): void {
     this.topics.add(partition.topic);
     if (unreachable) {

@@ -34,7 +34,7 @@ function number(min: number, unit: string): Rule {
   };
 }
 
-/** For limits and delays, where zero means "as small as possible", and a negative number can only mean the same. */
+/** The rule for limits and delays, where zero means "as small as possible", and a negative number can only mean the same. */
 function limit(unit: string, smallest = 0): Rule {
   const { read } = number(-Infinity, unit);
   return {

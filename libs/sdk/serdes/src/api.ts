@@ -16,7 +16,7 @@ export interface RegistryOptions {
    */
   url: string | readonly string[];
   auth?: RegistryAuth | undefined;
-  /** For `https` URLs; the same options as for the cluster. */
+  /** The options for `https` URLs, which are the same as for the cluster. */
   tls?: boolean | TlsOptions | undefined;
   /** Resolves host names instead of `dns.lookup`, for example to reject some addresses. */
   lookup?: LookupFunction | undefined;

@@ -4,11 +4,11 @@ import type { Writer } from "./writer";
 const WRITERS_MAX = 64;
 
 /**
- * For a serde without a schema of its own: the schemas that its input records have named. Stores and repartition topics write a value
+ * The schemas that the input records of a serde without a schema of its own have named. Stores and repartition topics write a value
  * with one of them if it does not fit the schema that was the latest at the start, as Java's GenericAvroSerde does.
  */
 export class InputWriters {
-  /** By schema id. The latest addition is last. */
+  /** The writers, by schema id. The latest addition is last. */
   private readonly writers = new Map<number | string, Writer>();
   private readonly origins = new WeakMap<object, Writer>();
 

@@ -9,7 +9,7 @@ export function parseJson(text: string): unknown {
 }
 
 /**
- * Like `parseJson`, but every fraction that a double would change becomes an `ExactNumber`.
+ * Works like `parseJson`, but every fraction that a double would change becomes an `ExactNumber`.
  * @throws SyntaxError, also for an object with a duplicate key
  */
 export function parseExactJson(text: string): unknown {

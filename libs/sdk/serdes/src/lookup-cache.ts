@@ -15,7 +15,7 @@ interface Entry {
 export interface Lookup<T> {
   ask(): Promise<T>;
   sizeOf(answer: T): number;
-  /** For ever by default. */
+  /** By default, a result is kept for ever. */
   ttlMs?: number;
 }
 

@@ -144,7 +144,7 @@ export async function preparedSerde<T>(
   };
 }
 
-/** For work in advance. The same error is reported when a record needs the result. */
+/** Runs work in advance. The same error is reported when a record needs the result. */
 function unlessInvalid<T>(work: () => T): T | undefined {
   try {
     return work();

@@ -7,7 +7,7 @@ import { SchemaRegistryError } from "./registry-error";
 
 const RESPONSE_BYTES_MAX = 64 * 1024 * 1024;
 const CONTENT_TYPE = "application/vnd.schemaregistry.v1+json";
-/** Before each further round over all nodes. */
+/** The pauses before each further round over all nodes. */
 const PAUSES_MS = [50, 250, 1000];
 /** No round begins with less time left: its timeout would hide the reason that the one before it gave. */
 const ROUND_MIN_MS = 50;

@@ -11,7 +11,7 @@ export interface ServerOptions {
   readonly handle: Handler;
   /** Makes it HTTPS. Changed certificate files are used for new connections. */
   readonly tls?: TlsSettings | undefined;
-  /** Also serves HTTP/2 on the same port. */
+  /** Whether the server also serves HTTP/2 on the same port. */
   readonly http2?: boolean | undefined;
   /** Time limit for receiving a request; 5 minutes. 0 for a service whose requests are streams. */
   readonly requestMs?: number;

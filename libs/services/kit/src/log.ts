@@ -14,7 +14,7 @@ export interface ServiceTelemetry {
 }
 
 export interface StandaloneHost {
-  /** For each certificate of the listeners: the time until it expires. */
+  /** Returns the time until each certificate of the listeners expires. */
   certificateDays(): number[];
   /** Whether the service is being stopped because of an error. */
   hasFailed: boolean;

@@ -3,9 +3,9 @@ import { type CompletedRequest, Reply } from "./routes";
 
 /** The metrics of one service. Its methods add the service's prefix to each name. */
 export interface ServiceMetrics {
-  /** For metrics with labels, and for libraries that register their own. It adds no prefix. */
+  /** The registry for metrics with labels, and for libraries that register their own. It adds no prefix. */
   readonly registry: MetricsRegistry;
-  /** For `createHandler`: updates `PREFIX_requests_total` and `PREFIX_request_seconds`. */
+  /** Updates `PREFIX_requests_total` and `PREFIX_request_seconds`, for `createHandler`. */
   readonly onCompleted: (request: CompletedRequest) => void;
   gauge(name: string, help: string, read: () => number): void;
   /** `read` returns the total so far. */

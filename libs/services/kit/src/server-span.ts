@@ -10,7 +10,7 @@ const UNTRACED = new Set(["/livez", "/readyz", "/health", "/healthcheck", "/metr
 export interface RequestTrace {
   /** Undefined unless the request is sampled. */
   readonly span: Span | undefined;
-  /** For the records that the request produces. A caller's context is passed on even if it is not sampled. */
+  /** The trace context for the records that the request produces. A caller's context is passed on even if it is not sampled. */
   readonly traceparent: string | undefined;
   /** Ends the span, or records one for an unsampled request that has failed. */
   end(status: number): void;

@@ -9,9 +9,9 @@ import type { Endpoint } from "./settings/service-settings";
 
 /** What a service's package exports for `runService`. */
 export interface ServiceDefinition {
-  /** In logs and traces: `moldau-sql`. */
+  /** The name in logs and traces, such as `moldau-sql`. */
   readonly name: string;
-  /** In the ready line: `SQL server`. */
+  /** The name in the ready line, such as `SQL server`. */
   readonly title: string;
   /** Rejects with an error that names key and remedy. */
   configure(sources: SettingSources): Promise<ConfiguredService>;
@@ -29,7 +29,7 @@ export interface ProcessSettings {
 }
 
 export interface RunningService {
-  /** Of the first listener. */
+  /** The URL of the first listener. */
   readonly url: string;
   /** Rejects when the service cannot continue. */
   readonly failed: Promise<never>;
@@ -42,7 +42,7 @@ export interface OpenService {
   /** Takes a paused connection of the service's second protocol. Rejects with the reason if it cannot. */
   accept?(socket: Socket): Promise<void>;
   readonly failed?: Promise<never>;
-  /** For a service that must serve other nodes before it is ready. */
+  /** This method is for a service that must serve other nodes before it is ready. */
   joined?(): Promise<void>;
   stop(): Promise<void>;
 }
@@ -52,7 +52,7 @@ interface StartOptions extends Pick<ServerOptions, "http2" | "requestMs"> {
   readonly log: Log | undefined;
   /** Responds until the service is open, except to `/livez`. */
   readonly starting: Handler;
-  /** For a service with endless responses, which only its stop completes: how long they get for that. */
+  /** How long endless responses, which only the service's stop completes, get for that. */
   readonly streamsEndMs?: number;
   /** Gets the endpoints with the ports that they have bound. */
   open(bound: readonly Endpoint[], standalone: StandaloneHost): Promise<OpenService>;

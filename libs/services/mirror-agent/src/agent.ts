@@ -30,7 +30,7 @@ export function startMirrorAgent(host: MirrorAgentHost): MirrorAgent {
 class Agent implements MirrorAgent {
   readonly groups: MirroredGroups;
   readonly #memory: FetchMemory;
-  /** By name. `running` is undefined if this gateway cannot use the source's settings. */
+  /** The mirrors, by name. `running` is undefined if this gateway cannot use the source's settings. */
   readonly #mirrors = new Map<string, { connectionId: Uuid; running: Promise<RunningMirror | undefined> }>();
   readonly #unsubscribe: () => void;
 

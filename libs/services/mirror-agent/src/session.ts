@@ -6,7 +6,7 @@ import type { Source } from "./source/source";
 /** One mirror at one gateway, until the mirror is deleted, its connection settings change, or the gateway stops. */
 export interface Session {
   readonly name: string;
-  /** From the newest metadata. */
+  /** The mirror from the newest metadata. */
   readonly mirror: Mirror;
   readonly source: Source;
   readonly local: LocalCluster;

@@ -15,7 +15,7 @@ export interface LoadSample {
   clients?: { bytesIn: number; bytesOut: number; connections: number; cache?: CacheLoad };
 }
 
-/** Of a gateway that has returned records during the step. */
+/** The load of a gateway that has returned records during the step. */
 interface CacheLoad {
   /** The share of those responses that needed no read at a broker, from 0 to 1. */
   hits: number;
@@ -28,7 +28,7 @@ export interface TopicLoad {
   recordsIn: number;
   bytesIn: number;
   bytesOut: number;
-  /** Of all replicas. */
+  /** The size of all replicas. */
   sizeBytes: number;
 }
 
@@ -48,7 +48,7 @@ export interface StoreRequests {
 }
 
 export interface TieringReport {
-  /** Of the partitions that the process leads. */
+  /** The remote logs of the partitions that the process leads. */
   topics: [name: string, log: RemoteLog][];
   requests: StoreRequests[];
   failingPartitions: number;
@@ -67,11 +67,11 @@ export interface ProcessReport {
   disk: { sizeBytes: number; freeBytes: number } | null;
   /** Oldest first. */
   load: LoadSample[];
-  /** Without topics that are empty and idle. */
+  /** The topics, without topics that are empty and idle. */
   topics: [name: string, load: TopicLoad][];
   /** Comes with the part "topics", from a process that uses an object store. */
   tiering?: TieringReport;
-  /** Without groups that have no lag. */
+  /** The groups, without groups that have no lag. */
   groups: [id: string, lagSeconds: number][];
 }
 
@@ -83,9 +83,9 @@ export interface KnownNode {
   rack: string | null;
   state: "up" | "stopping" | "fenced";
   isActiveController: boolean;
-  /** Of a gateway with `moldau.gateway.pool`. */
+  /** The pool of a gateway with `moldau.gateway.pool`. */
   pool?: string | undefined;
-  /** For clients. */
+  /** The listeners for clients. */
   listeners: { name: string; address: string; hasTls: boolean; hasLogins: boolean }[];
 }
 
@@ -116,9 +116,9 @@ export interface ConsoleSettings {
   authority: string;
   /** Empty for none. */
   registryUrl: string;
-  /** Of a SQL server; empty for none. */
+  /** The URL of a SQL server; empty for none. */
   sqlUrl: string;
-  /** Of a Connect worker; empty for none. */
+  /** The URL of a Connect worker; empty for none. */
   connectUrl: string;
   /** The HTTP services in other processes, which keep their own spans. */
   traceUrls: string[];

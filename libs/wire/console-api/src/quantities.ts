@@ -3,7 +3,7 @@
 export type Unit = "ms" | "seconds" | "minutes" | "hours" | "bytes";
 
 export interface Measure {
-  /** Of the plain number; null for a value that is neither a duration nor a size. */
+  /** The unit of the plain number; null for a value that is neither a duration nor a size. */
   unit: Unit | null;
   /** The value that means "no limit", if there is one. */
   unlimited: string | null;

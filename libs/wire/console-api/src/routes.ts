@@ -13,7 +13,7 @@ import type * as View from "./views";
 export interface PageQuery {
   /** Only rows that contain this text, whatever its case. */
   q?: string;
-  /** From 1. */
+  /** Pages count from 1. */
   page?: number;
   size?: number;
 }

@@ -45,7 +45,7 @@ export interface SchemaCheck {
   problems: string[];
   /** The version that already has this schema. */
   existing: number | null;
-  /** With the latest version; null for a new subject. */
+  /** The comparison with the latest version; null for a new subject. */
   comparison: SchemaComparison | null;
 }
 

@@ -11,7 +11,7 @@ export interface SkewRow {
   leader: number;
   records: number;
   share: number;
-  /** To the median of the other partitions; null if that is 0. */
+  /** The ratio to the median of the other partitions; null if that is 0. */
   ratio: number | null;
   isHot: boolean;
 }

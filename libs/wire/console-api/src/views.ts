@@ -20,7 +20,7 @@ export interface HealthCheck {
 export interface NodeRow extends Omit<KnownNode, "state"> {
   state: KnownNode["state"] | "silent";
   process: (Pick<ProcessReport, "version" | "uptimeSeconds" | "memoryBytes" | "disk"> & { busy: number | null }) | null;
-  /** Of a gateway, during the last step. */
+  /** The clients of a gateway, during the last step. */
   clients?: ProcessReport["load"][number]["clients"];
 }
 
@@ -120,7 +120,7 @@ export interface Group extends GroupRow {
   assignor: string;
   coordinator: number;
   queue: Queue | null;
-  /** Of a streams group. */
+  /** The topology of a streams group. */
   topology: Subtopology[] | null;
   /** Newest first. */
   rebalances: Rebalance[];
@@ -176,7 +176,7 @@ export interface MemberRow {
   host: string;
   partitions: number;
   assignment: string;
-  /** Of a streams group's member, such as "active 0_0, 0_1; standby 0_2". */
+  /** The tasks of a streams group's member, such as "active 0_0, 0_1; standby 0_2". */
   tasks: string | null;
 }
 
@@ -201,7 +201,7 @@ export interface ResetRow {
 
 export interface ConfigResource {
   type: "topic" | "broker" | "group";
-  /** For all brokers, empty. */
+  /** The name is empty for all brokers. */
   name: string;
 }
 
@@ -254,7 +254,7 @@ export interface TraceRow {
   connectors: string[];
   clientId: string;
   startMs: number;
-  /** Without waiting for records that did not exist yet. */
+  /** The duration, without waiting for records that did not exist yet. */
   workMs: number;
   slowest: string;
   error: string | null;
@@ -268,7 +268,7 @@ export interface Trace extends TraceRow {
     label: string;
     place: string;
     depth: number;
-    /** Since the start of the trace. */
+    /** The time since the start of the trace. */
     atMs: number;
     durationMs: number;
     isSlowest: boolean;

@@ -14,7 +14,7 @@ export interface BalancerMove {
   /** The replicas, with the preferred leader first. They stay the same in a move between the directories of a broker. */
   from: readonly number[];
   to: readonly number[];
-  /** To copy in total. */
+  /** The bytes to copy in total. */
   bytes: number;
 }
 
@@ -42,7 +42,7 @@ export interface BalancerBroker {
   bytes: number;
   /** Produced to and consumed from the partitions that it leads. */
   trafficBytesPerSecond: number;
-  /** Of its fullest disk, from 0 to 1; null if unknown. */
+  /** The usage of its fullest disk, from 0 to 1; null if unknown. */
   diskUsage: number | null;
 }
 

@@ -57,7 +57,7 @@ export function rejectedByCapture(config: Keys): string[] {
   ];
 }
 
-/** On the events with which a capture deletes the rows under a primary key that their table no longer has. */
+/** This header is on the events with which a capture deletes the rows under a primary key that their table no longer has. */
 export const REPLACED_KEY_HEADER = "__moldau.replaced.key";
 
 export type CaptureFormat = "avro" | "json";
@@ -74,7 +74,7 @@ export function isConverterKey(key: string): boolean {
   return /^(key|value)\.converter/.test(key);
 }
 
-/** For a connector that is deleted. Undefined if it has no replication slot. */
+/** Returns the warning for a connector that is deleted. Undefined if it has no replication slot. */
 export function remainingSlotWarning(config: Keys): string | undefined {
   const keepsSlot = config["snapshot.mode"] !== "initial_only" && !isTrue(config["slot.drop.on.stop"]);
   if (!/PostgresConnector$/.test(config["connector.class"]?.trim() ?? "") || !keepsSlot) return undefined;

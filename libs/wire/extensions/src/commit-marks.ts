@@ -4,7 +4,7 @@
 export interface CommitMark {
   /** The name of the capture. */
   readonly capture: string;
-  /** For each topic, the exclusive end of each partition. The records before them are the database at one commit. */
+  /** The exclusive end of each partition, by topic. The records before them are the database at one commit. */
   readonly offsets: Readonly<Record<string, readonly number[]>>;
   /** The topics that do not equal their tables at these offsets, each with a sentence that gives the cause. */
   readonly stale: Readonly<Record<string, string>>;

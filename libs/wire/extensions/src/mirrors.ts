@@ -21,7 +21,7 @@ export interface MirrorOptions {
   copiesAcls: boolean;
   /** The topic of the source's schema registry; null if schemas are not copied. */
   schemaTopic: string | null;
-  /** For the whole cluster; null for no limit. */
+  /** The limit for the whole cluster; null for no limit. */
   bytesPerSecondMax: number | null;
   /**
    * What becomes of the copy of a topic that the source deletes. `stop`, the default, waits for an administrator. `keep`
@@ -87,13 +87,13 @@ export type MirrorRequest =
 export interface MirrorResponse {
   mirrors: MirrorStatus[];
   preview?: MirrorPreview;
-  /** Of `check`: the mirror for which the service has to wait. */
+  /** The mirror for which the service has to wait, in response to `check`. */
   heldBy?: string;
-  /** Of `check`: the standbys that copy the topic. Of `forget-standby`: those that were forgotten. */
+  /** The standbys that copy the topic, in response to `check`. Of `forget-standby`: those that were forgotten. */
   standbys?: Standby[];
-  /** Of `check` and `report`: the number of the question that a standby has to confirm. */
+  /** The number of the question that a standby has to confirm, in response to `check` and `report`. */
   question?: number;
-  /** Of `check`, if the topic's connectors have moved to this cluster. */
+  /** The term in response to `check`, if the topic's connectors have moved to this cluster. */
   term?: WriterTerm;
 }
 
@@ -120,7 +120,7 @@ export interface StandbyReport extends Pick<Standby, "clusterId" | "mirror" | "p
 
 /** A period in which a cluster's connectors write to their targets instead of those of other clusters. */
 export interface WriterTerm {
-  /** By this cluster's clock. A target prefers the later of two terms. */
+  /** The start of the term, by this cluster's clock. A target prefers the later of two terms. */
   sinceMs: number;
   /** The ids of those clusters. */
   replaces: string[];
@@ -228,7 +228,7 @@ export interface MirroredPartitionStatus {
   /** The high watermark here, and the last known one of the source; null if unknown. */
   endOffset: number | null;
   sourceEndOffset: number | null;
-  /** For how long the source may have had records that are not here; null if unknown. */
+  /** How long the source may have had records that are not here; null if unknown. */
   lagSeconds: number | null;
   stop?: MirrorStop;
   /** A failure that the mirror retries. */

@@ -22,7 +22,7 @@ export interface ServiceReport extends Partial<
   problem?: string | undefined;
   /** The report of a leader replaces the stored records of the service and of its workloads. */
   isLeader?: boolean | undefined;
-  /** For each certificate of its listeners: the time until it expires. */
+  /** The time until each certificate of its listeners expires. */
   certificateDays?: number[] | undefined;
   workloads: WorkloadReport[];
 }
@@ -32,7 +32,7 @@ export interface WorkloadReport extends Partial<
   Pick<WorkloadDeclaration, "groups" | "stateTopics" | "replicationFactor" | "isPartial" | "offsetsTarget">
 > {
   name: string;
-  /** For example the connector's class. */
+  /** A description, for example the connector's class. */
   detail: string;
   state: "running" | "paused" | "unassigned" | "retrying" | "failed";
   error?: string | undefined;

@@ -9,7 +9,7 @@ export interface RebalanceSummary {
   readonly reason: string;
   /** The resulting generation; null during the rebalance. */
   readonly generation: number | null;
-  /** From the first reason to the assignment; null during the rebalance. */
+  /** The time from the first reason to the assignment; null during the rebalance. */
   readonly tookMs: number | null;
   /** How long members took to join, the slowest last; if there are many, only the slowest. */
   readonly members: readonly { readonly memberId: string; readonly tookMs: number }[];

@@ -2,7 +2,7 @@
 
 /** A file with records that a follower has removed from its log, because the leader lacks them. */
 export interface SetAsideRecords {
-  /** On the broker's machine. */
+  /** The path on the broker's machine. */
   path: string;
   from: number;
   /** Exclusive. */

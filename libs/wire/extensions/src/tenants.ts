@@ -159,6 +159,6 @@ export interface TenantResponse {
   readonly impact?: TenantImpact | undefined;
   /** Those that were described, or the changed one. */
   readonly tenants: readonly TenantDescription[];
-  /** For the action `own`, if the caller belongs to a tenant. */
+  /** The response for the action `own`, if the caller belongs to a tenant. */
   readonly own?: OwnTenant | undefined;
 }

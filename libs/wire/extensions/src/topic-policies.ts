@@ -25,7 +25,7 @@ export interface TopicPolicy {
   readonly namePattern?: string | undefined;
   readonly partitions?: PolicyRange | undefined;
   readonly replicationFactor?: PolicyRange | undefined;
-  /** By topic key. A rule bounds the effective value, which may be a default. */
+  /** The rules, by topic key. A rule bounds the effective value, which may be a default. */
   readonly configs?: Readonly<Record<string, PolicyConfigRule>> | undefined;
 }
 
@@ -41,7 +41,7 @@ export interface PolicyViolation {
 
 export type PolicyRequest =
   | { readonly action: "describe" }
-  /** For any user of a tenant: the policies that can apply to its topics, and the violations among those topics. */
+  /** Any user of a tenant may request the policies that can apply to its topics, and the violations among those topics. */
   | { readonly action: "own" }
   /** Without a name, those of all policies. */
   | { readonly action: "violations"; readonly name?: string | undefined }

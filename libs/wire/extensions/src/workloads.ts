@@ -27,7 +27,7 @@ export interface WorkloadId {
   kind: WorkloadKind;
   /** The name of a query or connector. Any other workload is named by its group id. */
   name: string;
-  /** Of a query or connector: the group id of the service that runs it. */
+  /** The group id of the service that runs a query or connector. */
   service?: string | undefined;
 }
 
@@ -40,15 +40,15 @@ export interface WorkloadDeclaration {
   inputs: string[];
   outputs: string[];
   stateTopics: string[];
-  /** Of a service: one entry for each state topic. */
+  /** One entry for each state topic of a service. */
   contents?: TopicContents[] | undefined;
   /** The replicas that its state topics should have. The default is that of its inputs. */
   replicationFactor?: number | undefined;
   /** It may use further topics, which it chooses at run time, or which its owner's ACLs do not cover. */
   isPartial?: boolean | undefined;
-  /** Of a sink: the part of its target that identifies records by their offsets. Empty if there is none. */
+  /** The part of a sink's target that identifies records by their offsets. Empty if there is none. */
   offsetsTarget?: string | undefined;
-  /** Of a service: it has a process of its own, and does not wait for its first use. */
+  /** Whether a service has a process of its own, and does not wait for its first use. */
   isStandalone?: boolean | undefined;
 }
 

@@ -64,7 +64,7 @@ export function readResponseTag<Name extends CallName>(name: Name, tags: Tags): 
   return data && readResponse(parse(data));
 }
 
-/** For a request's header. */
+/** Returns the tag for a request's header. */
 export function traceTag(traceparent: string): TaggedField {
   return callTag("trace", traceparent);
 }

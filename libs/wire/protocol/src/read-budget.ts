@@ -21,7 +21,7 @@ export const UNLIMITED: ReadBudget = {
   longStrings: Infinity,
 };
 
-/** As in Apache Kafka since 4.4, which has no configuration key for it either. */
+/** Apache Kafka has the same limit since 4.4, and no configuration key for it either. */
 export const MAX_TAGS = 10_000;
 
 /**
@@ -32,7 +32,10 @@ export const LONG_STRING_BYTES = 16_383;
 /** One request can configure the throttled replicas of this many topics with thousands of partitions each. */
 export const MAX_LONG_STRINGS = 100;
 
-/** For the header of a request, which is read before anything is known about the client. Current headers have no tagged fields. */
+/**
+ * The budget for the header of a request, which is read before anything is known about the client. Current headers have
+ * no tagged fields.
+ */
 export const HEADER_BUDGET: ReadBudget = {
   elements: MAX_TAGS,
   memoryBytes: Infinity,
@@ -40,7 +43,7 @@ export const HEADER_BUDGET: ReadBudget = {
   longStrings: MAX_LONG_STRINGS,
 };
 
-/** For an answer that a client reads: enough for the metadata of a million partitions, but not for its whole heap. */
+/** The budget for a response that a client reads is enough for the metadata of a million partitions, but not for its whole heap. */
 export const ANSWER_BUDGET: ReadBudget = {
   elements: Infinity,
   memoryBytes: 2 ** 30,
@@ -48,7 +51,7 @@ export const ANSWER_BUDGET: ReadBudget = {
   longStrings: Infinity,
 };
 
-/** For subscriptions and assignments, which the members of a group exchange as opaque bytes. */
+/** The budget for subscriptions and assignments, which the members of a group exchange as opaque bytes. */
 export const EMBEDDED_BUDGET: ReadBudget = {
   elements: 1_000_000,
   memoryBytes: 2 ** 27,

@@ -14,7 +14,7 @@ export interface TaggedField {
  * would keep every step of the concatenation as an object.
  */
 const SHORT_STRING_BYTES = 12;
-/** As in Kafka's generated code, for compact strings too. */
+/** Kafka's generated code has the same limit, for compact strings too. */
 const STRING_BYTES_MAX = 0x7fff;
 
 /**
@@ -131,7 +131,7 @@ export class Reader {
     return nearestSafeInteger(this.int32() * 0x1_0000_0000 + this.uint32());
   }
 
-  /** For a value that a client stores and reads back. It is a `bigint` only beyond the safe integers. */
+  /** Reads a value that a client stores and reads back. It is a `bigint` only beyond the safe integers. */
   exactInt64(): number | bigint {
     const value = this.int32() * 0x1_0000_0000 + this.uint32();
     return Number.isSafeInteger(value) ? value : this.buffer.readBigInt64BE(this.offset - 8);

@@ -117,7 +117,7 @@ export class Writer {
     this.int32(value | 0);
   }
 
-  /** For fields in which the largest 64-bit integer means "none". Number.MAX_SAFE_INTEGER stands for it. */
+  /** Writes a field in which the largest 64-bit integer means "none". Number.MAX_SAFE_INTEGER stands for it. */
   int64OrMax(value: number): void {
     if (value !== Number.MAX_SAFE_INTEGER) return this.int64(value);
     this.int32(0x7fff_ffff);

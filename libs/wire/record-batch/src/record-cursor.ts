@@ -17,7 +17,7 @@ export interface RecordHeader {
  * org.apache.kafka.common.record.DefaultRecord.
  */
 export class RecordCursor {
-  /** Of the current record. */
+  /** The offset delta of the current record. */
   offsetDelta = 0;
   timestampDelta = 0;
   /** -1 for a null key; the key is `bytes[keyStart, keyStart + keyLength)`. */
@@ -176,7 +176,7 @@ export class RecordCursor {
     throw new CorruptBatchError(`record ${this.index + 1}: a varint does not end`);
   }
 
-  /** Up to 64 bits; beyond 2^53 the nearest double. */
+  /** Reads up to 64 bits, and returns the nearest double beyond 2^53. */
   private varlong(): number {
     const { bytes, recordEnd } = this;
     const start = this.at;

@@ -9,13 +9,13 @@ export interface ClientLogin {
   readonly username?: string | undefined;
   /** With a delegation token, its HMAC in base64. */
   readonly password?: string | undefined;
-  /** For OAUTHBEARER. */
+  /** The token for OAUTHBEARER. */
   readonly token?: string | undefined;
   /** Name and password are those of a delegation token; only with SCRAM. */
   readonly byDelegationToken?: boolean | undefined;
-  /** With SCRAM: asks the server to reject the password if that of another mechanism was set later. */
+  /** Whether SCRAM requests that the server reject the password if that of another mechanism was set later. */
   readonly latestPasswordOnly?: boolean | undefined;
-  /** For OAUTHBEARER: sent beside the token (KIP-342). */
+  /** The extensions that OAUTHBEARER sends beside the token (KIP-342). */
   readonly extensions?: Readonly<Record<string, string>> | undefined;
 }
 

@@ -19,7 +19,7 @@ export type ServerStep =
 /** Only the operator may see these details: a client must not learn whether an account exists. */
 export interface Refused {
   readonly state: "refused";
-  /** As the client gave it; undefined if it gave none. */
+  /** The user's name as the client gave it; undefined if it gave none. */
   readonly user: string | undefined;
   readonly reason: string;
 }
@@ -30,7 +30,7 @@ export interface Account {
   /** Undefined if the login does not expire by itself. */
   readonly expiresAtMs?: number | undefined;
   readonly byDelegationToken?: boolean | undefined;
-  /** Of the delegation token. */
+  /** The id of the delegation token. */
   readonly tokenId?: string | undefined;
 }
 

@@ -40,7 +40,7 @@ export interface ServiceEnvironment {
   readonly subjectClaim?: string | undefined;
   readonly connect?: ConnectFlags;
   readonly traces?: Traces;
-  /** Of a secure cluster: the server's certificate, its authority, and the administrator's login. */
+  /** The server's certificate, its CA, and the administrator's credentials, if the cluster is secured. */
   readonly secure: { tls: TlsSettings; ca: string; username: string; readPassword(): string } | undefined;
 }
 
@@ -58,7 +58,7 @@ interface Launch extends Pick<ServicePortOptions, "requestMs" | "http2"> {
 
 /** The HTTP services of `moldau up`. */
 export class HttpServices {
-  /** Of those that listen; also in `DATA/run/NAME.url`. */
+  /** The URLs of the services that listen, which are also in `DATA/run/NAME.url`. */
   readonly urls: Partial<Record<ServiceName, string>> = {};
   postgresUrl: string | undefined;
   /** Defined if the next start gives the registry the same address. */

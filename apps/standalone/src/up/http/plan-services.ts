@@ -100,7 +100,7 @@ function omitted(plans: readonly ServicePlan[], cause: string): PlannedServices 
   return { plans: [], omission: `some HTTP services (${titles}) are not started, because ${cause}` };
 }
 
-/** For services without authentication: SQL and Connect give a caller more than access to records. */
+/** Warns of services without authentication, because SQL and Connect give a caller more than access to records. */
 export function exposureWarning(plans: readonly ServicePlan[]): string | undefined {
   const exposed = plans.filter(({ name, host }) => services[name].isOptional && !isLocal(host));
   if (exposed.length === 0) return undefined;

@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { type AddressInfo, createServer, type Socket } from "node:net";
 import type { Handler, HttpServer, ServerOptions } from "@moldau/services-kit";
 
-/** For requests that are running when the cluster stops. */
+/** The grace period for requests that are running when the cluster stops. */
 const GRACE_MS = 500;
 const REOPEN_MS = 5_000;
 

@@ -25,7 +25,7 @@ export function writeClientFiles(folder: string, login: ClientLogin): string[] {
   });
 }
 
-/** For Java clients, Kafka's tools (--command-config) and moldau. */
+/** Returns the settings for Java clients, Kafka's tools (--command-config) and moldau. */
 function java({ bootstrap, username, password, trusted, registryUrl }: ClientLogin): string {
   const module = "org.apache.kafka.common.security.scram.ScramLoginModule";
   return formatProperties(
@@ -41,7 +41,7 @@ function java({ bootstrap, username, password, trusted, registryUrl }: ClientLog
   );
 }
 
-/** For kcat (-F) and all clients on librdkafka. */
+/** Returns the settings for kcat (-F) and all clients on librdkafka. */
 function librdkafka({ bootstrap, username, password, trusted }: ClientLogin): string {
   return `bootstrap.servers=${bootstrap.join(",")}
 security.protocol=SASL_SSL

@@ -22,11 +22,11 @@ const securityKeys =
 
 /** A local cluster whose clients log in, and whose processes know each other by certificate. Everything is in `DATA/security`. */
 export interface SecureCluster {
-  /** Of every node; the user's own come before. */
+  /** The settings of every node, over which the user's own take precedence. */
   readonly settings: ReadonlyMap<string, string>;
-  /** For HTTPS with the certificate that Kafka's clients see, and the file of its authority. */
+  /** The certificate that Kafka's clients see, and the file of its CA, for HTTPS. */
   readonly certificates: { tls: TlsSettings; ca: string };
-  /** Of one node. */
+  /** Returns the settings of one node. */
   settingsOf(plan: NodePlan): [string, string][];
   /** Makes what is missing, and renews certificates. Resolves with the administrator's password. */
   create(plans: readonly NodePlan[]): Promise<string>;

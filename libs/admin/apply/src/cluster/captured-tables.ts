@@ -36,7 +36,7 @@ export function afterCaptures(definitions: readonly Resource[]): Resource[] {
 }
 
 export class CapturedTables {
-  /** By resource, what the plan is based on. */
+  /** What the plan is based on, by resource. */
   private readonly planned = new Map<string, Undeclared & { readonly expected: readonly string[] }>();
 
   constructor(private readonly ports: Ports) {}

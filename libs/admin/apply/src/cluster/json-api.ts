@@ -17,7 +17,7 @@ class ServiceError extends Error {
   }
 }
 
-/** Also for the errors of a registry's client. */
+/** This function also reads the errors of a registry's client. */
 export const statusOf = (error: unknown): number | undefined => (error as { status?: number }).status;
 
 export function unlessNotFound(error: unknown): undefined {

@@ -52,7 +52,7 @@ interface Entry extends DocumentOutcome {
 }
 
 interface Run extends LiveOptions {
-  /** By `titleOf`. */
+  /** The entries, by `titleOf`. */
   readonly entries: ReadonlyMap<string, Entry>;
   readonly connection: Connection;
   readonly warn: Warn;

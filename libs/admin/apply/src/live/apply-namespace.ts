@@ -16,7 +16,7 @@ export type ApplyAsOwner = (
 ) => Promise<LiveResult>;
 
 export interface TenantMemory {
-  /** Of the operator's user in the tenant. It is stored nowhere, and each operator process sets its own. */
+  /** The password of the operator's user in the tenant. It is stored nowhere, and each operator process sets its own. */
   tenantPassword?: string;
   /** Only a new operator process can have another grant for the namespace. */
   hasLeftOtherMode?: boolean;

@@ -36,7 +36,7 @@ export interface PlanInput {
 }
 
 export interface Plan {
-  /** In the order of execution. */
+  /** The changes, in the order of execution. */
   readonly changes: readonly Change[];
   /** Owned, no longer declared, and kept because pruning is off. */
   readonly retained: readonly ResourceName[];

@@ -1,6 +1,6 @@
 // Documents of every kind become resources with flat fields, so that one planner serves all of them.
 
-/** In dependency order. Queries start before connectors, so that they see the first record of a source. */
+/** The types, in dependency order. Queries start before connectors, so that they see the first record of a source. */
 export const RESOURCE_TYPES = [
   "tenant",
   "member",
@@ -43,7 +43,7 @@ export interface Resource extends ResourceName {
   readonly sharedKeys?: readonly string[];
   /** The resources of the same type that must exist first. */
   readonly needs?: readonly string[];
-  /** For CREATE TABLES FROM CAPTURE: the capture's name, in upper case. */
+  /** The capture's name in upper case, for CREATE TABLES FROM CAPTURE. */
   readonly capture?: string | undefined;
   /** A resource of a later type that must exist first. */
   readonly awaits?: ResourceName | undefined;

@@ -9,7 +9,7 @@ import { DamagedFileError, type StoredFiles } from "./stored-files";
 
 export type SavedRecord = Pick<IncomingRecord, "offset" | "timestampMs" | "key" | "value" | "headers">;
 
-/** Before compression. Only a single record makes a larger batch. */
+/** The limit of a batch before compression. Only a single record makes a larger batch. */
 export const BATCH_BYTES_MAX = 512 * 1024;
 /** More than the lengths, offset and time of a record, or the lengths of a header, can take. */
 const OVERHEAD_BYTES = 32;

@@ -64,7 +64,7 @@ async function* liveRecords(
   for await (const records of reader.read(SCHEMAS, range, signal)) yield* records.map(textRecordOf);
 }
 
-/** By context and id. */
+/** Returns the schemas, by context and id. */
 async function schemasIn(records: AsyncIterable<TextRecord>): Promise<Map<string, { id: number; text: string }>> {
   const schemas = new Map<string, { id: number; text: string }>();
   for await (const record of records) {

@@ -6,7 +6,7 @@ import type { Snapshot } from "../format/snapshot";
 type Contents = Pick<Snapshot, "topics" | "groups" | "shareGroups">;
 
 /**
- * By group: the topics that had deleted records before the group read them. A restore renumbers the records, so the
+ * Returns for each group the topics that had deleted records before the group read them. A restore renumbers the records, so the
  * group's consumers can no longer notice the gap.
  */
 export function lostInputsOf({ topics, groups, shareGroups = [] }: Contents): Map<string, string[]> {

@@ -9,7 +9,7 @@ import { BATCH_BYTES_MAX, batchOf, type SavedRecord, sizeOf } from "../format/re
 import { nameOf } from "../partition-reader";
 import { pollUntil, type Watcher } from "../work";
 
-/** From the fastest to the one that fewest clients can read. */
+/** The codecs, from the fastest to the one that fewest clients can read. */
 const CODECS = ["lz4", "gzip", "zstd"] as const;
 type CodecName = (typeof CODECS)[number];
 

@@ -137,7 +137,7 @@ function printTokens(tokens: readonly DelegationToken[], print: ToolRun["print"]
   }
 }
 
-/** Like Java's `yyyy-MM-dd'T'HH:mm`, in the local time zone. */
+/** Formats a time like Java's `yyyy-MM-dd'T'HH:mm`, in the local time zone. */
 function minuteOf(wallMs: number): string {
   const date = new Date(wallMs);
   const two = (number: number): string => String(number).padStart(2, "0");

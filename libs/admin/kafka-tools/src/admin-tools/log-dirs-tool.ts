@@ -58,7 +58,7 @@ export const logDirsTool: KafkaTool = {
   },
 };
 
-/** In the key order of Kafka's tool. */
+/** Returns the result in the key order of Kafka's tool. */
 function asJson(brokers: readonly BrokerLogDirs[], topics: ReadonlySet<string>): object {
   return {
     brokers: brokers.map(({ brokerId, dirs }) => ({

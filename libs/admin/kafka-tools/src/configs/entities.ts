@@ -4,7 +4,7 @@ import { ToolError, ToolUsageError } from "../tool-error";
 
 export interface Entities {
   types: string[];
-  /** In the order of types; empty for the default entity. Fewer names than types mean all entities of a type. */
+  /** The names in the order of their types; a name is empty for the default entity. Fewer names than types mean all entities of a type. */
   names: string[];
 }
 

@@ -10,7 +10,7 @@ const bySize =
     return read(bytes);
   };
 
-/** Like Java, always with a fraction. */
+/** Formats a number like Java, always with a fraction. */
 function javaNumber(value: number): string {
   return Number.isInteger(value) && Math.abs(value) < 1e7
     ? value.toFixed(1)
@@ -28,7 +28,7 @@ const deserializers: ReadonlyMap<string, Deserializer> = new Map<string, Deseria
   ["UUID", (bytes) => bytes.toString("utf8")],
 ]);
 
-/** By full class name; other classes would need Java. */
+/** Finds a deserializer by its full class name; other classes would need Java. */
 export function deserializerOf(className: string | undefined): Deserializer | undefined {
   if (className === undefined || className === "") return undefined;
   const name = /(?:^|\.)(\w+)Deserializer$/.exec(className)?.[1] ?? "";

@@ -4,7 +4,7 @@ import type { ToolRun } from "../tool";
 import { ToolUsageError } from "../tool-error";
 import { isConsumerGroup } from "./consumer-group-ids";
 
-/** In Kafka's spelling; any case is accepted. */
+/** The states in Kafka's spelling; any case is accepted. */
 const groupStates = [
   "PreparingRebalance",
   "CompletingRebalance",

@@ -8,7 +8,7 @@ export interface DatabaseUrl {
   readonly database: string;
   readonly user: string;
   readonly password: string | undefined;
-  /** Without the account. */
+  /** The parameters, without the account. */
   readonly parameters: URLSearchParams;
 }
 

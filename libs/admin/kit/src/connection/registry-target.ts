@@ -11,7 +11,7 @@ import type { Terminal } from "../terminal/terminal";
 /** An HTTP service that authenticates the cluster's users. */
 export interface HttpService {
   readonly name: string;
-  /** Of its keys in a profile, such as `url`. */
+  /** The prefix of its keys in a profile, such as `url`. */
   readonly prefix: string;
   /** The environment variable with its URL. */
   readonly variable: string;

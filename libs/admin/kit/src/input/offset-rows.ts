@@ -2,7 +2,7 @@
 
 /** One row; `group` is undefined if the list has no such column. Nothing is checked yet but the number of cells. */
 export interface OffsetRow {
-  /** For messages. */
+  /** The row's place, for messages. */
   readonly at: { readonly line: number; readonly text: string };
   readonly group: string | undefined;
   readonly topic: string;

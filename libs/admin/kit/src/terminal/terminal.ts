@@ -29,7 +29,7 @@ export interface Output {
   readonly isTerminal: boolean;
   /** Aborted when the reader has closed the output (`| head`): further writes are useless. */
   readonly gone: AbortSignal;
-  /** For a progress bar; undefined if this is not a terminal. */
+  /** The stream for a progress bar; undefined if this is not a terminal. */
   readonly stream: NodeJS.WritableStream | undefined;
   /**
    * Resolves when more can be written, so that a slow reader slows the command down. Never rejects; see `gone`.

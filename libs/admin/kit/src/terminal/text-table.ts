@@ -5,7 +5,7 @@ export function printable(text: string): string {
   );
 }
 
-/** Like `printable`, for text whose line breaks and tabs are its own layout. */
+/** Works like `printable`, for text whose line breaks and tabs are its own layout. */
 export function printableLines(text: string): string {
   return text.replace(/(?![\t\n]|\r\n)\p{Cc}/gu, printable);
 }

@@ -123,7 +123,7 @@ export function declare(shape: Shape, type: DataType, origin: Origin): void {
   }
 }
 
-/** For the values of Avro and Protobuf. */
+/** Returns a reader for the values of Avro and Protobuf. */
 export function datumReader(type: DataType, origin: Origin = "schema"): (value: Value) => Datum {
   const read = presentReader(type, origin) as (value: Value) => Datum;
   return (value) => (value === null ? null : read(value));
@@ -156,7 +156,8 @@ function presentReader(type: DataType, origin: Origin): (value: never) => Datum 
 }
 
 /**
- * For JSON Schema, whose records may have more fields than their schema. It converts only Kafka Connect's logical types, in place.
+ * Returns a reader for JSON Schema, whose records may have more fields than their schema. It converts only Kafka
+ * Connect's logical types, in place.
  * The result throws `ValueError`.
  */
 export function logicalTypeReader(type: DataType): (json: Datum) => Datum {

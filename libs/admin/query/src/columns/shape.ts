@@ -33,7 +33,7 @@ export type Kind =
 /** An object with more keys than this uses them as data. */
 const FIELDS_MAX = 200;
 const COLUMNS_MAX = 1000;
-/** For a root and everything in it, because records choose their own keys. */
+/** The limit for a root and everything in it, because records choose their own keys. */
 const SHAPES_MAX = 50_000;
 const DEPTH_MAX = 32;
 const INT64_MAX = 2n ** 63n - 1n;
@@ -49,7 +49,7 @@ export class Shape {
   isRecord = false;
   /** A schema declares dates or timestamps, for which PostgreSQL has the texts `infinity` and `-infinity`. */
   allowsInfinity = false;
-  /** Of objects. It is empty once they are a map, and `entry` describes their values. */
+  /** The fields of an object. It is empty once they are a map, and `entry` describes their values. */
   readonly fields = new Map<string, Shape>();
   entry: Shape | undefined;
   element: Shape | undefined;

@@ -20,7 +20,10 @@ const FILE_FORMATS: Readonly<Record<string, string>> = {
   ".jsonl": "FORMAT json",
   ".parquet": "FORMAT parquet, COMPRESSION zstd",
 };
-/** From one vector to DuckDB's default. The bytes include the copies of the reader, the writer and other threads. */
+/**
+ * The size of a row group ranges from one vector to DuckDB's default. The bytes include the copies of the reader, the
+ * writer and other threads.
+ */
 const ROW_GROUP = { min: 2048, max: 122_880, bytesPerValue: 256 };
 const DICTIONARY_BYTES_MAX = 2 ** 20;
 /** The first batch decides the widths of the columns. */

@@ -3,9 +3,9 @@ import { CliError, usageError } from "@moldau/admin-kit";
 import { type Database, quoteName, quoteText } from "./database";
 
 export interface Statement {
-  /** With quotes around the names of topics that need them. */
+  /** The text, with quotes around the names of topics that need them. */
   readonly sql: string;
-  /** As the cluster spells them. */
+  /** The topics, as the cluster spells them. */
   readonly topics: readonly string[];
   /** Tables that are neither topics nor common table expressions. DuckDB may know them, for example as files. */
   readonly otherTables: readonly { readonly name: string; readonly sql: string }[];
@@ -16,7 +16,7 @@ export interface Statement {
 interface Parsed {
   readonly error_type?: string;
   readonly error_message?: string;
-  /** In code points. */
+  /** The position, in code points. */
   readonly position?: string;
   readonly statements?: readonly Node[];
 }
@@ -26,7 +26,7 @@ interface Node {
   readonly catalog_name?: string;
   readonly schema_name?: string;
   readonly table_name?: string;
-  /** In bytes. */
+  /** The position, in bytes. */
   readonly query_location?: number;
   readonly cte_name?: string;
   readonly cte_map?: { readonly map?: readonly { readonly key: string; readonly value: Node }[] };

@@ -116,7 +116,7 @@ export class PartDecoder {
     return `,"${shape === shapes.objects ? "v" : other}":${json === undefined || isRounded ? wireJson(datum) : json}`;
   }
 
-  /** For a topic without records. */
+  /** Declares the latest schema, for a topic without records. */
   declareLatest(): Promise<void> {
     return (this.connect ?? this.schemas).declareLatest();
   }
@@ -137,7 +137,7 @@ function isJsonContainer(bytes: Uint8Array): boolean {
   }
 }
 
-/** As Kafka's IntegerSerializer and LongSerializer write it. */
+/** Reads an integer as Kafka's IntegerSerializer and LongSerializer write it. */
 function integerOf(bytes: Uint8Array): number | bigint {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
   if (bytes.length === 4) return view.getInt32(0);

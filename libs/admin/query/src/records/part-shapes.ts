@@ -7,7 +7,7 @@ export type Part = "key" | "value";
 export class PartShapes {
   readonly objects = new Shape();
   readonly others = new Shape();
-  /** For the formats without structure: whether every one is text. */
+  /** Whether every value is text, for the formats without structure. */
   isText = true;
 
   constructor(readonly part: Part) {}

@@ -71,7 +71,7 @@ export function rowsAfter({ records }: Chunk, rowsMax: number): number {
   return Math.min(rowsMax, 2 * records.length + 1);
 }
 
-/** For a source that has no stream to wait for. @throws ConfigError */
+/** Reads a table's records, for a source that has no stream to wait for. @throws ConfigError */
 export async function tableRecords(
   source: ChunkSource<unknown>,
   name: string,

@@ -56,7 +56,7 @@ export class IncrementalSnapshots<P> {
   private reportedMs = Date.now();
   private checkpointDueMs = 0;
   private readDueMs = 0;
-  /** By table, what a capture's comparisons have found and its snapshots have yet to repair. */
+  /** What a capture's comparisons have found and its snapshots have yet to repair, by table. */
   private readonly differences = new Map<string, TopicDifference & { showsColumns: boolean }>();
   /** A restart can repeat events, or continue within a transaction. No commit is marked until the stream has passed `until`. */
   private replay: { until?: P } | undefined;
@@ -94,7 +94,7 @@ export class IncrementalSnapshots<P> {
     return this.checks.isRunning || this.replay !== undefined;
   }
 
-  /** For a stream that starts before the state that a snapshot has read. It marks no commit until it has passed that state. */
+  /** Notes that a stream starts before the state that a snapshot has read. It marks no commit until it has passed that state. */
   noteReplay(): void {
     this.replay = {};
   }

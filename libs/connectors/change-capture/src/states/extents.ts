@@ -27,7 +27,7 @@ export type Cause =
 
 interface Causes {
   kind: Cause["kind"];
-  /** By their fields. */
+  /** The references, by their fields. */
   readonly references: Map<string, { readonly fields: readonly string[]; readonly values: (readonly Value[])[] }>;
   readonly links: Set<Link>;
   depth: number;
@@ -39,7 +39,7 @@ const VALUES_MAX = 10_000;
 const DEPTH_MAX = 15;
 
 export class Extents {
-  /** By table, the causes that no check has begun with, and those of the check that has. */
+  /** The causes that no check has begun with, and those of the check that has, by table. */
   private readonly pending = new Map<string, Causes>();
   private readonly begun = new Map<string, Causes>();
 
@@ -79,7 +79,7 @@ export class Extents {
     return deletionCauses(name, referring, { links: [...causes.links], depth: causes.depth + 1 });
   }
 
-  /** For a table that no longer exists. */
+  /** Forgets a table that no longer exists. */
   drop(name: string): [table: string, cause: Cause][] {
     this.begin(name);
     return this.end(name, undefined);

@@ -11,7 +11,7 @@ export function restartCommand(capture: string): string {
   return `moldau capture restart ${shellWord(capture)}`;
 }
 
-/** For a part of the database's log that capture has missed. */
+/** Reports a part of the database's log that capture has missed. */
 export function reportMissedChanges(log: Log, message: string, options?: Pick<Incident, "ifChanged">): void {
   reportIncident(log, { ...incident("missed-changes", { message }), ...options });
 }

@@ -113,7 +113,7 @@ export class Repairs {
     state?.set(`key-schema:${name}`, text);
   }
 
-  /** For a part of the database's log that a capture has missed. */
+  /** Marks all tables as suspect, because a capture has missed a part of the database's log. */
   suspectAll(cause: string): void {
     for (const name of this.states.topicsOfTables().keys()) this.states.suspect(name, { cause, reach: "removed" });
   }

@@ -32,7 +32,7 @@ const LOCK_TEST_MS = 1000;
 
 export class TableChecks<P> {
   private check: Check<P> | undefined;
-  /** By table, the start of the comparison whose repair has not ended, and the end of the rest that follows. */
+  /** The start of the comparison whose repair has not ended, and the end of the rest that follows, by table. */
   private readonly startedMs = new Map<string, number>();
   private readonly restedMs = new Map<string, number>();
   /** The tables that were locked at their turn. They get another when no other table is under suspicion. */

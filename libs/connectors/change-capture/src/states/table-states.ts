@@ -122,7 +122,7 @@ export class TableStates {
     this.forgetColumns({ namespace, name }, columns);
   }
 
-  /** For a table that is left out because it has no key. */
+  /** Notes a table that is left out because it has no key. */
   noteSkipped(table: TableId): void {
     const name = qualifiedName(table);
     if (!this.skipped.has(name))
@@ -161,13 +161,13 @@ export class TableStates {
     this.topics = undefined;
   }
 
-  /** For any change of a table's definition, which its copies then look up. */
+  /** Notes any change of a table's definition, which its copies then look up. */
   noteRedefined(table: TableId): void {
     const name = qualifiedName(table);
     this.revisions.set(name, Math.max(Date.now(), (this.revisions.get(name) ?? this.firstRevision) + 1));
   }
 
-  /** For a table that no longer exists under this name. No snapshot could repair it, so its incident ends. */
+  /** Notes a table that no longer exists under this name. No snapshot could repair it, so its incident ends. */
   noteAbsent(table: TableId | string): void {
     const name = nameOf(table);
     this.tables.delete(name);
@@ -187,7 +187,7 @@ export class TableStates {
     this.context.log.info(`${nameOf(table)} was dropped, but its topic and its copies keep their rows.`);
   }
 
-  /** For a TRUNCATE without an event. */
+  /** Notes a TRUNCATE without an event. */
   noteTruncated(table: TableId): void {
     if (this.hasEvents(table) === false) return;
     const name = qualifiedName(table);
@@ -208,7 +208,7 @@ export class TableStates {
     if (hasValues) this.repairs?.noteNewDefault(table, column);
   }
 
-  /** For columns that copies no longer lack, because they have been written or dropped. */
+  /** Forgets columns that copies no longer lack, because they have been written or dropped. */
   forgetColumns(table: TableId, forgotten: readonly string[]): void {
     const lacking = this.entries.get(qualifiedName(table))?.lacking;
     if (lacking === undefined) return;
@@ -221,7 +221,7 @@ export class TableStates {
     if (this.repairs?.noteCause(nameOf(table), cause) ?? true) this.renewSuspicion(nameOf(table), suspicion);
   }
 
-  /** For a suspicion whose cause has been noted. */
+  /** Renews a suspicion whose cause has been noted. */
   renewSuspicion(name: string, latest: Suspicion): void {
     const earlier = this.entries.get(name)?.suspicion ?? latest;
     const reach = REACHES.findLast((each) => each === earlier.reach || each === latest.reach)!;

@@ -45,7 +45,7 @@ export class AvroBindings {
     return binding;
   }
 
-  /** With the field's default. */
+  /** Returns the binding of a field, with the field's default. */
   ofField(field: Field): AvroBinding {
     const { schema, read } = this.of(field.schema);
     const defaultValue = field.default === undefined ? null : read(valueOf(field.default), true);

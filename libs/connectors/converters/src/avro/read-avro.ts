@@ -64,7 +64,7 @@ function readBytes(input: ByteReader): Uint8Array {
   return input.bytes.subarray(input.take(input.int()), input.at);
 }
 
-/** For a boolean, and for the branch of a union of two. */
+/** Checks a boolean, or the branch of a union of two. */
 function oneOfTwo(value: number): number {
   if (value !== 0 && value !== 1) throw new Unsupported();
   return value;

@@ -66,7 +66,7 @@ export class JsonConverter implements Converter {
   private readonly writingOf;
   private readonly schemaless;
   private readonly fixedSchema: Schema | undefined;
-  /** By their text. A sink's caches depend on getting the same object for the same schema. */
+  /** The schemas, by their text. A sink's caches depend on getting the same object for the same schema. */
   private readonly schemas = new Map<string, Schema>();
   private cachedCharacters = 0;
   private last: { readonly prefix: Buffer; readonly schema: Schema } | undefined;

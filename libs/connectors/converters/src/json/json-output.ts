@@ -99,7 +99,7 @@ export class JsonOutput {
     this.end = end;
   }
 
-  /** For a safe integer. Its two halves have 32 bits each, with which division is fast. */
+  /** Writes a safe integer. Its two halves have 32 bits each, with which division is fast. */
   integer(value: number): void {
     const buffer = this.reserve(17);
     if (value < 0) buffer[this.end++] = MINUS;
@@ -147,7 +147,7 @@ export class JsonOutput {
 
 export const NO_PREFIX: Uint8Array = new Uint8Array(0);
 
-/** For a single value, such as the default of a schema. */
+/** Formats a single value, such as the default of a schema. */
 export function jsonText(write: Write, value: Value): string {
   return Buffer.from(new JsonOutput(256).record(NO_PREFIX, write, value)).toString();
 }

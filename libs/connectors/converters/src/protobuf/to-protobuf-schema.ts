@@ -19,7 +19,7 @@ export interface ProtobufOptions {
   readonly scrubsNames: boolean;
   readonly replacesNull: boolean;
   readonly isExact: boolean;
-  /** For reading. The default is 3. */
+  /** This option applies to reading. The default is 3. */
   readonly timeDigits?: TimeDigits;
   onDroppedDigits?(fieldName: string): void;
 }

@@ -98,7 +98,7 @@ export async function connect(
   throw new RetriableError(outages.map(({ message }) => message).join(" "), { cause: outages[0] });
 }
 
-/** For validation, where an unreachable database is an error of the configuration. */
+/** Connects for validation, where an unreachable database is an error of the configuration. */
 export async function withDatabase<T>(context: ConnectionContext, use: (database: Database) => Promise<T>): Promise<T> {
   const database = await connect(context).catch((cause: Error) => {
     throw errorKindOf(cause) === "config" ? cause : new ConfigError(cause.message, { cause, key: "connection.url" });

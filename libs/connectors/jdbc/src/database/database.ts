@@ -135,7 +135,7 @@ export interface Database {
   readonly scaleMax?: number;
   quote(name: string): string;
   literal(cell: Cell, type: ColumnType): string;
-  /** For a column of the primary key, `key` has the types of all its columns. */
+  /** Returns the SQL of a type. For a column of the primary key, `key` has the types of all its columns. */
   typeName(type: ColumnType, key?: readonly ColumnType[]): string;
   /** The clause that turns an INSERT into an upsert. The names are quoted. */
   onConflict(keys: readonly string[], others: readonly string[]): string;
@@ -143,7 +143,7 @@ export interface Database {
   execute(sql: string): Promise<number>;
   /** Runs statements, one of which is a COPY FROM STDIN that gets the chunks. Only PostgreSQL has it. */
   copyIn?(sql: string, chunks: readonly Buffer[]): Promise<void>;
-  /** For a small result, within the current transaction. */
+  /** Runs a query with a small result, within the current transaction. */
   rows(sql: string): Promise<Cell[][]>;
   /** Reads a result in batches, in a read-only transaction. */
   select(sql: string, batchSize: number): AsyncIterable<Rows>;

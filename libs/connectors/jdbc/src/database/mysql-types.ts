@@ -60,7 +60,7 @@ export function keyLengthMax(others: readonly Column[]): number {
 
 const INTEGER_BITS: Readonly<Record<string, number>> = { tinyint: 8, smallint: 16, mediumint: 24, int: 32, bigint: 64 };
 
-/** For `column_type` of `information_schema.columns`. It distinguishes only what the sink writes differently. */
+/** Parses `column_type` of `information_schema.columns`. It distinguishes only what the sink writes differently. */
 export function typeOfName(definition: string): ColumnType {
   const [, name = "", size = 0, scale] = /^(\w+)(?:\((\d+)(?:,(\d+))?\))?/.exec(definition)!;
   const bits = INTEGER_BITS[name];
@@ -85,7 +85,7 @@ export function typeOfName(definition: string): ColumnType {
   return { kind: kinds[name] ?? "string", digits: digits === undefined ? undefined : Number(digits) };
 }
 
-/** By `enum_field_types`. An unsigned integer needs the second kind. */
+/** The kinds of columns, by `enum_field_types`. An unsigned integer needs the second kind. */
 const FIELD_KINDS: Readonly<Record<number, readonly ColumnKind[]>> = {
   1: ["int8", "int16"],
   2: ["int16", "int32"],

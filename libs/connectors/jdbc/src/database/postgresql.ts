@@ -294,7 +294,7 @@ function typeOf(oid: number, modifier: number): ColumnType {
   return { kind, precision: (modifier - 4) >> 16, scale: (((modifier - 4) & 0x7ff) ^ 1024) - 1024 };
 }
 
-/** By SQLSTATE (appendix A of PostgreSQL's manual). */
+/** Classifies an error by SQLSTATE (appendix A of PostgreSQL's manual). */
 function classify(cause: unknown, { host, port }: Login, sql = ""): Error {
   if (errorKindOf(cause)) return cause as Error;
   if (!(cause instanceof pg.DatabaseError)) {

@@ -37,7 +37,7 @@ export interface CellTarget {
   readonly zone: Zone;
   /** Whether the value is written although the column changes it. */
   readonly accepts: (misfit: Misfit) => boolean;
-  /** As in release 0.4, dates and times inside JSON, and those of Avro's own logical types, stay numbers. */
+  /** Whether dates and times inside JSON, and those of Avro's own logical types, stay numbers, as in release 0.4. */
   readonly keepsEncodings?: boolean | undefined;
   /** The schemas name the types of a PostgreSQL source. */
   readonly hasSourceTypes?: boolean | undefined;

@@ -32,7 +32,7 @@ export interface FieldValue {
   readonly name: string;
   readonly schema: Schema | undefined;
   readonly value: Value;
-  /** For a key that lacks the trailing zeros of its decimal: the value that a new row gets. */
+  /** The value that a new row gets, if the key lacks the trailing zeros of its decimal. */
   readonly exact?: Value;
 }
 
@@ -42,7 +42,7 @@ export interface Change {
   readonly kind: "write" | "delete" | "truncate";
   readonly keys: readonly FieldValue[];
   readonly others: readonly FieldValue[];
-  /** Of its record. */
+  /** The position of its record. */
   readonly position: PartitionOffset;
   readonly event: Struct | undefined;
   /** The `source` of its event, or what a capture's tombstone has of it. */
@@ -50,7 +50,7 @@ export interface Change {
   readonly valueSchema: Schema | undefined;
   /** The foreign keys whose actions the event has set off, if the source names them. */
   readonly cascades: readonly ForeignKey[] | undefined;
-  /** Of a delete event that is part of a change of the key. */
+  /** The new key of a delete event that is part of a change of the key. */
   readonly newKey?: readonly FieldValue[] | undefined;
   /** Set if the record lacks values, which the existing row keeps. After `superseded`, another record deletes the row. */
   readonly partial?: "current" | "superseded" | undefined;
@@ -261,7 +261,7 @@ function isSelected(name: string, topic: string, settings: SinkSettings): boolea
   return (!included.some(applies) || included.some(matches)) && !excluded.some(matches);
 }
 
-/** By `table.name.format`: a function for each of its variables, and for each text between them. */
+/** A function for each variable of a `table.name.format`, and for each text between them. */
 const formats = new BoundedMap<string, readonly NamePart[]>(100);
 
 let lastName = "";

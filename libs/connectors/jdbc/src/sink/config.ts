@@ -127,8 +127,8 @@ export const sinkKeys = {
 export interface SinkSettings extends ConfigOf<typeof sinkKeys> {
   /** Debezium's sink writes the topic `a.b.c` to the table `a_b_c`, and skips deletes unless they are enabled. */
   readonly isDebezium: boolean;
-  /** As in release 0.4, no column changes its type, and the database converts the values that do not fit. */
+  /** Whether no column changes its type, and the database converts the values that do not fit, as in release 0.4. */
   readonly keepsColumns?: boolean;
-  /** As in release 0.4, some dates, times and decimals are stored as they are encoded in the record. */
+  /** Whether some dates, times and decimals are stored as they are encoded in the record, as in release 0.4. */
   readonly keepsEncodings?: boolean;
 }

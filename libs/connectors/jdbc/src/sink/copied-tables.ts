@@ -13,7 +13,7 @@ import type { TargetTable } from "./target-table";
 const TEXT: ColumnType = { kind: "string" };
 
 export interface CopiedTable {
-  /** As the capture names it. */
+  /** The table's name as the capture names it. */
   readonly source: string;
   /** Qualified and quoted. */
   readonly target: string;

@@ -32,7 +32,7 @@ const mysqlShape = ofStruct((shape) => {
 const MYSQL_SHAPES =
   "geometry point linestring polygon multipoint multilinestring multipolygon geometrycollection geomcollection";
 
-/** By the name of the column's type. */
+/** The formats, by the name of the column's type. */
 export const nativeFormats: Readonly<Record<Database["dialect"], ReadonlyMap<string | undefined, Format>>> = {
   mysql: new Map(MYSQL_SHAPES.split(" ").map((name) => [name, mysqlShape])),
   postgresql: new Map(
@@ -61,7 +61,7 @@ export const nativeFormats: Readonly<Record<Database["dialect"], ReadonlyMap<str
   ),
 };
 
-/** For an element of an array or of an hstore. */
+/** Quotes an element of an array or of an hstore. */
 export function quoteElement(text: string): string {
   return `"${text.replace(/["\\]/g, "\\$&")}"`;
 }

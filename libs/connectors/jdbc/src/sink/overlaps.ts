@@ -12,9 +12,9 @@ export interface Overlap {
 
 /** Finds the partitions that receive change events both directly and through their tables. */
 export class Overlaps {
-  /** By OID, the tables that have received change events. */
+  /** The tables that have received change events, by OID. */
   private readonly tables = new BoundedMap<string, string>(TABLES_MAX);
-  /** By OID, those of its partitions that have received any, until they are reported. */
+  /** The partitions of each table that have received any, by OID, until they are reported. */
   private readonly partitions = new BoundedMap<string, Set<string>>(TABLES_MAX);
 
   /** Call it for a described table that receives change events. */

@@ -4,7 +4,7 @@ import type { Change } from "./changes";
 import type { Reports } from "./reports";
 import type { Target } from "./target";
 
-/** For the changes of one table. Call it outside a transaction. Unless it returns true, they must not be left out. */
+/** Postpones the changes of one table. Call it outside a transaction. Unless it returns true, they must not be left out. */
 export async function postpone(
   changes: readonly Change[],
   { target, reports, cause }: { target: Target; reports: Reports; cause: string },

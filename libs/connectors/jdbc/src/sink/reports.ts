@@ -84,7 +84,7 @@ export class Reports {
     );
   }
 
-  /** For a table that gets upserts of change events. A mode that the user has selected needs no warning. */
+  /** Call this for a table that gets upserts of change events. A mode that the user has selected needs no warning. */
   checkedByCopy(name: string, { ties }: TargetTable): void {
     if (this.context.properties["constraint.handling.mode"] !== undefined) return;
     if (!ties.hasForeignKeys && ties.uniqueIndexes.length < 2) return;
@@ -93,7 +93,7 @@ export class Reports {
     );
   }
 
-  /** For the changes of one table. */
+  /** Reviews the changes of one table. */
   review(table: TargetTable, changes: readonly Change[], { mayOverwrite }: { mayOverwrite: boolean }): void {
     const write = changes.find(({ kind }) => kind === "write");
     if (write === undefined) return;

@@ -14,7 +14,7 @@ const EXTENSIONS = new Map([
   ...Object.entries({ halfvec: "vector", geometry: "postgis", geography: "postgis" }),
 ]);
 
-/** In lower case. The name of an array begins with an underscore. */
+/** Returns the source's type in lower case. The name of an array begins with an underscore. */
 export function sourceTypeOf(schema: Schema | undefined): string | undefined {
   return schema?.parameters?.[`${PARAMETER}type`]?.toLowerCase();
 }
@@ -24,7 +24,7 @@ export function isUnknownType(schema: Schema | undefined): boolean {
   return schema?.type === "bytes" && sourceTypeOf(schema) !== undefined && !schema.parameters![`${PARAMETER}length`];
 }
 
-/** As the JDBC driver would report them. Each is NaN if the type has none. */
+/** Returns the length and the scale as the JDBC driver would report them. Each is NaN if the type has none. */
 export function sourceSizeOf({ parameters = {} }: Schema): Record<"length" | "scale", number> {
   const read = (part: string): number => Number.parseInt(parameters[PARAMETER + part] ?? "");
   return { length: read("length"), scale: read("scale") };
@@ -47,7 +47,7 @@ function labelsOf(schema: Schema | undefined): string[] | undefined {
   return item?.name === "io.debezium.data.Enum" ? [...new Set(item.parameters?.allowed?.split(","))] : undefined;
 }
 
-/** For one table. Call the methods outside a transaction. */
+/** The source's types of one table. Call the methods outside a transaction. */
 export class SourceTypes {
   constructor(
     private readonly database: Database,
@@ -69,7 +69,7 @@ export class SourceTypes {
     return found;
   }
 
-  /** As `resolve`, but it creates and reports nothing. */
+  /** Works like `resolve`, but creates and reports nothing. */
   async lookUp({ schema }: FieldValue): Promise<string | undefined> {
     const name = sourceTypeOf(schema);
     return name === undefined || name.endsWith("serial") ? undefined : this.find(name, schema!);

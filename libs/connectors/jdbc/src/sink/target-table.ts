@@ -47,7 +47,7 @@ export class TargetTable {
   /** Its key and its NOT NULL constraints follow the source too. */
   private readonly followsSource: boolean;
   private readonly sourceTypes: SourceTypes | undefined;
-  /** By field: SQL for the source's types of the columns that `adapt` is adding. */
+  /** The SQL for the source's types of the columns that `adapt` is adding, by field. */
   private readonly newTypes = new Map<string, string | undefined>();
   private readonly rounding = new Set<string>();
   /** The generated fields for which the table cannot get a column. */
@@ -228,7 +228,7 @@ export class TargetTable {
     return true;
   }
 
-  /** For a column that rejects a value, after the source has changed its type. Returns whether anything has changed. */
+  /** Call this for a column that rejects a value, after the source has changed its type. Returns whether anything has changed. */
   async followSourceType(name: string, changes: readonly Change[]): Promise<boolean> {
     const { sourceTypes, database } = this;
     const fields = changes.flatMap(fieldsWithParameters).filter((field) => this.columnOf(field.name)?.name === name);
@@ -256,7 +256,7 @@ export class TargetTable {
     return this.rounding.has(name);
   }
 
-  /** For a column that the source has dropped, or no longer requires. Returns whether the table has changed. */
+  /** Allows NULL in a column that the source has dropped, or no longer requires. Returns whether the table has changed. */
   async allowNull(name: string, changes: readonly Change[]): Promise<boolean> {
     const column = this.columnOf(name);
     const lacksValue = ({ kind, partial, keys, others }: Change): boolean =>

@@ -4,12 +4,12 @@ import { DataError, type Log } from "@moldau/connect";
 import type { FieldValue } from "./changes";
 
 const BASE64 = /^([A-Za-z\d+/]{4})*([A-Za-z\d+/]{4}|[A-Za-z\d+/]{3}=|[A-Za-z\d+/]{2}==)$/;
-/** Up to 18 digits. Longer Base64 is more often a hash or a token. */
+/** This length holds up to 18 digits. Longer Base64 is more often a hash or a token. */
 const DECIMAL_LENGTH_MAX = 12;
 const REMEDY =
   "Use Avro or JSON with schemas. Otherwise create the columns yourself, and set decimal.handling.mode=string and time.precision.mode=isostring in the source.";
 
-/** For the fields that are about to become columns. @throws DataError */
+/** Checks the fields that are about to become columns. @throws DataError */
 export function checkUntyped(
   fields: readonly FieldValue[],
   table: string,

@@ -30,7 +30,7 @@ interface Layout extends Cursor {
 export class Poller {
   private readonly zone: Zone;
   private readonly sourcePartition: Position;
-  /** As the Java connector stores it: `incrementing`, `timestamp` in milliseconds, and `timestamp_nanos` of that second. */
+  /** The offset as the Java connector stores it: `incrementing`, `timestamp` in milliseconds, and `timestamp_nanos` of that second. */
   private offset: Position;
   private readonly ranges: ReadRanges;
   private layout: Layout | undefined;

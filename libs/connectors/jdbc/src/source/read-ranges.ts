@@ -38,7 +38,7 @@ export class ReadRanges {
     return [...new Set(due.map(({ range }) => range))];
   }
 
-  /** For a range that has been reported. */
+  /** Forgets a range that has been reported. */
   forget(range: ReadRange): void {
     this.waiting = this.waiting.filter((each) => each.range !== range);
   }

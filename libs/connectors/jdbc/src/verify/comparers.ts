@@ -32,7 +32,7 @@ const hexOf = (cell: Stored): string => Buffer.from(cell).toString("hex");
 const PLAIN_INSTANT = /^[1-9]\d{3}-[\d-]+T[\d:.]+Z$/;
 const BOOLEANS: Readonly<Record<string, string>> = { t: "1", true: "1", f: "0", false: "0" };
 
-/** For a form into which the texts of both sides can be brought. */
+/** Returns a comparer for a form into which the texts of both sides can be brought. */
 function by(normalize: (text: string) => string, schema?: Schema): Comparer {
   return { ofValue: (value) => normalize(comparableText(value, schema)!), ofCell: (cell) => normalize(textOf(cell)) };
 }

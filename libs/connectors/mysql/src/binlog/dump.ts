@@ -32,7 +32,7 @@ const Flag = { nonBlocking: 1, annotateRows: 2, throughGtids: 4 };
 const MARIADB_CAPABILITY_GTID = 4;
 const WARNING_INTERVAL_MS = 60_000;
 
-/** As `dumpBinlog`, but the changes that were rolled back have `isUndone`. */
+/** Works like `dumpBinlog`, but the changes that were rolled back have `isUndone`. */
 export function dumpTransactions(context: ReadContext, options: DumpOptions): AsyncIterable<BinlogEvent[]> {
   let warnedMs = 0;
   return markRollbacks(dumpBinlog(context, options), {

@@ -33,7 +33,7 @@ export interface BinlogEvent extends BinlogPosition {
   readonly seconds: number;
   readonly serverId: number;
   readonly nextPos: number;
-  /** Without header and checksum. */
+  /** The event's bytes, without header and checksum. */
   readonly body: Buffer;
   /** Its transaction was rolled back, completely or to a savepoint before it. */
   readonly isUndone?: boolean;
@@ -173,7 +173,7 @@ function inflate(reader: ByteReader): Buffer {
   return inflateSync(reader.bytes(), { maxOutputLength: EVENT_BYTES_MAX });
 }
 
-/** For a rows event: its flags follow the table's number, and NO_FOREIGN_KEY_CHECKS_F is the second bit. */
+/** The flags of a rows event follow the table's number, and NO_FOREIGN_KEY_CHECKS_F is the second bit. */
 export function checksForeignKeys({ body }: BinlogEvent): boolean {
   return (body[6]! & 2) === 0;
 }

@@ -42,7 +42,10 @@ export function parseGtidEvent({ type, body, serverId }: BinlogEvent): GtidEvent
   return { gtid, commitMicros: commitMicros || undefined, isBegin: false };
 }
 
-/** From MySQL 8.3. Each field has its number before it, and a field with its default may be absent. */
+/**
+ * Parses the tagged form, which exists from MySQL 8.3 on. Each field has its number before it, and a field with its
+ * default may be absent.
+ */
 function parseTagged(reader: ByteReader): GtidEvent {
   const has = (field: number): boolean => reader.buffer[reader.offset] === field << 1 && reader.skip(1) >= 0;
   const optional = (field: number): bigint | undefined => (has(field) ? varint(reader) : undefined);
@@ -121,7 +124,7 @@ export class MysqlGtidSet implements GtidSet {
       .join(",");
   }
 
-  /** For COM_BINLOG_DUMP_GTID (Gtid_set::encode). The format with tags is used only if there are any. */
+  /** Encodes the set for COM_BINLOG_DUMP_GTID (Gtid_set::encode). The format with tags is used only if there are any. */
   encode(): Buffer {
     const uint64 = (value: bigint): Buffer => Buffer.from(BigUint64Array.of(value).buffer);
     const entries = this.sorted();

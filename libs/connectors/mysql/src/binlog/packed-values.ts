@@ -3,9 +3,9 @@ import type { Instant } from "@moldau/connectors-change-capture";
 import type { LocalDateTime } from "../columns/definition";
 import type { ByteReader } from "../server/byte-reader";
 
-/** For a group of up to nine digits. */
+/** The number of bytes for a group of up to nine digits. */
 const BYTES_FOR_DIGITS = [0, 1, 1, 2, 2, 3, 3, 4, 4, 4];
-/** By the number of bytes of a fraction. */
+/** The microseconds of a unit, by the number of bytes of a fraction. */
 const MICROS_PER_UNIT = [0, 10_000, 100, 1];
 
 /** Groups of nine digits start at the decimal point. The first bit is inverted, and all bits of a negative number. */

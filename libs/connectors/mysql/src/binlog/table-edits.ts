@@ -8,7 +8,7 @@ export interface ColumnEdit {
   readonly name: string;
   /** The column that it replaces. Undefined for a new column. */
   readonly from: string | undefined;
-  /** In upper case. */
+  /** The type, in upper case. */
   readonly type: string;
   readonly members: readonly string[] | undefined;
   /** The column before it. Null for FIRST, and undefined if it stays in its place or is appended. */

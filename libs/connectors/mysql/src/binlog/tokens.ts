@@ -81,7 +81,7 @@ export class Tokens {
     return /[`"']/.test(quote) ? token.slice(1, -1).replaceAll(quote + quote, quote) : token;
   }
 
-  /** Of a database or a table. */
+  /** Reads the name of a database or a table. */
   name(): string {
     return this.options.lowersNames ? this.text().toLowerCase() : this.text();
   }

@@ -26,7 +26,7 @@ export class BinlogProgress {
   /** The start of the current group, or of the next one. */
   private position: BinlogPosition;
   private seconds: number | undefined;
-  /** Without the current group. */
+  /** The GTIDs, without the current group. */
   private gtids: GtidSet | undefined;
   /** What an earlier task has written of the first transaction, until the reader is past it. */
   private written: TransactionProgress | undefined;
@@ -62,7 +62,7 @@ export class BinlogProgress {
     return event.type === EventType.xid && written.id === undefined ? Infinity : written.rows;
   }
 
-  /** For a rotation or a heartbeat, which state where the binlog continues. */
+  /** Follows a rotation or a heartbeat, which state where the binlog continues. */
   moveTo(event: BinlogEvent): void {
     if (this.group === undefined) this.position = event;
   }

@@ -29,7 +29,7 @@ import type { Provenance } from "./source-info";
 /** While a snapshot is unfinished, it leaves out the changes of rows that the snapshot has yet to read. */
 export interface ChangeFilter {
   passes(table: TableId): "all" | "some" | "none";
-  /** For a table of which some changes pass. The result has one element for each change. */
+  /** Filters the changes of a table of which some changes pass. The result has one element for each change. */
   apply(table: CapturedTable, changes: readonly RowChange[]): Promise<RowChange[]>;
 }
 
@@ -63,7 +63,7 @@ export class ChangeStream {
   private checkpoint = { json: "", atMs: 0 };
   /** Whether a record has been produced since the last checkpoint that ended a transaction. */
   private hasUncommitted = false;
-  /** As of the start of the current group, like the offset's position. */
+  /** The version as of the start of the current group, like the offset's position. */
   private schemaVersion: string | undefined;
   private readonly warnedAtMs = new Map<string, number>();
 

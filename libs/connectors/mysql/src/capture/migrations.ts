@@ -8,7 +8,10 @@ import type { Selection } from "./selection";
 const REMEMBERED_COLUMNS_MAX = 100;
 const VARIABLE_TYPES = /^(VARCHAR|VARBINARY|ENUM|\w*TEXT|\w*BLOB)$/;
 
-/** For a table that is captured before or after the change, whose statement is at `position` in the binlog. `key` is its present key. */
+/**
+ * Notes the migration of a table that is captured before or after the change, whose statement is at `position` in the
+ * binlog. `key` is its present key.
+ */
 export function noteMigration(
   { log, state }: Pick<ReadContext, "log" | "state">,
   selection: Pick<Selection, "hasTable" | "capture">,
@@ -86,7 +89,7 @@ export function noteCascadingKey(
   );
 }
 
-/** For a change that was logged as a statement. It concerns each captured table whose name occurs in it. */
+/** Notes a change that was logged as a statement. It concerns each captured table whose name occurs in it. */
 export function noteStatement(
   { capture }: Pick<Selection, "capture">,
   { sql, position }: { sql: string; position: string },

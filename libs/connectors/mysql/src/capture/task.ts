@@ -11,7 +11,7 @@ export interface Task {
   readonly context: ReadContext;
   readonly selection: Selection;
   readonly settings: ServerSettings;
-  /** For short queries. The snapshot and the binlog have connections of their own. */
+  /** The connection for short queries. The snapshot and the binlog have connections of their own. */
   readonly connection: Connection;
   readonly catalog: Catalog;
   readonly snapshots: IncrementalSnapshots<BinlogPosition>;

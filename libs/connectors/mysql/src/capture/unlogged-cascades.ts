@@ -38,7 +38,7 @@ export function cascadeReporter(
   };
 }
 
-/** For a capture, which checks the tables that a change of `parent` may have reached, at any depth. */
+/** Lets a capture check the tables that a change of `parent` may have reached, at any depth. */
 export function cascadeSuspector(
   selection: Pick<Selection, "capture" | "hasTable">,
   parent: TableDefinition,

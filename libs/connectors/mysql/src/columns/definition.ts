@@ -36,7 +36,7 @@ export interface LocalDateTime {
   readonly year: number;
   readonly month: number;
   readonly day: number;
-  /** Since midnight. */
+  /** The time since midnight. */
   readonly micros: number;
 }
 
@@ -46,7 +46,7 @@ export interface RawValues {
   year: number;
   float: number;
   decimal: string;
-  /** With the most significant byte first. */
+  /** The bits, with the most significant byte first. */
   bit: Buffer;
   date: LocalDateTime;
   datetime: LocalDateTime;
@@ -94,7 +94,7 @@ export function kindOf({ type }: ColumnDefinition): Kind {
   return kinds.get(type) ?? "unknown";
 }
 
-/** As Debezium names it, such as `INT UNSIGNED`. */
+/** Returns the type as Debezium names it, such as `INT UNSIGNED`. */
 export function typeNameOf({ type, unsigned, zerofill }: ColumnDefinition): string {
   return `${type.toUpperCase()}${unsigned ? " UNSIGNED" : ""}${zerofill ? " ZEROFILL" : ""}`;
 }

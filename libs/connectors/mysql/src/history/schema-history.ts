@@ -37,7 +37,7 @@ export class SchemaHistory {
     this.store = new OutlineStore(options.state ?? new OffsetState(), options.state && mark);
   }
 
-  /** For the offset of the reader's position. */
+  /** The mark for the offset of the reader's position. */
   get mark(): string | undefined {
     return this.options.state && this.store.mark;
   }

@@ -21,7 +21,7 @@ export class ByteReader {
     return this.buffer[this.skip(1)]!;
   }
 
-  /** Up to 6 bytes. */
+  /** Reads an unsigned integer of up to 6 bytes. */
   uint(length: number): number {
     return this.buffer.readUIntLE(this.skip(length), length);
   }

@@ -29,7 +29,7 @@ export interface Dependent extends TableId {
 export interface TableCatalog {
   /** Undefined if the table does not exist, or if the account has no privilege on it. */
   table(id: TableId): Promise<TableDefinition | undefined>;
-  /** By the id of a collation. */
+  /** Returns the character sets, by the id of a collation. */
   charsets(): Promise<ReadonlyMap<number, Charset>>;
   foreignKeys(database: string): Promise<ForeignKey[]>;
   /** It lacks the columns of `foreignKeys`, but takes only one query. */

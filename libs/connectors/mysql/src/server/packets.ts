@@ -85,7 +85,7 @@ export function hasErrno(error: unknown, ...codes: number[]): boolean {
   return codes.includes((error as { errno?: number }).errno ?? 0);
 }
 
-/** By SQLSTATE: the statement is invalid, is not permitted, or names something that does not exist. */
+/** Whether the SQLSTATE means that the statement is invalid, is not permitted, or names something that does not exist. */
 export function isRejection(error: unknown): boolean {
   return /^(2[125]|42)/.test((error as { sqlState?: string }).sqlState ?? "");
 }

@@ -9,7 +9,7 @@ import type { Task } from "../capture/task";
 import { compareTables } from "../server/catalog";
 import { endOfBinlog } from "../server/positions";
 
-/** For such a table that has just been read. If its records have keys, a repeated change leaves a copy equal. */
+/** Call this for such a table that has just been read. If its records have keys, a repeated change leaves a copy equal. */
 export async function reportRepeatedChanges(task: Task, id: TableId, viewPosition: DumpStart): Promise<void> {
   const { context, catalog, selection } = task;
   const definition = await catalog.table(id);

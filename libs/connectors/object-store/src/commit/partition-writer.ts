@@ -40,7 +40,7 @@ export class PartitionWriter {
   private timestampMsMax: number;
   private lastTimestampMs = -1;
   private span: Span | undefined;
-  /** In the order of their first offsets. */
+  /** The open files, in the order of their first offsets. */
   private open: OpenFile[] = [];
   /** The open files that receive the records of a folder, or of a missing file: one for each schema. */
   private readonly receivers = new Map<string | PendingFile, OpenFile[]>();

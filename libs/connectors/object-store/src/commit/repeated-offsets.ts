@@ -21,7 +21,7 @@ export function rewoundKey({ topic, partition }: TopicPartition): string {
   return incidentKeyOf("rewound", { subject: `${topic}-${partition}` });
 }
 
-/** For a task that starts before the end of the commit. @throws ConfigError */
+/** Call this for a task that starts before the end of the commit. @throws ConfigError */
 export async function reviewRepetition(sink: Surroundings, commit: Commit, first: PartitionOffset): Promise<void> {
   const { topic, partition, offset } = first;
   const { nextOffset, last, pending } = commit;
@@ -36,7 +36,7 @@ export async function reviewRepetition(sink: Surroundings, commit: Commit, first
   reportIncident(sink.log, incident("rewound", { subject: `${topic}-${partition}`, skipped: message, advice: repair }));
 }
 
-/** For each record before the end of the commit. @throws ConfigError */
+/** Call this for each record before the end of the commit. @throws ConfigError */
 export function checkRepeated(sink: Surroundings, commit: Commit, record: SinkRecord): void {
   const { originalTopic: topic, partition, offset, timestampMs = -1 } = record;
   const isOtherLast = offset === commit.nextOffset - 1 && commit.last && timestampMs !== commit.last.timestampMs;

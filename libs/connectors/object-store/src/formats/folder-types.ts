@@ -18,7 +18,7 @@ export class FolderTypes {
     private readonly options: { readonly convertsNewFolders: boolean },
   ) {}
 
-  /** For a record that was passed to `prepare`. */
+  /** The record must have been passed to `prepare`. */
   converts({ topic }: SinkRecord): boolean {
     return this.converted.get(topic) === true;
   }

@@ -13,7 +13,7 @@ export interface FileWriter<Row = unknown> {
 }
 
 export interface Format {
-  /** With its dot. */
+  /** The extension, with its dot. */
   readonly extension: string;
   /** Whether all records of a file must have the same schema. */
   readonly hasOneSchema: boolean;
@@ -23,7 +23,7 @@ export interface Format {
   open(schema: Schema | undefined): FileWriter;
 }
 
-/** For formats that need a schema. */
+/** Returns the message for formats that need a schema. */
 export function schemaRequired(format: string): string {
   return `${format} files need records with a schema. Use a converter that has schemas, or JsonFormat.`;
 }

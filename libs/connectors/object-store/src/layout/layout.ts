@@ -16,7 +16,7 @@ const FOLDER_BYTES_MAX = 700;
 
 export interface Place {
   readonly folder: string;
-  /** By `timestamp.extractor`. Undefined if nothing depends on it. */
+  /** The record's time, by `timestamp.extractor`. Undefined if nothing depends on it. */
   readonly timeMs: number | undefined;
 }
 

@@ -9,7 +9,7 @@ export interface Versioned {
  * take effect, but never in part.
  */
 export interface FileStore {
-  /** For messages. It contains no credentials. */
+  /** The store's location, for messages. It contains no credentials. */
   readonly location: string;
   /** Creates or replaces a file, which is durable when the call resolves. */
   put(key: string, bytes: Uint8Array): Promise<void>;

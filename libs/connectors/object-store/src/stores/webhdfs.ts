@@ -113,7 +113,7 @@ class HdfsStore implements FileStore {
     await this.client.call({ method: "DELETE", op: "DELETE", path, parameters });
   }
 
-  /** In ascending order. */
+  /** Returns the versions in ascending order. */
   private async versionsOf(key: string): Promise<number[]> {
     const names = await this.namesIn(key);
     return names.flatMap((name) => (/^\d+$/.test(name) ? Number(name) : [])).sort((a, b) => a - b);

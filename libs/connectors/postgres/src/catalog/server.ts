@@ -4,7 +4,7 @@ import type { Connection } from "../connection/connection";
 import { type Lsn, parseLsn } from "../lsn";
 
 export interface Server {
-  /** As `server_version_num`, such as 150004. */
+  /** The version as `server_version_num`, such as 150004. */
   readonly version: number;
   readonly walLevel: string;
   /** The end of the WAL. */

@@ -4,19 +4,20 @@ import { isLockedSql } from "./activity";
 
 export interface TableStorage {
   /**
-   * By OID, the table itself or its partitions. A rewrite and a truncation change `fileNumber`; of those, only ALTER TABLE changes `toastOid`.
+   * The table itself or its partitions, by OID. A rewrite and a truncation change `fileNumber`; of those, only ALTER
+   * TABLE changes `toastOid`.
    * `attachments` lists the transactions that have attached it and its ancestors.
    */
   readonly parts: Readonly<
     Record<string, readonly [name: string, fileNumber: number, toastOid: number, attachments?: string]>
   >;
-  /** By `attnum`. `version` is the transaction that last altered the column. */
+  /** The columns, by `attnum`. `version` is the transaction that last altered the column. */
   readonly columns: Readonly<Record<string, readonly [name: string, version: string]>>;
-  /** By `attnum`, as `OID:MODIFIER`. Earlier releases have not stored them. */
+  /** The types, by `attnum`, as `OID:MODIFIER`. Earlier releases have not stored them. */
   readonly types?: Readonly<Record<string, string>> | undefined;
-  /** By `attnum`, the OID of a generated column's expression. It is kept only by a capture. */
+  /** The OID of each generated column's expression, by `attnum`. It is kept only by a capture. */
   readonly expressions?: Readonly<Record<string, string>> | undefined;
-  /** By OID, the labels of the enums in its columns. */
+  /** The labels of the enums in its columns, by OID. */
   readonly labels: Readonly<Record<string, string>>;
   /** The entries of the publication that include it, each with the version of the publication. */
   readonly memberships: readonly string[];

@@ -14,7 +14,7 @@ export interface CatalogType {
   readonly labels: readonly string[] | null;
 }
 
-/** By OID. */
+/** The types, by OID. */
 export type CatalogTypes = ReadonlyMap<number, CatalogType>;
 
 /** Reads the types, and the types that they are built from. A type that has been dropped is absent. */

@@ -118,12 +118,12 @@ export class Connection {
     return [results].flat().map(({ rows }) => rows);
   }
 
-  /** As `texts`, for one statement with parameters. */
+  /** Works like `texts`, for one statement with parameters. */
   async textRows(text: string, values: unknown[]): Promise<(string | null)[][]> {
     return (await this.repeating(text, () => this.client.query<(string | null)[]>({ ...AS_TEXT, text, values }))).rows;
   }
 
-  /** For work that must not wait for the application. It ends with the first statement that gets no lock, and returns undefined. */
+  /** Runs work that must not wait for the application. It ends with the first statement that gets no lock, and returns undefined. */
   async unlessLocked<T>(work: () => Promise<T>): Promise<T | undefined> {
     const before = this.repeatsIfLocked;
     this.repeatsIfLocked = false;

@@ -45,7 +45,7 @@ export function connectionError(cause: unknown, config: PostgresConfig): Error {
   return new Error(`${problem} ${remedy}`, { cause });
 }
 
-/** For an error of a running task. The driver's messages do not say which connection they are about. */
+/** Describes an error of a running task. The driver's messages do not say which connection they are about. */
 export function taskError(cause: unknown, config: PostgresConfig): unknown {
   const { message, detail, severity } = cause as Error & { detail?: string; severity?: string };
   const code = codeOf(cause) ?? "";

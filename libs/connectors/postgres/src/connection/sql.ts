@@ -4,7 +4,7 @@ export function identifier(name: string): string {
   return `"${name.replaceAll('"', '""')}"`;
 }
 
-/** For statements that take no parameters. Every connection sets `standard_conforming_strings`. */
+/** Returns a literal, for statements that take no parameters. Every connection sets `standard_conforming_strings`. */
 export function literal(text: string): string {
   return `'${text.replaceAll("'", "''")}'`;
 }

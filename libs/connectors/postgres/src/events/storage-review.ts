@@ -26,7 +26,7 @@ export interface Review {
 
 type KnownStorage = TableStorage & { readonly name: string };
 
-/** By OID: from smallint to integer and bigint, from integer to bigint, and between varchar and text. */
+/** The widenings, by OID: from smallint to integer and bigint, from integer to bigint, and between varchar and text. */
 const WIDENINGS = new Set(["21>23", "21>20", "23>20", "1043>25", "25>1043", "1043>1043"]);
 
 const TABLES = "storage:tables";
@@ -144,7 +144,7 @@ export interface Comparison {
   readonly known: KnownStorage | undefined;
   /** Its new parts that have rows. */
   readonly filled: readonly Arrival[];
-  /** By OID, the names of the partitions that have had changes although the previous review lacked them. */
+  /** The names of the partitions that have had changes although the previous review lacked them, by OID. */
   readonly changedParts: Readonly<Record<string, string>>;
   /** If `known` is undefined, whether the table has existed outside the filters or the publication. */
   readonly wasSkipped: boolean;

@@ -10,7 +10,7 @@ export interface TaskScope extends TableScope {
 /** What is needed to read a table, also outside a task. */
 export interface TableScope {
   readonly context: Context<PostgresConfig> & Partial<Pick<SourceContext<PostgresConfig>, "reject" | "state">>;
-  /** As `server_version_num`. */
+  /** The version as `server_version_num`. */
   readonly serverVersion: number;
   readonly config: PostgresConfig;
   readonly capture: ChangeCapture;

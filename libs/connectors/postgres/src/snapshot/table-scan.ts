@@ -59,7 +59,7 @@ export async function describeScan(
     table,
     order,
     selectList,
-    /** For statements that run outside a transaction. */
+    /** This method is for statements that run outside a transaction. */
     summed(this: void): SummedSource {
       const kinds = new Map(table.columns.map(({ name, type }) => [name, type.kind]));
       return {

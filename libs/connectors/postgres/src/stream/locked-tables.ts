@@ -6,7 +6,7 @@ const REST_MS = 1000;
 
 /** Lets the stream of a capture pass a table that a migration has locked, without waiting again for each of its changes. */
 export class LockedTables {
-  /** By OID, the time of the next attempt. */
+  /** The time of each table's next attempt, by OID. */
   private readonly dueMs = new Map<number, number>();
 
   isResting(oid: number): boolean {

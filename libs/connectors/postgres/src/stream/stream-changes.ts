@@ -111,7 +111,7 @@ export async function* streamChanges(scope: StreamScope, options: StreamOptions)
   }
 }
 
-/** For a message outside a transaction. */
+/** The message must be outside a transaction. */
 function isBeyond(message: WalMessage, lsn: Lsn): boolean {
   if (message.kind === "BEGIN") return message.commitLsn >= lsn;
   return message.kind === "KEEPALIVE" ? message.lsn >= lsn : message.lsn > lsn;

@@ -19,7 +19,7 @@ import type { SideConnection } from "./side-connection";
 
 export class StreamTables {
   private readonly tables = new WeakMap<Relation, CapturedTable | null>();
-  /** By the relation that the server has sent. */
+  /** The generated columns, by the relation that the server has sent. */
   private readonly generated = new WeakMap<Relation, GeneratedColumns>();
   private readonly written = new WeakSet<CapturedTable>();
   private readonly locked = new LockedTables();
@@ -32,7 +32,7 @@ export class StreamTables {
     private readonly side: SideConnection,
   ) {}
 
-  /** For a relation of a prepared message. Null if the table is not captured. */
+  /** Returns the table of a relation of a prepared message. Null if the table is not captured. */
   of(relation: Relation): CapturedTable | null {
     return this.tables.get(relation)!;
   }

@@ -57,7 +57,7 @@ function postgis(text: string): Struct {
   return { wkb: bytes, srid: wordAt(1) & EWKB_HAS_SRID ? wordAt(5) : null };
 }
 
-/** By the name of the type. */
+/** The representations, by the name of the type. */
 export const geometricTypes: Readonly<Record<string, Representation<string>>> = {
   point: { schema: SemanticSchemas.point, convert: (text) => point(numbersOf(text)) },
   line: {

@@ -63,7 +63,7 @@ export function zonedTimestamp(precision: number): Representation<string> {
   return { schema: SemanticSchemas.zonedTimestamp, convert };
 }
 
-/** In UTC. */
+/** Represents a time with a zone in UTC. */
 export function zonedTime(onOffsetLost?: () => void): Representation<string> {
   return {
     schema: SemanticSchemas.zonedTime,

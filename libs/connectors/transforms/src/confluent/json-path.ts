@@ -7,7 +7,7 @@ import { ConfigError, Decimal, isDecimal, isMap, isStruct, type Value } from "@m
 type Select = (value: Value) => Value | undefined;
 type Test = (value: Value) => boolean | undefined;
 
-/** For `$.address.zip`. @throws ConfigError */
+/** Compiles a path such as `$.address.zip`. @throws ConfigError */
 export function compilePath(text: string, key: string): Select {
   const parser = new Parser(text, key);
   parser.expect(/^\$/, "$");
@@ -16,7 +16,7 @@ export function compilePath(text: string, key: string): Select {
   return select;
 }
 
-/** For `$.items[?(@.price > 10)]`: whether the filter selects anything. @throws ConfigError */
+/** Compiles a filter such as `$.items[?(@.price > 10)]` to a test of whether it selects anything. @throws ConfigError */
 export function compileFilter(text: string, key: string): Test {
   const parser = new Parser(text, key);
   parser.expect(/^\$?/, "$");

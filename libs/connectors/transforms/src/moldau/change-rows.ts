@@ -30,7 +30,7 @@ export const changeRows = defineTransform({
     "For a sink of files. Replaces a change event or a tombstone with a version of its row, which also has the columns `__deleted` and `__offset`.",
   config: {},
   create() {
-    /** By partition, the offset after the last delete event. */
+    /** The offset after the last delete event, by partition. */
     const tombstoneOffsets = new Map<string, number>();
     return (record): ConnectRecord | null => {
       const { topic, partition, offset, key, keySchema } = record as SinkRecord;

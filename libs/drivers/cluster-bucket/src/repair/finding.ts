@@ -2,7 +2,7 @@ import type { CallOptions, ObjectStore } from "@moldau/object-store";
 
 /** A damaged object. */
 export interface Finding {
-  /** As `topic-partition`. It is absent for the objects of the cluster. */
+  /** The partition, as `topic-partition`. It is absent for the objects of the cluster. */
   readonly partition?: string;
   readonly key: string;
   /** Continues a sentence that begins with the object's name. */

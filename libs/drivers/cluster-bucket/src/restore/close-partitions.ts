@@ -34,12 +34,12 @@ export interface ClosedPartition {
   readonly report: PartitionReport;
   readonly found: FoundPartition;
   readonly hasTransactions?: boolean;
-  /** Of a partition of `__consumer_offsets`. */
+  /** The commits of a partition of `__consumer_offsets`. */
   readonly commits?: readonly Commit[] | undefined;
 }
 
 export interface ClosedPartitions {
-  /** By topic id, then by partition. */
+  /** The partitions, by topic id, then by partition. */
   readonly byTopic: ReadonlyMap<Uuid, readonly ClosedPartition[]>;
   readonly groups: number;
   readonly cutOffsets: readonly CutOffset[];

@@ -165,7 +165,7 @@ async function setAside(path: string, judged: string): Promise<void> {
   await fs.rm(aside, { force: true });
 }
 
-/** For a lock that the kernel has granted, or does not support: the text may be from a process without a lock of the kernel. */
+/** Checks a lock that the kernel has granted, or does not support, because the text may be from a process without a lock of the kernel. */
 async function refuseUnlessEnded(found: Holder, me: Holder, directory: string): Promise<void> {
   const sharing = () => sharingOf(directory);
   // The kernel has granted the lock to this process, so the holder has ended, unless it is on another machine whose locks this

@@ -40,7 +40,7 @@ export class DiskReserve {
   readonly #options: DiskReserveOptions;
   readonly #file: string;
   #reserveBytes = 0;
-  /** As last measured, less what was written since. */
+  /** The usable bytes as last measured, less what was written since. */
   #usableBytes = Infinity;
   #bytesUntilMeasurement = Infinity;
   #measuring: Promise<void> | undefined;

@@ -183,7 +183,7 @@ export class ResilientDisk implements Disk {
     this.#open.get(descriptor)?.reserve?.noteWrite(sizeBytes);
   }
 
-  /** For calls that open a file and close it again. */
+  /** Runs a call that opens a file and closes it again. */
   async #withDescriptor<T>(call: () => Promise<T>): Promise<T> {
     const result = await this.#descriptors.acquire(call);
     this.#descriptors.release();

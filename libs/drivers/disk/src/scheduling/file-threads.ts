@@ -1,6 +1,6 @@
 /** libuv's default. */
 const THREADS_OF_LIBUV = 4;
-/** For a server: three for changes of names, three for syncs, and two that only reads and writes can use. */
+/** A server has three threads for changes of names, three for syncs, and two that only reads and writes can use. */
 const THREADS_OF_A_SERVER = 8;
 /** libuv's maximum, which it also uses for negative numbers. */
 const MOST_THREADS = 1024;

@@ -5,7 +5,7 @@ export type FactSource = () => Partial<PipelineFacts> | Promise<Partial<Pipeline
 /** How roles contribute their facts, and how a gateway obtains those of the whole cluster. */
 export interface FactExchange {
   provide(source: FactSource): void;
-  /** Like `provide`, for facts that must outlast this process. */
+  /** Works like `provide`, for facts that must outlast this process. */
   preserve(services: () => ServiceSighting[]): void;
   gather(): Promise<GatheredFacts>;
 }

@@ -38,7 +38,7 @@ export class LoadHistory {
   /** Oldest first. */
   readonly samples: LoadSample[] = [];
   readonly uncleanElections = new RecentIncreases();
-  /** By share group. */
+  /** The lost jobs, by share group. */
   readonly lostJobs = new RecentIncreases();
   private readonly recordsIn = new Rates();
   private readonly bytesIn = new Rates();

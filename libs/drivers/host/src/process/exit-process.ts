@@ -8,7 +8,8 @@ const SIGALRM = 14;
 const EXIT_SECONDS = 5;
 
 /**
- * Like `process.exit`, but the process also ends if a disk has failed or stalls. Two native exit handlers could prevent that on Linux:
+ * Works like `process.exit`, but the process also ends if a disk has failed or stalls. Two native exit handlers could
+ * prevent that on Linux:
  * - koffi syncs standard output and standard error, and deadlocks when it reports that this failed.
  * - libuv waits for its threads, also for one whose file call never returns. The exit status is then 14.
  */

@@ -55,7 +55,10 @@ export function decideProtection(config: ConfigReader, { hasEarlierData }: { has
   throw new ConfigError(refusal(config, exposed, roles));
 }
 
-/** For a node without certificates whose configuration asks for TLS or SASL between nodes. It is never open. @throws ConfigError */
+/**
+ * This function is for a node without certificates whose configuration asks for TLS or SASL between nodes. It is never
+ * open. @throws ConfigError
+ */
 function protectSecuredListener(
   config: ConfigReader,
   secure: NamedProtocol,

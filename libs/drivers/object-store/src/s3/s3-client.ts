@@ -75,7 +75,7 @@ export class S3Client {
     return new ObjectStoreError(kind, `${this.settings.location}: ${problem}`, { reason });
   }
 
-  /** For a response that S3 would not send. */
+  /** Returns the error for a response that S3 would not send. */
   notS3(what: string): ObjectStoreError {
     return this.error(
       "rejected",

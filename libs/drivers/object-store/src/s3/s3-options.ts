@@ -25,11 +25,11 @@ export interface S3Options {
   role?: Role;
   /** Headers for each new object, such as `x-amz-server-side-encryption`. */
   objectHeaders?: Record<string, string>;
-  /** For the objects of `put`. Those of `swap` are small and replaced often, which other classes charge extra for. */
+  /** The storage class for the objects of `put`. Those of `swap` are small and replaced often, which other classes charge extra for. */
   storageClass?: string;
   /** Resolves the host name of the store. Sources of credentials do not use it. */
   lookup?: LookupFunction;
-  /** For the `AWS_…` and proxy variables, and the home directory. Default: empty. */
+  /** The environment, for the `AWS_…` and proxy variables, and the home directory. Default: empty. */
   env?: Environment;
   /** Attempts for each request, including the first. Default: `AWS_MAX_ATTEMPTS`, or 5. */
   attemptsMax?: number;

@@ -16,7 +16,7 @@ export interface ThreadSettings {
 
 export interface ThreadedStore extends ObjectStore {
   /**
-   * Like `put`, but the thread also examines the body, for example to compute a checksum. Its program creates an
+   * Works like `put`, but the thread also examines the body, for example to compute a checksum. Its program creates an
    * `Inspector` from the argument `inspection`, and the call returns that inspector's result. The thread reads a piece
    * that is a range of a file synchronously, so a range that is not in the page cache would stall all other calls.
    */

@@ -2,7 +2,7 @@ import { type MetadataRecord, record, ScramMechanismCode } from "@moldau/metadat
 import { credentialOf, saltPassword, SCRAM_ITERATIONS_MAX, SCRAM_ITERATIONS_MIN } from "@moldau/sasl";
 import { OfflineError } from "../errors";
 
-/** As long as those that Kafka makes. Unit: bytes. */
+/** Salts are as long as those that Kafka creates. Unit: bytes. */
 const SALT_BYTES = 26;
 
 /**

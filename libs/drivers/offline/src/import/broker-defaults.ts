@@ -6,7 +6,7 @@ import { ConfigResourceType, type MetadataImage } from "@moldau/metadata";
 import { OfflineError } from "../errors";
 
 const RETENTION = "log.retention.ms";
-/** For each topic key that decides which records are kept: its dynamic broker key, and then that key's static synonyms. */
+/** Each topic key that decides which records are kept has its dynamic broker key here, and then that key's static synonyms. */
 const BROKER_KEYS: Readonly<Record<string, readonly [string, ...string[]]>> = {
   "retention.ms": [RETENTION, "log.retention.minutes", "log.retention.hours"],
   "retention.bytes": ["log.retention.bytes"],

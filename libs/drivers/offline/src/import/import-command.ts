@@ -42,7 +42,7 @@ export interface ImportArguments {
   readonly staleReplicas: boolean;
 }
 
-/** Without it ACLs have no effect. */
+/** Without this authorizer, ACLs have no effect. */
 const AUTHORIZER = "org.apache.kafka.metadata.authorizer.StandardAuthorizer";
 /** Ids of the controllers in `moldau up`. */
 const FIRST_CONTROLLER_ID = 201;

@@ -21,7 +21,10 @@ const LENT_MAX = 256;
 export class DescriptorCache {
   readonly #disk: Disk;
   readonly #limit: number;
-  /** In the order of eviction. A file in demand gets a second chance: moving it at each hit would make the Map rebuild its table. */
+  /**
+   * The open files, in the order of eviction. A file in demand gets a second chance: moving it at each hit would make
+   * the Map rebuild its table.
+   */
   readonly #files = new Map<string, OpenFile>();
   #lent = 0;
   readonly #opening = new Map<string, { file: Promise<OpenFile>; forgotten: boolean }>();

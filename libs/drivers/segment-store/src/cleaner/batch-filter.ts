@@ -29,7 +29,7 @@ export interface PurgeLimit {
 export interface FilterContext {
   keys: KeyOffsets;
   transactions: CleanedTransactions;
-  /** By producer id. */
+  /** The producers, by producer id. */
   producers: ReadonlyMap<number, ProducerLastRecord>;
   /** Exclusive: the end of the round. */
   endOffset: number;

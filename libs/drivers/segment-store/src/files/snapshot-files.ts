@@ -14,7 +14,7 @@ const KEPT_SNAPSHOTS = 4;
 export class SnapshotFiles {
   readonly #disk: Disk;
   readonly #directory: string;
-  /** In ascending order. */
+  /** The offsets, in ascending order. */
   #offsets: number[];
   /** Base offset of the first segment that a recovery would read. The snapshot there tells which transactions are open. */
   recoveryStart: () => number = () => 0;

@@ -313,7 +313,7 @@ export class PartitionLog {
     await this.#runExclusively("Truncating", () => restartLog(this.#log, offset, producers));
   }
 
-  /** For DeleteRecords: records below `offset` cannot be read any more. The next retention step deletes their segments. */
+  /** Implements DeleteRecords: records below `offset` cannot be read any more. The next retention step deletes their segments. */
   async advanceLogStartOffset(offset: number): Promise<void> {
     this.#log.io.throwIfRefused();
     if (this.config.tiered && offset > this.recoveryPoint) {
@@ -486,7 +486,7 @@ export class PartitionLog {
     return this.#log.home.reserve.hasSpaceFor(kind);
   }
 
-  /** For the store: flushes the log and writes the indexes. Later calls fail. */
+  /** Flushes the log and writes the indexes. Only the store calls this method. Later calls fail. */
   async close(): Promise<void> {
     await this.#runExclusively("Closing", async () => {
       if (!this.#log.isUntouched) await this.#closeActive();
@@ -506,7 +506,7 @@ export class PartitionLog {
     this.#log.flusher.directoryDirty = true;
   }
 
-  /** For the store, before the directory is renamed and deleted. Later calls fail; reads under way finish. */
+  /** The store calls this method before the directory is renamed and deleted. Later calls fail; reads under way finish. */
   async retire(): Promise<void> {
     this.#log.io.end("was deleted");
     await this.#idle();
@@ -514,7 +514,7 @@ export class PartitionLog {
     this.#log.tail.clear();
   }
 
-  /** For the store: sets the topic id of a directory that an old broker wrote without one. */
+  /** Lets the store set the topic id of a directory that an old broker wrote without one. */
   adoptTopicId(topicId: Uuid): void {
     assert(this.#topicId === undefined, `${this.#log.path} has a topic id already`);
     this.#topicId = topicId;

@@ -42,7 +42,7 @@ export interface LoadRequest {
   /** No program that ignores inventories has used the directory since they were written. */
   hasInventories: boolean;
   summary?: InventorySummary | undefined;
-  /** From the directory's checkpoints; 0 if they have no entry. */
+  /** The recovery point from the directory's checkpoints; 0 if they have no entry. */
   recoveryPoint: number;
   logStartOffset: number;
   highWatermark: number;
@@ -373,7 +373,7 @@ async function indexDefect(environment: Environment, segment: Segment): Promise<
   return undefined;
 }
 
-/** For segments below the recovery point: does not truncate them, even if the scan finds an invalid batch. */
+/** Rebuilds the indexes of a segment below the recovery point, and does not truncate it, even if the scan finds an invalid batch. */
 async function rebuildIndexes(
   environment: Environment,
   request: LoadRequest,

@@ -18,7 +18,7 @@ const INSPECTED_BYTES = 4 * 1024 * 1024;
 
 /** What the checkpoints and the inventory prove about a log. */
 export interface Evidence {
-  /** By base offset. */
+  /** The listed segments, by base offset. */
   listed: ReadonlyMap<number, ListedSegment>;
   damaged: readonly OffsetRange[];
   /** Exclusive: everything below was on the disk. */

@@ -96,7 +96,7 @@ async function scanIntact(
   }
 }
 
-/** Like `scanBatches`, for an open file. */
+/** Works like `scanBatches`, for an open file. */
 export async function scanFile(
   environment: Environment,
   file: OpenFile,

@@ -85,7 +85,7 @@ export class Segment {
   removed = false;
   /** Set while its files, made by compaction, do not have their final names yet. */
   swapping: Promise<void> | undefined;
-  /** In order. Each change makes a new array. */
+  /** The damaged parts, in order. Each change makes a new array. */
   damage = UNDAMAGED;
   /** The worst irregularity that a check has found harmless, so that reads cause no further checks for it. */
   tolerated: Exclude<Irregularity, "corrupt"> | undefined;
@@ -177,7 +177,7 @@ export class Segment {
     return environment.indexes.get(this);
   }
 
-  /** For closed segments this is the last entry of the time index. */
+  /** For closed segments, this is the last entry of the time index. */
   async largestTimestamp(environment: Environment): Promise<TimestampOffset> {
     if (this.largest) return this.largest;
     const { time } = await this.indexesOf(environment);

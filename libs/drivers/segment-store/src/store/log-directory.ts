@@ -45,7 +45,7 @@ export interface DirectoryIdentity {
 }
 
 /**
- * After these errors at the start the broker runs without the directory. Others, such as wrong paths or permissions, are mistakes in the
+ * After these errors at the start, the broker runs without the directory. Others, such as wrong paths or permissions, are mistakes in the
  * configuration, and the start fails. In use, any I/O error that `ResilientDisk` does not overcome takes the directory offline.
  */
 const DISK_FAULTS = new Set(["EIO", "ENOSPC", "EROFS", "EDQUOT", "ENXIO", "ENODEV", "ESTALE", "EUCLEAN"]);
@@ -189,7 +189,7 @@ export class LogDirectory implements LogHome {
     );
   }
 
-  /** From now on a stop without `close` counts as unclean. */
+  /** From now on, a stop without `close` counts as unclean. */
   async forgetCleanStop(): Promise<void> {
     await this.#environment.disk.unlink(join(this.path, CLEAN_SHUTDOWN_FILE)).catch((error: unknown) => {
       if (!isMissing(error)) throw error;

@@ -5,7 +5,7 @@ import { parsePartitionDirectory, partitionDirectory } from "../files/file-names
 
 /** No topic name contains this character. */
 const ALIAS_MARK = "+";
-/** In a directory that is named after an alias: the name of the topic. */
+/** This file has the name of the topic, in a directory that is named after an alias. */
 const TOPIC_NAME_FILE = "topic.name";
 /** Leaves room for the partition and for the suffix of a copy. */
 const ALIAS_TOPIC_CHARS = 180;

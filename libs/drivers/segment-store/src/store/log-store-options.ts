@@ -8,7 +8,7 @@ export interface LogStoreOptions extends DirectoryIdentity {
   /** log.dirs */
   directories: readonly string[];
   clock: TimeSource;
-  /** For ids and segment.jitter.ms. Default: Math.random. */
+  /** The source of randomness for ids and segment.jitter.ms. Default: Math.random. */
   random?: Random;
   /** Settings for the logs that are loaded at the start. The owner may change `log.config` at any time. */
   configOf?: (log: { topic: string; partition: number; topicId: Uuid | undefined }) => LogConfig;

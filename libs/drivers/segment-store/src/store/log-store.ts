@@ -47,9 +47,9 @@ export class LogStore {
   readonly #directories: LogDirectory[];
   readonly #deletions: DeletionQueue;
   readonly #futures: FutureLogs;
-  /** By `topicId:partition`. */
+  /** The logs, by `topicId:partition`. */
   readonly #logs = new Map<string, PartitionLog>();
-  /** By `topic-partition`, whatever the topic id. */
+  /** The logs, by `topic-partition`, whatever the topic id. */
   readonly #byName = new Map<string, PartitionLog>();
   /** The last operation for each directory name, ignoring case, so that a deletion and a new creation run one after the other. */
   readonly #pending = new Map<string, Promise<unknown>>();
@@ -233,7 +233,7 @@ export class LogStore {
     await Promise.all(this.#directories.flatMap(({ offline, reserve }) => (offline ? [] : [reserve.check()])));
   }
 
-  /** For a stop: writes that wait for space fail from now on, and take their directory offline. */
+  /** Prepares a stop: writes that wait for space fail from now on, and take their directory offline. */
   stopWaitingForSpace(): void {
     this.#environment.disk.stopWaitingForSpace();
   }
@@ -243,7 +243,7 @@ export class LogStore {
     this.#environment.buffers.shrink();
   }
 
-  /** For metrics: open files, and bytes that wait to be deleted or written. */
+  /** Returns the open files, and the bytes that wait to be deleted or written, for metrics. */
   stats(): { openFiles: number; pendingDeletions: number; tailCacheBytes: number; queuedBytes: number } {
     let queuedBytes = 0;
     for (const log of this.#byName.values()) queuedBytes += log.queuedBytes;

@@ -3,7 +3,7 @@ import type { Shape } from "../shape";
 import { type Context, differs, finding, type Found, type Rule } from "./rule";
 import { fingerprint } from "./values";
 
-/** For `allOf`, `anyOf` and `oneOf` on both sides: each branch needs a partner of its own, in any order. */
+/** The rule for `allOf`, `anyOf` and `oneOf` on both sides: each branch needs a partner of its own, in any order. */
 export const combined: Rule = (reader, writer, context) => {
   const { sides, budget } = context;
   const [read, written] = [distinctBranches(reader, budget), distinctBranches(writer, budget)];

@@ -57,7 +57,7 @@ export const numbers = allRules(
   wholeness,
 );
 
-/** For `enum` and `const`. */
+/** The rule for `enum` and `const`. */
 export const listedValues: Rule = (reader, writer, { sides, budget }) => {
   const valuesOf = (shape: Shape) => {
     const values = shape.kind === "enum" ? shape.list("enum") : [shape.json.get("const")!];

@@ -9,7 +9,7 @@ import { builtInTexts } from "./texts";
 export interface LinkedFile extends Links {
   readonly path: string;
   readonly file: ProtoFile;
-  /** Of a file that comes with the Protobuf library. */
+  /** The descriptor of a file that comes with the Protobuf library. */
   readonly descriptor?: pb.FileDescriptorProto;
 }
 

@@ -2,7 +2,7 @@ import { messageValue, plainKey } from "../options";
 import { DEPTH_MAX, type Entry, type Key, type Option, type Value } from "../proto-file";
 import type { Tokens } from "./tokens";
 
-/** After the word `option`. */
+/** Parses what follows the word `option`. */
 export function optionStatement(tokens: Tokens): Option {
   const found = option(tokens);
   tokens.expect(";");

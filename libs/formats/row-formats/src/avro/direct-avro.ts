@@ -45,7 +45,7 @@ function writeValue(direct: Direct, writer: ByteWriter, value: Value): void {
   else writer.zigzag(direct.nullBranch);
 }
 
-/** For a schema that `directOf` supports. */
+/** Returns a function that skips a value, for a schema that `directOf` supports. */
 function skipperOf(schema: AvroSchema): (reader: ByteReader) => unknown {
   switch (schema.type) {
     case "union": {

@@ -31,11 +31,11 @@ import { checkedInteger } from "../scalars";
 import type { ConnectRow } from "./connect-decoder";
 import { connectJsonReader, elementsOf, membersOf } from "./connect-json";
 
-/** For PostgreSQL's `numeric` without a scale, whose quotients have up to 20 places. */
+/** The type for PostgreSQL's `numeric` without a scale, whose quotients have up to 20 places. */
 const VARIABLE_DECIMAL = { ...Types.decimal(60, 20), hasVariableScale: true };
 /** The ends of JavaScript's range of times stand for PostgreSQL's infinities. */
 const TIME_MS_MAX = 8.64e15;
-/** From years to minutes. */
+/** The seconds of an interval's parts, from years to minutes. */
 const INTERVAL_PART_SECONDS = [31_557_600n, 2_629_800n, 86_400n, 3600n, 60n];
 
 /** What `LogicalType.read` takes for a value of a `ConnectRow`. Only a decimal of variable scale is a struct. */

@@ -51,7 +51,7 @@ const SCHEMAS_MAX = 32;
 const [START, PAYLOAD] = ['{"schema":{', '},"payload":'];
 const NO_EVENT = "it is not a change event with the fields op and after; for plain rows, use the format 'connect'";
 
-/** For the keys or the values of one topic. */
+/** Decodes the keys or the values of one topic. */
 export class ConnectDecoder {
   private readonly versions = new BoundedMap<number | string, Version>(SCHEMAS_MAX);
   private readonly envelopes = new BoundedMap<string, (payload: unknown) => ConnectRow>(SCHEMAS_MAX);

@@ -49,7 +49,7 @@ export function elementsOf(json: unknown): readonly unknown[] {
   throw new ValueError("it is not a JSON array");
 }
 
-/** For a result of `parseBytes`. The result throws `ValueError`. */
+/** Returns a reader for a result of `parseBytes`. The result throws `ValueError`. */
 export function connectJsonReader(type: DataType): (json: unknown) => Value {
   const read = presentReader(type);
   return (json) => (json === null || json === undefined ? null : read(json));

@@ -53,7 +53,7 @@ export function jsonReader(type: DataType, options: JsonOptions = {}): (text: st
   };
 }
 
-/** For JSON that has been parsed with `exactDecimals`. The result throws `ValueError`. */
+/** Returns a reader for JSON that has been parsed with `exactDecimals`. The result throws `ValueError`. */
 export function parsedJsonReader(type: DataType, options: JsonOptions = {}): (json: Json) => Value {
   return readerOf(type, options);
 }

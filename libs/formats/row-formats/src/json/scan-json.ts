@@ -26,7 +26,7 @@ const GIVE_UP = new Error("the record needs the general reader");
 /** A position in a payload. Methods throw GIVE_UP at invalid JSON. */
 class Scanner {
   at = 0;
-  /** Of the last string. */
+  /** Whether the last string has escapes. */
   hasEscapes = false;
   hasNonAscii = false;
 

@@ -51,7 +51,7 @@ export const AVRO_LOGICAL_TYPE = "avro.logical.type";
 export const KEEPS_OFFSET = "moldau.keeps.offset";
 /** The parameter of a VariableScaleDecimal that has the scale of the database's value, and can be one of `NON_FINITE_SCALES`. */
 export const KEEPS_SCALE = "moldau.keeps.scale";
-/** With no bytes as the digits. No decimal has such a scale, so a reader that does not know them rejects the value. */
+/** These scales apply when the digits have no bytes. No decimal has such a scale, so a reader that does not know them rejects the value. */
 export const NON_FINITE_SCALES: ReadonlyMap<string, number> = new Map([
   ["NaN", 2 ** 31 - 1],
   ["Infinity", 2 ** 31 - 2],
@@ -144,7 +144,7 @@ const AVRO_TYPES = new Map<unknown, LogicalType>([
   ["uuid", text("uuid")],
 ]);
 
-/** For the `logicalType` of an Avro int, long or string. */
+/** Converts the `logicalType` of an Avro int, long or string. */
 export function avroLogicalType(name: unknown): LogicalType | undefined {
   return AVRO_TYPES.get(name);
 }

@@ -6,7 +6,7 @@ import { instantOf, type Zone, zoneOf } from "./zones";
 /** What has been read so far. */
 interface Reading {
   position: number;
-  /** By pattern letter. */
+  /** The fields, by pattern letter. */
   fields: Map<string, number>;
   zone?: Zone;
 }
@@ -33,7 +33,7 @@ export function timeParser(pattern: string, { allowsTrailingText = false } = {})
   };
 }
 
-/** As `timeParser`, for milliseconds since the epoch. A zone in the text overrides the argument. */
+/** Works like `timeParser`, for milliseconds since the epoch. A zone in the text overrides the argument. */
 export function timestampParser(pattern: string): (text: string, zone?: Zone) => number {
   const parse = timeParser(pattern);
   const utc = zoneOf("UTC");

@@ -39,7 +39,7 @@ const LOCALES = ["en-US", "en-GB", "en-AU", "en-IN"];
 /** The range of JavaScript's dates. */
 const INSTANT_MAX = 8.64e15;
 
-/** By upper-case ID. Only valid IDs are kept, so the database bounds the size. */
+/** The regions, by upper-case ID. Only valid IDs are kept, so the database bounds the size. */
 const regions = new Map<string, Zone>();
 
 /** @throws ValueError */

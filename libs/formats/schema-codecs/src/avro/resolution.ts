@@ -44,7 +44,7 @@ export function converted(base: unknown, { writer, reader }: { writer: AvroSchem
 }
 
 interface RecordPlan {
-  /** For each of the writer's fields; undefined if it is skipped. */
+  /** The target of each of the writer's fields; undefined if it is skipped. */
   readonly targets: readonly (Field | undefined)[];
   /** The reader's other fields, with their encoded defaults. */
   readonly absent: readonly (readonly [Field, Uint8Array])[];

@@ -9,7 +9,7 @@ import { jsonExample } from "./json-example";
 import { protobufExample } from "./protobuf-example";
 
 export interface Example {
-  /** In the form `json`. */
+  /** The value, in the form `json`. */
   readonly value: unknown;
   /** Protobuf: the full name of the example's message. */
   readonly message?: string;

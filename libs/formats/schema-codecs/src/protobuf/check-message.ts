@@ -14,7 +14,7 @@ interface Rule {
   readonly isList?: boolean;
   /** The writer has a list and the reader a single value, for which parsers keep the last item or merge the items. */
   readonly wasList?: boolean;
-  /** Of an integer field: its type here, and in the schema that wrote it. */
+  /** The type of an integer field here, and in the schema that wrote it. */
   readonly integer?: { readonly read: ScalarType; readonly written: ScalarType };
   /** Lazy, since messages contain themselves. */
   readonly inside?: () => Shape;
@@ -25,7 +25,7 @@ interface Shape {
   readonly required: readonly DescField[];
 }
 
-/** By the message that reads, and then by the one that wrote. Validation has only one message. */
+/** The shapes, by the message that reads, and then by the one that wrote. Validation has only one message. */
 const shapes = new WeakMap<DescMessage, WeakMap<object, Shape>>();
 const validation = {};
 const unknownGroup: Shape = { rules: new Map(), required: [] };

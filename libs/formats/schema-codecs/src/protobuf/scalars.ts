@@ -6,7 +6,7 @@ import { mayConvert } from "../conversions";
 import { asDouble, asFloat, INT32, INT64, integerIn, isNumeric, nonFiniteIn, numberIn } from "../numbers";
 import { afterToJson, entriesOf, type Fields, isFields, put, under, unexpected, wellFormed } from "../objects";
 
-/** As in Google's parsers. */
+/** Google's parsers have the same limit. */
 export const MESSAGE_DEPTH_MAX = 100;
 
 const UINT32 = [0n, 2n ** 32n - 1n] as const;

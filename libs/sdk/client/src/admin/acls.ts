@@ -31,7 +31,7 @@ const operations = {
   "two-phase-commit": 15,
 } as const;
 const permissions = { deny: 2, allow: 3 } as const;
-/** In filters: the value does not matter. */
+/** In filters, this code matches any value. */
 const ANY = 1;
 
 export function describeAcls(

@@ -11,7 +11,7 @@ export interface Refusal extends TopicPartition {
 
 /** Attempts for a topic that a node does not know: the node may not have heard of a new topic yet. */
 const UNKNOWN_TOPIC_ATTEMPTS = 2;
-/** After so many attempts a partition without a leader is reported as such: that may last for days. */
+/** After this many attempts, a partition without a leader is reported as such: that may last for days. */
 const NO_LEADER_ATTEMPTS = 5;
 
 /**

@@ -16,7 +16,7 @@ type ListedGroup = Awaited<ReturnType<Admin["listGroups"]>>[number];
 
 const CONSUMER_PROTOCOL = "consumer";
 const DEAD = "Dead";
-/** From here on DescribeGroups is a flexible message. */
+/** From this version on, DescribeGroups is a flexible message. */
 const TAGS_SINCE_VERSION = 5;
 
 /** Each coordinator knows only its own groups, so every node is asked. */

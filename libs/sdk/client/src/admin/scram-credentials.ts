@@ -7,7 +7,7 @@ import { onController } from "./on-controller";
 
 /** Source: org.apache.kafka.clients.admin.ScramMechanism. */
 const codes: Readonly<Record<ScramMechanism, number>> = { "SCRAM-SHA-256": 1, "SCRAM-SHA-512": 2 };
-/** As in kafka-configs; Kafka accepts 4096 to 16384. */
+/** This is the default of kafka-configs; Kafka accepts 4096 to 16384. */
 const ITERATIONS = 4096;
 const SALT_BYTES = 32;
 

@@ -96,7 +96,7 @@ export interface GroupDescription {
     instanceId: string | null;
     clientId: string;
     host: string;
-    /** From the consumer protocol; empty for other protocol types. */
+    /** The assignment from the consumer protocol; empty for other protocol types. */
     assignment: { topic: string; partitions: number[] }[];
     /**
      * KIP-848 groups only. `upgraded` is true if this member uses the new protocol, and absent if the cluster does not
@@ -209,7 +209,7 @@ export interface Admin extends TenantAdmin, SecurityAdmin, ShareGroupAdmin, Sche
     assignments?: readonly (readonly number[])[];
     configs?: Readonly<Record<string, string>>;
     validateOnly?: boolean;
-    /** For restores: topic policies do not apply if the user has the Alter permission on the cluster. */
+    /** Whether topic policies do not apply, as in a restore. The user needs the Alter permission on the cluster. */
     ignorePolicies?: boolean;
     /** The keys of `configs` that get the bound of a topic policy if that would reject their values. */
     adjustableConfigs?: readonly string[];

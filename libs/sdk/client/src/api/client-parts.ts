@@ -101,16 +101,16 @@ export interface BatchReaders extends PartitionReaders {
 }
 
 export interface BatchReader extends PartitionReader {
-  /** Like `read`, but stops at the end of a batch: one response, and as many more as fit into `partitionBytesMax`. */
+  /** Works like `read`, but stops at the end of a batch: one response, and as many more as fit into `partitionBytesMax`. */
   readBatch(recordsMax: number): IncomingRecord[];
   /** Whether `readBatch` has stopped before that end. */
   readonly isWithinBatch: boolean;
 }
 
-/** Like `GroupProtocol`, for a member that offers several protocols, of which the coordinator selects one. */
+/** Works like `GroupProtocol`, for a member that offers several protocols, of which the coordinator selects one. */
 export interface GroupProtocols extends Omit<GroupProtocol, "name" | "metadata" | "assign" | "onAssigned"> {
   rebalanceTimeoutMs: number;
-  /** In order of preference. Called for each join. */
+  /** Returns the protocols in order of preference. Called for each join. */
   offers(): { name: string; metadata: Uint8Array }[];
   assign(
     members: readonly { memberId: string; metadata: Uint8Array }[],

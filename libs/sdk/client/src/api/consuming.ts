@@ -44,7 +44,7 @@ export interface ConsumerOptions extends ClientOptions {
   heartbeatIntervalMs?: number | undefined;
   maxWaitMs?: number | undefined;
   fetchBytesMax?: number | undefined;
-  /** For tools that only examine or copy records: the traces of those records show no delivery to this consumer. */
+  /** Marks a tool that only examines or copies records: the traces of those records show no delivery to this consumer. */
   isInspection?: boolean | undefined;
   /**
    * Maximum size of a batch after decompression; a larger batch is an error that names its partition and offset. Default 256 MB.

@@ -38,7 +38,7 @@ export interface GroupMember {
   readonly ended: Promise<void>;
   /** Starts a rebalance, for example because `metadata` has changed. During a rebalance it requests another one. */
   rejoin(): void;
-  /** For `sendOffsetsToTransaction`: the member's identity in the generation of its last assignment (KIP-447). */
+  /** Returns the member's identity in the generation of its last assignment, for `sendOffsetsToTransaction` (KIP-447). */
   groupMetadata(): ConsumerGroupMetadata;
   /** Commits offsets of the group with that identity. */
   commit(offsets: readonly OffsetToCommit[]): Promise<void>;

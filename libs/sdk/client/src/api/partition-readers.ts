@@ -32,7 +32,7 @@ export interface PartitionReaders {
     from: TopicPartitionName & { offset: number; topicId?: string | undefined; leaderEpoch?: number | undefined },
   ): PartitionReader;
   close(): Promise<void>;
-  /** For `await using`: closes. */
+  /** Closes the readers, for `await using`. */
   [Symbol.asyncDispose](): Promise<void>;
 }
 

@@ -33,7 +33,7 @@ export interface DeliveryListener {
 /** What `createProducer` and `createTransactionalProducer` offer in addition, for programs that send at a high rate. */
 export interface ProducerQueue {
   /**
-   * Like `send`, but without a promise or a span for the record. It never waits, so stop calling it while `pendingBytes` is high.
+   * Works like `send`, but without a promise or a span for the record. It never waits, so stop calling it while `pendingBytes` is high.
    * @throws KafkaClientError if the record is invalid, or the producer accepts no records
    */
   enqueue(record: RecordToSend, listener: DeliveryListener): void;

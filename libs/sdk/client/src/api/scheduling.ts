@@ -53,7 +53,7 @@ export interface ScheduledJob extends RecordPlace {
 
 /** Times are in ms since the epoch. */
 export interface ScheduleDescription extends ScheduleName {
-  /** In the dialect "croner". */
+  /** The expression, in the dialect "croner". */
   cron: string;
   timeZone: string;
   missed: NonNullable<ScheduleOptions["missed"]>;

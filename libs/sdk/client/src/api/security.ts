@@ -41,8 +41,8 @@ export type SaslOptions =
        */
       delegationToken?: boolean;
       /**
-       * For services that verify a password by trying each SCRAM mechanism: Moldau rejects the password if the user's
-       * password for another mechanism was set later. Apache Kafka ignores this option.
+       * Whether Moldau rejects the password if the user's password for another mechanism was set later. This is for
+       * services that verify a password by trying each SCRAM mechanism. Apache Kafka ignores this option.
        */
       latestPasswordOnly?: boolean;
     }
@@ -123,7 +123,7 @@ export type ScramChange =
 
 export interface DelegationToken {
   tokenId: string;
-  /** In base64. To authenticate with the token, use the HMAC as the password and the token id as the username. */
+  /** The token's secret, in base64. To authenticate with the token, use the HMAC as the password and the token id as the username. */
   hmac: string;
   /** A principal, such as `User:alice`. */
   owner: string;

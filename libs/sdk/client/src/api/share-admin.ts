@@ -60,7 +60,7 @@ export interface QueueOptions {
   /** How long the topic keeps jobs. One that is still waiting then becomes a dead letter. -1 for no limit. Default: 14 days. */
   retentionMs?: number | undefined;
   /**
-   * For how long after a job with a `jobId` was written, further ones with that id are dropped. It sets the topic's
+   * How long after a job with a `jobId` was written, further ones with that id are dropped. It sets the topic's
    * `moldau.deduplication.ms`, and gives records the broker's time (`LogAppendTime`). Default: 0, for no deduplication.
    */
   deduplicationMs?: number | undefined;
@@ -142,11 +142,11 @@ export interface ShareGroupAdmin {
   getJob(queue: string | Queue, jobId: string | number): Promise<QueuedJob | undefined>;
   /** Finishes a waiting or delayed job without running it, and without a dead letter. Other groups still receive its record. */
   cancelJob(queue: string | Queue, job: JobReference): Promise<JobChange>;
-  /** Like `cancelJob`, for any number of jobs. */
+  /** Works like `cancelJob`, for any number of jobs. */
   cancelJobs(queue: string | Queue, jobs: JobSelection, options?: ChangeJobsOptions): Promise<JobChanges>;
   /** Ends a job's delay or retry backoff. It then waits for a worker, and for its key, like any other job. */
   runJobNow(queue: string | Queue, job: JobReference): Promise<JobChange>;
-  /** Like `runJobNow`, for any number of jobs. After an outage, it retries the jobs that wait for their backoff. */
+  /** Works like `runJobNow`, for any number of jobs. After an outage, it retries the jobs that wait for their backoff. */
   runJobsNow(queue: string | Queue, jobs: JobSelection, options?: ChangeJobsOptions): Promise<JobChanges>;
   describeShareGroups(ids: readonly string[]): Promise<ShareGroupDescription[]>;
   /** Returns the progress of a share group in these partitions, by default in all partitions for which it has state. */

@@ -8,7 +8,7 @@ export interface CreateTenantOptions {
   isStrict?: boolean | undefined;
   /** Confirms that existing users whose names begin with the prefix become the tenant's. */
   adoptUsers?: boolean | undefined;
-  /** For restores: creates a deleted tenant, whose users are blocked. */
+  /** Lets a restore create a deleted tenant, whose users are blocked. */
   isDeleted?: boolean | undefined;
   validateOnly?: boolean | undefined;
 }

@@ -27,7 +27,10 @@ export interface AssignedPartition {
   fetchOffset: number;
   /** The leader epochs of the records below `fetchOffset`. */
   readonly epochs: ReadEpochs;
-  /** From the last answer; -1 before the first. With read_committed, the last stable offset, where such a consumer stops. */
+  /**
+   * The high watermark of the last response; -1 before the first. With read_committed, the last stable offset, where
+   * such a consumer stops.
+   */
   highWatermark: number;
   /** A replica in this consumer's rack, while it may be read from; -1 for the leader (KIP-392). */
   nearReplica: number;

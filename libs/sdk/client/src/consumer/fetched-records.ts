@@ -23,11 +23,11 @@ const BufferView = (Buffer as unknown as Record<typeof Symbol.species, ViewConst
 export interface FetchedOptions {
   topic: string;
   partition: number;
-  /** As received; the first batch may begin before the requested offset, and the last one may be incomplete. */
+  /** The bytes as received; the first batch may begin before the requested offset, and the last one may be incomplete. */
   bytes: Uint8Array;
   /** Earlier records are skipped. */
   fromOffset: number;
-  /** For read_committed: aborted transactions by first offset; null or empty for none. */
+  /** The aborted transactions by first offset, for read_committed; null or empty for none. */
   aborted?: readonly { producerId: number; firstOffset: number }[] | null;
   /** Maximum decompressed size of a batch. Default: that of `record-batch`. */
   decompressedBytesMax?: number;

@@ -33,9 +33,9 @@ const PROTOCOL_TYPE = "consumer";
 /** How often the leader checks, with its heartbeats, whether a topic has new partitions. */
 const TOPICS_AGE_MS = 2_000;
 const LEAVE_MS = 3_000;
-/** After these errors the member joins again without an id. (FENCED_INSTANCE_ID is final: another member has taken the name.) */
+/** After these errors, the member joins again without an id. (FENCED_INSTANCE_ID is final: another member has taken the name.) */
 const forgotten: readonly number[] = [KafkaError.UNKNOWN_MEMBER_ID];
-/** From these versions on members may be static. */
+/** From these versions on, members may be static. */
 const STATIC_JOIN_VERSION = 5;
 const STATIC_VERSION = 3;
 /** Errors after which the member joins again. */
@@ -51,7 +51,7 @@ export class Membership implements GroupMembership {
   /** The group has gone on without this member: what it owned may have another owner. */
   private isExpelled = false;
   private rejoin = false;
-  /** From the revocation before the rebalance to the one after it. */
+  /** This promise lasts from the revocation before the rebalance to the one after it. */
   private joining: Promise<void> | undefined;
   /** A request to join is on its way: the coordinator expects no heartbeats. */
   private isAsking = false;

@@ -83,7 +83,7 @@ export function readPollRecords(given: unknown): number {
   return count;
 }
 
-/** Of a loop that says nothing else. */
+/** The commit interval of a loop that sets none. */
 export const COMMIT_EVERY_MS = 5_000;
 
 /** What `each` was given, with its defaults. @throws KafkaClientError */

@@ -3,7 +3,7 @@ import type { LogTruncation } from "../api";
 import { KafkaClientError } from "../client-error";
 import { partitionName } from "../topic-partition";
 
-/** For an `onTruncated` callback that stops the reading. As in Java's client, it is a kind of OFFSET_OUT_OF_RANGE. */
+/** The error for an `onTruncated` callback that stops the reading. As in Java's client, it is a kind of OFFSET_OUT_OF_RANGE. */
 export class LogTruncationError extends KafkaClientError {
   constructor(readonly truncation: LogTruncation) {
     super(describeTruncation(truncation), KafkaError.OFFSET_OUT_OF_RANGE);

@@ -8,7 +8,7 @@ import { type HandledOffset, type OffsetAt, type Order, type Work, WorkOrder } f
 
 /** The part of a consumer that a delivery needs. */
 export interface RecordSource {
-  /** Like the consumer's own. While `demand` allows no records, it only keeps the group membership going. */
+  /** Works like the consumer's own `poll`. While `demand` allows no records, it only keeps the group membership going. */
   poll(timeoutMs: number, demand: () => Demand): Promise<IncomingRecord[]>;
   /** Has a waiting `poll` call its `demand` again. */
   demandChanged(): void;

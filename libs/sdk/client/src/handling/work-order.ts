@@ -10,7 +10,7 @@ export interface Work {
   readonly record: IncomingRecord;
   readonly lane: Lane | undefined;
   readonly place: Place;
-  /** Of its partition when it was added; a partition that is lost and comes back has another one. */
+  /** The progress of its partition when it was added; a partition that is lost and comes back has another one. */
   readonly progress: Progress;
 }
 
@@ -28,7 +28,7 @@ interface Place {
 }
 
 interface Progress extends TopicPartition {
-  /** In the order of offsets; those at the front that are handled are removed. */
+  /** The records, in the order of offsets; those at the front that are handled are removed. */
   readonly open: Place[];
   /** Records that were added and are neither done nor dropped. */
   left: number;
@@ -43,7 +43,7 @@ export interface OffsetAt extends TopicPartition {
 }
 
 export interface HandledOffset extends TopicPartition {
-  /** Of the next record that is to be handled. */
+  /** The offset of the next record that is to be handled. */
   offset: number;
   leaderEpoch: number;
 }
@@ -114,7 +114,7 @@ export class WorkOrder {
     });
   }
 
-  /** Like `trim`, as if these records had not come yet: they may be added again. */
+  /** Works like `trim`, as if these records had not come yet: they may be added again. */
   putBack(partitions: readonly TopicPartition[]): IncomingRecord[] {
     const dropped = this.trim(partitions);
     for (const at of partitions) {

@@ -23,7 +23,7 @@ type Entry = PendingRecord | PackedRecords;
 export interface Batch {
   records: Entry[];
   bytes: number;
-  /** By the sender's clock, in ms, like all times here. */
+  /** The time of its creation by the sender's clock, in ms, like all times here. */
   createdMs: number;
   /** When it was created no other record was on its way: its sender waits for answers, so that nothing would join the batch. */
   isAlone: boolean;
@@ -76,7 +76,7 @@ export class Accumulator {
   private readonly active = new Set<PartitionQueue>();
   private flushedMs = -Infinity;
 
-  /** From this size on a batch does not wait for others. */
+  /** From this size on, a batch does not wait for others. */
   private readonly lingerBytesMax: number;
 
   constructor(private readonly options: AccumulatorOptions) {

@@ -11,7 +11,7 @@ export const isRecycled = (bytes: number): boolean => bytes >= BYTES_MIN && byte
  * collection: with large records that costs more than copying them.
  */
 export class BatchMemory {
-  /** By size, which is a power of two. */
+  /** The free buffers, by size, which is a power of two. */
   private readonly free = new Map<number, ArrayBufferLike[]>();
   private freeBytes = 0;
 

@@ -176,7 +176,7 @@ export class PackedRecords {
   }
 }
 
-/** In bytes; -1 for null. */
+/** Returns the length in bytes; -1 for null. */
 function lengthOf(data: Data): number {
   if (typeof data !== "string") return data === null ? -1 : data.length;
   if (data.length > LOOPED_LENGTH_MAX) return Buffer.byteLength(data);

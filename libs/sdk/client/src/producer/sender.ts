@@ -87,7 +87,7 @@ const produceV2 = { ...calls.produce, min: TRANSACTIONS_V2_SINCE };
 /** The markers of the previous transaction are still being written, which takes a moment. */
 export const CONCURRENT_MS = 20;
 
-/** After these errors the batch may be in the log. */
+/** After these errors, the batch may be in the log. */
 const doubtful: readonly number[] = [
   KafkaError.NETWORK_EXCEPTION,
   KafkaError.REQUEST_TIMED_OUT,
@@ -428,7 +428,7 @@ export class Sender {
   }
 }
 
-/** By topic name, or by `#` and the topic id in versions without names, and then by partition. */
+/** The responses, by topic name, or by `#` and the topic id in versions without names, and then by partition. */
 type Answers = ReadonlyMap<string, ReadonlyMap<number, ProduceResponsePartitionProduceResponse>>;
 
 function answersOf({ responses }: ProduceResponse): Answers {

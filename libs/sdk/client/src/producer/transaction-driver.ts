@@ -14,7 +14,7 @@ const BUMPS_SINCE_VERSION = 3;
 /** From this version on EndTxn raises the epoch, and offsets need not be announced (KIP-890). */
 const END_V2_SINCE = 5;
 const OFFSETS_V2_SINCE = 5;
-/** From this version on the broker checks that the committing member still belongs to the group (KIP-447). */
+/** From this version on, the broker checks that the committing member still belongs to the group (KIP-447). */
 const MEMBER_SINCE_VERSION = 3;
 const TRANSACTION_VERSION = "transaction.version";
 

@@ -33,7 +33,7 @@ export class TransactionalBufferedProducer implements TransactionalProducer, Pro
   private closed: Promise<void> | undefined;
   private readonly sources = new Set<Consumer>();
   private readonly transactionalId: string;
-  /** Of the code that began the open transaction. Its requests are sent from other asynchronous contexts. */
+  /** The trace context of the code that began the open transaction. Its requests are sent from other asynchronous contexts. */
   private traceparent: string | undefined;
 
   constructor(options: TransactionalProducerOptions, shared?: { cluster: Cluster; hooks: ProducerHooks }) {

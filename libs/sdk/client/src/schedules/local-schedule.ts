@@ -53,7 +53,7 @@ export interface Surroundings {
 interface Running extends Declared {
   readonly instance: Instance;
   readonly digest: string;
-  /** Of its declaration in the log. */
+  /** The offset of its declaration in the log. */
   readonly offset: number;
 }
 
@@ -70,7 +70,7 @@ interface StoredView {
 export class LocalSchedule {
   /** The transaction that has passed its decision, if any. It never rejects. */
   writing: Promise<unknown> | undefined;
-  /** In the order of their starts. The last one applies. */
+  /** The running instances, in the order of their starts. The last one applies. */
   private running: Running[] = [];
   private contest: Contest | undefined;
   private cached: View | undefined;
@@ -79,7 +79,7 @@ export class LocalSchedule {
   /** The generation of the log in which the schedule was last stored. */
   private generation = 0;
   private failures = 0;
-  /** On the monotonic clock. */
+  /** The time of the next attempt, on the monotonic clock. */
   private retryAtMs = 0;
   private reported: string | undefined;
 

@@ -24,7 +24,7 @@ export interface Reading {
   readonly source: ClockSource;
   /** The earlier of the process's time and the cluster's, in ms since the epoch. */
   readonly nowMs: number;
-  /** By how much the process's time is later. */
+  /** How much later the process's time is. */
   readonly aheadMs: number;
   /** Whether the time may be used without another comparison. */
   readonly isChecked: boolean;

@@ -34,9 +34,9 @@ export interface Target {
 }
 
 export interface Committed extends Change {
-  /** Of the schedule's record. */
+  /** The offset of the schedule's record. */
   readonly offset: number;
-  /** Of the jobs. */
+  /** The places of the jobs. */
   readonly places: RecordPlace[];
 }
 

@@ -8,7 +8,7 @@ export interface Change {
   readonly stored: StoredSchedule | null;
   /** The times of the jobs, which have the contents of `stored`. */
   readonly timesMs: readonly number[];
-  /** Of the records. By default, the earlier of the process's time and the cluster's. */
+  /** The timestamp of the records. By default, the earlier of the process's time and the cluster's. */
   readonly timestampMs?: number;
   readonly isTriggered?: boolean;
   /** The first of the missed occurrences that get no job. */

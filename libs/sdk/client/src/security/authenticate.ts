@@ -58,7 +58,7 @@ export async function authenticate(sasl: SaslOptions, { address, encrypted, ask 
   }
 }
 
-/** Like `authenticate`, with a mechanism that the application implements. */
+/** Works like `authenticate`, with a mechanism that the application implements. */
 export async function authenticateCustom(
   sasl: CustomSasl,
   node: { host: string; port: number },

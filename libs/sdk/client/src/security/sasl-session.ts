@@ -39,7 +39,7 @@ export class SaslSession {
     if (pending === 0) this.allAnswered();
   }
 
-  /** To be called when the last pending request was answered. */
+  /** Call this when the last pending request has its response. */
   allAnswered(): void {
     if (this.state !== "due") return;
     this.state = "renewing";

@@ -24,7 +24,7 @@ export interface AcknowledgementDetails {
   runsAlone?: boolean;
 }
 
-/** For the release of records that have not failed. */
+/** The details for the release of records that have not failed. */
 export const UNUSED: AcknowledgementDetails = { keepsAttempt: true };
 
 export interface AcknowledgedRange {

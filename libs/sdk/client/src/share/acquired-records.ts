@@ -51,7 +51,7 @@ export class AcquiredRecords {
   private readonly copies: boolean;
   /** The number of offsets in `remainingRanges`. */
   remaining: number;
-  /** Of the record that was read last. */
+  /** The interruptions of the record that was read last. */
   interruptions = 0;
 
   constructor(

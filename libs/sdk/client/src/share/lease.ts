@@ -35,7 +35,7 @@ export interface LeaseExtensions {
 
 export class Lease implements SkipListener {
   readonly at: SharePartition;
-  /** On the clock of `performance.now()`. */
+  /** The time of the acquisition, on the clock of `performance.now()`. */
   readonly acquiredAtMs: number;
   /** When the locks were acquired or renewed. */
   lockedAtMs: number;
@@ -44,7 +44,7 @@ export class Lease implements SkipListener {
   renewal: "none" | "requested" | "refused" = "none";
   lostBy: KafkaClientError | undefined;
   readonly extensions: LeaseExtensions | undefined;
-  /** Of the record that was taken last: how often a worker has crashed or frozen while it held the record. */
+  /** How often a worker has crashed or frozen while it held the record that was taken last. */
   interruptions = 0;
   private aloneOffset = -1;
   private unread: AcquiredRecords | undefined;

@@ -9,7 +9,7 @@ const REMEMBERED_MAX = 10_000;
  * run, and does not run again if that has succeeded. With order by key, the later jobs of its key wait too.
  */
 export class LostJobs {
-  /** With the deliveries that wait for each. */
+  /** The running jobs, with the deliveries that wait for each. */
   readonly #running = new Map<RunningJob, TakenRecord[]>();
   readonly #succeeded = new Set<string>();
 

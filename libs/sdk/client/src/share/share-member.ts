@@ -179,7 +179,7 @@ export class ShareMember implements SessionHost {
     await Promise.all([...this.sessions.values()].map((session) => session.flush()));
   }
 
-  /** Like `flush`, but does not wait for the brokers of which this member holds no records. */
+  /** Works like `flush`, but does not wait for the brokers of which this member holds no records. */
   async settle(): Promise<void> {
     await Promise.all([...this.sessions.values()].filter(({ hasLeases }) => hasLeases).map((each) => each.flush()));
   }

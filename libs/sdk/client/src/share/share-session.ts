@@ -75,7 +75,7 @@ const WAIT_MS_MIN = 5;
 const EMPTY_FETCH_MS_MIN = 20;
 const ACKNOWLEDGE_ATTEMPTS = 6;
 
-/** After these errors the broker no longer knows the locks of a partition. */
+/** After these errors, the broker no longer knows the locks of a partition. */
 const leaderErrors: readonly number[] = [
   KafkaError.NOT_LEADER_OR_FOLLOWER,
   KafkaError.FENCED_LEADER_EPOCH,

@@ -30,7 +30,7 @@ const CODES = [
   { field: "resourceType", clientField: "resourceType", members: AclResourceTypes, title: "resource" },
 ] as const;
 
-/** Like kafkajs, the calls return fewer fields than their types declare. */
+/** As in kafkajs, the calls return fewer fields than their types declare. */
 export function aclAdmin(session: Session): AclAdmin {
   return {
     async createAcls({ acl }) {

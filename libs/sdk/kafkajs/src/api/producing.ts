@@ -10,7 +10,7 @@ export interface ProducerConfig {
   transactionTimeout?: number;
   createPartitioner?: ICustomPartitioner;
   allowAutoTopicCreation?: boolean;
-  /** For each broker. Records keep their order with any value. */
+  /** The limit for each broker. Records keep their order with any value. */
   maxInFlightRequests?: number;
   /** The metadata of topics in use is refreshed every 2 s, so it is always newer than a larger value requires. */
   metadataMaxAge?: number;

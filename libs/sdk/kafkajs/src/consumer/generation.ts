@@ -42,7 +42,7 @@ export class Generation implements HandlerHost {
   readonly commits: Commits;
   /** Resolves when the positions are known, or their lookup has failed. */
   readonly opened: Promise<unknown>;
-  /** In the order in which they are served next. */
+  /** The partitions, in the order in which they are served next. */
   private readonly partitions = new Map<string, OwnedPartition>();
   private readonly tasks = new Set<Promise<void>>();
   private readonly ended = new AbortController();

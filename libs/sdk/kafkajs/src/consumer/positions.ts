@@ -23,7 +23,7 @@ export function findEnds(
 
 export interface Position {
   readonly offset: number;
-  /** Of the record before it, if the offset was committed with one. */
+  /** The leader epoch of the record before it, if the offset was committed with one. */
   readonly leaderEpoch: number | undefined;
 }
 

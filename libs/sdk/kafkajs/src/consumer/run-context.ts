@@ -15,6 +15,6 @@ export interface RunContext {
 
 export interface Subscription {
   fromBeginning: boolean;
-  /** At the time of the subscription. */
+  /** The number of partitions at the time of the subscription. */
   partitionCount: number;
 }

@@ -18,7 +18,7 @@ interface Zoom {
   zoom: number;
   zoomBy(factor: number): void;
   fit(): void;
-  /** For the frame: Ctrl with the wheel, which a pinch on a touchpad also sends, zooms, and dragging scrolls. */
+  /** The frame's handlers: Ctrl with the wheel, which a pinch on a touchpad also sends, zooms, and dragging scrolls. */
   handlers: { onWheel(event: WheelEvent): void; onMouseMove(event: MouseEvent): void };
 }
 

@@ -112,7 +112,7 @@ function inPixels(lengths: Record<string, number>): Record<string, string> {
   return Object.fromEntries(Object.entries(lengths).map(([name, length]) => [name, `${length}px`]));
 }
 
-/** From the side of the first box to an arrowhead at the last. Only an edge that closes a cycle runs to the left. */
+/** Returns the path from the side of the first box to an arrowhead at the last. Only an edge that closes a cycle runs to the left. */
 function pathOf(corners: readonly Point[], { width, height }: Size): string {
   const sign = corners.at(-1)!.x > corners[0]!.x ? 1 : -1;
   const [exit, entry, level] = sign > 0 ? [width, -2, height / 2] : [0, width + 2, height / 2 + RETURN_OFFSET];

@@ -69,7 +69,7 @@ function candidatesOf(text: string, previous: string | undefined, catalog: SqlCa
   ];
 }
 
-/** As in `line 2, column 8`. */
+/** Returns a position as in `line 2, column 8`. */
 export function placeOf(text: string, index: number): string {
   const lines = text.slice(0, index).split("\n");
   return `line ${lines.length}, column ${lines.at(-1)!.length + 1}`;

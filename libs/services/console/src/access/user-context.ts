@@ -15,7 +15,7 @@ const SCHEMA_BYTES_MAX = 8 * 1024 * 1024;
 /** One user's clients of the cluster and its services. Nothing that they fetch is shared with other users. */
 export class UserContext {
   readonly principal: string;
-  /** For a client that one request creates and closes, such as a producer. */
+  /** The options for a client that one request creates and closes, such as a producer. */
   readonly client: ClientOptions;
   readonly admin: Admin;
   /** It has its own connection, because a request that waits for a lost process delays those after it. */

@@ -36,7 +36,7 @@ export async function groupOf({ cache, admin }: UserContext, id: string): Promis
   return group;
 }
 
-/** By the type that ListGroups reports. */
+/** Returns the kind of a group, by the type that ListGroups reports. */
 export function kindOf(type: string): GroupKind {
   const name = type.toLowerCase();
   return name === "share" || name === "streams" ? name : "consumer";
@@ -84,7 +84,7 @@ function fromStreams(group: StreamsGroupLag): AnyGroup {
   };
 }
 
-/** With the ids that Kafka Streams gives its tasks. */
+/** Lists the member's tasks with the ids that Kafka Streams gives its tasks. */
 function tasksOf({ tasks }: StreamsGroupMember): string {
   return (["active", "standby", "warmup"] as const)
     .flatMap((role) => {

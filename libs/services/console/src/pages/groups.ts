@@ -7,7 +7,7 @@ import { ownersOf } from "../pipeline/stages";
 import { type AnyGroup, groupOf, kindOf, positionsOf } from "./group-kinds";
 import { pageOf, type Readers, sortedPageOf, type Writers } from "./page";
 
-/** Of the groups in which the registry and Connect elect their leaders. */
+/** The protocols of the groups in which the registry and Connect elect their leaders. */
 const SERVICE_PROTOCOLS = ["sr", "moldau-connect"];
 const TOPICS_MAX = 100;
 const ASSIGNMENT_LENGTH_MAX = 500;

@@ -9,7 +9,7 @@ import { text } from "../input";
 import { configKeyOf, plainValue, settableKeys } from "./config-keys";
 import { pageOf, type Readers, sortedPageOf, type Writers } from "./page";
 
-/** By `DescribeConfigsResponse.ConfigSource`. */
+/** The names of the sources, by `DescribeConfigsResponse.ConfigSource`. */
 const sources: Readonly<Record<number, string>> = {
   1: "topic",
   2: "broker",

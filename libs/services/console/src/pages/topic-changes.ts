@@ -5,7 +5,7 @@ import { int32, text, topicInput } from "../input";
 import { plainValue } from "./config-keys";
 import type { Writers } from "./page";
 
-/** In DeleteRecords. */
+/** This offset stands for the high watermark in DeleteRecords. */
 const HIGH_WATERMARK = -1;
 
 const newTopicInput = Type.Object({

@@ -31,7 +31,7 @@ export const pipelineReads: Readers<"pipeline" | "services"> = {
   },
 };
 
-/** By the name of an internal topic, or the id of an internal group. */
+/** Returns the owners, by the name of an internal topic, or the id of an internal group. */
 export async function ownersOf(ctx: UserContext, of: "internalTopics" | "internalGroups"): Promise<Map<string, Owner>> {
   const { stages = [] } =
     (await within(

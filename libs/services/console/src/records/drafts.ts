@@ -12,7 +12,7 @@ const RECORD_BYTES_MAX = 1_500_000;
 export const DRAFT_HEADERS_MAX = 1_000;
 
 interface Part extends SerdeContext {
-  /** For error messages, such as "the key". */
+  /** The part's name for error messages, such as "the key". */
   title: string;
   registry: RegistryClient | undefined;
 }

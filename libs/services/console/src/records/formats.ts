@@ -58,7 +58,7 @@ export function searchedText(bytes: Uint8Array | null, decoded?: Decoded): strin
   return bytes === null ? "" : bufferOf(bytes).toString();
 }
 
-/** At most `lengthMax` characters. */
+/** Shows at most `lengthMax` characters. */
 export function show(
   data: Uint8Array | null,
   { lengthMax, format = "auto", decoded }: { lengthMax: number; format?: WantedFormat; decoded?: Decoded },

@@ -11,7 +11,7 @@ import { DECOMPRESSED_BYTES_MAX } from "./log-reader";
 
 /** The admin port closes responses after 30 s. The browser continues a longer replay with another request. */
 const REQUEST_MS = 10_000;
-/** Of replays and previews together. Each holds a decompressed batch and a chunk of records. */
+/** The limit of replays and previews together. Each holds a decompressed batch and a chunk of records. */
 const REPLAYS_MAX = 4;
 
 const replayInput = Type.Object({

@@ -74,7 +74,7 @@ export class Scan<Row extends Place> {
     }
   }
 
-  /** From here another scan finds exactly the matches that `next` has not returned. */
+  /** Returns the ranges in which another scan finds exactly the matches that `next` has not returned. */
   rest(): Range[] {
     return this.lanes
       .map(({ partition, from, to, found: [next] }): Range => {

@@ -9,7 +9,7 @@ const FLUSH_MS = 200;
  * fast topic or a slow browser needs no further memory.
  */
 export class EventStream {
-  /** By id, least recently changed first. */
+  /** The rows, by id, least recently changed first. */
   private readonly rows = new BoundedMap<string, ResultRow>(RESULT_ROWS_MAX);
   private count = 0;
   private readonly flushing = setInterval(() => this.response.writableNeedDrain || this.flush(), FLUSH_MS);

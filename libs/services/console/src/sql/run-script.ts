@@ -15,7 +15,7 @@ import { type ScriptRun, streamQuery } from "./query-rows";
 
 interface Step {
   at: TextRange;
-  /** With the values of its variables. */
+  /** The statement, with the values of its variables. */
   ksql: string;
   statement: Statement;
   variables: Record<string, string>;

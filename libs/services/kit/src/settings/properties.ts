@@ -72,7 +72,7 @@ export class Properties {
     return { get: (name) => this.parse(name, keys[name]!) as never };
   }
 
-  /** For a key whose name is computed, or that is only rejected. */
+  /** Reads a key whose name is computed, or that is only rejected. */
   text(key: string): string | undefined {
     this.read.add(key);
     if (this.problems.has(key)) throw new Error(`${key}: ${this.problems.get(key)}`);

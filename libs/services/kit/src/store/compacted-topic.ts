@@ -33,11 +33,11 @@ export interface CompactedTopicOptions extends TopicLayout {
   /** Called after `apply` has seen a batch of records. */
   readonly onApplied?: (() => void) | undefined;
   /**
-   * For a topic that a mirror may replace. It must discard the state, which `apply` then builds from the new topic.
+   * This callback is for a topic that a mirror may replace. It must discard the state, which `apply` then builds from the new topic.
    */
   readonly onReplaced?: (() => void) | undefined;
   readonly client: ClientOptions;
-  /** For a topic that others write in transactions. Default: read_uncommitted. */
+  /** The isolation level for a topic that others write in transactions. Default: read_uncommitted. */
   readonly isolation?: "read_committed" | undefined;
   /** How long a write is retried. */
   readonly writeTimeoutMs: number;

@@ -87,7 +87,7 @@ export class LeaderElection {
     });
   }
 
-  /** Also false on a leader that was disconnected or paused for so long that another node may have been elected. */
+  /** This is also false on a leader that was disconnected or paused for so long that another node may have been elected. */
   get isLeader(): boolean {
     return this.leader === this.url && this.member.isConfirmed;
   }

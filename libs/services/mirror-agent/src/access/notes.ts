@@ -16,7 +16,7 @@ export function infoAbout(
   ];
 }
 
-/** For an occasion on which a declared note is harmless. */
+/** Call this for an occasion on which a declared note is harmless. */
 export function asInfo({ kind, subject, message }: MirrorNote): MirrorNote {
   return { level: "info", kind, subject, message };
 }

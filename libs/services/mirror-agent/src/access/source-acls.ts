@@ -34,7 +34,7 @@ interface AclsOfMirror {
   readonly name: string;
   readonly options: MirrorOptions;
   readonly isFailback?: boolean;
-  /** For a preview: the topics that the mirror would take, even if this cluster has them now. */
+  /** The topics that the mirror would take in a preview, even if this cluster has them now. */
   readonly topics?: readonly string[];
 }
 

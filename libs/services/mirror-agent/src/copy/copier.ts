@@ -23,7 +23,7 @@ const MISSING_MS = 3_000;
 
 /** Copies the partitions of one mirror that belong to this gateway. */
 export class Copier implements FetchOwner {
-  /** By topic id and partition. */
+  /** The cursors, by topic id and partition. */
   #cursors = new Map<string, Cursor>();
   readonly #loops = new Map<string, FetchLoop>();
   readonly #rate: RateLimit;

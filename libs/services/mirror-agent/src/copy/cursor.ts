@@ -23,7 +23,7 @@ export class Cursor implements NamedPartition {
   /** A failure at the source, and one here, that is being retried. */
   problem = "";
   localProblem = "";
-  /** Since when the source's metadata lack the topic. */
+  /** The time since which the source's metadata lack the topic. */
   missingSinceMs: number | undefined;
   /** Set while the partition's stop is being recorded. */
   isStopping = false;

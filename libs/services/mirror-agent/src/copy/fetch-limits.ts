@@ -1,6 +1,6 @@
 import type { Clock } from "@moldau/base";
 
-/** For each broker of the source. One connection cannot fill a link with a long delay. */
+/** The number of connections for each broker of the source. One connection cannot fill a link with a long delay. */
 export const FETCH_CONNECTIONS = 4;
 const FETCH_BYTES_MIN = 16 * 1024;
 const FETCH_BYTES_MAX = 32 * 1024 * 1024;

@@ -28,7 +28,7 @@ export class Forwarder {
   /** Settles when the writes so far have been handed to their connections. */
   #sent: Promise<unknown> = Promise.resolve();
   #isOutdated = false;
-  /** By the broker of the source. */
+  /** The connections, by the broker of the source. */
   readonly #connections = new Map<number, WriteConnections>();
 
   constructor(private readonly session: Session) {}

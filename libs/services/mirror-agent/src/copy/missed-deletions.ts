@@ -8,7 +8,7 @@ const KAFKA_DEFAULT_MS = 86_400_000;
 /** Below this, every restart would stop the partition. */
 const SHORTEST_MS = 60_000;
 
-/** For how long the source keeps tombstones and transaction markers; undefined unless it compacts the topic. */
+/** Returns how long the source keeps tombstones and transaction markers; undefined unless it compacts the topic. */
 export function deleteRetentionMs(image: MetadataImage, topicId: Uuid): number | undefined {
   const configs = copiedConfigsOf(image, topicId);
   if (!configs["cleanup.policy"]?.includes("compact")) return undefined;
@@ -16,8 +16,8 @@ export function deleteRetentionMs(image: MetadataImage, topicId: Uuid): number |
 }
 
 /**
- * For a fetch that has shown compacted offsets: they may have had the tombstones of keys that were already copied, which
- * would then exist here for ever.
+ * Checks a fetch that has shown compacted offsets: they may have had the tombstones of keys that were already copied,
+ * which would then exist here for ever.
  */
 export function missedDeletions({ image, context: { clock } }: LocalCluster, cursor: Cursor): MirrorStop | undefined {
   const retentionMs = deleteRetentionMs(image, cursor.topicId) ?? Infinity;

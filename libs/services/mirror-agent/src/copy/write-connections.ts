@@ -1,4 +1,4 @@
-/** For each broker of the source. Beyond it, producers share connections. */
+/** The limit for each broker of the source. Beyond it, producers share connections. */
 const CONNECTIONS_MAX = 256;
 
 /**
@@ -6,7 +6,7 @@ const CONNECTIONS_MAX = 256;
  * producer gets an idle one, and keeps it while it has writes in flight, which preserves their order.
  */
 export class WriteConnections {
-  /** By connection: the writes in flight. */
+  /** The writes in flight on each connection. */
   readonly #loads: number[] = [];
   readonly #byChannel = new Map<number, { connection: number; writes: number }>();
 

@@ -64,7 +64,7 @@ export async function copyJobStates(
   await writeLocalOffsets(local, group, { committed: [start], keepFinished: true });
 }
 
-/** For a group that has moved here in a cut-over. Call it after the start offset has been written to the source. */
+/** Call this for a group that has moved here in a cut-over. Call it after the start offset has been written to the source. */
 export async function writeFinishedJobsBack(session: Session, groupId: string, start: GroupOffset): Promise<void> {
   const states = statesOf(session, groupId, start);
   const here = await states.local.read();

@@ -52,7 +52,7 @@ interface Sighting {
 
 interface ReviewedGroup extends GroupRef {
   readonly atSource: GroupAtSource;
-  /** Of a share group that has moved. A delayed job keeps its start offset from showing work at the source. */
+  /** The finished jobs of a share group that has moved. A delayed job keeps its start offset from showing work at the source. */
   finished?: FinishedJobs | undefined;
 }
 
@@ -154,7 +154,7 @@ export class GroupReview {
     return entries;
   }
 
-  /** During a cut-over: those of the groups that read mirrored topics. They may have to go to the source too. */
+  /** Returns those of the groups that read mirrored topics during a cut-over. They may have to go to the source too. */
   async #startedHere(groups: readonly GroupRef[]): Promise<string[]> {
     const { local, mirror } = this.session;
     if (!writesOffsetsBack(mirror)) return [];

@@ -14,7 +14,7 @@ export interface TopicAtSource {
   readonly name: string;
   readonly topicId: Uuid;
   readonly errorCode: number;
-  /** By partition. Leader and epoch are -1 if they are unknown. */
+  /** The state of each partition. Leader and epoch are -1 if they are unknown. */
   readonly partitions: readonly {
     readonly leaderId: number;
     readonly leaderEpoch: number;
@@ -69,7 +69,7 @@ export class Source {
     return (this.#isMoldau ??= (await this.admin.features()).some(({ name }) => name === MIRROR_FEATURE));
   }
 
-  /** From the last response that named it. */
+  /** Returns the topic from the last response that named it. */
   topic(name: string): TopicAtSource | undefined {
     return this.#topics.get(name);
   }

@@ -25,7 +25,7 @@ export function succeeded<T extends { errorCode: number }>(result: T | undefined
   throw notYet(`a leader has responded with ${kafkaErrorName(result?.errorCode ?? -1)}`);
 }
 
-/** At least one batch; none if the log does not have the offset. */
+/** Reads at least one batch; none if the log does not have the offset. */
 export async function readAtSource(
   source: Source,
   { topic, partition }: SourcePartition,
@@ -42,7 +42,7 @@ export async function readAtSource(
   return result?.errorCode === KafkaError.OFFSET_OUT_OF_RANGE ? NOTHING : (succeeded(result).records ?? NOTHING);
 }
 
-/** Like `readAtSource`, in this cluster. */
+/** Works like `readAtSource`, in this cluster. */
 export async function readHere(
   local: LocalCluster,
   { topicId, partition, currentLeaderEpoch = -1 }: PartitionRef & { currentLeaderEpoch?: number },

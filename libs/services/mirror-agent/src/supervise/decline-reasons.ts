@@ -38,7 +38,7 @@ export function stopReasons(
   });
 }
 
-/** For the promotion of some topics, to which the problems of the others do not matter. */
+/** Returns the reasons for the promotion of some topics, to which the problems of the others do not matter. */
 export async function uncopiedReasons({ local, name, mirror, source }: Session): Promise<string[]> {
   const copies = new Map(
     topicsOfMirror(local.image, name).map(({ topic, mirrored }) => [topic.name, { ...topic, ...mirrored }]),

@@ -79,7 +79,7 @@ export async function saveRecords(session: Session, frozen: FrozenTopic): Promis
   await local.change(name, { kind: "seal-saved-topic", topicId });
 }
 
-/** By partition; -1 if nothing is removed. Empty if the topic has to be replaced. */
+/** Returns the offset of each partition; -1 if nothing is removed. Empty if the topic has to be replaced. */
 function truncationOffsets(
   session: Session,
   { topic, atSource, handovers }: FrozenTopic,
@@ -187,7 +187,7 @@ async function lacksHistory({ local, source }: Session, { topic, atSource }: Fro
   return false;
 }
 
-/** By partition: the offsets that the source lacks, or has aborted; undefined if there are none. */
+/** Returns the offsets of each partition that the source lacks, or has aborted; undefined if there are none. */
 async function unmirroredRanges(
   session: Session,
   { topic, handovers, copyIs }: FrozenTopic,

@@ -6,7 +6,7 @@ import { compact } from "./json-text";
 
 export type Part = "key" | "value";
 
-/** From JSON text to the bytes of a record. Throws an HttpError. */
+/** Converts JSON text to the bytes of a record. Throws an HttpError. */
 export type Encode = (json: string) => Uint8Array;
 
 export const plainEncoders = {

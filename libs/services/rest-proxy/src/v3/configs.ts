@@ -11,7 +11,7 @@ import { BROKER, CLUSTER, type Resource, resource, TOPIC } from "./resource";
 
 type Entry = ConfigEntry & { owner: string };
 
-/** By their number in DescribeConfigs. */
+/** The sources, by their number in DescribeConfigs. */
 const sources = [
   "UNKNOWN",
   "DYNAMIC_TOPIC_CONFIG",
@@ -184,7 +184,7 @@ async function entriesOfAllTopics(ctx: RequestContext): Promise<Entry[]> {
   return flatMapLimited(topics, ({ name }) => entriesOf(ctx, { type: "topic", name }).catch(skip));
 }
 
-/** Like `flatMap`, with a limited number of requests at a time. */
+/** Works like `flatMap`, with a limited number of requests at a time. */
 async function flatMapLimited<Item, Found>(
   items: readonly Item[],
   request: (item: Item) => Promise<Found[]>,

@@ -30,7 +30,7 @@ export interface ExtensionCall<Request, Response> {
   /** The Kafka requests that carry the call. A tag identifies a call only within one request. */
   readonly carriers: readonly string[];
   readonly tag: number;
-  /** Of the request. Longer data are not decoded. */
+  /** The size limit of the request. Longer data are not decoded. */
   readonly bytesMax: number;
   readonly encoding: "json" | "text" | "empty";
   /** The schema of the request. `value` is null if the data are too long or cannot be decoded. */

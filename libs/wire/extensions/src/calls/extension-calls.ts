@@ -124,7 +124,7 @@ export const extensionCalls = {
     readResponse: (value) => (Array.isArray(value) ? value.filter((each) => typeof each === "string") : undefined),
     ...MARKER,
   }),
-  /** For restores: topic policies do not apply. The permission is the one for deleting those policies. */
+  /** Lets a restore ignore topic policies. The permission is the one for deleting those policies. */
   ignorePolicies: call<true, never>({
     carriers: ["CreateTopics", "IncrementalAlterConfigs"],
     tag: 77_122,

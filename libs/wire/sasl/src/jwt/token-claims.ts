@@ -3,7 +3,7 @@ import type { SignedToken } from "./signed-token";
 
 /** What a server accepts. Source: ValidatorAccessTokenValidator. */
 export interface TokenRules {
-  /** At least one must be among the token's audiences. `"any"`: whatever the provider issues, for whomever. */
+  /** At least one of these must be among the token's audiences. `"any"`: whatever the provider issues, for whomever. */
   readonly audiences: readonly string[] | "any";
   /** Undefined: any issuer whose keys are trusted. */
   readonly issuer: string | undefined;

@@ -14,7 +14,7 @@ export interface Cascade {
 }
 
 export class ForeignKeys {
-  /** By table, the last change that was written, and the last one whose actions have reached it. */
+  /** The last change that was written to each table, and the last one whose actions have reached it. */
   private readonly written = new Map<string, Change>();
   private readonly reached = new Map<string, Change>();
   private readonly reported = new Set<string>();

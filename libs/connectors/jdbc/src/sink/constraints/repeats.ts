@@ -19,11 +19,11 @@ export interface Progress {
   /** The latest time at which the source connector made an event. It exposes a topic that was recreated. */
   madeMs: number;
   place?: BinlogPlace;
-  /** For the rows that changed at that place, a digest of the last event. A compressed transaction has only one place. */
+  /** A digest of the last event of each row that changed at that place. A compressed transaction has only one place. */
   rows: Record<string, string>;
   /** The row of the last event, if that was a delete. Its tombstone adds nothing. */
   deleted?: string | undefined;
-  /** By table, the `madeMs` of the last cascade that has reached it, and of the last that did so through another row. */
+  /** The `madeMs` of the last cascade that has reached each table, and of the last that did so through another row. */
   reached?: Record<string, { lastMs: number; indirectMs: number }> | undefined;
   /** The offsets were changed when the partition had been written up to here. See rewinds.ts. */
   rewound?: Rewind | undefined;

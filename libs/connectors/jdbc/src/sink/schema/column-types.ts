@@ -74,7 +74,10 @@ export function followsMigration({ present, wanted, former }: ColumnTypes & { re
   return !isSameFamily(former, wanted) && !isSameFamily(present, wanted);
 }
 
-/** For a resync. Unless `wanted` is the source's own type, a more specific one, such as `varchar(20)`, stays. */
+/**
+ * Whether a resync changes the column's type. Unless `wanted` is the source's own type, a more specific one, such as
+ * `varchar(20)`, stays.
+ */
 export function followsResync({ present, wanted, isExact }: ColumnTypes & { readonly isExact: boolean }): boolean {
   if (canonical(wanted) === canonical(present)) return false;
   return isExact || (!isSameFamily(present, wanted) && GENERIC.test(canonical(present)));

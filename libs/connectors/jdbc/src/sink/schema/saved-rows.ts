@@ -16,7 +16,7 @@ interface Migration {
   readonly done: SchemaRecord;
 }
 
-/** For a sink without the list of copied tables, whose rebuilds only a user's command starts. */
+/** Keeps the notes in memory, for a sink without the list of copied tables, whose rebuilds only a user's command starts. */
 export function notesInMemory(): Notes {
   const notes = new Map<string, SavedNote>();
   return {

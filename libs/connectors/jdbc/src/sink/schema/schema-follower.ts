@@ -36,9 +36,9 @@ export interface Outcome extends Plan {
 }
 
 export class SchemaFollower {
-  /** By table, the definition for which the sink need not ask the target again. */
+  /** The definition of each table for which the sink need not query the target again. */
   private readonly followed = new Map<string, string>();
-  /** By table, the schema of the last delete event, and whether its deletes may be written. */
+  /** The schema of each table's last delete event, and whether its deletes may be written. */
   private readonly deletes = new Map<string, { readonly signature: string; readonly isAdmitted: boolean }>();
 
   constructor(
@@ -52,7 +52,7 @@ export class SchemaFollower {
     this.followed.clear();
   }
 
-  /** For the sink, outside a transaction. False if it must leave out the writes that have the definition of this one. */
+  /** The sink calls this method outside a transaction. False if it must leave out the writes that have the definition of this one. */
   async admits(table: TargetTable, change: Change): Promise<boolean> {
     const definition = definitionOf(change);
     if (definition === undefined || this.followed.get(change.table) === definition) return true;
@@ -102,7 +102,7 @@ export class SchemaFollower {
     return true;
   }
 
-  /** For the worker, which also tries what the sink has left to it. */
+  /** The worker calls this method, which also tries what the sink has left to it. */
   follow(table: TargetTable, example: Change): Promise<Outcome> {
     return this.records.inTurn(sourceTableOf(example)!, () => this.advance(table, example, { isInStream: false }));
   }

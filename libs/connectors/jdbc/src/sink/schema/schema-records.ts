@@ -15,7 +15,7 @@ import { digestOf } from "./definitions";
 
 interface KnownColumn {
   readonly name: string;
-  /** Of the field's schema. */
+  /** The signature of the field's schema. */
   readonly signature: string;
   /** What a new copy would have got for it. */
   readonly type: string;

@@ -36,7 +36,7 @@ const topicColumns: Column<string>[] = [
   { title: "Topic", look: "long", cell: (topic) => <Link to={["topics", topic]} /> },
 ];
 
-/** By then the page has refreshed the state. */
+/** After this time, the page has refreshed the state. */
 const CONFIRMATION_MS = 6_000;
 const confirmations = { pause: "Pause requested.", resume: "Resume requested.", restart: "Restart requested." };
 

@@ -13,7 +13,7 @@ import { nameOf, rateOf, STATE_TONES } from "./stage-text";
 
 type Stage = Pipeline["stages"][number];
 
-/** In pixels. */
+/** The size of a box, in pixels. */
 const BOX = { width: 160, height: 76 };
 /** A name wraps after its first dots and underscores, rather than inside a word. */
 const BREAKS_MAX = 4;

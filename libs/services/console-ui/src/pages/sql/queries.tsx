@@ -9,7 +9,7 @@ import { visible } from "../../text/layout";
 import { count, perSecond } from "../../text/units";
 import { Sql } from "./editor";
 
-/** In pixels. */
+/** The size of a box, in pixels. */
 const BOX = { width: 160, height: 62 };
 
 const columns: Column<QueryRow>[] = [
