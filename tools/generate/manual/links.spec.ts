@@ -57,6 +57,12 @@ it("links from the manual only to files that the package has", () => {
   expect(outside).toEqual([]);
 });
 
+it("names a release only in the upgrade guide", () => {
+  const namesRelease = /\b(?:[Rr]eleases?|Moldau) 0\.\d\b/;
+  const pages = ["README.md", "ARCHITECTURE.md", "deploy/README.md", ...markdownFiles("docs/")];
+  expect(pages.filter((file) => namesRelease.test(readPage(file)))).toEqual(["docs/how-to/upgrade.md"]);
+});
+
 it("lists every page of the manual in its index", () => {
   const index = "docs/README.md";
   const listed = new Set([index, ...relativeLinksOf(readPage(index)).map((link) => resolveLink(index, link).target)]);

@@ -111,10 +111,14 @@ export function checksTable(): string {
 }
 
 export function alertEntries(): string {
+  const firstAlertByText = new Map<string, string>();
   const entries = alertRules().map(({ alert }) => {
     const problems = catalog().filter(({ source, alerts }) => source === "health" && alerts.includes(alert));
     const lines = problems.map((entry) => `${entry.cause} ${remedyText(entry, { folder: "docs/operations" })}`);
-    const body = lines.length === 1 ? lines[0] : lines.map((line) => `- ${line}`).join("\n");
+    const text = lines.length === 1 ? lines[0]! : lines.map((line) => `- ${line}`).join("\n");
+    const same = text === "" ? undefined : firstAlertByText.get(text);
+    if (same === undefined) firstAlertByText.set(text, alert);
+    const body = same === undefined ? text : `The causes and remedies are those of [${same}](#${same.toLowerCase()}).`;
     return [`### ${alert}`, body, ALERT_NOTES[alert]].filter(Boolean).join("\n\n");
   });
   return entries.join("\n\n");

@@ -83,7 +83,7 @@ export interface TenantDescription extends Tenant {
   readonly topics: number;
   readonly partitions: number;
   readonly users: readonly TenantUser[];
-  /** Absent if the cluster runs an earlier release. */
+  /** Absent if the cluster does not report it. */
   readonly usage?: TenantUsage | undefined;
 }
 

@@ -20,6 +20,7 @@ import {
   moldauDeployment,
   startDeployment,
 } from "./deployments";
+import { stillImproving, warmUp } from "./warm-up";
 
 const usage = `Measures three brokers with TLS, SCRAM and ACLs under stock clients, beside Apache Kafka. Takes about 30 minutes.
 Four producers write keyed records of 1 KB to 100 partitions with three replicas, and a group of three reads them.
@@ -37,7 +38,7 @@ Four producers write keyed records of 1 KB to 100 partitions with three replicas
   --rounds N         default 3
   --seconds N        the length of a round (default 5)
   --warm-up-seconds N
-                     the most for Apache Kafka (default 360); Moldau gets a tenth, and further parts half
+                     the most for each system (default 480). A system is warm when its CPU time per record stands still
   --cpu-prof DIR     write CPU profiles of Moldau's processes
   --port N           first port; those up to 800 above, and 10,000 above these, are used as well (default 19092)`;
 
@@ -49,7 +50,7 @@ const { values } = parseArgs({
     rates: { type: "string" },
     rounds: { type: "string", default: "3" },
     seconds: { type: "string", default: "5" },
-    "warm-up-seconds": { type: "string", default: "360" },
+    "warm-up-seconds": { type: "string", default: "480" },
     "cpu-prof": { type: "string" },
     port: { type: "string", default: "19092" },
     help: { type: "boolean", short: "h" },
@@ -58,8 +59,6 @@ const { values } = parseArgs({
 
 /** For the length of a round without a rate. */
 const HIGHEST_RATE_GUESS = 20_000;
-/** Compilers count calls, and this rate causes the most requests before the clients begin to combine records. */
-const WARM_UP_LOAD: Load = { rate: 1_000, count: 5_000 };
 /** A round in which the reference compiled, or other work ran, counts as warm-up. It is repeated up to this many times. */
 const REPEATS_MAX = 6;
 const BEFORE = "-before";
@@ -97,20 +96,6 @@ async function run(label: string, applications: Applications, deployment: Deploy
     .map(([name, value]) => `${name} ${Number(value.toPrecision(3))}`);
   say(`${label}, ${deployment.system.name}, rate ${load.rate}: ${shown.join(", ")}`);
   return figures;
-}
-
-/** Repeats the loads until the compilers were quiet in all of them, or the time is up. */
-async function warmUp(
-  applications: Applications,
-  deployment: Deployment,
-  loads: Load[],
-  seconds: number,
-): Promise<void> {
-  const untilMs = performance.now() + 1_000 * seconds;
-  for (let i = 0, quiet = 0; quiet < loads.length && (i === 0 || performance.now() < untilMs); i++) {
-    const { compilerShare } = await run("warm-up", applications, deployment, loads[i % loads.length]!);
-    quiet = compilerShare! < COMPILING_SHARE_MAX ? quiet + 1 : 0;
-  }
 }
 
 async function inTurn(
@@ -164,13 +149,16 @@ function part(name: string, workload: Workload, { rates = [200], hasBefore = fal
       const deployments: Deployment[] = [];
       // The reference is last, so that it is measured directly after its warm-up.
       for (const each of names.toReversed()) {
-        const isNew = !started.has(each);
         const deployment = await deploymentOf(each);
         deployments.unshift(deployment);
         await applications.open(deployment, await createTopic(deployment, name), workload);
-        const seconds = Number(values["warm-up-seconds"]) / (each === "kafka" ? 1 : 10) / (isNew ? 1 : 2);
-        const first = [WARM_UP_LOAD, WARM_UP_LOAD, ...loads.filter(({ rate }) => rate === 0), WARM_UP_LOAD];
-        await warmUp(applications, deployment, isNew ? first : loads, seconds);
+        const isWarm = await warmUp({
+          name: each,
+          secondsMax: wholeNumber("--warm-up-seconds", values["warm-up-seconds"], 0),
+          otherLoad: loads.at(-1)!,
+          run: (load) => run("warm-up", applications, deployment, load),
+        });
+        if (!isWarm) verdicts.push(stillImproving(each));
       }
       const rows: string[][] = [];
       for (const load of loads) {

@@ -24,6 +24,7 @@ import {
   moldauDeployment,
   startDeployment,
 } from "./deployments";
+import { stillImproving, warmUp } from "./warm-up";
 
 const usage = `Usage: npm run bench -- together [COMMIT | DIRECTORY] [options]
 
@@ -40,9 +41,7 @@ commit, or another checkout that is built. The default is the latest release.
   --rounds N         for each load (default 5)
   --seconds N        the length of a round (default 10)
   --warm-up-seconds N
-                     for each deployment of Moldau (default 40)
-  --kafka-warm-up-seconds N
-                     default 360
+                     the most for each system (default 480). A system is warm when its CPU time per record stands still
   --port N           first port; those up to 800 above, and 10,000 above these, are used as well (default 19092)
 
 Example: npm run bench -- together main --parts gateways --loads 200`;
@@ -54,8 +53,7 @@ const { values, positionals } = parseArgs({
     loads: { type: "string", default: "50,highest,idle" },
     rounds: { type: "string", default: "5" },
     seconds: { type: "string", default: "10" },
-    "warm-up-seconds": { type: "string", default: "40" },
-    "kafka-warm-up-seconds": { type: "string", default: "360" },
+    "warm-up-seconds": { type: "string", default: "480" },
     port: { type: "string", default: "19092" },
     help: { type: "boolean", short: "h" },
   },
@@ -63,8 +61,6 @@ const { values, positionals } = parseArgs({
 
 /** Records per second of all systems together, for the length of a round at the highest rate. */
 const HIGHEST_RATE_GUESS = 20_000;
-/** Compilers count calls, and this rate causes the most requests before the clients begin to combine records. */
-const WARM_UP_LOAD: Load = { rate: 1_000, count: 3_000 };
 const reference = positionals[0] ?? releases.at(-1)!;
 const placeOf = placesFrom(values.port);
 const verdicts: string[] = [];
@@ -73,7 +69,7 @@ const own = new Map<string, Deployment>();
 let applications: Applications | undefined;
 let launched = 0;
 
-const option = (name: "rounds" | "seconds" | `${"" | "kafka-"}warm-up-seconds`, least: number): number =>
+const option = (name: "rounds" | "seconds" | "warm-up-seconds", least: number): number =>
   wholeNumber(`--${name}`, values[name], least);
 
 function moldau(name: string, program?: string): Deployment {
@@ -87,13 +83,16 @@ function moldau(name: string, program?: string): Deployment {
   });
 }
 
-async function warmUp(clients: Applications, deployments: Deployment[], seconds: number): Promise<void> {
-  const untilMs = performance.now() + 1_000 * seconds;
-  for (let i = 1; deployments.length > 0 && performance.now() < untilMs; i++) {
-    const figures = await clients.runTogether(deployments, i % 4 === 0 ? { rate: 0, count: 20_000 } : WARM_UP_LOAD);
-    const shares = figures.map(({ compilerShare }) => `${Math.round(100 * compilerShare!)} %`);
-    say(`warming up ${deployments.map(({ system }) => system.name).join(", ")}: ${shares.join(", ")} in compilers`);
-  }
+async function warmUpAlone(clients: Applications, deployment: Deployment): Promise<void> {
+  const { name } = deployment.system;
+  const run = async (load: Load) => {
+    const figures = await clients.run(deployment, load);
+    say(`warming up ${name}: ${Math.round(figures.cpuUs!)} CPU µs per record at the rate ${load.rate}`);
+    return figures;
+  };
+  const otherLoad = { rate: 0, count: HIGHEST_RATE_GUESS };
+  const isWarm = await warmUp({ name, secondsMax: option("warm-up-seconds", 0), otherLoad, run });
+  if (!isWarm) verdicts.push(stillImproving(name));
 }
 
 /** The figures are for each second. */
@@ -166,9 +165,8 @@ function part(name: string, modes: readonly string[], otherOf: () => Deployment)
         await Promise.all([other, ...added].map(startDeployment));
         const clients = (applications ??= new Applications("java"));
         for (const each of deployments) await clients.open(each, await createTopic(each, name), { library: "java" });
-        // Two versions of Moldau get the same records. Kafka is last, so that it is measured directly after its warm-up.
-        await warmUp(clients, name === "kafka" ? added : deployments, option("warm-up-seconds", 0));
-        if (name === "kafka") await warmUp(clients, [other], option("kafka-warm-up-seconds", 0));
+        // The reference is last, so that it is measured directly after its warm-up.
+        for (const each of [...added, other]) await warmUpAlone(clients, each);
         for (const rate of rates) {
           const load = { rate, count: seconds * (rate || Math.round(HIGHEST_RATE_GUESS / deployments.length)) };
           const title = rate === 0 ? "highest rate" : `${rate} a second`;

@@ -61,6 +61,7 @@ async function followPage(url: string, variables: Record<string, string>, page =
 test("the page works with a directory", () => followPage(DIRECTORY_URL, {}));
 
 if (includesLong) {
+  test("the page on tasks works", () => followPage(DIRECTORY_URL, {}, join(PAGE, "../bucket-tasks.md")));
   test("the page on failures works", () => followPage(DIRECTORY_URL, {}, join(PAGE, "../bucket-failures.md")));
 
   describeWithMinio("with MinIO", (minio) => {

@@ -183,14 +183,14 @@ export interface Admin extends TenantAdmin, SecurityAdmin, ShareGroupAdmin, Sche
   }>;
   /**
    * The findings of the health checks that the cluster runs itself, and with `stages` the graph of its pipeline. Both
-   * follow the caller's ACLs. Undefined for Apache Kafka and for earlier releases.
+   * follow the caller's ACLs. Undefined if the cluster lacks this call, as Apache Kafka does.
    */
   describePipeline(options?: { stages?: boolean }): Promise<PipelineDescription | undefined>;
   /** Moldau's HTTP services report their state with this call. False if the cluster does not support reports. */
   reportService(report: ServiceReport): Promise<boolean>;
   /**
    * The stored records of services, queries, connectors, streams applications and queues; with `withIncidents`, only
-   * those that have incidents. Undefined for Apache Kafka and for earlier releases.
+   * those that have incidents. Undefined if the cluster lacks this call, as Apache Kafka does.
    */
   describeWorkloads(options?: { withIncidents?: boolean }): Promise<WorkloadsDescription | undefined>;
   /** Changes the record of a workload, or its incidents. False if the cluster does not store such records. */
@@ -323,15 +323,15 @@ export interface Admin extends TenantAdmin, SecurityAdmin, ShareGroupAdmin, Sche
   unregisterBroker(brokerId: number, options?: { acceptDataLoss?: boolean }): Promise<void>;
   /**
    * The logs of these topics' replicas side by side, or by default those of all offline partitions, and the records that
-   * followers have set aside. Undefined for Apache Kafka and for earlier releases.
+   * followers have set aside. Undefined if the cluster lacks this call, as Apache Kafka does.
    */
   compareReplicas(topics?: readonly string[]): Promise<ReplicaComparison | undefined>;
   /**
-   * Ends the incidents of lost records in these topics, or by default in all topics, and returns their offsets. Undefined for Apache
-   * Kafka and for earlier releases.
+   * Ends the incidents of lost records in these topics, or by default in all topics, and returns their offsets. Undefined if the
+   * cluster lacks this call, as Apache Kafka does.
    */
   acknowledgeLosses(topics?: readonly string[]): Promise<ReplicaComparison["losses"]>;
-  /** The balancer's moves and obstacles, with their reasons. Undefined for Apache Kafka and for earlier releases. */
+  /** The balancer's moves and obstacles, with their reasons. Undefined if the cluster lacks this call, as Apache Kafka does. */
   describeBalancer(): Promise<BalancerStatus | undefined>;
   /**
    * Has the controller move all replicas off a broker, and unregister it after it has stopped. Resolves when that has begun;
@@ -343,7 +343,7 @@ export interface Admin extends TenantAdmin, SecurityAdmin, ShareGroupAdmin, Sche
   ): Promise<DecommissionResult>;
   /**
    * Describes or changes the mirrors that copy other clusters to this one, as `moldau mirror` does. Describing needs
-   * Describe on the cluster, and everything else Alter. Apache Kafka and earlier releases give UNSUPPORTED_VERSION.
+   * Describe on the cluster, and everything else Alter. A cluster without mirrors returns UNSUPPORTED_VERSION.
    */
   mirror(request: MirrorRequest): Promise<MirrorResponse>;
   /**

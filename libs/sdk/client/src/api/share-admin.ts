@@ -136,7 +136,7 @@ export interface ShareGroupAdmin {
   /** Stops the delivery of jobs to all members of a share group. Jobs that are already acquired continue. */
   pauseQueue(queue: string | Queue): Promise<void>;
   resumeQueue(queue: string | Queue): Promise<void>;
-  /** Lists unfinished jobs by topic, partition and offset. This and the following calls for jobs require Moldau 0.6 or later. */
+  /** Lists unfinished jobs by topic, partition and offset. Apache Kafka lacks this and the following calls for jobs. */
   listJobs(queue: string | Queue, options?: ListJobsOptions): Promise<QueuedJob[]>;
   /** The first unfinished job with this id; undefined if there is none. */
   getJob(queue: string | Queue, jobId: string | number): Promise<QueuedJob | undefined>;

@@ -14,7 +14,7 @@ export interface CreateTenantOptions {
 }
 
 /**
- * Tenants, as `moldau tenant` manages them. Changes need Alter on the cluster. Apache Kafka and earlier releases give
+ * Tenants, as `moldau tenant` manages them. Changes need Alter on the cluster. A cluster without tenants returns
  * UNSUPPORTED_VERSION. Principals have their type, as in `User:ada`.
  */
 export interface TenantAdmin {
@@ -26,7 +26,7 @@ export interface TenantAdmin {
   ownTenant(): Promise<OwnTenant | undefined>;
   /**
    * Validates a new tenant or an assignment, and changes nothing. Returns the topics and the clients that it would affect;
-   * undefined if the cluster runs an earlier release.
+   * undefined if the cluster cannot report them.
    */
   previewTenantChange(
     change: Extract<TenantChange, { action: "create" | "assign" }>,
