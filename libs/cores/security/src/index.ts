@@ -6,6 +6,7 @@ export { type AclBinding, type AclFilter, aclProblem, filterProblem, matchesFilt
 export { TenantAccess } from "./tenant-access";
 export { AclIndex, tenantPrincipal, WILDCARD_PRINCIPAL, type Verdict, WILDCARD } from "./acl-index";
 export { wordOfCode } from "./code-names";
+export { aclResourceOfConfig } from "./config-resource";
 export { denialFor } from "./denials";
 export { BITS_NOT_REQUESTED, operationBits, operationsOf } from "./operation-bits";
 export { type PrincipalRule, PrincipalRulesError, principalOf, readPrincipalRules } from "./principal-rules";

@@ -1,6 +1,6 @@
+import { compareText } from "@moldau/base";
 import {
   Budget,
-  compareText,
   isArray,
   isObject,
   type Json,

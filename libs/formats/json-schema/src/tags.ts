@@ -1,12 +1,5 @@
-import {
-  Budget,
-  compareText,
-  isObject,
-  type Json,
-  printJson,
-  type Taggable,
-  taggableObject,
-} from "@moldau/schema-language";
+import { compareText } from "@moldau/base";
+import { Budget, isObject, type Json, printJson, type Taggable, taggableObject } from "@moldau/schema-language";
 import { definitionKeywords } from "./keywords";
 import type { JsonSchema } from "./parse-schema";
 import { type Shape, Shapes } from "./shape";

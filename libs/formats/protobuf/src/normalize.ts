@@ -1,4 +1,4 @@
-import { compareText } from "@moldau/schema-language";
+import { compareText } from "@moldau/base";
 import { isMapEntry, messageOf, withMapRestored } from "./maps";
 import { fieldFor, folded, grouped, isRepeated, itemsOf, keyText } from "./options";
 import type {

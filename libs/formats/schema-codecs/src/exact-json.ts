@@ -1,11 +1,22 @@
 // JSON that loses nothing. `JSON.parse` rounds numbers and drops duplicate keys; `JSON.stringify` turns NaN into null and a Set into {}.
 import { types } from "node:util";
+import { buildJson, closingQuote, type JsonBuilder } from "@moldau/schema-language";
 import { Mismatch, shortened } from "./codec-error";
 import { mayConvert } from "./conversions";
 import { ExactNumber, numberOf } from "./numbers";
 import { afterToJson, entriesOf, type Fields, put, under, unexpected } from "./objects";
 
-const [QUOTE, BACKSLASH, COLON] = [0x22, 0x5c, 0x3a];
+const [QUOTE, COLON] = [0x22, 0x3a];
+
+const exactValues: JsonBuilder<Fields> = {
+  number: numberOf,
+  object: () => ({}),
+  set(object, key, value) {
+    if (Object.hasOwn(object, key) && !mayConvert())
+      throw new SyntaxError(`the key ${shortened(JSON.stringify(key), 40)} occurs twice in an object`);
+    put(object, key, value);
+  },
+};
 
 /**
  * `JSON.parse`, but an integer beyond 2^53 becomes a `bigint`, and any other number that a double cannot hold an `ExactNumber`.
@@ -13,7 +24,7 @@ const [QUOTE, BACKSLASH, COLON] = [0x22, 0x5c, 0x3a];
  */
 export function parseJson(text: string): unknown {
   const parsed: unknown = JSON.parse(text);
-  return keysInText(text) === keysInValue(parsed) ? parsed : parseExactly(text);
+  return keysInText(text) === keysInValue(parsed) ? parsed : buildJson(text, exactValues);
 }
 
 /** Returns -1 if a number may need more than a double: one with over 15 characters, or with an exponent. */
@@ -34,14 +45,6 @@ function keysInText(text: string): number {
   return keys;
 }
 
-function closingQuote(text: string, opening: number): number {
-  for (let at = text.indexOf('"', opening + 1); ; at = text.indexOf('"', at + 1)) {
-    let backslashes = 0;
-    while (text.charCodeAt(at - 1 - backslashes) === BACKSLASH) backslashes++;
-    if (backslashes % 2 === 0) return at;
-  }
-}
-
 function keysInValue(root: unknown): number {
   let keys = 0;
   for (const pending = [root]; pending.length > 0;) {
@@ -52,36 +55,6 @@ function keysInValue(root: unknown): number {
     for (const child of children) if (typeof child === "object") pending.push(child);
   }
   return keys;
-}
-
-/** The text is known to be valid JSON. */
-function parseExactly(text: string): unknown {
-  const token = /[{}[\]"]|[^\s,:\]}]+/g;
-  const root: unknown[] = [];
-  const open: (Fields | unknown[])[] = [root];
-  let key: string | undefined;
-  for (let match = token.exec(text); match; match = token.exec(text)) {
-    let [word] = match;
-    if (word === "}" || word === "]") {
-      open.pop();
-      continue;
-    }
-    if (word === '"') word = text.slice(match.index, (token.lastIndex = closingQuote(text, match.index) + 1));
-    const child = word === "{" ? {} : word === "[" ? [] : undefined;
-    const value: unknown = child ?? (/^[\d-]/.test(word) ? numberOf(word) : JSON.parse(word));
-    const parent = open.at(-1)!;
-    if (Array.isArray(parent)) parent.push(value);
-    else if (key !== undefined) {
-      put(parent, key, value);
-      key = undefined;
-    } else {
-      key = value as string;
-      if (Object.hasOwn(parent, key) && !mayConvert())
-        throw new SyntaxError(`the key ${shortened(word, 40)} occurs twice in an object`);
-    }
-    if (child) open.push(child);
-  }
-  return root[0];
 }
 
 /**

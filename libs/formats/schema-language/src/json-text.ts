@@ -1,4 +1,4 @@
-import { positionIn, SchemaError } from "./schema-error";
+import { buildJson, type JsonBuilder, JsonError, type JsonSyntax } from "./json-parser";
 
 /**
  * JSON that is printed as it was read. JavaScript's own objects move keys that look like numbers to the front, and its numbers lose
@@ -15,34 +15,37 @@ export class JsonNumber {
   ) {}
 }
 
-export class JsonError extends SchemaError {
-  override name = "JsonError";
-
-  constructor(reason: string) {
-    super(`not JSON: ${reason}`);
-  }
-}
-
 /** Arrays and objects in each other. Far more than any schema has, far less than the stack can take. */
 const DEPTH_MAX = 200;
 
 /** Characters of a number; Jackson's limit. */
 const DIGITS_MAX = 1000;
 
-interface Dialect {
-  /** Whether comments count as space. */
-  readonly comments?: boolean;
+interface Dialect extends Pick<JsonSyntax, "comments" | "trailingText"> {
   /** Whether fractions keep all their digits, instead of those of a double. */
   readonly exactDecimals?: boolean;
   /** Whether `-0.0` keeps its sign among exact decimals, which have no negative zero. */
   readonly signedZeros?: boolean;
-  /** Whether text after the first value is ignored, as Jackson does by default. */
-  readonly trailingText?: boolean;
 }
 
 /** @throws JsonError that says where the text is wrong */
 export function parseJson(text: string, dialect: Dialect = {}): Json {
-  return new Parser(text.replace(/^\uFEFF/, ""), dialect).parse();
+  const builder: JsonBuilder<Map<string, unknown>> = {
+    number: (digits) => numberOf(digits, dialect),
+    object: () => new Map(),
+    set: (object, key, value) => void object.set(key, value),
+  };
+  return buildJson(text.replace(/^\uFEFF/, ""), builder, { depthMax: DEPTH_MAX, ...dialect }) as Json;
+}
+
+function numberOf(text: string, { signedZeros, exactDecimals }: Dialect): JsonNumber {
+  if (text.length > DIGITS_MAX) throw new JsonError(`a number has more than ${DIGITS_MAX} digits`);
+  if (!/[.e]/i.test(text)) return new JsonNumber(text === "-0" ? "0" : text, true);
+  if (signedZeros && text === "-0.0") return new JsonNumber(text, false);
+  if (exactDecimals) return new JsonNumber(printDecimal(text), false);
+  const value = Number(text);
+  if (!Number.isFinite(value)) throw new JsonError(`the number ${text} is too large`);
+  return new JsonNumber(printDouble(value), false);
 }
 
 export function printJson(value: Json): string {
@@ -59,11 +62,6 @@ export function isObject(value: Json | undefined): value is JsonObject {
 
 export function isArray(value: Json | undefined): value is readonly Json[] {
   return Array.isArray(value);
-}
-
-/** By UTF-16 code units, as Java sorts. */
-export function compareText(a: string, b: string): number {
-  return a < b ? -1 : Number(a > b);
 }
 
 export function withSortedKeys(value: JsonObject): JsonObject;
@@ -105,118 +103,4 @@ function printDecimal(text: string): string {
   }
   const padded = digits.padStart(scale + 1, "0");
   return `${sign}${padded.slice(0, -scale)}.${padded.slice(-scale)}`;
-}
-
-const comment = /\/\/[^\n]*|\/\*[^]*?\*\//y;
-const space = /[ \t\n\r]*/y;
-const number = /-?(?:0|[1-9][0-9]*)(\.[0-9]+)?([eE][+-]?[0-9]+)?/y;
-/** Control characters and wrong escapes are left to JSON.parse. */
-const string = /"[^"\\]*(?:\\[^][^"\\]*)*"/y;
-const word = /null|true|false/y;
-const words = new Map<string, Json>([
-  ["null", null],
-  ["true", true],
-  ["false", false],
-]);
-
-class Parser {
-  private at = 0;
-
-  constructor(
-    private readonly text: string,
-    private readonly dialect: Dialect,
-  ) {}
-
-  parse(): Json {
-    const value = this.value(0);
-    if (this.at < this.text.length && !this.dialect.trailingText) throw this.error("the end");
-    return value;
-  }
-
-  /** With the space around it. */
-  private value(depth: number): Json {
-    if (depth > DEPTH_MAX) throw new JsonError(`more than ${DEPTH_MAX} arrays and objects in each other`);
-    this.skipSpace();
-    const value = this.bareValue(depth);
-    this.skipSpace();
-    return value;
-  }
-
-  private bareValue(depth: number): Json {
-    if (this.take("{")) return this.object(depth);
-    if (this.take("[")) return this.array(depth);
-    if (this.text[this.at] === '"') return this.string();
-    const found = this.match(word);
-    if (found !== undefined) return words.get(found[0])!;
-    const digits = this.match(number);
-    if (digits === undefined) throw this.error("a value");
-    const [text, fraction, exponent] = digits;
-    if (text.length > DIGITS_MAX) throw new JsonError(`a number has more than ${DIGITS_MAX} digits`);
-    if (fraction === undefined && exponent === undefined) return new JsonNumber(text === "-0" ? "0" : text, true);
-    if (this.dialect.signedZeros && text === "-0.0") return new JsonNumber(text, false);
-    if (this.dialect.exactDecimals) return new JsonNumber(printDecimal(text), false);
-    const value = Number(text);
-    if (!Number.isFinite(value)) throw new JsonError(`the number ${text} is too large`);
-    return new JsonNumber(printDouble(value), false);
-  }
-
-  private object(depth: number): JsonObject {
-    const object = new Map<string, Json>();
-    this.skipSpace();
-    if (this.take("}")) return object;
-    do {
-      this.skipSpace();
-      const key = this.string();
-      this.skipSpace();
-      if (!this.take(":")) throw this.error('":"');
-      object.set(key, this.value(depth + 1));
-    } while (this.take(","));
-    if (!this.take("}")) throw this.error('"," or "}"');
-    return object;
-  }
-
-  private array(depth: number): Json[] {
-    const array: Json[] = [];
-    this.skipSpace();
-    if (this.take("]")) return array;
-    do array.push(this.value(depth + 1));
-    while (this.take(","));
-    if (!this.take("]")) throw this.error('"," or "]"');
-    return array;
-  }
-
-  private string(): string {
-    const start = this.at;
-    const found = this.match(string);
-    if (found === undefined) throw this.error("text in quotes");
-    try {
-      return JSON.parse(found[0]) as string;
-    } catch {
-      this.at = start;
-      throw this.error("text with valid escapes");
-    }
-  }
-
-  private skipSpace(): void {
-    do this.match(space);
-    while (this.dialect.comments && this.text[this.at] === "/" && this.match(comment));
-  }
-
-  private take(character: string): boolean {
-    if (this.text[this.at] !== character) return false;
-    this.at++;
-    return true;
-  }
-
-  private match(pattern: RegExp): RegExpExecArray | undefined {
-    pattern.lastIndex = this.at;
-    const found = pattern.exec(this.text) ?? undefined;
-    if (found !== undefined) this.at += found[0].length;
-    return found;
-  }
-
-  private error(expected: string): JsonError {
-    const found = this.at < this.text.length ? JSON.stringify(this.text.slice(this.at, this.at + 20)) : "the end";
-    return new JsonError(`${positionIn(this.text, this.at)}: expected ${expected}, found ${found}`);
-  }
 }

@@ -14,7 +14,7 @@ import {
   writeAlterConfigsResponse,
   writeIncrementalAlterConfigsResponse,
 } from "@moldau/protocol";
-import { type Access, AclOperation, AclResourceType, CLUSTER_NAME, denialFor, type Requester } from "@moldau/security";
+import { type Access, AclOperation, aclResourceOfConfig, denialFor, type Requester } from "@moldau/security";
 import { ConfigResourceType } from "@moldau/metadata";
 import { controllerApi } from "./controller-api";
 import { RequestPolicies } from "./topic-policies";
@@ -23,13 +23,10 @@ const refuse = (errorCode: AlteredResource["errorCode"], errorMessage: string) =
   responses: [{ resourceType: 0, resourceName: "", errorCode, errorMessage }],
 });
 
-const { TOPIC, GROUP, CLUSTER } = AclResourceType;
-
 /** Needs AlterConfigs: on the topic or group itself, for all else on the cluster. */
 function resourceAuthorizer(access: Access, client: Requester): ResourceAuthorizer {
   return ({ resourceType, resourceName }) => {
-    const type = aclTypeOf(resourceType);
-    const name = type === CLUSTER ? CLUSTER_NAME : resourceName;
+    const { type, name } = aclResourceOfConfig(resourceType, resourceName);
     return access.allows(client, AclOperation.ALTER_CONFIGS, type, name) ? undefined : denialFor[type];
   };
 }
@@ -69,8 +66,3 @@ export const incrementalAlterConfigs = controllerApi({
   },
   refuse,
 });
-
-function aclTypeOf(resourceType: number) {
-  if (resourceType === ConfigResourceType.TOPIC) return TOPIC;
-  return resourceType === ConfigResourceType.GROUP ? GROUP : CLUSTER;
-}

@@ -23,9 +23,8 @@ import {
   readDescribeConfigsRequest,
   writeDescribeConfigsResponse,
 } from "@moldau/protocol";
-import { AclOperation, CLUSTER_NAME, denialFor } from "@moldau/security";
+import { AclOperation, aclResourceOfConfig, denialFor } from "@moldau/security";
 import { type ResponseFrame, type Call, decode } from "../requests/call";
-import { CLUSTER, GROUP, TOPIC } from "../requests/authorization";
 import { unavailabilityOf } from "../routing/forward";
 import type { Gateway } from "../gateway";
 import { describeNode } from "../node-descriptions";
@@ -90,8 +89,7 @@ function refusalOf(
   { resourceType, resourceName }: Wanted,
 ): { errorCode: number; errorMessage: string } | undefined {
   if (!access.isOn) return undefined;
-  const type = aclTypeOf(resourceType);
-  const name = type === CLUSTER ? CLUSTER_NAME : resourceName;
+  const { type, name } = aclResourceOfConfig(resourceType, resourceName);
   return access.allows(call.requester, AclOperation.DESCRIBE_CONFIGS, type, name) ? undefined : denialFor[type];
 }
 
@@ -194,9 +192,4 @@ async function ofNode(
     }
     return { errorCode: KafkaError.BROKER_NOT_AVAILABLE, errorMessage: `Broker ${nodeId} cannot be reached` };
   }
-}
-
-function aclTypeOf(resourceType: number) {
-  if (resourceType === Resource.TOPIC) return TOPIC;
-  return resourceType === Resource.GROUP ? GROUP : CLUSTER;
 }
