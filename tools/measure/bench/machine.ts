@@ -21,12 +21,6 @@ function pageCache(dir: string): string {
   return `${first.toFixed(2)} CPU-s/GB at first, ${again.toFixed(2)} in pages that were freed just before`;
 }
 
-function congestionControl(): string {
-  const name = said("cat", ["/proc/sys/net/ipv4/tcp_congestion_control"]) ?? "?";
-  if (!name.startsWith("bbr")) return name;
-  return `${name}, which Moldau switches off on loopback and Apache Kafka does not: consuming flatters Moldau (see README.md)`;
-}
-
 /** Facts about the machine that readers of the figures need. `dir`: where the systems store their logs. */
 export function machine(dir: string): Record<string, string> {
   const all = cpus();
@@ -45,7 +39,7 @@ export function machine(dir: string): Record<string, string> {
     Kernel: `${release()} (${distribution})`,
     Disk: [mount ?? "?", model?.replace(/\s+/g, " ")].filter(Boolean).join("; model, rotational, size: "),
     "Writes into the page cache, 64 KB": pageCache(dir),
-    "TCP congestion control": congestionControl(),
+    "TCP congestion control": said("cat", ["/proc/sys/net/ipv4/tcp_congestion_control"]) ?? "?",
     Node: process.version,
     JVM: said("java", ["--version"])?.split("\n")[1] ?? "none",
     "Load average before": loadavg()

@@ -9,7 +9,6 @@ export type { ConnectionLimits, Limits } from "./limits";
 export { defaultLimits } from "./limits";
 export { CLOSED_WITHOUT_BYTES, type TlsPort } from "./tls/handshakes";
 export { KernelPipes } from "./parcels/kernel-pipes";
-export { connectLocally, listenLocally } from "./parcels/local-socket";
 export type { OutgoingParcel, ReceivedParcel } from "./parcels/parcel";
 export { ParcelSocket } from "./parcels/parcel-socket";
 export { CoalescedWrite } from "./coalesced-write";

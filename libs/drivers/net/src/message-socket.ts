@@ -2,7 +2,7 @@ import { writevSync } from "node:fs";
 import type { Socket } from "node:net";
 import type { BufferPool } from "@moldau/base";
 import { type Arrived, feed, FrameError, FrameReader, LENGTH_BYTES, withLength } from "./frame-reader";
-import { descriptorOf, readInto, stopLoopbackPacing } from "./socket-handle";
+import { descriptorOf, readInto } from "./socket-handle";
 
 /** Up to this size, joining the pieces of a message costs less than passing them one by one. */
 const JOIN_BYTES = 8 * 1024;
@@ -39,7 +39,6 @@ export class MessageSocket {
         if (frame.length > 0 && !this.#isClosed) options.onMessage(frame);
       },
     });
-    stopLoopbackPacing(connected);
     this.#socket = readInto(connected, this.#reader, (arrived) => this.#read(arrived));
     this.#socket.on("error", (error: NodeJS.ErrnoException) => this.close(error.code ?? error.message));
     for (const event of ["end", "close"]) this.#socket.on(event, () => this.close("the peer closed the connection"));

@@ -1,11 +1,8 @@
-import { createRequire } from "node:module";
 import { createServer, type Socket } from "node:net";
 import { eventually, quietPeriod, until } from "@moldau/e2e-support";
-import type Koffi from "koffi";
 import { BufferPool, FileRange, type Piece } from "@moldau/base";
 import type { ClientConnection } from "./client-connection";
 import { SendQueue } from "./send-queue";
-import { descriptorOf } from "./socket-handle";
 import type { SendFile } from "./system-calls";
 import { bytesOf, CONTENT, onLinux, range } from "./testing/answer-file";
 import { Client, serve } from "./testing/serve";
@@ -25,19 +22,6 @@ onLinux("the kernel buffers no more of answers than socket.send.buffer.bytes all
   const [limited, unlimited] = [await heldWith(16 * 1024), await heldWith(-1)];
   await quietPeriod(50);
   await eventually(() => expect(limited()).toBeLessThan(unlimited() / 2));
-});
-
-onLinux("the kernel sends to a client on loopback with Reno", async () => {
-  const { port, server } = await serve();
-  new Client(port).send("hello");
-  await until("the connection", () => server.connections.size === 1);
-  const { socket } = [...server.connections][0] as ClientConnection<undefined>;
-  const libc = (createRequire(__filename)("koffi") as typeof Koffi).load(null);
-  const getOption = libc.func("int getsockopt(int socket, int level, int name, void *value, void *length)");
-  const [IPPROTO_TCP, TCP_CONGESTION] = [6, 13];
-  const name = Buffer.alloc(16);
-  getOption(descriptorOf(socket), IPPROTO_TCP, TCP_CONGESTION, name, Uint32Array.of(name.length));
-  expect(name.toString().replaceAll("\0", "")).toBe("reno");
 });
 
 describe("sendQueue", () => {

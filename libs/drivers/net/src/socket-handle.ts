@@ -2,7 +2,6 @@ import { Socket } from "node:net";
 import type { Arrived, StreamReader } from "./frame-reader";
 import type { Limits } from "./limits";
 import { handleOf, takeHandle } from "./native-handle";
-import { remoteAddressOf } from "./remote-address";
 import { systemCalls } from "./system-calls";
 import { decryptInto } from "./tls/direct-reads";
 import type { SecureSocket } from "./tls/secure-socket";
@@ -30,20 +29,13 @@ export function isSecure(socket: Socket): socket is SecureSocket {
   return (socket as Partial<SecureSocket>).encrypted === true;
 }
 
-/** Sets the sizes of the kernel's buffers, and lets it send to a client on this machine without pauses. */
+/** Sets the sizes of the kernel's buffers. */
 export function tuneSocket(accepted: Socket, limits: Limits, { isTls }: { isTls: boolean }): void {
   const descriptor = descriptorOf(accepted);
   if (descriptor === undefined) return;
   const sendBytes = (isTls ? limits.tlsSendBufferBytes : undefined) ?? limits.sendBufferBytes;
   if (sendBytes > 0) systemCalls()?.setBuffer(descriptor, "send", sendBytes);
   if (limits.receiveBufferBytes > 0) systemCalls()?.setBuffer(descriptor, "receive", limits.receiveBufferBytes);
-  stopLoopbackPacing(accepted);
-}
-
-/** Where BBR is the default, it sets a timer for each packet, although loopback has no link to spare. */
-export function stopLoopbackPacing(socket: Socket): void {
-  const descriptor = descriptorOf(socket);
-  if (descriptor !== undefined && /^(127\.|::1$)/.test(remoteAddressOf(socket))) systemCalls()?.stopPacing(descriptor);
 }
 
 /**

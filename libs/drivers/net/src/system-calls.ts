@@ -23,8 +23,6 @@ export interface SystemCalls {
   peek(socket: number, into: Uint8Array): number | "full";
   /** Sets the size of a socket's buffer; the kernel doubles it for its own needs. Source: socket(7), SO_SNDBUF, SO_RCVBUF. */
   setBuffer(socket: number, which: "send" | "receive", sizeBytes: number): void;
-  /** Chooses Reno, the congestion control that every kernel has and allows. Source: tcp(7), TCP_CONGESTION. */
-  stopPacing(socket: number): void;
   /** Like `sendFile`, from a socket to a pipe or from a pipe to a socket. "full" also if `from` has nothing. Source: splice(2). */
   splice(from: number, to: number, length: number): number | "full";
   /** Undefined if the system refuses a pipe of that size. */
@@ -47,9 +45,6 @@ export function systemCalls(): SystemCalls | undefined {
 
 const SOL_SOCKET = 1;
 const options = { send: 7, receive: 8 };
-const IPPROTO_TCP = 6;
-const TCP_CONGESTION = 13;
-const RENO = Buffer.from("reno");
 const O_CLOEXEC = 0x80000;
 const F_SETPIPE_SZ = 1031;
 const FIONREAD = 0x541b;
@@ -92,7 +87,6 @@ function load(): SystemCalls | undefined {
       },
       writeByte: ({ writeEnd }, byte) => write(writeEnd, byte, 1) === 1,
       isEmpty: ({ readEnd }) => ioctl(readEnd, FIONREAD, "void *", value) === 0 && value[0] === 0,
-      stopPacing: (socket) => void setOption(socket, IPPROTO_TCP, TCP_CONGESTION, RENO, RENO.length),
       setBuffer(socket, which, sizeBytes) {
         value[0] = sizeBytes;
         // A refusal is ignored: only speed depends on the size.

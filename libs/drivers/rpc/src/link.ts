@@ -13,7 +13,7 @@ import type { CertificateFacts, ClusterTls, Refusal } from "./access/cluster-tls
 import { BULK_PROTOCOL, ROLES_PROTOCOL } from "./access/greeting";
 import type { DialSecurity } from "./access/secure-dial";
 import { LaneOpener } from "./bulk/lane-opener";
-import { LOCAL_SOCKET_KEY, TICKET_KEY } from "./bulk/preface";
+import { TICKET_KEY } from "./bulk/preface";
 import type { Received } from "./connections/receive-activity";
 import { Dialer } from "./connections/dialer";
 import { dialledBy, replaceConnect } from "./connections/grpc-connections";
@@ -273,8 +273,8 @@ export class Link {
     const greeted = (metadata: Metadata): void => {
       events.frameLimit(peerMessageLimit(metadata));
       if (metadata.get(BUNDLES_KEY).length > 0) bundler.enable(peerMessageLimit(metadata));
-      const [ticket, localSocket] = [TICKET_KEY, LOCAL_SOCKET_KEY].map((key) => metadata.get(key)[0]?.toString());
-      if (ticket !== undefined) bulk?.offered(ticket, localSocket);
+      const ticket = metadata.get(TICKET_KEY)[0]?.toString();
+      if (ticket !== undefined) bulk?.offered(ticket);
     };
     stream.once("metadata", greeted);
     onEachMessage(stream, events.receive);

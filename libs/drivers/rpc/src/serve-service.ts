@@ -12,7 +12,7 @@ import type {
 import type { Outgoing } from "@moldau/contracts";
 import { type CallGuard, CallRefused, REFUSED } from "@moldau/node-access";
 import type { LaneOffer } from "./bulk/lane-offers";
-import { LOCAL_SOCKET_KEY, TICKET_KEY } from "./bulk/preface";
+import { TICKET_KEY } from "./bulk/preface";
 import { asSerialized, methodsOf, pipePath, type Method, type ServiceDefinition } from "./method";
 import type { PeerStates } from "./peer-states";
 import { Bundler, BUNDLES_KEY } from "./pipe/bundles";
@@ -68,7 +68,6 @@ export function addService(
       const bulk = offerLane(call.getPeer(), definition);
       const metadata = greeting.clone();
       if (bulk !== undefined) metadata.set(TICKET_KEY, bulk.ticket);
-      if (bulk?.localSocket !== undefined) metadata.set(LOCAL_SOCKET_KEY, bulk.localSocket);
       call.sendMetadata(metadata);
       collectReceived(call);
       const bundler = new Bundler(poolSent(call));

@@ -16,8 +16,6 @@ export interface WireOptions {
   silenceMs?: number;
   /** Whether records may travel on bulk lanes; both ends must allow it. Default: true. */
   bulkLanes?: boolean;
-  /** Whether a caller opens its lane at a Unix socket, if the broker is on its machine. Default: true. */
-  localLanes?: boolean;
 }
 
 /** Metadata key of the caller's node id. */

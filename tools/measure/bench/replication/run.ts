@@ -101,9 +101,9 @@ function acknowledgements(requestsPerSecond: number, relay: ChildProcess): Run {
       const before = relayedBytes(relay);
       const result = await withPagesAtPace(bench.system.dir, { bytes, durationMs }, () => produceAtRate(lanes, plan));
       closeLanes(lanes);
-      // Both followers get each batch. With --fetch, only the calls are relayed: the records take a Unix socket.
+      // Both followers get each batch.
       const copies = (relayedBytes(relay) - before) / (result.requests * base.batchBytes);
-      if (copies < 2 && !values.fetch) throw new Error(`${bench.system.name} did not replicate through the relay`);
+      if (copies < 2) throw new Error(`${bench.system.name} did not replicate through the relay`);
       return { figures: percentiles(result.acknowledged) };
     });
 }

@@ -1,7 +1,7 @@
 import { Client, credentials, type Metadata } from "@grpc/grpc-js";
 import { createHash, randomBytes } from "node:crypto";
 import { once } from "node:events";
-import { closeSync, mkdtempSync, openSync, readFileSync, readSync, rmSync, writeFileSync } from "node:fs";
+import { closeSync, mkdtempSync, openSync, readSync, rmSync, writeFileSync } from "node:fs";
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -20,8 +20,6 @@ import {
   ReadRequest,
 } from "@moldau/contracts";
 import { simulateDelay, until } from "@moldau/e2e-support";
-import { connectLocally } from "@moldau/net";
-import type { Dialer } from "../connections/dialer";
 import { asSerialized, pipePath } from "../method";
 import { createPeers } from "../peers";
 import { kernelPipes } from "../pipe/message-memory";
@@ -31,8 +29,7 @@ import { startRpcServer } from "../server";
 import type { CallContext } from "../service";
 import { broker, context } from "../testing/services";
 import type { WireOptions } from "../wire-options";
-import { LaneOpener } from "./lane-opener";
-import { BULK_MARK, LOCAL_SOCKET_KEY, newTicket, TICKET_KEY, writePreface } from "./preface";
+import { BULK_MARK, newTicket, TICKET_KEY, writePreface } from "./preface";
 
 const host = "127.0.0.1";
 const nothing = new Uint8Array();
@@ -135,7 +132,6 @@ async function start(wire: { server?: WireOptions; caller?: WireOptions } = {}) 
     addressOf: () => ({ host, port: network.port }),
     controllers: [],
     silenceMs: 60_000,
-    localLanes: false,
     onLaneFailure: ({ reason }) => failures.push(reason),
     ...wire.caller,
   });
@@ -251,48 +247,6 @@ it.each(["server", "caller"])("there is no lane if the %s has switched it off", 
   const { network, failures, read } = await start({ [end]: { bulkLanes: false } });
   for (let i = 0; i < 10; i++) expect(hashOfRecords(await read())).toBe(hash(content));
   expect([network.laneBytes, failures]).toEqual([0, []]);
-});
-
-describe("on one machine", () => {
-  const onLinux = process.platform === "linux" ? it : it.skip;
-  const local = { caller: { localLanes: true } };
-  const socketsNow = () => readFileSync("/proc/net/unix", "utf8");
-
-  onLinux("records pass a Unix socket in both directions, also from a file into a kernel pipe", async () => {
-    const { server, seen, network, failures, append, read } = await start(local);
-    while (seen.fromFile === 0) await read();
-    const lent = new Lent();
-    const [passed] = await Promise.all([read(passingOn(lent)), append(content)]);
-    expect(passed.recordsPassedOn).toBeDefined();
-    expect([hashOfRecords(passed), ...seen.appended]).toEqual([hash(content), hash(content)]);
-    lent.giveBack();
-    expect([server.load().bulkLanes, network.laneBytes, failures]).toEqual([1, 0, []]);
-  });
-
-  onLinux("the socket needs the ticket, and ends with its pipe", async () => {
-    const { server } = await serve();
-    const client = new Client(`${host}:${server.port}`, credentials.createInsecure(), { "grpc.enable_http_proxy": 0 });
-    cleanUps.push(() => client.close());
-    const stream = client.makeBidiStreamRequest(pipePath(BrokerDefinition), asSerialized, codecs.Frame.decode);
-    const [metadata] = (await once(stream.resume(), "metadata")) as [Metadata];
-    const name = String(metadata.get(LOCAL_SOCKET_KEY)[0]);
-    const stranger = (await connectLocally(name))!;
-    stranger.write(writePreface({ ticket: newTicket(), number: 1 }));
-    await once(stranger.resume(), "close");
-    expect(stranger.bytesRead).toBe(0);
-    await once(stream.end(), "end");
-    await until("the socket is closed", () => !socketsNow().includes(name));
-    expect(await connectLocally(name)).toBeUndefined();
-  });
-
-  it("a caller that does not find the socket uses the broker's port", async () => {
-    const dialer = { dial: jest.fn(() => new Promise<Socket>(() => undefined)) };
-    const opener = new LaneOpener(dialer as unknown as Dialer, {}, () => undefined);
-    opener.offered(newTicket(), "of-another-machine");
-    opener.wanted();
-    await until("the port is dialled", () => dialer.dial.mock.calls.length > 0);
-    expect(dialer.dial).toHaveBeenCalledTimes(1);
-  });
 });
 
 it("a server that stops sends the parcels of its last replies first", async () => {

@@ -1,6 +1,5 @@
 import type { Socket } from "node:net";
 import type { NodeId } from "@moldau/base";
-import { listenLocally } from "@moldau/net";
 import { identityUri } from "@moldau/node-access";
 import type { Refusal } from "../access/cluster-tls";
 import { peerOf } from "../connections/peer-of";
@@ -13,8 +12,6 @@ import { followerOf, newTicket, readPreface } from "./preface";
 export interface LaneOffer {
   readonly ticket: string;
   readonly caller: Caller | undefined;
-  /** The name of a Unix socket for this lane. Undefined with certificates, where encryption is most of the cost. */
-  readonly localSocket: string | undefined;
   /** The latest lane that the caller has opened. */
   lane: BulkLane | undefined;
   close(): void;
@@ -39,15 +36,12 @@ export class LaneOffers {
   }
 
   offer(caller: Caller | undefined): LaneOffer {
-    const local = caller === undefined ? listenLocally((socket) => this.accept(socket)) : undefined;
     const offer: LaneOffer = {
       ticket: newTicket(),
       caller,
-      localSocket: local?.name,
       lane: undefined,
       close: () => {
         this.offers.delete(offer.ticket);
-        local?.close();
         offer.lane?.close("its pipe has closed");
       },
     };

@@ -12,7 +12,7 @@ async function pausesMsAfter(failuresMs: readonly number[], random: number): Pro
   let onFailure = () => {};
   const dialer = { dial: () => new Promise((_, reject) => (fail = reject)), tick() {} };
   const opener = new LaneOpener(dialer as unknown as Dialer, {}, () => onFailure());
-  opener.offered(newTicket(), undefined);
+  opener.offered(newTicket());
   opener.wanted();
   const pausesMs = [];
   for (const failureMs of failuresMs) {

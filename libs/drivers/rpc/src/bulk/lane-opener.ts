@@ -1,6 +1,4 @@
-import type { Socket } from "node:net";
 import { type Backoff, backoffMs } from "@moldau/base";
-import { connectLocally } from "@moldau/net";
 import type { Dialer } from "../connections/dialer";
 import { kernelPipes } from "../pipe/message-memory";
 import { TICK_MS } from "../connections/liveness";
@@ -21,7 +19,6 @@ export class LaneOpener {
   lane: BulkLane | undefined;
   /** Undefined while there is no pipe whose server offers a lane. */
   private ticket: string | undefined;
-  private localSocket: string | undefined;
   /** A lane is open, or being opened. */
   private isBusy = false;
   private attempts = 0;
@@ -35,10 +32,9 @@ export class LaneOpener {
     private readonly onFailure: (reason: string) => void,
   ) {}
 
-  /** A new pipe's server offers a lane, perhaps also at a Unix socket. */
-  offered(ticket: string, localSocket: string | undefined): void {
+  /** A new pipe's server offers a lane. */
+  offered(ticket: string): void {
     this.ticket = ticket;
-    this.localSocket = this.wire.localLanes === false ? undefined : localSocket;
   }
 
   /** A message has passed that a lane would have carried. */
@@ -52,7 +48,7 @@ export class LaneOpener {
       this.pause(this.ticks - begunTick);
       if (this.ticket === ticket) this.onFailure(reason);
     };
-    this.dial().then(
+    this.dialer.dial().then(
       (socket) => {
         if (this.ticket !== ticket) {
           socket.destroy();
@@ -79,11 +75,6 @@ export class LaneOpener {
     const { lane } = this;
     this.ticket = this.lane = undefined;
     lane?.close("its pipe has closed");
-  }
-
-  private async dial(): Promise<Socket> {
-    const local = this.localSocket === undefined ? undefined : await connectLocally(this.localSocket);
-    return local ?? this.dialer.dial();
   }
 
   private pause(lastedTicks: number): void {

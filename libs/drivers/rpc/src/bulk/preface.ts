@@ -4,8 +4,6 @@ import { type NodeId, timerMs } from "@moldau/base";
 
 /** Metadata key of the ticket with which a server offers a bulk lane to the caller of a pipe. */
 export const TICKET_KEY = "moldau-bulk-ticket";
-/** Metadata key of the name of a Unix socket, at which a caller on the same machine can open that lane. */
-export const LOCAL_SOCKET_KEY = "moldau-bulk-socket";
 /** The first byte of a bulk lane. Neither HTTP/2 nor TLS begins with it, and a request of Kafka would have a negative length. */
 export const BULK_MARK = 0xb1;
 
