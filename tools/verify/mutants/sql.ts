@@ -26,7 +26,8 @@ const faults: readonly Row[] = [
   ["join-writes-unmatched-early", JOINS, "grace === undefined", "true"],
 ];
 
-const step = (name: string) => `sql/src/views/steps/${name}.ts`;
+const step = (name: string) => `sql/src/views/logged/${name}.ts`;
+const operator = (name: string) => `sql/src/views/operators/${name}.ts`;
 
 /** For `--views --mutants`. */
 const viewFaults: readonly Row[] = [
@@ -36,16 +37,16 @@ const viewFaults: readonly Row[] = [
   ["view-shows-part-of-transaction", step("withheld"), "isLast && next === undefined", "next === undefined"],
   ["view-forgets-withheld-changes", step("withheld"), "new Map(weightsOf(stored))", "new Map<string, number>()"],
   ["view-keeps-rows-of-former-query", step("result"), "inherited.length === 0", "true"],
-  ["view-joins-nulls", step("join"), "key.includes(null)", "false"],
-  ["view-join-ignores-copies", step("join"), "weight * stored.count", "weight"],
-  ["view-forgets-partners", step("join"), "rows.put({ ...stored, partners });", ""],
-  ["view-keeps-empty-group", step("aggregate"), "count > 0 || isTotal", "true"],
-  ["view-has-no-empty-total", step("aggregate"), "needsStart: isTotal", "needsStart: false"],
-  ["view-drops-distinct-value-early", step("aggregate"), "before + weight === 0", "weight < 0"],
-  ["view-misorders-negative-numbers", step("order-key"), "${reversed(magnitude)}", "${magnitude}"],
-  ["view-numbers-one-copy", step("top"), "copy < count", "copy < 1"],
+  ["view-joins-nulls", operator("join"), "!key.includes(null)", "true"],
+  ["view-join-ignores-copies", operator("join"), "weight * count", "weight"],
+  ["view-forgets-partners", operator("join"), "other.rows.setPartners(stored, partners);", ""],
+  ["view-keeps-empty-group", operator("aggregate"), "count > 0 || isTotal", "true"],
+  ["view-has-no-empty-total", operator("aggregate"), "wakes: isTotal ?", "wakes: false ?"],
+  ["view-drops-distinct-value-early", operator("aggregate"), "before + weight === 0", "weight < 0"],
+  ["view-misorders-negative-numbers", "sql/src/views/state/order-key.ts", "${reversed(magnitude)}", "${magnitude}"],
+  ["view-numbers-one-copy", operator("top"), "copy < entry.count", "copy < 1"],
   ["view-needs-removal-first", step("result"), "? [after] :", "? [after.slice(-1)] :"],
-  ["view-keeps-old-window-values", step("window"), "print(old[i]!) === print(current[j]!)", "true"],
+  ["view-keeps-old-window-values", operator("window"), "isSameRow(old[i]!, current[j]!)", "true"],
   [
     "view-ignores-null-in-subquery",
     "sql/src/views/logical/subqueries.ts",

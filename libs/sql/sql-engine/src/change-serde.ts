@@ -54,7 +54,7 @@ export function changeSerde(
   role: "key" | "value",
   columns: readonly Field[],
   registry: RegistryPort | undefined,
-  warn?: (message: string) => void,
+  warn?: (message: string, details: { column: string }) => void,
 ): Serde<Row | null> {
   const decoder = decoderOf(source, role, registry);
   const slot = source.changeFormat!.name === "DEBEZIUM" ? AS_EVENT : AS_ROW;
@@ -85,6 +85,7 @@ export function changeSerde(
     if (unavailable)
       warn?.(
         `An event in topic ${source.topic} has a placeholder instead of ${unavailable.name}. Set REPLICA IDENTITY FULL on the table.`,
+        { column: unavailable.name },
       );
     return row;
   };

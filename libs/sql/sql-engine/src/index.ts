@@ -13,5 +13,13 @@ export { typeInUpperCase } from "./schemas";
 export { contextOf, type Session } from "./session";
 export { type SourceCodec, sourceCodec, type SourceRecord } from "./source-codec";
 export { hasReplacedKey } from "./replaced-keys";
-export { entryOfSkipped, failsQuery, failureHandler, planSelect, topologyOf, type TopologyOptions } from "./topologies";
+export {
+  entryOfSkipped,
+  failsQuery,
+  failureHandler,
+  planSelect,
+  topologyOf,
+  type TopologyOptions,
+  viewPlanOf,
+} from "./topologies";
 export type { Materialization } from "@moldau/sql";

@@ -38,7 +38,7 @@ import { type RegistryPort, subjectOf } from "./ports";
 
 export type Role = "key" | "value";
 export type RowSerde = Serde<Row | null>;
-export type Warn = (message: string, details?: Pick<LogEntry, "isInexact">) => void;
+export type Warn = (message: string, details?: Pick<LogEntry, "isInexact" | "column">) => void;
 
 /** For each serde. Producers choose the ids, so their number is not bounded otherwise. */
 const READERS_MAX = 32;

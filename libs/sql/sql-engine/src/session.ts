@@ -81,8 +81,8 @@ export function planContext(
       warn,
       report: (message, details) => log?.({ stage: "processing", message, ...details, isKept: !details?.kind }),
     },
-    serdeOf(source, role, columns, used) {
-      const onMisfit = log && warnOnce(log, source.topic);
+    serdeOf(source, role, columns, used, logWarning = log) {
+      const onMisfit = logWarning && warnOnce(logWarning, source.topic);
       // The pull queries on a source table choose their columns later.
       const options = { source, role, columns, used: isSourceTable ? new Map<string, DataType>() : used };
       const report = (error: Error): void => {

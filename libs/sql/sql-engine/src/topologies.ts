@@ -17,6 +17,7 @@ import {
   type StatementOf,
   TimestampError,
   type TransientPlan,
+  type ViewPlan,
 } from "@moldau/sql";
 import type { RecordFailure, SkippedRecord } from "@moldau/topology";
 import { FIRST_PLAN } from "./plan-choices";
@@ -49,13 +50,16 @@ export function planOf(query: QueryDefinition, options: TopologyOptions): Persis
   });
 }
 
+/** @throws SqlError if a function or the registry that the view needs is missing */
+export function viewPlanOf(query: QueryDefinition, options: TopologyOptions): ViewPlan {
+  const context = { ...contextOfQuery(query, options), onColumn: options.onColumn };
+  const statement = parseStatement(query.select) as StatementOf<"createView">;
+  return planView(statement, query.sources, context, { isExtended: query.hasExtendedForms });
+}
+
 /** @throws SqlError if a function or the registry that the query needs is missing */
 export function topologyOf(query: QueryDefinition, options: TopologyOptions): QueryTopology {
-  const { select, sources, sink } = query;
-  if (!sink.view) return planOf(query, options).into(sink);
-  const context = { ...contextOfQuery(query, options), onColumn: options.onColumn };
-  const statement = parseStatement(select) as StatementOf<"createView">;
-  return planView(statement, sources, context, { isExtended: query.hasExtendedForms }).into(sink);
+  return (query.sink.view ? viewPlanOf : planOf)(query, options).into(query.sink);
 }
 
 /** A SELECT whose results go to a callback. `sources` come from `resolveSources`. @throws SqlError */

@@ -15,5 +15,6 @@ export { textOf } from "./values/text";
 export { budgetOf } from "./values/row-budget";
 export { planView, type ViewPlan } from "./views/view-plan";
 export * from "./views/once";
-export { absentColumns } from "./views/steps/absent-columns";
+export { absentColumns } from "./views/absent-columns";
+export { ViewGraph } from "./views/graph/view-graph";
 export type * from "./views/graph/contract";

@@ -14,6 +14,8 @@ export interface LogEntry {
   readonly topic?: string | undefined;
   readonly partition?: number | undefined;
   readonly offset?: number | undefined;
+  /** The only column that a warning concerns. */
+  readonly column?: string | undefined;
   /** A warning about a record that was not skipped. */
   readonly isKept?: boolean | undefined;
   /** Set if the query's state may be wrong from now on, because a key is not in the partition where it belongs. */
@@ -47,9 +49,15 @@ export interface QueryContext {
 export interface PlanContext extends QueryContext {
   /**
    * The serde of a source's keys, without their window, or of its values. Its rows have the given columns of the source. A column
-   * or field that is not in `used` is null if its value is invalid.
+   * or field that is not in `used` is null if its value is invalid. `log` replaces that of the context for its warnings.
    */
-  serdeOf(source: Source, role: "key" | "value", columns: readonly Field[], used?: UsedColumns): Serde<Row | null>;
+  serdeOf(
+    source: Source,
+    role: "key" | "value",
+    columns: readonly Field[],
+    used?: UsedColumns,
+    log?: QueryContext["log"],
+  ): Serde<Row | null>;
 }
 
 export function languageOf({ functions, environment, types }: QueryContext): Language {

@@ -8,15 +8,15 @@ import type { QueryTopology } from "../planner/persistent-plan";
 import { parseExpression, quoteName, SqlError, type StatementOf } from "../syntax";
 import { asKeyType } from "../values/time-text";
 import { hasFormerSteps, hasFormerSyntax } from "./former-forms";
+import { ViewSteps } from "./logged/changes";
+import { changesOf } from "./logged/changes-of";
+import { writeResult } from "./logged/result";
 import { Binder } from "./logical/bind";
 import { lineOf } from "./logical/format";
 import { usesInheritedOrder } from "./logical/inherited-order";
 import { aliased } from "./logical/names";
-import { type Computed, nodesOf, uniqueKeysOf } from "./logical/nodes";
+import { type Computed, type NodeOf, nodesOf, uniqueKeysOf } from "./logical/nodes";
 import { pruned } from "./logical/prune";
-import { ViewSteps } from "./steps/changes";
-import { changesOf } from "./steps/changes-of";
-import { writeResult } from "./steps/result";
 
 export interface ViewPlan {
   /** In the order of SELECT. If they have no key, a hidden one follows. */
@@ -27,7 +27,10 @@ export interface ViewPlan {
   readonly hasExtendedForms: boolean;
   /** Whether it has steps that release 0.6 lacks, and that only make it cheaper. */
   readonly hasExtendedSteps: boolean;
-  /** The view has one task for each partition of its sink. @throws SqlError */
+  /** What a `ViewGraph` runs. Its columns are those of the sink, unless the last one of the sink is generated. */
+  readonly root: NodeOf<"project">;
+  readonly context: PlanContext;
+  /** The view on logged stores. It has one task for each partition of its sink. @throws SqlError */
   into(sink: Source): QueryTopology;
 }
 
@@ -95,19 +98,17 @@ export function planView(
     if (key) outputs.push({ id: idOf(reference), type: Types.STRING, reference, expression: parseExpression("''") });
   }
   const from = pruned(node, new Set(outputs.map(({ id }) => id)));
+  const root = { kind: "project", from, columns: outputs } as const;
   return {
     columns,
+    root,
+    context,
     hasExtendedForms: hasExtendedForms || usesInheritedOrder(from),
     hasExtendedSteps: nodesOf(from).some((each) => each.kind === "join" && each.threshold !== undefined),
     hasLaterForms: () => isLater || !hasFormerSteps(from, binder.columns.typeOf),
     into(sink) {
       const steps = new ViewSteps(context, sink);
-      const materialization = writeResult(
-        steps,
-        changesOf(steps, { kind: "project", from, columns: outputs }, sources[0]!),
-        outputs,
-        sink,
-      );
+      const materialization = writeResult(steps, changesOf(steps, root, sources[0]!), outputs, sink);
       return { topology: steps.builder.build(), materialization, logical: lineOf(from) };
     },
   };

@@ -1,5 +1,6 @@
 // The real planner and tasks without a cluster. The seed decides which partition is read next, and when a task flushes or restarts,
-// and which commits the views that follow commits pass through.
+// and which commits the views that follow commits pass through. Each view also runs in two shared graphs, one in memory and one on
+// a store, which read the same topics.
 import { partitionOfKey, type SeededRandom } from "@moldau/base";
 import type { Row } from "@moldau/rows";
 import {
@@ -10,7 +11,7 @@ import {
   parseStatement,
   type PersistentQuery,
 } from "@moldau/sql";
-import { memoryPorts, prepare, topologyOf } from "@moldau/sql-engine";
+import { memoryPorts, prepare, topologyOf, type TopologyOptions } from "@moldau/sql-engine";
 import { MemoryStore } from "@moldau/state-store";
 import {
   type InputRecord,
@@ -20,6 +21,7 @@ import {
   type Task,
   toBytes,
 } from "@moldau/topology";
+import { LocalGraph } from "../../../../../libs/sql/sql-engine/src/testing/local-graph";
 import { type Database, rowsOf } from "./oracle";
 import type { Observed, Sighting, Subject, Table, TextRows, Write } from "./subject";
 import { rowsOfTopic, textOf } from "./text-rows";
@@ -57,6 +59,10 @@ export class InMemory implements Subject {
   private readonly logs = new Map<string, InputRecord[][]>();
   private readonly views = new Map<string, { materialization: Materialization; reports: string[] }>();
   private workers: Worker[] = [];
+  readonly graphs = {
+    "graph in memory": new LocalGraph("memory", (topic) => this.logs.get(topic)!),
+    "graph on a store": new LocalGraph("store", (topic) => this.logs.get(topic)!),
+  };
 
   /** A task takes up to `batchMax` records at a time. `isWatched` records every state, which suits only small tables. */
   constructor(
@@ -106,10 +112,9 @@ export class InMemory implements Subject {
 
   private async launch(query: PersistentQuery, reports: string[]): Promise<void> {
     const { name, view } = query.sink;
-    const { topology, materialization } = topologyOf(query, {
-      functions,
-      log: ({ message }) => void reports.push(message),
-    });
+    const options: TopologyOptions = { functions, log: ({ message }) => void reports.push(message) };
+    const { topology, materialization } = topologyOf(query, options);
+    for (const graph of Object.values(this.graphs)) graph.add(query, options);
     const plan = topology.plan(query.id);
     await Promise.all(plan.prepareSerdes());
     this.views.set(name, { materialization: materialization!, reports });
@@ -133,6 +138,7 @@ export class InMemory implements Subject {
   /** Frees the memory of a view that nothing reads. */
   drop(name: string): void {
     this.workers = this.workers.filter(({ view }) => view !== name);
+    for (const graph of Object.values(this.graphs)) graph.remove(name);
     for (const topic of this.logs.keys()) if (topic.includes(`_${name}_`)) this.logs.delete(topic);
   }
 
@@ -148,6 +154,8 @@ export class InMemory implements Subject {
     }
     const tables = [...this.cuts[0]!.keys()].filter((topic) => !this.views.has(topic));
     this.cuts.push(new Map(tables.map((topic) => [topic, this.logs.get(topic)![0]!.length])));
+    for (const graph of this.isWatched ? Object.values(this.graphs) : [])
+      if (this.random.chance(0.7)) await (this.random.chance(0.5) ? graph.commit() : graph.read());
   }
 
   /** There are no transactions to abort here, so each task commits first. */
@@ -166,7 +174,13 @@ export class InMemory implements Subject {
 
   async observe(name: string): Promise<Observed> {
     this.catchUp();
-    return { results: this.resultsOf(name), reports: this.views.get(name)!.reports };
+    const { columns } = this.catalog.sources.get(name)!;
+    const results: Record<string, TextRows> = this.resultsOf(name);
+    for (const [reader, graph] of Object.entries(this.graphs)) {
+      await graph.commit();
+      results[reader] = graph.rowsOf(name).map((row) => textOf(columns, row));
+    }
+    return { results, reports: this.views.get(name)!.reports };
   }
 
   async sightings(names: readonly string[]): Promise<Sighting[]> {

@@ -36,6 +36,9 @@ export async function runTpch(database: Database, queries = TPCH_QUERIES): Promi
       const [{ records }, cpu] = [subject.counts, process.cpuUsage()];
       subject.catchUp();
       const { user, system } = process.cpuUsage(cpu);
+      const graphCpu = process.cpuUsage();
+      await subject.graphs["graph in memory"].commit();
+      const inGraph = process.cpuUsage(graphCpu);
       const perChange = (total: number) => Number((total / (subject.counts.changes - changes)).toFixed(1));
       const expected = await rowsOf(database, select);
       report[name] = {
@@ -43,6 +46,7 @@ export async function runTpch(database: Database, queries = TPCH_QUERIES): Promi
         [`${orders} orders: rows`]: expected.filter((row) => row[0] !== null).length,
         [`${orders}: records per change`]: perChange(subject.counts.records - records),
         [`${orders}: CPU µs per change`]: perChange(user + system),
+        [`${orders}: in a graph`]: perChange(inGraph.user + inGraph.system),
       };
       const difference = loaded ?? (await judge(subject, name, expected));
       if (difference) problems.set(name, difference);

@@ -3,7 +3,7 @@ import type { DataType, Value } from "@moldau/rows";
 import type { Environment } from "../../functions";
 import type { SortKey } from "../../syntax";
 import { orderOf } from "../../values/order";
-import { checkOrdered } from "../steps/order-key";
+import { checkOrdered } from "../state/order-key";
 
 /** Compares lists with one value for each key. As in PostgreSQL, NULL is the greatest value by default. @throws SqlError */
 export function comparatorOf(keys: readonly SortKey[], types: readonly DataType[], environment: Environment) {

@@ -1,7 +1,7 @@
 // What a driver needs to maintain views in one graph. All calls are synchronous. Work of unbounded size is an iterable that does a few
 // milliseconds of it for each element, so the driver can pause between elements. It must exhaust one before it changes the graph again.
 import type { Field, Row } from "@moldau/rows";
-import type { InputRecord, RecordFailure } from "@moldau/topology";
+import type { InputRecord, RecordFailure, SkippedRecord } from "@moldau/topology";
 import type { Source } from "../../catalog";
 
 /** A temporary store for a graph whose state exceeds the memory. It starts empty, and a read sees all earlier writes. */
@@ -13,13 +13,28 @@ export interface OrderedStore {
   range(from: string, to: string, limit: number): readonly { readonly key: string; readonly value: string }[];
 }
 
-export type TableEvent =
-  /** `row` has the table's `fields`. */
-  | { readonly kind: "put"; readonly row: Row; readonly invalidColumns?: readonly string[] }
-  | { readonly kind: "delete"; readonly key: Row }
-  | { readonly kind: "truncate" }
-  /** The record cannot be read. Its failure has been reported to the views. */
-  | { readonly kind: "skip" };
+/** What `decode` adds to an event, so that the table can report it. */
+interface Origin {
+  readonly record?: InputRecord | undefined;
+  /** Why the record, or some of its columns, cannot be read. */
+  readonly error?: Error | undefined;
+}
+
+export type TableEvent = Origin &
+  (
+    | {
+        readonly kind: "put";
+        /** It has the table's `fields`. */
+        readonly row: Row;
+        readonly invalidColumns?: readonly string[] | undefined;
+        /** The columns for which the record has no field. */
+        readonly absentColumns?: readonly string[] | undefined;
+      }
+    | { readonly kind: "delete"; readonly key: Row }
+    | { readonly kind: "truncate" }
+    /** The record cannot be read, or has no key. */
+    | { readonly kind: "skip" }
+  );
 
 /** The rows of one source, which all views of the graph share. The driver also feeds the table of a view that other views read. */
 export interface GraphTable {
@@ -32,7 +47,7 @@ export interface GraphTable {
    */
   readonly isComplete: boolean;
   /**
-   * A promise only if the record names a new schema. Invalid records and missing columns are reported to the views that they concern.
+   * A promise only if the record names a new schema. `apply` and `fill` report invalid records and missing columns to the views.
    * @throws if the registry fails. The record can then be decoded again.
    */
   decode(record: InputRecord): TableEvent | Promise<TableEvent>;
@@ -64,4 +79,6 @@ export interface GraphView {
 export interface GraphViewOptions {
   /** Receives the records that this view cannot read, also those that preceded it. By default, they are skipped. */
   readonly onFailure?: ((failure: RecordFailure) => "fail" | "continue") | undefined;
+  /** Receives the records without a key. */
+  readonly onSkipped?: ((skipped: SkippedRecord) => void) | undefined;
 }

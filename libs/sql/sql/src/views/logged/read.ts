@@ -17,8 +17,9 @@ import { internalSerde } from "../../planner/internal-serde";
 import { atLeastOne, isReadByName } from "../../planner/read-source";
 import { fieldReader, type Key, recordReader, timestampReader } from "../../planner/record-rows";
 import { olderRowEntry } from "../../planner/row-order";
-import { watchColumns } from "./absent-columns";
-import { type Branch, type Change, type ChangeStream, textStore, type ViewSteps } from "./changes";
+import { absentColumns, followsTruncations, watchColumns } from "../absent-columns";
+import type { Change } from "../state/state";
+import { type Branch, type ChangeStream, textStore, type ViewSteps } from "./changes";
 
 /** The value of a truncate event. */
 const TRUNCATED: Row = [];
@@ -60,17 +61,12 @@ function rowsOf({ context, builder }: ViewSteps, source: Source, fields: readonl
     const watch = watchColumns(context, source, watched);
     return (key, value, timestampMs, headers) => {
       if (value === TRUNCATED) return forward(nulls, null, timestampMs, headers);
-      if (value) watch?.(value as Row, timestampMs);
+      if (value) watch?.(absentColumns.get(value as Row), timestampMs);
       const { partition, offset } = task.record!;
       const row = value && rowOf(key as Key, value as Row, { timestampMs, partition, offset, headers });
       forward(key, row, timestampMs, headers);
     };
   });
-}
-
-/** The event has no key, so it is in order with the rows only if the topic has one partition. */
-function followsTruncations({ changeFormat, partitions }: Source): boolean {
-  return changeFormat?.name === "DEBEZIUM" && partitions === 1;
 }
 
 function isTruncation(source: Source, key: unknown): boolean {

@@ -1,5 +1,5 @@
-// Between the steps of a view, a record is a list of changes: rows with the number of copies that are added or, if negative, removed.
-// Changes commute, so the result does not depend on the order in which partitions are read. Source: the Z-sets of DBSP (Budiu et al.).
+// Runs the operators of a view in a topology, on logged stores. Between its steps, a record is a list of changes. Changes commute, so
+// the result does not depend on the order in which partitions are read.
 import type { Row } from "@moldau/rows";
 import {
   barrierOfTask,
@@ -19,13 +19,10 @@ import { idOf } from "../../analysis/inputs";
 import type { Source } from "../../catalog";
 import type { PlanContext } from "../../planner/context";
 import { type RowText, rowText } from "../../planner/internal-serde";
-import { Compiler, type Layout } from "../../planner/layout";
-import type { Expression } from "../../syntax";
-
-export interface Change {
-  readonly row: Row;
-  readonly weight: number;
-}
+import type { Layout } from "../../planner/layout";
+import type { Keying, Operator } from "../operators/operator";
+import type { Change } from "../state/state";
+import { TextState } from "../state/text-state";
 
 export type ChangeStream = KStream<unknown, readonly Change[]>;
 
@@ -43,9 +40,7 @@ export interface Changes {
   readonly layout: Layout;
 }
 
-export interface KeyedInput extends Changes {
-  readonly by: readonly Expression[];
-}
+type KeyedInput = Changes & Keying;
 
 /** The net change of one row in a batch. `text` identifies the row. */
 export interface NetChange {
@@ -64,7 +59,7 @@ export interface KeyChanges {
 
 export type TextStore = KeyValueStore<string, string>;
 
-export interface KeyedTask {
+interface KeyedTask {
   readonly step: Step;
   readonly store: TextStore;
   emit(row: Row, weight: number): void;
@@ -87,6 +82,7 @@ const CHANGE_BYTES = 200;
 const BATCH_BYTES_MAX = 8 << 20;
 const FORWARDED_MAX = 1000;
 const RECORD_CHARACTERS_MAX = 32 * 1024;
+const TICK_MS = 1000;
 const EMPTY_KEY = "[]";
 
 export function textStore(name: string): StoreBuilder<TextStore> {
@@ -115,15 +111,30 @@ export class ViewSteps {
     return `${kind}-${++this.count}`;
   }
 
-  compiler(layout: Layout): Compiler {
-    return new Compiler(layout, this.context);
-  }
-
   textOf(layout: readonly Pick<Layout[number], "type">[]): RowText {
     return rowText(
       layout.map(({ type }) => type),
       this.context.environment,
     );
+  }
+
+  /** Adds the step of an operator. `layout` is that of its result. */
+  run(operator: Operator, inputs: readonly Changes[], layout: Layout): Changes {
+    const { environment } = this.context;
+    const stream = this.keyed(
+      this.nameOf(operator.kind),
+      inputs.map((input, index) => ({ ...input, ...operator.inputs[index]! })),
+      ({ store, emit }) => {
+        const process = operator.open({
+          state: new TextState(store, environment),
+          emit,
+          nowMs: () => environment.now(),
+        });
+        return (changes) => process(changes.key, changes.inputs);
+      },
+      { needsStart: operator.wakes !== undefined, ...(operator.wakes === "withTime" && { tickMs: TICK_MS }) },
+    );
+    return { layout, branches: [{ stream, isInternal: true, placedBy: operator.placedBy }] };
   }
 
   /** Adds a step with one store, which receives all changes of a key from all inputs. */
@@ -172,23 +183,17 @@ export class ViewSteps {
   }
 
   /** Adds up the changes of each row until the task flushes its caches, which it does before each commit at the latest. */
-  batched(
+  private batched(
     name: string,
     inputs: readonly KeyedInput[],
     open: Open,
-    { stores = [], tickMs, needsStart = tickMs !== undefined }: BatchOptions = {},
+    { stores = [], tickMs, needsStart = false }: BatchOptions = {},
   ): ChangeStream {
-    const codecs = inputs.map(({ layout, by }) => {
-      const compiler = this.compiler(layout);
-      const parts = by.map((expression) => compiler.value(expression));
-      // SQL has one zero.
-      const keyOf = compiler.row(
-        parts.map(({ type, evaluate }) => ({
-          evaluate: type.kind === "DOUBLE" ? (row) => withoutSign(evaluate(row)) : evaluate,
-        })),
-      );
-      return { keyOf, printKey: this.textOf(parts).print, print: this.textOf(layout).print };
-    });
+    const codecs = inputs.map(({ layout, types, keyOf }) => ({
+      keyOf,
+      printKey: rowText(types, this.context.environment).print,
+      print: this.textOf(layout).print,
+    }));
     const merged = inputs
       .flatMap(({ branches }, side) => branches.map(({ stream }) => stream.mapValues((changes) => ({ side, changes }))))
       .reduce((all, stream) => all.merge(stream));
@@ -272,10 +277,6 @@ export class ViewSteps {
       };
     });
   }
-}
-
-function withoutSign<T>(value: T): T | 0 {
-  return value === 0 ? 0 : value;
 }
 
 export function mapChanges(

@@ -1,24 +1,28 @@
 // A column that a captured row lacks is read as NULL. If the database has dropped or renamed it, the view is wrong. If the database has
 // added it later, only older records lack it.
 import type { Row } from "@moldau/rows";
-import type { Source } from "../../catalog";
-import type { QueryContext } from "../../planner/context";
+import type { Source } from "../catalog";
+import type { QueryContext } from "../planner/context";
 
 /** The names of the columns for which the record of a decoded row has no field. */
 export const absentColumns = new WeakMap<Row, readonly string[]>();
 
-/** Receives the decoded rows of one partition in their order. Undefined if there is nothing to report. */
+/** A truncate event has no key, so it is in order with the rows only if the topic has one partition. */
+export function followsTruncations({ changeFormat, partitions }: Source): boolean {
+  return changeFormat?.name === "DEBEZIUM" && partitions === 1;
+}
+
+/** Receives the absent columns of the rows of one partition in their order. Undefined if there is nothing to report. */
 export function watchColumns(
-  { onColumn, environment }: QueryContext,
+  { onColumn, environment }: Pick<QueryContext, "onColumn" | "environment">,
   source: Source,
   columns: readonly string[],
-): ((row: Row, timestampMs: number) => void) | undefined {
+): ((absent: readonly string[] | undefined, timestampMs: number) => void) | undefined {
   if (!onColumn || source.changeFormat?.name !== "DEBEZIUM") return undefined;
   const startMs = environment.now();
   const seen = new Set<string>();
   let wasComplete = false;
-  return (row, timestampMs) => {
-    const absent = absentColumns.get(row);
+  return (absent, timestampMs) => {
     if (wasComplete && !absent) return;
     wasComplete = !absent;
     for (const column of columns) {

@@ -1,47 +1,19 @@
 // From changes to the records of a table, and to the store that pull queries read.
 import { type Row, Types } from "@moldau/rows";
 import { customStep, type Header, type KeyValueStore, type Serde, storeIn, Stores } from "@moldau/topology";
-import { idOf } from "../../analysis/inputs";
 import { columnsOf, type Source } from "../../catalog";
 import { type Stream, withWindow } from "../../planner/flow";
 import { internalSerde } from "../../planner/internal-serde";
+import { Compiler } from "../../planner/layout";
 import type { Materialization } from "../../planner/persistent-plan";
-import { NO_SPAN } from "../../syntax";
 import type { ViewColumn } from "../logical/nodes";
+import { GENERATED_KEY, generatedKey } from "../operators/generated-key";
+import { keyingOf } from "../operators/operator";
 import { type Changes, type ChangeStream, type KeyChanges, textStore, type ViewSteps } from "./changes";
-import { digestOf, StoredRows } from "./stored-rows";
 import { WHOLE_MARK, withheld } from "./withheld";
 
 const STORE = "result";
 const WITHHELD = "withheld";
-
-const reference = { kind: "column", source: "", name: "ROWKEY", at: NO_SPAN } as const;
-const GENERATED_KEY: ViewColumn = { id: idOf(reference), type: Types.STRING, reference };
-
-/** Appends a key to rows that may be equal: the digest of the row, and the number of its copy. */
-function withGeneratedKey(steps: ViewSteps, input: Changes, columns: readonly ViewColumn[]): Changes {
-  const { environment } = steps.context;
-  const stream = steps.keyed(
-    steps.nameOf("copies"),
-    [{ ...input, by: columns.map((column) => column.reference) }],
-    ({ store, emit }) => {
-      const copies = new StoredRows(store, environment);
-      return ({ inputs: [changes = []] }) => {
-        for (const { row, text, weight } of changes) {
-          const digest = digestOf(text, environment);
-          const lowest = copies.add("", { text: digest, weight }) + Math.min(weight, 0);
-          for (let copy = 1; copy <= Math.abs(weight); copy++)
-            emit([...row, `${digest}-${lowest + copy}`], Math.sign(weight));
-        }
-      };
-    },
-  );
-  // All changes of such a key come from one task, which is all that the next step needs.
-  return {
-    layout: [...input.layout, GENERATED_KEY],
-    branches: [{ stream, isInternal: true, placedBy: [GENERATED_KEY.id] }],
-  };
-}
 
 /** The header by which a view that was computed again recognizes its own records. */
 function generationMark({ context }: ViewSteps, { topic, view }: Source): Header {
@@ -84,7 +56,9 @@ export function writeResult(
 ): Materialization {
   const { context } = steps;
   const isGenerated = sink.columns.length > columns.length;
-  const input = isGenerated ? withGeneratedKey(steps, changes, columns) : changes;
+  const input = isGenerated
+    ? steps.run(generatedKey(columns, context), [changes], [...columns, GENERATED_KEY])
+    : changes;
   const isKey = (_: unknown, index: number) => sink.columns[index]?.role === "key";
   const keys = [...columns, GENERATED_KEY].filter(isKey);
   const candidateType = Types.struct([
@@ -104,7 +78,10 @@ export function writeResult(
 
   const by = keys.map((key) => key.reference);
   const mark = sink.view?.generation ? generationMark(steps, sink) : undefined;
-  const inputs = [{ ...input, by }, ...(mark ? [{ ...inheritedKeys(steps, sink, keys, mark), by }] : [])];
+  const inputs = [input, ...(mark ? [inheritedKeys(steps, sink, keys, mark)] : [])].map((each) => ({
+    ...each,
+    ...keyingOf(new Compiler(each.layout, context), by),
+  }));
   const waiting = steps.followsCommits ? textStore(WITHHELD) : undefined;
 
   const results = steps.keyed(

@@ -1,0 +1,70 @@
+// Runs an operator with state in a graph. If it prefers batches, its changes wait until there are enough, or until the next commit.
+import type { Row } from "@moldau/rows";
+import type { Emit, Operator, OperatorTask, Process } from "../operators/operator";
+import { HashTable } from "../state/hash-table";
+import { hashOfRow, isSameRow } from "../state/identity";
+import { type Change, NO_KEY } from "../state/state";
+
+const WAITING_MAX = 4096;
+const KEYS_IN_STEP = 128;
+const NO_CHANGES: readonly Change[] = [];
+
+interface KeyChanges {
+  readonly key: Row;
+  readonly inputs: Change[][];
+}
+
+const noKeys = () => new HashTable<KeyChanges>((changes, key) => isSameRow(changes.key, key));
+
+export class RunningOperator {
+  private readonly process: Process;
+  private waiting = noKeys();
+  private count = 0;
+  private hasStarted = false;
+
+  constructor(
+    private readonly operator: Operator,
+    task: OperatorTask,
+    private readonly seed: number,
+  ) {
+    this.process = operator.open(task);
+  }
+
+  input(side: number): Emit {
+    const { process } = this;
+    const { keyOf } = this.operator.inputs[side]!;
+    if (!this.operator.prefersBatches) {
+      return side === 0
+        ? (row, weight) => process(keyOf(row), [[{ row, weight }], NO_CHANGES])
+        : (row, weight) => process(keyOf(row), [NO_CHANGES, [{ row, weight }]]);
+    }
+    return (row, weight) => {
+      this.changesOf(keyOf(row)).inputs[side]!.push({ row, weight });
+      if (++this.count >= WAITING_MAX) Array.from(this.processWaiting());
+    };
+  }
+
+  /** The operators before this one have been flushed. */
+  flush(): Iterable<void> {
+    const { wakes } = this.operator;
+    if (wakes === "withTime" || (wakes === "atStart" && !this.hasStarted)) this.changesOf(NO_KEY);
+    this.hasStarted = true;
+    return this.waiting.size > 0 ? this.processWaiting() : [];
+  }
+
+  private changesOf(key: Row): KeyChanges {
+    const hash = hashOfRow(this.seed, key);
+    let changes = this.waiting.get(hash, key);
+    if (!changes) this.waiting.insert(hash, (changes = { key, inputs: this.operator.inputs.map(() => []) }));
+    return changes;
+  }
+
+  private *processWaiting(): Iterable<void> {
+    const { items } = this.waiting;
+    [this.waiting, this.count] = [noKeys(), 0];
+    for (let index = 0; index < items.length; index++) {
+      this.process(items[index]!.key, items[index]!.inputs);
+      if ((index + 1) % KEYS_IN_STEP === 0) yield;
+    }
+  }
+}

@@ -1,0 +1,279 @@
+// The rows of a source, and their indexes, which the views of a graph share. A change of a row reaches all readers before the next one
+// is applied, so a join can look up the present rows of a table instead of keeping its own copy.
+import { assert } from "@moldau/base";
+import { type Field, type Row, Types } from "@moldau/rows";
+import type { InputRecord } from "@moldau/topology";
+import { columnsOf, rowFieldsOf, type Source } from "../../catalog";
+import type { PlanContext } from "../../planner/context";
+import { type Emit, joined, picker, typesOf } from "../operators/operator";
+import { HashTable, NO_SLOT } from "../state/hash-table";
+import { agreeAt, hashOfRow, haveSameStart } from "../state/identity";
+import type { Cells, KeyedRows, RowIndex, StateArea } from "../state/state";
+import type { GraphTable, TableEvent } from "./contract";
+import type { GraphState, Holdings } from "./graph-state";
+import { tableDecoder, usedValuesOf } from "./table-decoder";
+import { TableReports, type TableUser, usesAny } from "./table-reports";
+
+/** A row that changes again before this many others have changed reaches the views only once. */
+const WAITING_MAX = 512;
+/** A change can have many results. */
+const CHANGES_IN_STEP = 64;
+
+/** One occurrence of the table in a view. */
+export interface TableReader {
+  readonly user: TableUser;
+  /** The positions of the fields that it uses. */
+  readonly positions: readonly number[];
+  /** Receives rows with all fields. It does not throw. */
+  readonly emit: Emit;
+}
+
+export type Lookup = (key: Row, visit: (row: Row) => void) => void;
+
+type RowEvent = Extract<TableEvent, { kind: "put" | "delete" }>;
+
+const keyedRowOf = (event: RowEvent) => (event.kind === "put" ? event.row : event.key);
+
+interface SharedIndex {
+  readonly rows: RowIndex;
+  readonly area: StateArea;
+  readonly users: Set<TableUser>;
+}
+
+export class SharedTable implements GraphTable {
+  fields: readonly Field[];
+  isComplete = false;
+  /** Whether it has omitted a row that a view with other columns could read. */
+  hasOmittedRows = false;
+  private readonly keyLength: number;
+  private readonly holdings: Holdings;
+  private readonly rows: KeyedRows;
+  /** The names of the invalid columns of a row. Views that use one of them do not see the row. */
+  private readonly invalid: Cells;
+  private invalidCount = 0;
+  private readonly indexes = new Map<string, SharedIndex>();
+  private readonly reports: TableReports;
+  private readers: readonly TableReader[] = [];
+  private waiting: HashTable<RowEvent>;
+  /** The number of fields that `fill` leaves as they are. */
+  private knownLength = 0;
+  private decoder: ReturnType<typeof tableDecoder> | undefined;
+
+  constructor(
+    readonly source: Source,
+    private readonly state: GraphState,
+    private readonly context: PlanContext,
+  ) {
+    this.fields = columnsOf(source, "key");
+    this.keyLength = this.fields.length;
+    this.holdings = state.holdings(context.environment);
+    const key = typesOf(this.fields);
+    this.rows = this.holdings.open().rows(key, this.keyLength);
+    this.invalid = this.holdings.open().cells({ key, value: [Types.array(Types.STRING)] });
+    this.reports = new TableReports(source);
+    this.waiting = this.noEvents();
+  }
+
+  get isUsed(): boolean {
+    return this.reports.users.length > 0;
+  }
+
+  addUser(user: TableUser): void {
+    this.reports.add(user);
+    const added = rowFieldsOf(this.source).filter(({ name }) => user.columns.has(name) && this.positionOf(name) < 0);
+    if (added.length === 0) return;
+    if (this.isComplete) this.knownLength = this.fields.length;
+    this.fields = [...this.fields, ...added];
+    this.rows.widen(typesOf(added));
+    this.isComplete = false;
+    this.decoder = undefined;
+    const isFilled = this.readers.length > 0;
+    const watched = usedValuesOf(this.source, isFilled ? added : this.fields).map(({ name }) => name);
+    this.reports.watch(watched, this.context, isFilled ? "fill" : "apply");
+  }
+
+  *removeUser(user: TableUser): Iterable<void> {
+    this.reports.remove(user);
+    this.readers = this.readers.filter((reader) => reader.user !== user);
+    for (const [id, { users, area }] of this.indexes) {
+      users.delete(user);
+      if (users.size > 0) continue;
+      this.indexes.delete(id);
+      yield* this.holdings.drop(area);
+    }
+    yield* this.isUsed ? this.flush() : this.holdings.dropAll();
+  }
+
+  positionOf(name: string): number {
+    return this.fields.findIndex((field) => field.name === name);
+  }
+
+  decode(record: InputRecord): TableEvent | Promise<TableEvent> {
+    const { source, fields, context } = this;
+    return (this.decoder ??= tableDecoder({ source, fields, context, log: this.reports.log }))(record);
+  }
+
+  apply(event: TableEvent): Iterable<void> | undefined {
+    if (event.kind === "truncate") return this.truncate();
+    const invalid = event.kind === "put" ? event.invalidColumns : undefined;
+    // As long as no view can read the record, the views keep the earlier row.
+    const isOmitted = invalid !== undefined && this.reports.users.every((user) => usesAny(user, invalid));
+    this.hasOmittedRows ||= isOmitted;
+    this.reports.note(event, "apply", isOmitted || event.kind === "skip");
+    if (isOmitted || event.kind === "skip") return undefined;
+    if (this.readers.length === 0 && this.waiting.size === 0) this.change(event);
+    else this.postpone(event);
+    return undefined;
+  }
+
+  fill(event: TableEvent): void {
+    this.reports.note(event, "fill", event.kind === "skip");
+    if (event.kind !== "put") return;
+    if (this.waiting.size > 0) this.flushAtOnce();
+    const before = this.rows.get(event.row);
+    if (!before) return;
+    const after = joined(before.slice(0, this.knownLength), event.row.slice(this.knownLength));
+    this.replaceInIndexes(this.rows.put(after), after);
+    const isKnown = (name: string) => this.positionOf(name) < this.knownLength;
+    const earlier = this.invalidIn(after);
+    if (!earlier && !event.invalidColumns) return;
+    const names = [
+      ...(earlier ?? []).filter(isKnown),
+      ...(event.invalidColumns ?? []).filter((name) => !isKnown(name)),
+    ];
+    this.setInvalid(after, earlier, names.length > 0 ? names : undefined);
+  }
+
+  complete(): void {
+    this.isComplete = true;
+    this.reports.complete();
+  }
+
+  /** Applies the changes that wait. */
+  *flush(): Iterable<void> {
+    const { waiting } = this;
+    if (waiting.size === 0) return;
+    for (const [slot, event] of waiting.items.entries()) {
+      if (!event) continue;
+      waiting.remove(slot);
+      this.change(event);
+      if ((slot + 1) % CHANGES_IN_STEP === 0) yield;
+    }
+    this.waiting = this.noEvents();
+  }
+
+  /** Passes all rows to readers of one view. */
+  *replay(readers: readonly TableReader[]): Iterable<void> {
+    if (readers.length === 0) return;
+    for (const page of this.rows.pages()) {
+      let count = 0;
+      for (const row of page) {
+        const invalid = this.invalidIn(row);
+        for (const { user, emit } of readers) if (!invalid || !usesAny(user, invalid)) emit(row, 1);
+        if (++count % (4 * CHANGES_IN_STEP) === 0) yield;
+      }
+    }
+  }
+
+  /** From now on, the readers receive the changes. */
+  subscribe(readers: readonly TableReader[]): void {
+    assert(this.waiting.size === 0, "a table does not change while a view is built");
+    this.readers = [...this.readers, ...readers];
+  }
+
+  isKey(positions: readonly number[]): boolean {
+    const { keyLength } = this;
+    return positions.length === keyLength && new Set(positions.filter((each) => each < keyLength)).size === keyLength;
+  }
+
+  /** Finds the rows that have a key's values at the positions. It builds an index unless there is one. */
+  *lookupOf(positions: readonly number[], user: TableUser): Generator<void, Lookup> {
+    const find = this.isKey(positions) ? this.lookupByKey(positions) : yield* this.lookupByIndex(positions, user);
+    return (key, visit) => {
+      if (this.invalidCount === 0) return find(key, visit);
+      find(key, (row) => void (usesAny(user, this.invalidIn(row) ?? []) || visit(row)));
+    };
+  }
+
+  private lookupByKey(positions: readonly number[]): Lookup {
+    const sorted = picker(positions.map((_, position) => positions.indexOf(position)));
+    return (key, visit) => {
+      const row = this.rows.get(key.length === 1 ? key : sorted(key));
+      if (row) visit(row);
+    };
+  }
+
+  private *lookupByIndex(positions: readonly number[], user: TableUser): Generator<void, Lookup> {
+    const id = positions.join();
+    if (!this.indexes.has(id)) {
+      const area = this.holdings.open();
+      const rows = this.rows.index(positions, area);
+      for (const page of this.rows.pages()) {
+        for (const row of page) rows.replace(undefined, row);
+        yield;
+      }
+      this.indexes.set(id, { rows, area, users: new Set() });
+    }
+    const { rows, users } = this.indexes.get(id)!;
+    users.add(user);
+    return (key, visit) => rows.scan(key, visit);
+  }
+
+  private noEvents(): HashTable<RowEvent> {
+    return new HashTable((event, key) => haveSameStart(keyedRowOf(event), key, this.keyLength));
+  }
+
+  private postpone(event: RowEvent): void {
+    const { waiting } = this;
+    const key = keyedRowOf(event);
+    const hash = hashOfRow(this.state.seed, key, this.keyLength);
+    const slot = waiting.find(hash, key);
+    if (slot === NO_SLOT) waiting.insert(hash, event);
+    else waiting.items[slot] = event;
+    if (waiting.size >= WAITING_MAX) this.flushAtOnce();
+  }
+
+  private flushAtOnce(): void {
+    Array.from(this.flush());
+  }
+
+  private *truncate(): Iterable<void> {
+    this.waiting = this.noEvents();
+    for (const page of this.rows.pages()) {
+      for (const [index, row] of page.entries()) {
+        this.change({ kind: "delete", key: row });
+        if ((index + 1) % CHANGES_IN_STEP === 0) yield;
+      }
+    }
+  }
+
+  private change(event: RowEvent): void {
+    const key = keyedRowOf(event);
+    const [after, invalid] = event.kind === "put" ? [event.row, event.invalidColumns] : [];
+    const before = after ? this.rows.put(after) : this.rows.delete(key);
+    const wasInvalid = before && this.invalidIn(key);
+    if (invalid || wasInvalid) this.setInvalid(key, wasInvalid, invalid);
+    this.replaceInIndexes(before, after);
+    for (const { user, positions, emit } of this.readers) {
+      const removed = wasInvalid && usesAny(user, wasInvalid) ? undefined : before;
+      const added = invalid && usesAny(user, invalid) ? undefined : after;
+      if (removed && added && agreeAt(removed, added, positions)) continue;
+      if (added) emit(added, 1);
+      if (removed) emit(removed, -1);
+    }
+  }
+
+  private replaceInIndexes(before: Row | undefined, after: Row | undefined): void {
+    if (this.indexes.size > 0) for (const { rows } of this.indexes.values()) rows.replace(before, after);
+  }
+
+  private invalidIn(row: Row): readonly string[] | undefined {
+    if (this.invalidCount === 0) return undefined;
+    return this.invalid.get(row.slice(0, this.keyLength))?.[0] as readonly string[] | undefined;
+  }
+
+  private setInvalid(row: Row, before: readonly string[] | undefined, after: readonly string[] | undefined): void {
+    this.invalidCount += Number(after !== undefined) - Number(before !== undefined);
+    this.invalid.put(row.slice(0, this.keyLength), after && [after]);
+  }
+}

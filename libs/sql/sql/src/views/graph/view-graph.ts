@@ -1,0 +1,71 @@
+// Views that share the decoded rows and the indexes of their tables. Its state is not logged: a driver rebuilds it from the tables' topics.
+import { assert } from "@moldau/base";
+import type { Source } from "../../catalog";
+import type { PlanContext } from "../../planner/context";
+import type { ViewPlan } from "../view-plan";
+import type { GraphTable, GraphView, GraphViewOptions, OrderedStore } from "./contract";
+import { GraphState } from "./graph-state";
+import { RunningView } from "./running-view";
+import { SharedTable } from "./shared-table";
+
+export class ViewGraph {
+  private state: GraphState | undefined;
+  /** Each table with the text of its definition. */
+  private readonly definitions = new Map<SharedTable, string>();
+
+  /** Without a store, the state is in memory. */
+  constructor(private readonly options: { readonly store?: OrderedStore | undefined } = {}) {}
+
+  /** A topic can have several, such as after its table was declared again with other columns. */
+  get tables(): GraphTable[] {
+    return [...this.definitions.keys()];
+  }
+
+  /** An estimate of the heap that the state occupies. */
+  get bytes(): number {
+    return this.state?.bytes ?? 0;
+  }
+
+  /** The view's sources are tables without windows. @throws SqlError */
+  add(plan: ViewPlan, sink: Source, options: GraphViewOptions = {}): GraphView {
+    const { context } = plan;
+    const state = (this.state ??= new GraphState(this.options.store, (context.environment.random() * 2 ** 32) | 0));
+    const view = new RunningView(plan, sink, {
+      ...options,
+      state,
+      tableOf: (source) => this.tableOf(source, state, context),
+    });
+    try {
+      view.open();
+    } catch (error) {
+      Array.from(this.remove(view));
+      throw error;
+    }
+    return view;
+  }
+
+  /** Also drops the tables and indexes that no other view uses. */
+  *remove(view: GraphView): Iterable<void> {
+    yield* (view as RunningView).close();
+    for (const table of this.definitions.keys()) if (!table.isUsed) this.definitions.delete(table);
+  }
+
+  private tableOf(source: Source, state: GraphState, context: PlanContext): SharedTable {
+    assert(source.kind === "TABLE" && !source.window, "a graph reads only tables without windows");
+    const { name, topic, partitions, columns, keyFormat, valueFormat, timestamp, changeFormat } = source;
+    const definition = JSON.stringify([
+      name,
+      topic,
+      partitions,
+      columns,
+      keyFormat,
+      valueFormat,
+      timestamp,
+      changeFormat,
+    ]);
+    for (const [table, other] of this.definitions) if (other === definition && !table.hasOmittedRows) return table;
+    const table = new SharedTable(source, state, context);
+    this.definitions.set(table, definition);
+    return table;
+  }
+}

@@ -1,0 +1,195 @@
+// GROUP BY and DISTINCT. A cell has the number of rows and the states of each group. The values of MIN, MAX and calls with DISTINCT
+// are in bags, so the cost of a change does not grow with its group, except for the functions that collect values.
+import { type DataType, type Row, Types, type Value, ValueError } from "@moldau/rows";
+import { idOf } from "../../analysis/inputs";
+import { bindAggregate, columnAt } from "../../expressions";
+import type { Aggregator } from "../../functions/definition";
+import { BUILT_IN_AGGREGATES } from "../../functions/postgresql";
+import type { QueryContext } from "../../planner/context";
+import { Compiler } from "../../planner/layout";
+import { abbreviate, type Call, notInViews } from "../../syntax";
+import { canonicalText, isContainer } from "../../values/compare";
+import { meaningOf } from "../../values/meanings";
+import { compileCollecting, needsAllRows } from "../functions/over-rows";
+import { type NodeOf, outputOf } from "../logical/nodes";
+import { isSameRow } from "../state/identity";
+import { sortOrderOf } from "../state/sort-order";
+import type { BagShape, Change, OperatorState } from "../state/state";
+import { copiesOf, joined, keyingOf, type Operator, typesOf } from "./operator";
+
+type Next = (total: Value, key: Row, changes: readonly Change[]) => Value;
+
+interface Maintained {
+  readonly type: DataType;
+  readonly initial: Value;
+  /** `place` is that of this call's bag. */
+  open(state: OperatorState, place: Pick<BagShape, "name" | "key">): Next;
+  result(this: void, total: Value): Value;
+}
+
+type Bound = ReturnType<typeof bindAggregate>;
+
+/** The states are sums, so many copies of a row take a few merges. */
+function withCopies(aggregator: Aggregator, state: Value, args: readonly Value[], weight: number): Value {
+  const step = weight > 0 ? aggregator.add : aggregator.undo!;
+  if (Math.abs(weight) === 1) return step(state, ...(args as never[]));
+  let [total, power] = [state, step(aggregator.initial, ...(args as never[]))];
+  for (let rest = Math.abs(weight); rest > 0; rest = Math.floor(rest / 2)) {
+    if (rest % 2 === 1) total = aggregator.merge(total, power);
+    power = aggregator.merge(power, power);
+  }
+  return total;
+}
+
+/** A change reads all values of its group. The state is the result. */
+function collected(compiler: Compiler, call: Call): Maintained {
+  const { type, entryTypes, entryOf, result } = compileCollecting(call, compiler);
+  const guarded = compiler.guarded(call, result as (entries: Row) => Value, null);
+  const subject = `A group of ${call.name.text}`;
+  const open: Maintained["open"] = (state, place) => {
+    const values = state.bag({ ...place, row: entryTypes });
+    return (total, key, changes) => {
+      let hasChanged = false;
+      for (const { row, weight } of changes) {
+        const entry = entryOf(row);
+        if (!entry) continue;
+        values.add(key, { row: entry, weight });
+        hasChanged = true;
+      }
+      return hasChanged ? guarded(copiesOf(values, key, subject).map(({ entry }) => entry.row)) : total;
+    };
+  };
+  return { type, initial: null, open, result: (total) => total };
+}
+
+/** MIN and MAX. The state is the result. */
+function extreme({ name, type, args, filter }: Bound, { at }: Call): Maintained {
+  const argument = args[0]!;
+  const ordered = columnAt(0, meaningOf(type) === "json" ? Types.STRING : type);
+  const order = sortOrderOf([{ ...ordered, descending: name === "MAX", at }]);
+  const open: Maintained["open"] = (state, place) => {
+    const values = state.sortedBag({ ...place, row: [type] }, order);
+    return (_total, key, changes) => {
+      for (const { row, weight } of changes) {
+        const value = filter && !filter(row) ? null : argument(row);
+        if (value !== null) values.add(key, { row: [value], weight });
+      }
+      let first: Value = null;
+      values.scan(key, ({ row }) => {
+        first = row[0]!;
+        return false;
+      });
+      return first;
+    };
+  };
+  return { type, initial: null, open, result: (total) => total };
+}
+
+const isPlain = (value: Value) => typeof value === "string" || (typeof value === "number" && !Object.is(value, -0));
+
+/** Other values than plain ones can have several forms, so a list with their canonical text stands for them. */
+function identityOf(value: Value): Value {
+  if (value === 0) return 0;
+  return isPlain(value) ? value : [canonicalText(value)];
+}
+
+const textOf = (identity: Value) => (Array.isArray(identity) ? (identity[0] as string) : canonicalText(identity));
+
+/** The function sees only the first copy of each value. */
+function ofDistinct({ args, filter }: Bound, aggregator: Aggregator): Maintained["open"] {
+  return (state, place) => {
+    const values = state.bag({ ...place, row: [], print: (row) => `[${row.map(textOf).join()}]` });
+    return (earlier, key, changes) => {
+      let total = earlier;
+      for (const { row, weight } of changes) {
+        if (filter && !filter(row)) continue;
+        const given = args.map((evaluate) => evaluate(row));
+        const before = values.add(key, { row: given.every(isPlain) ? given : given.map(identityOf), weight });
+        if (before === 0 || before + weight === 0) total = withCopies(aggregator, total, given, Math.sign(weight));
+      }
+      return total;
+    };
+  };
+}
+
+function ofAll({ args, filter }: Bound, aggregator: Aggregator): Next {
+  const only = args.length === 1 ? args[0] : undefined;
+  return (earlier, _key, changes) => {
+    let total = earlier;
+    for (const { row, weight } of changes) {
+      if (filter && !filter(row)) continue;
+      if (weight === 1 && only) total = aggregator.add(total, only(row) as never);
+      else if (weight === 1 && args.length === 0) total = aggregator.add(total);
+      else {
+        const given = args.map((evaluate) => evaluate(row));
+        total = withCopies(aggregator, total, given, weight);
+      }
+    }
+    return total;
+  };
+}
+
+function maintained(compiler: Compiler, call: Call): Maintained {
+  const { functions } = compiler.context;
+  if (needsAllRows(call, functions)) return collected(compiler, call);
+  const bound = bindAggregate(call, compiler.scope(call));
+  const { name } = bound;
+  if (name === "MIN" || name === "MAX") return extreme(bound, call);
+  const aggregator = bound.bound.reversible ?? bound.bound;
+  if (!aggregator.undo || isContainer(bound.type) || name === "ATTR" || !BUILT_IN_AGGREGATES.has(functions.find(name)!))
+    throw notInViews(`the aggregate function ${name}`, call.at, "Use it in the query that reads the view.");
+  const open = call.distinct ? ofDistinct(bound, aggregator) : () => ofAll(bound, aggregator);
+  return { type: aggregator.stateType, initial: aggregator.initial, open, result: aggregator.result };
+}
+
+export function aggregate({ from, keys, calls }: NodeOf<"aggregate">, context: QueryContext): Operator {
+  const { environment } = context;
+  const compiler = new Compiler(outputOf(from), context);
+  const functions = calls.map(({ expression }) => maintained(compiler, expression));
+  const keying = keyingOf(
+    compiler,
+    keys.map(({ expression }) => expression),
+  );
+  const initial: Row = [0, ...functions.map((each) => each.initial)];
+  // Without GROUP BY, there is a result even if there are no rows.
+  const isTotal = keys.length === 0;
+
+  const resultsOf = (group: Row, report?: typeof environment.report): Row =>
+    functions.map(({ result }, index) => {
+      try {
+        return result(group[index + 1]!);
+      } catch (error) {
+        if (!(error instanceof ValueError)) throw error;
+        report?.(`${abbreviate(idOf(calls[index]!.expression))} is NULL: ${error.message}.`, { isInexact: true });
+        return null;
+      }
+    });
+
+  return {
+    kind: "aggregate",
+    inputs: [keying],
+    placedBy: keys.map(({ id }) => id),
+    wakes: isTotal ? "atStart" : undefined,
+    prefersBatches: true,
+    open({ state, emit }) {
+      const groups = state.cells({ key: keying.types, value: [Types.BIGINT, ...typesOf(functions)] });
+      const steps = functions.map((each, index) => each.open(state, { name: String(index), key: keying.types }));
+      return (key, inputs) => {
+        const changes = inputs[0]!;
+        const stored = groups.get(key);
+        const before = stored ?? initial;
+        let count = before[0] as number;
+        for (const { weight } of changes) count += weight;
+        const after = new Array<Value>(before.length);
+        after[0] = count;
+        for (let index = 0; index < steps.length; index++)
+          after[index + 1] = steps[index]!(before[index + 1]!, key, changes);
+        const isPresent = count > 0 || isTotal;
+        if (stored ? isSameRow(stored, after) : !isPresent) return;
+        groups.put(key, isPresent ? after : undefined);
+        if (isPresent) emit(joined(key, resultsOf(after, environment.report)), 1);
+        if (stored) emit(joined(key, resultsOf(stored)), -1);
+      };
+    },
+  };
+}

@@ -1,0 +1,158 @@
+// The state of a graph in one temporary store. The keys of each area have a prefix. Operators use the format of `text-state.ts`, and
+// tables this one:
+//
+//   a row                   key: the text of its key                                                      value: its text
+//   an entry of an index    key: the text of the indexed values, a line break, and that of the row's key  value: 1
+import type { Row } from "@moldau/rows";
+import type { Environment } from "../../functions";
+import { type RowText, rowText } from "../../planner/internal-serde";
+import type { OrderedStore } from "../graph/contract";
+import { agreeAt } from "./identity";
+import { type KeyedRows, PAGE_ROWS, type RowIndex, type StateArea, type Types } from "./state";
+import { type TextEntries, TextState } from "./text-state";
+
+/** Every key within an area starts with a printable ASCII character or a line break. */
+const LAST_KEY = "\x7f";
+/** Many scans need only their first entry. */
+const FIRST_PAGE_ENTRIES = 4;
+const CACHED_ROWS_MAX = 16_384;
+const CACHED_TEXT_MAX = 512;
+
+class PrefixedEntries implements TextEntries {
+  constructor(
+    private readonly store: OrderedStore,
+    private readonly prefix: string,
+  ) {}
+
+  get(key: string): string | null {
+    return this.store.get(this.prefix + key);
+  }
+
+  put(key: string, value: string | null): void {
+    this.store.put(this.prefix + key, value);
+  }
+
+  *range(from: string, to: string): ReturnType<TextEntries["range"]> {
+    for (const page of this.pages(from, to, FIRST_PAGE_ENTRIES))
+      for (const { key, value } of page) yield { key: key.slice(this.prefix.length), value };
+  }
+
+  /** The keys include the prefix. */
+  *pages(from: string, to: string, firstLimit: number): Iterable<ReturnType<OrderedStore["range"]>> {
+    let start = this.prefix + from;
+    for (let limit = firstLimit; ; limit = Math.min(8 * limit, PAGE_ROWS)) {
+      const page = this.store.range(start, this.prefix + to, limit);
+      yield page;
+      if (page.length < limit) return;
+      // No key has a control character other than a line break.
+      start = `${page.at(-1)!.key}\x01`;
+    }
+  }
+
+  *clear(): Iterable<void> {
+    for (const page of this.pages("", LAST_KEY, PAGE_ROWS)) {
+      for (const { key } of page) this.store.put(key, null);
+      yield;
+    }
+  }
+}
+
+export class StoreArea extends TextState implements StateArea {
+  readonly bytes = 0;
+  readonly prefixed: PrefixedEntries;
+
+  /** `number` is unique in the store. */
+  constructor(store: OrderedStore, number: number, environment: Environment) {
+    const prefixed = new PrefixedEntries(store, `${number.toString(36)} `);
+    super(prefixed, environment);
+    this.prefixed = prefixed;
+  }
+
+  rows(types: Types, keyLength: number): KeyedRows {
+    return new StoreRows(this.prefixed, this.environment, types, keyLength);
+  }
+
+  drop(): Iterable<void> {
+    return this.prefixed.clear();
+  }
+}
+
+class StoreRows implements KeyedRows {
+  private readonly printKey: (row: Row) => string;
+  private text: RowText;
+  /** A join finds the rows of a small table again and again. */
+  private readonly cache = new Map<string, Row>();
+
+  constructor(
+    private readonly entries: PrefixedEntries,
+    private readonly environment: Environment,
+    private types: Types,
+    keyLength: number,
+  ) {
+    const { print } = rowText(types.slice(0, keyLength), environment);
+    this.printKey = (row) => print(row.slice(0, keyLength));
+    this.text = rowText(types, environment);
+  }
+
+  get(key: Row): Row | undefined {
+    const id = this.printKey(key);
+    const cached = this.cache.get(id);
+    if (cached) return cached;
+    const text = this.entries.get(id);
+    if (text === null) return undefined;
+    const row = this.text.parse(text);
+    if (this.cache.size >= CACHED_ROWS_MAX) this.cache.clear();
+    if (text.length <= CACHED_TEXT_MAX) this.cache.set(id, row);
+    return row;
+  }
+
+  put(row: Row): Row | undefined {
+    return this.replace(this.printKey(row), this.text.print(row));
+  }
+
+  delete(key: Row): Row | undefined {
+    return this.replace(this.printKey(key), null);
+  }
+
+  *pages(): Iterable<readonly Row[]> {
+    for (const page of this.entries.pages("", LAST_KEY, PAGE_ROWS))
+      yield page.map(({ value }) => this.text.parse(value));
+  }
+
+  widen(types: Types): void {
+    this.types = [...this.types, ...types];
+    this.text = rowText(this.types, this.environment);
+  }
+
+  index(positions: readonly number[], area: StateArea): RowIndex {
+    const { prefixed } = area as StoreArea;
+    const { print } = rowText(
+      positions.map((position) => this.types[position]!),
+      this.environment,
+    );
+    const put = (row: Row, value: string | null): void => {
+      const key = positions.map((position) => row[position] ?? null);
+      if (!key.includes(null)) prefixed.put(`${print(key)}\n${this.printKey(row)}`, value);
+    };
+    return {
+      replace(before, after) {
+        if (before && after && agreeAt(before, after, positions)) return;
+        if (before) put(before, null);
+        if (after) put(after, "1");
+      },
+      scan: (key, visit) => {
+        const prefix = print(key);
+        for (const page of prefixed.pages(`${prefix}\n`, `${prefix}\v`, PAGE_ROWS))
+          for (const { key: id } of page) visit(this.text.parse(this.entries.get(id.slice(id.indexOf("\n") + 1))!));
+      },
+    };
+  }
+
+  private replace(id: string, text: string | null): Row | undefined {
+    const before = this.entries.get(id);
+    if (before !== text) this.entries.put(id, text);
+    if (before === null) return undefined;
+    this.cache.delete(id);
+    return this.text.parse(before);
+  }
+}
