@@ -45,6 +45,7 @@ import { restoreCommand } from "./commands/restore";
 import { scheduleCommands } from "./commands/schedule";
 import { schemaCommands } from "./commands/schema";
 import { sqlCommands } from "./commands/sql";
+import { offerCommands } from "./commands/offer";
 import { tenantCommands } from "./commands/tenant";
 import { topicAlter } from "./commands/topic-alter";
 import { topicCreate } from "./commands/topic-create";
@@ -149,6 +150,7 @@ export function createProgram(terminal: Terminal): { program: Command; session: 
   const acl = program.command("acl").description("add, list and remove ACLs");
   aclCommands(acl, session);
   tenantCommands(program, session);
+  offerCommands(program, session);
   policyCommands(program, session);
   const rebalance = program.command("rebalance").description("balance replicas, leaders and bytes between brokers");
   rebalanceCommands(rebalance, session);

@@ -27,6 +27,7 @@ export const suites = {
     chaos: program("verify/chaos/run.mjs", "real faults against real processes under load"),
     mutants: program("verify/mutants/run.ts", "planted faults, and which simulation finds each"),
     tenants: suite("tenants", "a tenant tries to reach another one with every version of every API"),
+    "tenant-offers": suite("tenant-offers", "real clients read a topic that another tenant has offered"),
     "tenant-resources": suite("tenant-resources", "a tenant exhausts each of its limits beside another one"),
     fuzz: program("verify/fuzz/run.ts", "malformed input for the parsers"),
     tiering: suite("tiering", "tiered storage under faults, and the restore from its bucket (MinIO)"),

@@ -5,6 +5,7 @@ import { servedApis } from "../../../libs/roles/gateway/src/requests/served-apis
 import { callsOf } from "../../../libs/roles/gateway/src/tenants/rules/call-rules";
 import { argumentsOf, check, includesLong } from "../../support/suites";
 import { Isolation } from "./isolation";
+import { checkOfferedTopics } from "./offered-topics-checks";
 import { omissions } from "./omissions";
 import { whyUnnoticed } from "./unnoticed";
 
@@ -38,6 +39,8 @@ describe("confines", () => {
   }
   afterAll(() => console.log(`${isolation.requests} requests in ${versions} versions of APIs`));
 });
+
+checkOfferedTopics();
 
 if (includesLong) {
   check("notices planted omissions", async () => {

@@ -89,7 +89,7 @@ async function create(session: Session, name: string, options: CreateOptions): P
   const { prefix, adoptUsers, dryRun, strict: isStrict } = options;
   const limits = limitChangesOf(options);
   const { tenant, impact } = await session.withAdmin(async (admin) => {
-    const impact = await admin.previewTenantChange({ action: "create", name, prefix, adoptUsers, limits });
+    const impact = await admin.previewTenantChange({ action: "create", name, prefix, adoptUsers, limits, isStrict });
     await noteImpact(session, impact);
     if (dryRun) return { impact };
     await admin.createTenant(name, { prefix, adoptUsers, limits, isStrict });

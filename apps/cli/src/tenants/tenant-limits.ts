@@ -2,6 +2,7 @@
 import { type Command, Option } from "commander";
 import { table, wholeNumber } from "@moldau/admin-kit";
 import {
+  offerStatesOf,
   TENANT_LIMIT_OPTIONS,
   TENANT_LIMITS,
   type TenantDescription,
@@ -10,6 +11,7 @@ import {
 } from "@moldau/extensions";
 import { byteRate, rateLimitText, sizeLimitText } from "../byte-rates";
 import { bytes } from "../terminal/progress";
+import { OFFER_HEADINGS, offerRow } from "./offer-table";
 
 const UNLIMITED = "unlimited";
 
@@ -110,13 +112,22 @@ export function tenantRows(tenants: readonly TenantDescription[]): [headings: st
 export async function tenantText(tenant: TenantDescription): Promise<string> {
   const summary = await table(...tenantRows([tenant]));
   const limits = await table(["LIMIT", "USED", "MAXIMUM"], limitRows(tenant));
-  if (tenant.users.length === 0) return `${summary}\n\n${limits}`;
   const users = tenant.users.map(({ principal, admin, isAssigned, isBlocked }) => [
     principal,
-    isBlocked ? "blocked" : admin ? "administrator" : "user",
+    isBlocked ? "blocked" : roleOf(admin),
     isAssigned ? "assignment" : "name",
   ]);
-  return `${summary}\n\n${await table(["PRINCIPAL", "ROLE", "MEMBER BY"], users)}\n\n${limits}`;
+  const offers = offerStatesOf([tenant]).map(offerRow);
+  return [
+    summary,
+    ...(users.length > 0 ? [await table(["PRINCIPAL", "ROLE", "MEMBER BY"], users)] : []),
+    limits,
+    ...(offers.length > 0 ? [await table(OFFER_HEADINGS, offers)] : []),
+  ].join("\n\n");
+}
+
+function roleOf(isAdmin: boolean): string {
+  return isAdmin ? "administrator" : "user";
 }
 
 function limitRows({ limits, usage = {}, isStrict }: TenantDescription): string[][] {

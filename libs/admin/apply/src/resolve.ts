@@ -39,7 +39,7 @@ export async function resolveResources(
     const skipsAcls = all.some(({ type }) => type === "acl") && !(await hasAuthorizer(admin));
     if (skipsAcls) options.warn("ACLs are skipped, because the cluster has no authorizer");
     const isOfTenant = ({ type, fields }: Resource) =>
-      type === "tenant" || type === "member" || (type === "policy" && fields.tenant !== undefined);
+      ["tenant", "member", "offer", "alias"].includes(type) || (type === "policy" && fields.tenant !== undefined);
     if (all.some(isOfTenant) && !(await hasAuthorizer(admin))) {
       options.warn("tenants are skipped, because the cluster has no authorizer");
       all = all.filter((each) => !isOfTenant(each));

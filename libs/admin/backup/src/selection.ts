@@ -2,7 +2,7 @@ import { BackupError } from "./backup-error";
 
 /**
  * The parts of a backup besides topics. `configs` covers cluster-wide broker, group and client metrics configurations,
- * and topic policies. Tenants are always included.
+ * and topic policies. `acls` covers the offers of topics and their aliases. Tenants are always included.
  */
 export type Part = "groups" | "configs" | "quotas" | "acls";
 

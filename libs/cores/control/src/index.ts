@@ -37,6 +37,7 @@ export * from "./balancing/execute-plan";
 export * from "./balancing/move-progress";
 export { changeMirror } from "./mirrors/change-mirror";
 export { changeTenant } from "./tenants/change-tenant";
+export { finalizedTenantUse } from "./tenants/finalized-settings";
 export { policiesForMirror } from "./mirrors/mirrored-tenants";
 export { changePolicy, unknownPolicy } from "./policies/change-policy";
 export { changeWorkloads } from "./workloads/change-workloads";

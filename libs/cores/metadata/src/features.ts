@@ -19,7 +19,7 @@ export const MIRROR_FEATURE = "moldau.mirror.version";
 /** At level 1, every gateway confines a tenant's users to their tenant, and every controller enforces topic policies. */
 export const TENANT_FEATURE = "moldau.tenant.version";
 
-/** At level 1, every leader deduplicates jobs by their ids. */
+/** At level 1, every leader deduplicates jobs by their ids, and every node enforces all limits of tenants and knows their aliases. */
 export const QUEUE_FEATURE = "moldau.queue.version";
 
 /** Whether Apache Kafka does not know the feature. */

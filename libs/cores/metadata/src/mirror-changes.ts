@@ -9,6 +9,7 @@ import type {
   MirrorSource,
   MirrorStop,
   StandbyReport,
+  OfferChange,
   TenantChange,
   TopicPolicy,
 } from "@moldau/extensions";
@@ -104,6 +105,8 @@ export type MirrorChange =
   /** These two are sent only if the feature for tenants is finalized. Without `policy`, the copy is deleted. */
   | { readonly kind: "tenant"; readonly change: TenantChange }
   | { readonly kind: "policy"; readonly name: string; readonly policy?: TopicPolicy }
+  /** It is sent only if `QUEUE_FEATURE` is finalized. */
+  | { readonly kind: "offer"; readonly change: OfferChange }
   | { readonly kind: "reviewed"; readonly review: MirrorReview };
 
 /** A controller reports the revision of the changes that it knows. Release 0.4 has revision 0, and 0.5 has 1. */

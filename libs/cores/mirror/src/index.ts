@@ -8,5 +8,6 @@ export * from "./placement";
 export * from "./promotion-checks";
 export * from "./selection";
 export * from "./source-watch";
+export * from "./offer-plan";
 export * from "./tenant-plan";
 export * from "./topic-configs";

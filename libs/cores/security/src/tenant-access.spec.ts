@@ -1,4 +1,5 @@
 import { applyRecords, imageOf, type MetadataRecord, record, storedDocuments } from "@moldau/metadata";
+import { offerRecord, offerRemoval } from "@moldau/tenants";
 import { AclAccess } from "./acl-access";
 import { AclOperation, AclPatternType, AclPermission, AclResourceType, CLUSTER_NAME } from "./acl-codes";
 import { TenantAccess } from "./tenant-access";
@@ -110,4 +111,24 @@ it("binds an administrator by a DENY that names it, and in a strict tenant by th
   expect(readable()).toEqual(["shop.a", "shop.d"]);
   apply(acl("User:ada", TOPIC, "*", AclPermission.DENY));
   expect(readable()).toEqual([]);
+});
+
+it("lets a tenant only read an offered topic, with the ACLs of its alias", () => {
+  const offer = { owner: "bank", topic: "rates", reader: "shop" };
+  const alias = storedDocuments.topicAliases.alias.record({ ...offer, name: "fx" }, "shop", "fx");
+  const { allows, apply } = accessWith([offerRecord(offer), acl("User:bob", TOPIC, "bank.rates")]);
+  const readers = () => ["ada", "bob"].filter((user) => allows(user, READ, TOPIC, "bank.rates", "shop"));
+  expect(readers()).toEqual([]);
+  apply(alias);
+  expect(readers()).toEqual(["ada"]);
+  apply(acl("User:bob", TOPIC, "shop.fx"));
+  expect(readers()).toEqual(["ada", "bob"]);
+  const { WRITE, DELETE, CREATE, ALTER_CONFIGS } = AclOperation;
+  for (const operation of [WRITE, DELETE, CREATE, ALTER, ALTER_CONFIGS])
+    expect(allows("ada", operation, TOPIC, "bank.rates", "shop")).toBe(false);
+  expect(allows("ada", WRITE, TOPIC, "shop.fx", "shop")).toBe(false);
+  apply(acl("User:bob", TOPIC, "bank.", AclPermission.DENY));
+  expect(readers()).toEqual(["ada"]);
+  apply(offerRemoval(offer));
+  expect(readers()).toEqual([]);
 });

@@ -1,5 +1,5 @@
-import type { MetadataImage } from "@moldau/metadata";
-import { type Membership, tenantOf, tenantsOf } from "@moldau/tenants";
+import { type MetadataImage, storedDocuments } from "@moldau/metadata";
+import { type Membership, offeredAlias, tenantOf, tenantsOf } from "@moldau/tenants";
 import type { Access, Requester } from "./access";
 import type { Denial } from "./acl-access";
 import { AclOperation, AclPermission, AclResourceType } from "./acl-codes";
@@ -7,17 +7,20 @@ import { AclIndex } from "./acl-index";
 import { operationBits, operationsOf } from "./operation-bits";
 
 const { TOPIC, GROUP, TRANSACTIONAL_ID, CLUSTER, USER, DELEGATION_TOKEN } = AclResourceType;
+/** What a tenant's user can do at most with an offered topic. */
+const READING: readonly AclOperation[] = [AclOperation.READ, AclOperation.DESCRIBE, AclOperation.DESCRIBE_CONFIGS];
 const PRINCIPALS_KEPT = 100_000;
 
 /**
  * Confines the users of tenants, whatever ACLs and `super.users` allow. Every role checks this with its own metadata, so a name
  * that a gateway has failed to map is denied. Within the tenant, its administrators may do everything that is not denied to them, and `acls` decides for
- * the other users. All others are passed to `acls` unchanged.
+ * the other users. An offered topic can only be read, with the ACLs of its alias. All others are passed to `acls` unchanged.
  */
 export class TenantAccess implements Access {
   #image: MetadataImage | undefined;
   /** The membership of each principal; null for a user of the cluster. Undefined while there are no tenants. */
   #memberships: Map<string, Membership | null> | undefined;
+  readonly #reserved = new Map<string, ReadonlySet<string>>();
   #denials: { readonly acls: MetadataImage["acls"]; readonly index: AclIndex | undefined } | undefined;
 
   constructor(
@@ -40,16 +43,11 @@ export class TenantAccess implements Access {
     const membership = this.#membershipOf(who.principal);
     if (membership === null) return this.acls.allows(who, operation, type, name, options);
     const aclName = this.#aclName(who, membership, operation, type, name);
-    if (aclName !== undefined) {
+    // A DENY of the cluster's administrators for an offered topic binds its readers too.
+    const isOffered = type === TOPIC && aclName !== name;
+    if (aclName !== undefined && !(isOffered && this.#denies(who, membership, operation, type, name))) {
       if (!membership.admin) return this.acls.allows(asMember(who, membership), operation, type, aclName, options);
-      const isDenied = this.#currentDenials()?.denies(
-        asMember(who, membership),
-        operation,
-        type,
-        aclName,
-        !membership.isStrict,
-      );
-      if (!isDenied) return true;
+      if (!this.#denies(who, membership, operation, type, aclName)) return true;
     }
     if (options?.quiet !== true) this.onDenied({ who, operation, type, name });
     return false;
@@ -84,7 +82,7 @@ export class TenantAccess implements Access {
     const isConfined = who.tenant === tenant;
     switch (type) {
       case TOPIC:
-        return name.startsWith(prefix) && !isUnnameable(name, prefix) ? name : undefined;
+        return this.#topicAclName({ name: tenant, prefix }, operation, name);
       case GROUP:
       case TRANSACTIONAL_ID:
         // A gateway leaves an id empty only where that is an error, which is reported after the authorization.
@@ -103,6 +101,36 @@ export class TenantAccess implements Access {
     }
   }
 
+  #topicAclName(
+    { name: reader, prefix }: Pick<Membership, "name" | "prefix">,
+    operation: AclOperation,
+    topic: string,
+  ): string | undefined {
+    if (!topic.startsWith(prefix)) {
+      const alias = READING.includes(operation) ? offeredAlias(this.image(), reader, topic) : undefined;
+      return alias && prefix + alias.name;
+    }
+    if (isUnnameable(topic, prefix)) return undefined;
+    // A gateway leaves an alias unresolved in the requests that change topics. Creation fails later, because the name exists.
+    const isAlias = this.#reservedNames(reader, prefix).has(topic);
+    return isAlias && operation !== AclOperation.CREATE ? undefined : topic;
+  }
+
+  /** The tenant's aliases with its prefix. They are cached, because each Produce and Fetch request needs them. */
+  #reservedNames(reader: string, prefix: string): ReadonlySet<string> {
+    let names = this.#reserved.get(reader);
+    if (names === undefined) {
+      const aliases = storedDocuments.topicAliases.values(this.image(), reader);
+      this.#reserved.set(reader, (names = new Set(Array.from(aliases.keys(), (name) => prefix + name))));
+    }
+    return names;
+  }
+
+  #denies(who: Requester, member: Membership, operation: AclOperation, type: AclResourceType, name: string): boolean {
+    const isNamedOnly = member.admin && !member.isStrict;
+    return this.#currentDenials()?.denies(asMember(who, member), operation, type, name, isNamedOnly) === true;
+  }
+
   /** Undefined while no ACL denies anything. */
   #currentDenials(): AclIndex | undefined {
     const { acls } = this.image();
@@ -119,6 +147,7 @@ export class TenantAccess implements Access {
     const image = this.image();
     if (image !== this.#image) {
       this.#image = image;
+      this.#reserved.clear();
       this.#memberships = tenantsOf(image).size === 0 ? undefined : new Map();
     }
     const memberships = this.#memberships;

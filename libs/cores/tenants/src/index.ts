@@ -2,6 +2,7 @@ export * from "./connection-ledger";
 export * from "./impact";
 export * from "./limit-messages";
 export * from "./membership";
+export * from "./offers";
 export * from "./prefixes";
 export * from "./schema-sources";
 export * from "./usage";

@@ -3,6 +3,7 @@ import { addTo } from "@moldau/base";
 import type { Tenant, TenantDescription, TenantUser } from "@moldau/extensions";
 import { type MetadataImage, storedDocuments } from "@moldau/metadata";
 import { tenantByUserName, tenantOwning, tenantsOf, tenantWithPrefixOf, USER_TYPE } from "./membership";
+import { aliasesOf, offersByTenant } from "./offers";
 import type { Amounts } from "./usage-ledger";
 
 export interface TopicUsage {
@@ -78,10 +79,12 @@ export function countByTenant(image: Pick<MetadataImage, "configs">, fullNames: 
 /** The usage has only the amounts that the metadata shows. */
 export function describeTenants(image: MetadataImage, tenants: readonly Tenant[]): TenantDescription[] {
   const byTenant = usersByTenant(image);
+  const offers = offersByTenant(image);
   return tenants.map((tenant) => {
     const { topics, partitions } = topicUsageOf(image, tenant.name);
     const users = (byTenant.get(tenant.name) ?? []).sort((a, b) => (a.principal < b.principal ? -1 : 1));
     const usage = { partitions, users: users.length, acls: aclCountOf(image, tenant.name) };
-    return { ...tenant, topics, partitions, users, usage };
+    const aliases = aliasesOf(image, tenant.name);
+    return { ...tenant, topics, partitions, users, usage, offers: offers.get(tenant.name) ?? [], aliases };
   });
 }

@@ -1,7 +1,7 @@
 import { KafkaError } from "@moldau/base";
 import type { ChangeTenantReply, ChangeTenantRequest } from "@moldau/contracts";
 import { changeTenant } from "@moldau/control";
-import type { TenantChange } from "@moldau/extensions";
+import type { OfferChange, TenantChange } from "@moldau/extensions";
 import type { ControllerContext } from "./handle/controller-api";
 import { isTemporaryFailure } from "./metadata/controller-queue";
 import type { Quorum } from "./quorum";
@@ -18,7 +18,7 @@ export function tenantChanges(
     if (!quorum.isActive) return notActive();
     try {
       const { reply, offset, image } = await queue.decide((image) => {
-        const decision = changeTenant(image, JSON.parse(change) as TenantChange);
+        const decision = changeTenant(image, JSON.parse(change) as TenantChange | OfferChange);
         return validateOnly ? { records: [], reply: decision.reply } : decision;
       });
       const { errorCode, errorMessage } = reply;

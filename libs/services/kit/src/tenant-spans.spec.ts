@@ -24,3 +24,10 @@ it("keeps the spans of a tenant's requests, in its names", () => {
   expect(visible[0]).toMatchObject({ name: "wait in orders", attributes: { [TOPIC]: "orders" } });
   expect(visible[2]!.attributes).toEqual({});
 });
+
+it("does not show the full name of an offered topic", () => {
+  const spans = [span("delivery", "producer", { ...request("shop"), [TOPIC]: "bank.rates" })];
+  const visible = spansOfTenant(spans, { name: "shop", prefix: "shop." });
+  expect(visible).toHaveLength(1);
+  expect(JSON.stringify(visible)).not.toContain("bank.");
+});

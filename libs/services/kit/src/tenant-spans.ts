@@ -6,6 +6,8 @@ const TENANT = "moldau.tenant";
 /** The spans of requests and of deliveries have it. */
 const CLIENT_ID = "messaging.client.id";
 const NAMES = ["messaging.destination.name", "messaging.consumer.group.name", "messaging.kafka.transactional.id"];
+/** The full name of an offered topic has the prefix of its owner. */
+const OFFERED_TOPIC = "an offered topic";
 
 type Span = Pick<FinishedSpan, "spanId" | "parentSpanId" | "name" | "attributes" | "nodeId"> & {
   error?: string | undefined;
@@ -38,12 +40,13 @@ function withoutPrefix<S extends Span>(span: S, prefix: string): S {
   let { name, error } = span;
   for (const key of NAMES.filter((each) => each in attributes)) {
     const full = String(attributes[key]);
-    if (!full.startsWith(prefix)) delete attributes[key];
-    else {
-      const short = (attributes[key] = full.slice(prefix.length));
-      name = name.replace(` ${full}`, () => ` ${short}`);
-      error = error?.replaceAll(full, () => short);
-    }
+    const isOwn = full.startsWith(prefix);
+    const shown = isOwn ? full.slice(prefix.length) : OFFERED_TOPIC;
+    if (isOwn) attributes[key] = shown;
+    else delete attributes[key];
+    if (full === "" || full.startsWith("__")) continue;
+    name = name.replace(` ${full}`, () => ` ${shown}`);
+    error = error?.replaceAll(full, () => shown);
   }
   return { ...span, name, attributes, error };
 }

@@ -75,6 +75,7 @@ export interface Reads {
   quotas: Route<PageQuery, Page<View.QuotaRow>>;
   /** One row for each limit of each tenant that the user may see. */
   tenants: Route<PageQuery, Page<View.TenantLimitRow>>;
+  offers: Route<PageQuery, Page<View.TopicOfferRow>>;
   users: Route<PageQuery, Page<View.UserRow>>;
   acls: Route<PageQuery, Page<View.AclRow>>;
   subjects: Route<PageQuery, Page<Registry.SubjectRow>>;

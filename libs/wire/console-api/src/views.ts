@@ -279,6 +279,15 @@ export interface Trace extends TraceRow {
   }[];
 }
 
+export interface TopicOfferRow {
+  /** With its owner, as in `shop/orders`. */
+  topic: string;
+  reader: string;
+  /** Null if the reader has not accepted the offer, or the user may not know. */
+  alias: string | null;
+  state: "offered" | "accepted" | "revoked";
+}
+
 export interface TenantLimitRow {
   tenant: string;
   /** A key of the tenant's limits, such as `storedBytes`. */

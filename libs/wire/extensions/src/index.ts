@@ -22,5 +22,6 @@ export type * from "./replica-comparison";
 export { isServiceTopic, isUsedByService, STOPPED_BY_RESTORE } from "./service-topics";
 export * from "./state-topics";
 export * from "./tenants";
+export * from "./topic-offers";
 export type * from "./topic-policies";
 export * from "./workloads";

@@ -1,4 +1,5 @@
 // Tenants, as the cluster's administrators see and change them.
+import type { OfferChange, TopicAliasDescription, TopicOffer } from "./topic-offers";
 
 /** An absent limit means no limit. Each holds for all of the tenant's users together, across all gateways. */
 export interface TenantLimits {
@@ -85,6 +86,9 @@ export interface TenantDescription extends Tenant {
   readonly users: readonly TenantUser[];
   /** Absent if the cluster does not report it. */
   readonly usage?: TenantUsage | undefined;
+  /** The offers of the tenant's topics, and those that were made to it. Absent like `usage`. */
+  readonly offers?: readonly TopicOffer[] | undefined;
+  readonly aliases?: readonly TopicAliasDescription[] | undefined;
 }
 
 /** Null removes a limit. */
@@ -129,6 +133,7 @@ export type TenantRequest =
       /** With `validateOnly`: the response has the change's impact. */
       readonly withImpact?: boolean | undefined;
     })
+  | (OfferChange & { readonly validateOnly?: boolean | undefined })
   /** Without a name, all tenants. */
   | { readonly action: "describe"; readonly name?: string | undefined }
   /** The caller's membership. Every user may request it. */

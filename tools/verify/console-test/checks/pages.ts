@@ -59,6 +59,7 @@ export async function checkPages(tester: Tester, cluster: Cluster, size: Size): 
   await visit("configuration", "configuration", "log.dirs");
   await visit("quotas", "quotas", "5 MB/s");
   await visit("tenants", "tenants", /^No tenants/);
+  await visit("offers", "tenants/offers", /^No offers/);
   // The first visit has also waited for the process to load the console.
   await visit("overview again", "", healthy);
   let trace = "";

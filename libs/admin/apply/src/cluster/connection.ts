@@ -11,6 +11,7 @@ import { OwnershipTopic } from "./ownership-topic";
 import { SchemaDriver } from "./schemas";
 import { type SecretKeys, secretKeysFrom } from "./secret-keys";
 import { SqlDriver } from "./sql";
+import { aliasDriver, offerDriver } from "./offers";
 import { memberDriver, policyDriver, tenantDriver } from "./tenants";
 import { topicDriver } from "./topics";
 
@@ -59,6 +60,8 @@ export class Connection implements Target {
       member: memberDriver(admin),
       policy: policyDriver(admin, warn),
       topic: topicDriver(admin),
+      offer: offerDriver(admin),
+      alias: aliasDriver(admin),
       queue: queueDriver(admin, declared),
       group: groupDriver(admin),
       user: userDriver(admin, client, declared),

@@ -6,6 +6,7 @@ import { withReplicaCount } from "../planner/replicas";
 import { type Change, fieldsFrom } from "../planner/resource";
 import { brokersForNewReplicas } from "./brokers";
 import { type Driver, ignoring, newValues, throwFirst } from "./driver";
+import { ownAliases } from "./offers";
 import { changesRules } from "./tenants";
 
 /** ConfigSource.DYNAMIC_TOPIC_CONFIG. */
@@ -74,10 +75,12 @@ export function topicDriver(admin: Admin): Driver {
   }
 
   return {
-    list: async () =>
-      (await admin.listTopics())
+    async list() {
+      const aliases = await ownAliases(admin);
+      return (await admin.listTopics())
         .filter(({ name, internal }) => !internal && !isInternalTopic(name) && !name.endsWith(PROCESSING_LOG))
-        .map(({ name }) => name),
+        .flatMap(({ name }) => (aliases.has(name) ? [] : name));
+    },
 
     async read(name, declared) {
       const entries = await admin.describeConfigs({ type: "topic", name }).catch(unlessMissing);

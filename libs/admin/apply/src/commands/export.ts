@@ -22,7 +22,9 @@ const SERVICE_OF: Partial<Record<ResourceType, Service>> = { schema: "registry",
 export async function runExport(session: Session, words: readonly string[], flags: ExportFlags): Promise<void> {
   const named = words.map((word) => {
     const type = RESOURCE_TYPES.find((each) =>
-      [each, `${each}s`.replace(/ys$/, "ies")].includes(word.toLowerCase().replace(/^kafka/, "")),
+      [each, `${each}s`.replace(/ys$/, "ies").replace(/ss$/, "ses")].includes(
+        word.toLowerCase().replace(/^kafka(topic(?=offer|alias))?/, ""),
+      ),
     );
     if (type === undefined) throw usageError(`${word} is not a type of resource; use ${RESOURCE_TYPES.join(", ")}`);
     return type;

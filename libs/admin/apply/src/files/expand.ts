@@ -1,9 +1,16 @@
 // The resources that a document of each kind declares.
 import { isCaptureName, parseDatabaseUrl, parsePolicyRule, sourceKeys } from "@moldau/admin-kit";
 import { topicNameProblem } from "@moldau/base";
-import { asCapture, convertersOf, isServiceTopic, QUEUE_TOPIC_CONFIGS } from "@moldau/extensions";
+import {
+  asCapture,
+  convertersOf,
+  isServiceTopic,
+  offerText,
+  ownedTopicText,
+  QUEUE_TOPIC_CONFIGS,
+} from "@moldau/extensions";
 import type { Acl, QuotaEntity } from "@moldau/client";
-import { aclName, entityName, memberName } from "../planner/names";
+import { aclName, aliasName, entityName, memberName } from "../planner/names";
 import { policyFields } from "../planner/policy-fields";
 import { type Fields, fieldsFrom, type Place, placeText, type Resource, STATE } from "../planner/resource";
 import { errorAt, type Warn } from "../problems";
@@ -52,6 +59,22 @@ const expanders: Expanders = {
   },
 
   KafkaTopic: (document) => [topicOf(document.value.spec.topicName ?? document.value.metadata.name, document)],
+
+  KafkaTopicOffer({ value: { metadata, spec }, at }) {
+    const { owner, topic = metadata.name, readers } = spec;
+    return readers.map((reader, index) => ({
+      type: "offer",
+      name: offerText({ owner, topic, reader }),
+      fields: {},
+      at: at("spec", "readers", index),
+    }));
+  },
+
+  KafkaTopicAlias({ value: { metadata, spec }, at }) {
+    const name = aliasName({ reader: spec.tenant, name: metadata.name });
+    const initial = fieldsFrom({ withoutOffer: spec.withoutOffer });
+    return [{ type: "alias", name, fields: { topic: ownedTopicText(spec) }, initial, at: at() }];
+  },
 
   KafkaQueue(document) {
     const {

@@ -23,6 +23,7 @@ export const QUOTA_KEYS = {
 
 const optional = <T extends TSchema>(schema: T, description?: string) => Type.Optional<T>({ ...schema, description });
 const text = Type.String({ minLength: 1, expected: "text; put a number in quotes" });
+const plainName = Type.String({ pattern: "^[\\w.-]+$", expected: "a name of letters, digits, '.', '_' and '-'" });
 const flag = Type.Boolean({ expected: "true or false" });
 const integer = (minimum: number, maximum = 2 ** 31 - 1) =>
   Type.Integer({ minimum, maximum, expected: "a whole number" });
@@ -179,6 +180,17 @@ export const KINDS = {
     topicName: optional(text, "Default: metadata.name."),
     ...topicShape,
   }),
+  KafkaTopicOffer: kind([MOLDAU_API], {
+    owner: optional(plainName, "The topic's tenant. Default: that of the user who applies it, if any."),
+    topic: optional(plainName, "Its name in that tenant. Default: metadata.name."),
+    readers: Type.Array(plainName, { minItems: 1, description: "The tenants that may read it." }),
+  }),
+  KafkaTopicAlias: kind([MOLDAU_API], {
+    tenant: optional(plainName, "The tenant that reads the topic. Default: that of the user who applies it."),
+    owner: optional(plainName, "The topic's tenant. Without it, the topic belongs to no tenant."),
+    topic: plainName,
+    withoutOffer: optional(flag, "Lets the cluster's administrators create it while the topic is not offered."),
+  }),
   KafkaQueue: kind([MOLDAU_API], {
     ...topicShape,
     attempts: optional(integer(1), "Attempts of a job. Default: 5."),
@@ -254,9 +266,9 @@ export const KINDS = {
   }),
 };
 
-/** The kinds that the operator has custom resources for. Tenants and policies govern the whole cluster, and are not among them. There, a capture is a `KafkaConnector`. */
+/** The kinds that the operator has custom resources for. Tenants, policies and offers reach beyond a namespace, and are not among them. There, a capture is a `KafkaConnector`. */
 export const RESOURCE_KINDS: readonly string[] = Object.keys(KINDS).filter(
-  (name) => name !== "KafkaTenant" && name !== "KafkaPolicy" && name !== "KafkaCapture",
+  (name) => !["KafkaTenant", "KafkaPolicy", "KafkaTopicOffer", "KafkaTopicAlias", "KafkaCapture"].includes(name),
 );
 export type Kind = keyof typeof KINDS;
 export type Manifest<K extends Kind> = Static<(typeof KINDS)[K]>;

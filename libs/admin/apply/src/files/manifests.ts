@@ -1,8 +1,9 @@
 // The reverse of expand.ts: the documents that declare what a cluster has.
 import { addTo } from "@moldau/base";
+import { ownedTopicText, parseOwnedTopic } from "@moldau/extensions";
 import { QUEUE_KEYS, queuePresets } from "../cluster/groups";
 import type { SchemaField } from "../cluster/schemas";
-import { aclOf, credentialOf, DEFAULT_ENTITY, entityOf, memberOf } from "../planner/names";
+import { aclOf, aliasOf, credentialOf, DEFAULT_ENTITY, entityOf, memberOf, offerOf } from "../planner/names";
 import { policyOf } from "../planner/policy-fields";
 import { redacted } from "../planner/redact";
 import { type Fields, type Observed, type ResourceName, type ResourceType, STATE } from "../planner/resource";
@@ -43,6 +44,8 @@ export function manifestsOf(found: readonly Found[]): object[] {
       return manifest("KafkaPolicy", name, { ...rest, replicas, config });
     }),
     ...all("topic").map((topic) => topicManifest(topic, queues.get(topic.name))),
+    ...offerManifests(all("offer")),
+    ...all("alias").map(aliasManifest),
     ...all("group").flatMap(({ name, fields }) => {
       const isOfQueue = (key: string) =>
         queues.has(name) && (Object.values(QUEUE_KEYS).includes(key) || queuePresets(name)[key] === fields[key]);
@@ -95,6 +98,22 @@ function tenantManifests(tenants: readonly Found[], members: readonly Found[]): 
     const spec = { prefix, ...(entries.length > 0 && { limits: Object.fromEntries(entries) }) };
     return manifest("KafkaTenant", name, { ...spec, ...(strict && { strict: true }), users: users.get(name) });
   });
+}
+
+function offerManifests(offers: readonly Found[]): object[] {
+  const readersByTopic = new Map<string, string[]>();
+  for (const offer of offers.map(({ name }) => offerOf(name)))
+    addTo(readersByTopic, ownedTopicText(offer), offer.reader);
+  return [...readersByTopic].map(([text, readers]) => {
+    const { owner, topic } = parseOwnedTopic(text);
+    return manifest("KafkaTopicOffer", topic, { owner, readers });
+  });
+}
+
+function aliasManifest({ name: resource, fields, inherited }: Found): object {
+  const { reader: tenant, name } = aliasOf(resource);
+  const withoutOffer = (tenant !== undefined && inherited?.offered === "false") || undefined;
+  return manifest("KafkaTopicAlias", name, { tenant, ...parseOwnedTopic(fields.topic!), withoutOffer });
 }
 
 function topicManifest({ name, fields: { partitions, replicas, ...own } }: Found, queue: Fields | undefined): object {

@@ -31,6 +31,8 @@ export function namesUsedBy({ type, name, fields, needs = [] }: Omit<Resource, "
     case "tenant":
     case "member":
     case "policy":
+    case "offer":
+    case "alias":
       return [{ type: "cluster", name: `the ${type} ${name}` }];
     case "schema":
       return [name, ...needs].map((subject) => ({ type: "subject", name: subject }));

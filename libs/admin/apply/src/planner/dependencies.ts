@@ -28,12 +28,17 @@ export function dependsOn({ type, name, declared }: Change, failed: ResourceName
     case "member":
       // A user without its membership would be a user of the cluster.
       if (type === "member") return failed.type === "tenant" && memberOf(name).tenant === failed.name;
+      if (type === "offer" || type === "alias") return failed.type === "tenant";
       return type === "user" || type === "acl" || (type === "policy" && declared.fields.tenant === failed.name);
     case "topic":
       // A query or connector could create the topic with default settings.
       return (
         type === "sql" || (type === "queue" && name === failed.name) || (type === "connector" && mayUse(failed.name))
       );
+    case "offer":
+    case "alias":
+      // A query or connector could create a topic with the name of the alias.
+      return type === "sql" || type === "connector";
     case "acl":
       return type === "acl" && name.startsWith("allow") && failed.name.startsWith("deny");
     case "schema":

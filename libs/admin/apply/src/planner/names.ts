@@ -1,5 +1,6 @@
 // ACLs and quotas have no names in Kafka. These names are readable, and are stored in ownership records.
-import type { Acl, QuotaEntity, ScramMechanism } from "@moldau/client";
+import type { Acl, QuotaEntity, ScramMechanism, TopicOffer } from "@moldau/client";
+import { ownedTopicText, parseOwnedTopic } from "@moldau/extensions";
 
 const ACL_PARTS = [
   "permission",
@@ -60,4 +61,20 @@ export function memberName({ tenant, principal }: { tenant: string; principal: s
 export function memberOf(name: string): { tenant: string; principal: string } {
   const [tenant = "", principal = ""] = wordsOf(name);
   return { tenant, principal };
+}
+
+/** The inverse of `offerText`. */
+export function offerOf(name: string): TopicOffer {
+  const [topic = "", reader = ""] = name.split(" to ");
+  return { ...parseOwnedTopic(topic), reader };
+}
+
+/** Such as `billing/shop-orders`, or `shop-orders` within that tenant. */
+export function aliasName({ reader, name }: { reader?: string | undefined; name: string }): string {
+  return ownedTopicText({ owner: reader, topic: name });
+}
+
+export function aliasOf(resource: string): { reader?: string | undefined; name: string } {
+  const { owner, topic } = parseOwnedTopic(resource);
+  return { reader: owner, name: topic };
 }

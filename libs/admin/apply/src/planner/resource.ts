@@ -6,6 +6,8 @@ export const RESOURCE_TYPES = [
   "member",
   "policy",
   "topic",
+  "offer",
+  "alias",
   "queue",
   "group",
   "user",

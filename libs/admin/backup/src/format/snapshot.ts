@@ -1,7 +1,7 @@
 // The description of a cluster in a backup. These types are stored as JSON, so a change that older releases would
 // misread needs a new VERSION in documents.ts.
 import type { Acl, ConfigResourceName, QuotaEntity, TopicPolicy, WorkloadRecord } from "@moldau/client";
-import type { Tenant } from "@moldau/extensions";
+import type { Tenant, TopicAlias, TopicOffer } from "@moldau/extensions";
 import { sum } from "../work";
 
 export interface RecordFile {
@@ -45,6 +45,13 @@ export interface SavedTenant extends Tenant {
   members: { principal: string; admin: boolean; isBlocked?: boolean | undefined }[];
 }
 
+export interface SavedOffers {
+  /** Set if a user of this tenant has made the backup. It then has only that tenant's side of each offer. */
+  tenant?: string | undefined;
+  made: TopicOffer[];
+  aliases: TopicAlias[];
+}
+
 export interface Settings {
   configs: { resource: ConfigResourceName; values: Record<string, string> }[];
   quotas: { entity: QuotaEntity; quotas: Record<string, number> }[];
@@ -55,6 +62,8 @@ export interface Settings {
   tenants?: SavedTenant[] | undefined;
   /** Absent if there are none. */
   policies?: TopicPolicy[] | undefined;
+  /** Absent if there are none. */
+  offers?: SavedOffers | undefined;
 }
 
 /** How far a backup has come. */

@@ -69,6 +69,7 @@ export function planRestore(snapshot: Snapshot, options: RestoreOptions): Snapsh
     acls: setting("acls", snapshot.acls),
     users: setting("acls", snapshot.users),
     tenants: isWhole ? snapshot.tenants : [],
+    offers: isWhole && !without.includes("acls") ? snapshot.offers : undefined,
     policies: setting("configs", snapshot.policies ?? []),
   };
 }

@@ -28,6 +28,7 @@ import { isExpiring, protectingConfigs } from "./retention";
 import { reviewSnapshot } from "./review-snapshot";
 import { translationOf } from "./streams-metadata";
 import { writeSettings } from "./write-settings";
+import { writeAliases, writeOffers } from "./write-offers";
 import { checkTenants, withinOwnTenant, writeTenants } from "./write-tenants";
 import { writeWorkloads } from "./write-workloads";
 
@@ -112,6 +113,7 @@ export async function restore(
       );
     }
     await writeTenants(admin, tenants, options);
+    await writeAliases(admin, plan, options);
     const temporary = await temporaryConfigs(admin, `${marker.topic}-trial`);
     if (!hasBegun) await admin.createTopic({ name: marker.topic, partitions: 1, configs: WHILE_FILLED, ...AS_RESTORE });
     if (!isVerified) {
@@ -127,6 +129,7 @@ export async function restore(
     await writeWorkloads(admin, connectors.damaged, options);
     await writeSettings(admin, { ...plan, tenants: [...tenants] }, options);
     await configureTopics(admin, plan.topics, temporary, options);
+    await writeOffers(admin, plan, options);
     await admin.deleteTopic(marker.topic);
     return result;
   } finally {

@@ -29,10 +29,10 @@ export async function checkTenants(
   if (tenants.length === 0) return tenants;
   try {
     const present = await presentTenants(admin);
-    await forEachAbortable(tenants, options, async ({ name, prefix, isDeleted }) => {
+    await forEachAbortable(tenants, options, async ({ name, prefix, limits, isStrict, isDeleted }) => {
       const found = present.get(name);
       if (found === undefined)
-        await admin.createTenant(name, { prefix, isDeleted, adoptUsers: true, validateOnly: true });
+        await admin.createTenant(name, { prefix, limits, isStrict, isDeleted, adoptUsers: true, validateOnly: true });
       else if (found.prefix !== prefix || !found.isDeleted !== !isDeleted)
         throw new BackupError(`the cluster has a different tenant ${name}`);
     });

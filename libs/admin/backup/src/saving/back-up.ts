@@ -32,7 +32,7 @@ import { isMarker } from "../restoring/marker";
 import { type Selection, selectTopics } from "../selection";
 import { forEachAbortable, progressOf, sum, type Watcher } from "../work";
 import { findActivity } from "./find-activity";
-import { readSettings } from "./read-settings";
+import { readSettings, withoutAliases } from "./read-settings";
 import { nextOffset, type PartitionToSave, savePartition, type Saving } from "./save-partition";
 
 export interface BackupOptions extends Selection, Watcher {
@@ -140,11 +140,12 @@ async function planTopics(
 ): Promise<SavedTopic[]> {
   const all = await admin.describeTopics();
   if (all.some(({ name }) => isMarker(name))) options.onWarning?.("a restore into this cluster is unfinished");
-  const selected = selectTopics(
+  const matching = selectTopics(
     all.filter(({ name, internal }) => !internal && !isMarker(name)),
     options,
     "the cluster",
   );
+  const selected = await withoutAliases(admin, matching, options);
   const before = new Map(earlier.map((topic) => [identityOf(topic), topic]));
   const nowMs = Date.now();
   const topics: SavedTopic[] = [];

@@ -1,6 +1,6 @@
 // Reads everything except topics. A feature that the cluster lacks is saved as empty; a missing permission is an error.
 import { hasCode, KafkaError } from "@moldau/base";
-import type { Admin, ConfigResourceName } from "@moldau/client";
+import type { Admin, ConfigResourceName, TenantDescription } from "@moldau/client";
 import { BackupError, some, unless } from "../backup-error";
 import { ownEntries, valuesOf } from "../configs";
 import type { SavedGroup, SavedTenant, Settings } from "../format/snapshot";
@@ -44,17 +44,39 @@ export async function readSettings(
 async function readTenancy(
   admin: Admin,
   options: Selection & Watcher,
-): Promise<Pick<Settings, "tenants" | "policies">> {
+): Promise<Pick<Settings, "tenants" | "policies" | "offers">> {
   const mayLack = options.without?.includes("acls") ? [CLUSTER_AUTHORIZATION_FAILED] : [];
   const found = await unless(admin.listTenants(), UNSUPPORTED_VERSION, ...mayLack);
+  if (found === undefined) return {};
+  const own = found.length === 1 ? (await admin.ownTenant())?.name : undefined;
+  const offers = options.without?.includes("acls") ? {} : savedOffers(found, own);
   // A tenant's user saves its tenant as a cluster of its own.
-  if (found === undefined || (found.length === 1 && (await admin.ownTenant()))) return {};
+  if (own !== undefined) return offers;
   const tenants = found.map(({ name, prefix, limits, isStrict, isDeleted, users }): SavedTenant => {
     const members = users.flatMap(({ isAssigned, ...member }) => (isAssigned ? member : []));
     return { name, prefix, limits, isStrict, isDeleted, members };
   });
   const { policies = [] } = options.without?.includes("configs") ? {} : await admin.policies({ action: "describe" });
-  return { ...(tenants.length > 0 && { tenants }), ...(policies.length > 0 && { policies: [...policies] }) };
+  return { ...(tenants.length > 0 && { tenants }), ...(policies.length > 0 && { policies: [...policies] }), ...offers };
+}
+
+function savedOffers(tenants: readonly TenantDescription[], own: string | undefined): Pick<Settings, "offers"> {
+  // Each offer is in the description of its reader, which only the cluster's users see for all tenants.
+  const made = tenants.flatMap(({ name, offers = [] }) =>
+    offers.filter(({ owner, reader }) => (own === undefined ? reader === name : owner === own)),
+  );
+  const aliases = tenants.flatMap(({ aliases = [] }) => aliases.map(({ isOffered: _isOffered, ...alias }) => alias));
+  return made.length + aliases.length > 0 ? { offers: { tenant: own, made, aliases } } : {};
+}
+
+/** The topics of a tenant's aliases belong to other owners, and are in their backups. */
+export async function withoutAliases<Topic extends { name: string }>(admin: Admin, topics: Topic[], watcher: Watcher) {
+  const own = await unless(admin.ownTenant(), UNSUPPORTED_VERSION);
+  const aliases = new Set(own && (await admin.describeTenant(own.name))?.aliases?.map(({ name }) => name));
+  const omitted = topics.flatMap(({ name }) => (aliases.has(name) ? name : []));
+  if (omitted.length > 0)
+    watcher.onWarning?.(`the records and the offsets of offered topics are left out: ${some(omitted)}`);
+  return topics.filter(({ name }) => !aliases.has(name));
 }
 
 async function readConfigs(admin: Admin, watcher: Watcher): Promise<Settings["configs"]> {

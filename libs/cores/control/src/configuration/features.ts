@@ -17,6 +17,7 @@ import type { UpdateFeaturesRequest } from "@moldau/protocol";
 import { tenantsOf } from "@moldau/tenants";
 import { type ApiError, apiError, type Decision, noError } from "../decision";
 import { elrSafetyRecords, clearElrs } from "../replicas/eligible-replicas";
+import { finalizedTenantUse } from "../tenants/finalized-settings";
 import { deduplicatingTopicOf } from "./deduplication";
 import { type ControlSettings, elrEnabled } from "./settings";
 
@@ -132,6 +133,8 @@ export function* updateFeaturesInSteps(
         `It cannot be lowered until moldau.deduplication.ms is removed from all topics, such as ${deduplicating}.`,
       );
     }
+    const tenantUse = level < current && feature === QUEUE_FEATURE ? finalizedTenantUse(image) : undefined;
+    if (tenantUse !== undefined) return refuse(`It cannot be lowered while ${tenantUse}.`);
     if (level !== current) records.push(record("FeatureLevelRecord", { name: feature, featureLevel: level }));
     return { feature, ...noError };
   };

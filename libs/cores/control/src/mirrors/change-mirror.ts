@@ -15,7 +15,7 @@ import {
   takeOver,
 } from "./mirror-phases";
 import { changeAcls, changeGroups, claimAcls } from "./mirrored-groups-and-acls";
-import { copyPolicy, copyTenant } from "./mirrored-tenants";
+import { copyOffer, copyPolicy, copyTenant } from "./mirrored-tenants";
 import { changePartitions, changeTopic, ownTopic } from "./mirrored-topics";
 import { changeStandbys } from "./standbys";
 
@@ -69,6 +69,8 @@ function decide(context: MirrorContext, name: string, change: MirrorChange): Mir
       return whileFollowing(mirror, () => changeAcls(context, name, change));
     case "tenant":
       return whileFollowing(mirror, () => copyTenant(context, name, change.change));
+    case "offer":
+      return whileFollowing(mirror, () => copyOffer(context, name, change.change));
     case "policy":
       return whileFollowing(mirror, () => copyPolicy(context, name, change));
     case "raise-epochs":

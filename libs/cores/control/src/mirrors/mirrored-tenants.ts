@@ -1,6 +1,6 @@
-// The tenants, members and topic policies that a mirror copies. Each is marked, so that the mirror changes only its own.
+// The tenants, members, offers and topic policies that a mirror copies. Each is marked, so that the mirror changes only its own.
 import { KafkaError } from "@moldau/base";
-import type { TenantChange, TopicPolicy } from "@moldau/extensions";
+import { aliasKeyOf, type OfferChange, offerText, type TenantChange, type TopicPolicy } from "@moldau/extensions";
 import { type MetadataImage, type Mirror, storedDocuments } from "@moldau/metadata";
 import { policiesOf } from "@moldau/policies";
 import { tenantOwning } from "@moldau/tenants";
@@ -16,6 +16,16 @@ export function copyTenant({ image }: MirrorContext, mirror: string, change: Ten
   if (change.action === "create") return [...records, copies.tenant.record(true, mirror, change.name)];
   if (change.action !== "assign" && change.action !== "release") return [...records];
   return [...records, copies.member.record(change.action === "assign" || undefined, mirror, change.principal)];
+}
+
+export function copyOffer({ image }: MirrorContext, mirror: string, change: OfferChange): MirrorOutcome {
+  const { records, reply } = changeTenant(image, change);
+  if (reply.errorCode !== KafkaError.NONE) return reply;
+  const mark =
+    change.action === "accept" || change.action === "remove-alias"
+      ? copies.alias.record(change.action === "accept" || undefined, mirror, aliasKeyOf(change))
+      : copies.offer.record(change.action === "offer" || undefined, mirror, offerText(change));
+  return [...records, mark];
 }
 
 export function copyPolicy(

@@ -35,6 +35,7 @@ import {
   type TopicOfMirror,
   topicsOfMirror,
 } from "@moldau/metadata";
+import { offerRemovalsOf } from "@moldau/tenants";
 import { incrementalAlterConfigs } from "../configuration/alter-configs";
 import { policyViolation } from "../decision";
 import { isActiveBroker } from "../replicas/leadership";
@@ -132,6 +133,7 @@ export function removeTopicRecords({ image, settings, nowMs }: MirrorContext, to
   return [
     ...retainDeletedTopics(image, [removal], { settings, nowMs }),
     ...forgetMirroredTopic(image, topicId),
+    ...offerRemovalsOf(image, image.topicsById.get(topicId)!.name),
     removal,
   ];
 }

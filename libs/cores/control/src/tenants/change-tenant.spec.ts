@@ -91,6 +91,8 @@ it("adopts the topics and users of a prefix, and changes only the given limits",
     {
       name: "bank",
       prefix: "fin-",
+      offers: [],
+      aliases: [],
       limits: { partitions: 5, produceRate: 9 },
       topics: 1,
       usage: { partitions: 3, users: 1, acls: 0 },

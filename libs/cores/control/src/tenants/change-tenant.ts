@@ -4,6 +4,8 @@
  */
 import { KafkaError, type KafkaErrorCode } from "@moldau/base";
 import {
+  isOfferChange,
+  type OfferChange,
   type Tenant,
   TENANT_LIMITS,
   type TenantChange,
@@ -22,6 +24,7 @@ import { policiesOf } from "@moldau/policies";
 import {
   collidesWithPrefix,
   defaultPrefix,
+  offersBy,
   overlappingTenant,
   prefixProblem,
   tenantByUserName,
@@ -32,6 +35,8 @@ import {
   USER_TYPE,
 } from "@moldau/tenants";
 import { type ApiError, apiError, type Decision, noError } from "../decision";
+import { changeOffer, offerRemovalsOfTenant } from "./change-offer";
+import { settingsUnavailable } from "./finalized-settings";
 import { accountRemovals, grantRemovals } from "./tenant-accounts";
 
 type Change<Action> = Extract<TenantChange, { action: Action }>;
@@ -47,8 +52,8 @@ const MEMBERS_MAX = 50_000;
 const ANONYMOUS = "User:ANONYMOUS";
 
 /** The gateway has authorized the change, and has checked its types. A change that has no effect succeeds. */
-export function changeTenant(image: MetadataImage, change: TenantChange): Decision<ApiError> {
-  const outcome = outcomeOf(image, change);
+export function changeTenant(image: MetadataImage, change: TenantChange | OfferChange): Decision<ApiError> {
+  const outcome = isOfferChange(change) ? changeOffer(image, change) : outcomeOf(image, change);
   return Array.isArray(outcome) ? { records: outcome, reply: noError } : { records: [], reply: outcome };
 }
 
@@ -60,7 +65,7 @@ function outcomeOf(image: MetadataImage, change: TenantChange): Outcome {
   if (tenant === undefined) return apiError(RESOURCE_NOT_FOUND, `The tenant ${change.name} does not exist.`);
   switch (change.action) {
     case "alter":
-      return [storedTenant.record(altered(tenant, change), tenant.name)];
+      return store(image, altered(tenant, change));
     case "delete":
       return remove(image, tenant, change);
     case "forget":
@@ -88,7 +93,11 @@ function create(image: MetadataImage, change: Change<"create">): Outcome {
     userConflict(image, { ...change, prefix });
   if (conflict !== undefined) return apiError(INVALID_REQUEST, conflict);
   const empty = { name, prefix, limits: {}, ...(change.isDeleted && { isDeleted: true }) };
-  return [storedTenant.record(altered(empty, change), name)];
+  return store(image, altered(empty, change));
+}
+
+function store(image: MetadataImage, tenant: Tenant): Outcome {
+  return settingsUnavailable(image, tenant) ?? [storedTenant.record(tenant, tenant.name)];
 }
 
 function altered(
@@ -126,6 +135,9 @@ function nameConflict(image: MetadataImage, tenant: Pick<Tenant, "name" | "prefi
   if (other?.isDeleted) return stillRemembered(other);
   if (other)
     return `The prefix ${prefix} overlaps the prefix ${other.prefix} of the tenant ${other.name}; '.' and '_' count as the same character. Choose another prefix.`;
+  const offered = offersBy(image, undefined).find(({ topic }) => topic.startsWith(prefix));
+  if (offered)
+    return `The topic ${offered.topic} is offered to the tenant ${offered.reader}, and would get another owner. Revoke the offer first.`;
   for (const topic of image.topicsByName.keys()) {
     if (collidesWithPrefix(topic, prefix))
       return `The topic ${topic} could collide with the tenant's topics, because '.' and '_' count as the same character. Choose another prefix than ${prefix}`;
@@ -177,6 +189,7 @@ function remove(image: MetadataImage, tenant: Tenant, { keepTopics }: Change<"de
       storedMember.record({ tenant: name, admin: false, isBlocked: true }, each),
     ),
     ...accountRemovals(image, tenant),
+    ...offerRemovalsOfTenant(image, tenant),
     ...[...policiesOf(image).values()]
       .filter((policy) => policy.tenant === name)
       .map((policy) => storedDocuments.topicPolicies.policy.record(undefined, policy.name)),

@@ -1,6 +1,6 @@
 import { KafkaError } from "@moldau/base";
 import type { MetadataImage } from "@moldau/metadata";
-import { collidesWithPrefix, tenantOwning, tenantsOf, topicUsageOf } from "@moldau/tenants";
+import { aliasReserving, collidesWithPrefix, tenantOwning, tenantsOf, topicUsageOf } from "@moldau/tenants";
 import { type ApiError, apiError } from "../decision";
 
 /** The tenants' limits on partitions, for one decision. They apply to every user, including administrators. */
@@ -27,8 +27,13 @@ export class PartitionLimits {
   }
 }
 
-/** Rejects a topic outside a tenant that would take one of the tenant's names, and reveal itself by the collision. */
+/** Rejects a topic with the name of an alias, and one outside a tenant that would take one of the tenant's names. */
 export function tenantCollision(image: MetadataImage, topic: string): ApiError | undefined {
+  if (aliasReserving(image, topic) !== undefined)
+    return apiError(
+      KafkaError.TOPIC_ALREADY_EXISTS,
+      `Topic '${topic}' already exists as the alias of an offered topic.`,
+    );
   if (tenantOwning(image, topic) !== undefined) return undefined;
   for (const { name, prefix, isDeleted } of tenantsOf(image).values()) {
     if (isDeleted || topic[0] !== prefix[0] || !collidesWithPrefix(topic, prefix)) continue;

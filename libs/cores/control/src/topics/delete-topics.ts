@@ -3,6 +3,7 @@ import { forgetMirroredTopic, type MetadataImage, type MetadataRecord, record } 
 import type { DeleteTopicsRequest } from "@moldau/protocol";
 import { type AdmitPartitions, type ApiError, apiError, type Decision, noError, quotaExceeded } from "../decision";
 import { AclOperation } from "@moldau/security";
+import { offerRemovalsOf } from "@moldau/tenants";
 import { type MayUseTopic, mayUseAnyTopic, topicDenied } from "./topic-authorization";
 import type { ControlSettings } from "../configuration/settings";
 import { mirroredTopicError } from "../mirrors/mirrored-topic-guard";
@@ -100,6 +101,7 @@ export function* deleteTopicsInSteps(
     if (!admit(topic.partitions.length)) return { name: topic.name, topicId: topic.id, ...quotaExceeded };
     for (const each of forgetMirroredTopic(image, topic.id)) records.push(each);
     for (const each of forgetRecordLosses(image, topic)) records.push(each);
+    for (const each of offerRemovalsOf(image, topic.name)) records.push(each);
     records.push(record("RemoveTopicRecord", { topicId: topic.id }));
     return { name: topic.name, topicId: topic.id, ...noError };
   }

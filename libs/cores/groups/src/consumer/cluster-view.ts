@@ -49,6 +49,8 @@ export interface ClusterView {
    * when they are.
    */
   topicsMatching(expression: string, groupId?: string): MatchedTopics | undefined;
+  /** Whether a tenant's client would get other full names for its subscription now, because an alias has changed. */
+  isOutdated?(subscription: readonly string[], tenant: string): boolean;
   overrides(groupId: string): GroupOverrides;
   /** Oldest first. */
   rewinds(topic: string, partition: number): readonly PartitionRewind[];

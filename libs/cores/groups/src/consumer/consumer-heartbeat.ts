@@ -19,6 +19,7 @@ import { upgrade, upgradeOf } from "./migrate";
 import { removeMembers } from "./remove-members";
 import { awaitRevocation, keepConsumerSession } from "./timers";
 import { recordAndApply } from "./record-and-apply";
+import { outdatedSubscription } from "./outdated-subscription";
 
 type Ask = GroupCalls["consumerHeartbeat"]["ask"];
 type Reply = Draft<ConsumerGroupHeartbeatResponse>;
@@ -60,6 +61,11 @@ function decide(state: GroupState, ask: Ask, step: Step): Reply | Refusal {
   if ("errorCode" in entry) return entry;
   const rejected = body.subscribedTopicRegex === null ? checkStoredExpression(state, group, memberId) : undefined;
   if (rejected !== undefined) return rejected;
+  const outdated =
+    body.memberEpoch === JOIN_EPOCH
+      ? undefined
+      : outdatedSubscription(state.cluster, group?.members.get(memberId), ask);
+  if (outdated !== undefined) return outdated;
   if (entry.makeGroup !== undefined) entry.makeGroup(step);
   if (entry.replaces !== undefined) replaceStaticMember(state, body.groupId, entry.replaces, memberId, step);
   return applyHeartbeat(state, ask, memberId, owned, step);

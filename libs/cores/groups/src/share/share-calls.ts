@@ -6,6 +6,7 @@ import type {
   ShareGroupHeartbeatResponse,
 } from "@moldau/protocol";
 import type { Assignment } from "../consumer/assignment";
+import type { Caller } from "../caller";
 
 export type DescribedShareGroup = Draft<ShareGroupDescribeResponse["groups"][number]>;
 
@@ -25,7 +26,7 @@ export interface ShareCalls {
    * driver then initializes them and repeats the call without it, so that the first response has the assignment.
    */
   shareHeartbeat: {
-    ask: { caller: { clientId: string; clientHost: string }; body: ShareGroupHeartbeatRequest; mayInitialize: boolean };
+    ask: { caller: Omit<Caller, "apiVersion">; body: ShareGroupHeartbeatRequest; mayInitialize: boolean };
     reply: Draft<ShareGroupHeartbeatResponse> | "needsState";
   };
   shareDescribe: { ask: { groupId: string }; reply: DescribedShareGroup };

@@ -11,6 +11,7 @@ import type { ShareCalls, ShareRejection } from "./share-calls";
 import { newMember, type ShareGroup, type ShareMember } from "./share-group";
 import { keepShareSession, removeShareMember } from "./share-sessions";
 import { lacksState } from "./state-partitions";
+import { outdatedSubscription } from "../consumer/outdated-subscription";
 
 type Ask = ShareCalls["shareHeartbeat"]["ask"];
 type Reply = ShareCalls["shareHeartbeat"]["reply"];
@@ -38,6 +39,8 @@ export function shareHeartbeat(state: GroupState, ask: Ask, step: Step): Reply {
     removeShareMember(state, group, { memberId, reason: "left" }, step);
     return { errorCode: KafkaError.NONE, memberId, memberEpoch };
   }
+  const outdated = outdatedSubscription(state.cluster, group.members.get(memberId), ask);
+  if (outdated !== undefined) return outdated;
   const before = updateMember(state, group, ask, step);
   keepShareSession(state, group, memberId, step);
   if (ask.mayInitialize && lacksState(state, group, before.subscribedTopicNames)) return "needsState";

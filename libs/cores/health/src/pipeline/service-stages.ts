@@ -94,7 +94,9 @@ function workloadStage(
     ? newStage(
         "query",
         name,
-        isPartial ? { type: "group", name: service.groupId } : { type: "topics", names: [...reads, ...writes] },
+        isPartial
+          ? { type: "group", name: service.groupId }
+          : { type: "topics", names: [...reads, ...writes], group: service.groupId },
       )
     : newStage("connector", name, { type: "connector", name: `${service.groupId}.${name}` });
   const { view } = stage;

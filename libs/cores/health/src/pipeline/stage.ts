@@ -2,7 +2,8 @@ import type { HealthCheckName, HealthFinding, PipelineStage, WorkloadId } from "
 
 /** The resource whose permissions decide who sees a stage. */
 export type StageGuard =
-  | { type: "topics"; names: readonly string[] }
+  /** `group`: of the service that runs a query. It tells whose query it is, which offered topics do not. */
+  | { type: "topics"; names: readonly string[]; group?: string }
   | { type: "group"; name: string }
   /** A connector has the permissions of the topic `GROUP.CONNECTOR`, as in Connect's API. */
   | { type: "connector"; name: string }

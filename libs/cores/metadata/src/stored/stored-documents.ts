@@ -13,6 +13,8 @@ import type {
   MirrorStop,
   Standby,
   Tenant,
+  TopicAlias,
+  TopicOffer,
   TopicPolicy,
   WorkloadRecord,
   WriterTerm,
@@ -125,6 +127,8 @@ export const storedDocuments = {
     tenant: short("tenant:*", present),
     member: short("member:*", present),
     policy: short("policy:*", present),
+    offer: short("offer:*", present),
+    alias: short("alias:*", present),
   }),
 
   /** The tenants, by name. Tenants share a resource, so that one comparison tells whether any has changed. */
@@ -133,6 +137,10 @@ export const storedDocuments = {
   tenantMembers: resource(MIRROR, "tenant-members", { member: short("*", json<TenantMember>()) }),
   /** The values that a tenant has set itself, by `quotaEntityKey`, and then by quota key. All other quotas are the cluster's. */
   tenantQuota: resource(MIRROR, "tenant-quota:*", { value: short("*", decimal) }),
+  /** The offers, by owner, which is empty for the topics of no tenant, and then by `TOPIC/READER`. */
+  topicOffers: resource(MIRROR, "topic-offers:*", { offer: short("*", json<TopicOffer>()) }),
+  /** The aliases of offered topics, by reader, and then by name. */
+  topicAliases: resource(MIRROR, "topic-aliases:*", { alias: short("*", json<TopicAlias>()) }),
   /** The policies, by name. */
   topicPolicies: resource(MIRROR, "topic-policies", { policy: short("*", json<TopicPolicy>()) }),
 

@@ -13,7 +13,7 @@ import {
   type RecordDraft,
 } from "@moldau/record-batch";
 import type { DeadLetter } from "@moldau/share-partition";
-import { localName, tenantOwning } from "@moldau/tenants";
+import { aliasTableOf, localName, tenantOwning } from "@moldau/tenants";
 import type { HostedPartition } from "../partitions/hosted-partition";
 import { acceptsShareDeadLetters, appendDeadLetters } from "../schemas/dead-letters";
 import { type DurableRecords, sleep } from "./durable-records";
@@ -221,9 +221,11 @@ export class DeadLetterWriter {
   #draftOf({ offset, deliveryCount, isRejected, failure }: DeadLetter, original: RecordDraft | undefined): RecordDraft {
     const { key, hosted, config } = this.source;
     // Gateways do not map the contents of records, so a tenant's dead letters get its own names here.
-    const prefix = tenantOwning(this.host.context.observer.image, key.groupId)?.prefix ?? "";
+    const { image } = this.host.context.observer;
+    const { name: tenant, prefix = "" } = tenantOwning(image, key.groupId) ?? {};
+    const alias = tenant === undefined ? undefined : aliasTableOf(image, tenant).aliases.get(hosted.topic)?.name;
     const context = {
-      topic: hosted.topic.startsWith(prefix) ? hosted.topic.slice(prefix.length) : hosted.topic,
+      topic: alias ?? (hosted.topic.startsWith(prefix) ? hosted.topic.slice(prefix.length) : hosted.topic),
       partition: key.partition,
       offset,
       group: key.groupId.slice(prefix.length),

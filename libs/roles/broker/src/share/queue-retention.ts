@@ -1,9 +1,11 @@
 // Retention deletes no unfinished job of a queue. When records have expired, the leader first turns the waiting jobs among them into
 // dead letters, and a later retention check deletes what the queue has finished by then. Followers adopt the leader's log start offset.
 import { shareGroupConfigOf } from "@moldau/config";
+import type { WorkloadRecord } from "@moldau/extensions";
 import type { RoleContext } from "@moldau/host";
 import { type MetadataImage, workloadOf, workloadsOf } from "@moldau/metadata";
 import type { PartitionLog } from "@moldau/segment-store";
+import { tenantOf } from "@moldau/tenants";
 import type { BrokerCore } from "../broker-core";
 import type { HostedPartition } from "../partitions/hosted-partition";
 import { type DurableRecords, nowOf, sleep } from "./durable-records";
@@ -27,9 +29,16 @@ export function queuesOf({ observer: { image }, config }: RoleContext<"broker">,
     );
   const names = declared
     .get(image)!
-    .flatMap(({ name, inputs, target }) => (inputs.includes(topic) && target !== "retired" ? name : []));
+    .filter((record) => record.inputs.includes(topic) && record.target !== "retired")
+    .flatMap((record) => (readsOfferedTopic(image, record, topic) ? [] : record.name));
   if (workloadOf(image, { kind: "queue", name: topic }) === undefined) names.push(topic);
   return names.filter((name) => shareGroupConfigOf(image, config, name).deadLetters !== undefined);
+}
+
+/** Such a queue must not delay the owner's retention, which would fill the owner's disks. */
+function readsOfferedTopic(image: MetadataImage, { name, owner }: WorkloadRecord, topic: string): boolean {
+  const prefix = tenantOf(image, owner)?.prefix;
+  return prefix !== undefined && name.startsWith(prefix) && !topic.startsWith(prefix);
 }
 
 interface Hold {

@@ -16,7 +16,7 @@ import {
 } from "@moldau/security";
 import { type Draft, ProtocolError, Reader, Writer } from "@moldau/protocol";
 import type { Logger } from "@moldau/telemetry";
-import { tenantOf } from "@moldau/tenants";
+import { aliasReserving, tenantOf, tenantOwning } from "@moldau/tenants";
 import type { Balancer } from "../balancer/start-balancer";
 import type { DelegationTokens } from "../delegation-tokens";
 import type { ControllerQueue } from "../metadata/controller-queue";
@@ -165,8 +165,14 @@ export function topicRights(
   const mayUseAll = (operation: AclOperation) =>
     (client.tenant === undefined || !tenantOf(context.image(), client.principal)?.admin) &&
     mayUseCluster(context, client, operation, { quiet: true });
-  if (!access.isOn || (ofCluster !== undefined && mayUseAll(ofCluster))) return () => true;
-  return (operation, name) => access.allows(client, operation, AclResourceType.TOPIC, name);
+  const mayUse: MayUseTopic = (operation, name) => access.allows(client, operation, AclResourceType.TOPIC, name);
+  if (!access.isOn) return () => true;
+  if (ofCluster === undefined || !mayUseAll(ofCluster)) return mayUse;
+  if (client.tenant === undefined) return () => true;
+  // The topology of a streams group may name an offered topic, which a permission on the tenant does not cover.
+  const isOwn = (name: string) =>
+    tenantOwning(context.image(), name)?.name === client.tenant && !aliasReserving(context.image(), name);
+  return (operation, name) => isOwn(name) || mayUse(operation, name);
 }
 
 /** Quotas use the name of the principal without its type. */

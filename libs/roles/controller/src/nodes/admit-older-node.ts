@@ -1,5 +1,5 @@
 import type { RegisterNodeRequest } from "@moldau/contracts";
-import { type Decision, deduplicatingTopicOf } from "@moldau/control";
+import { type Decision, deduplicatingTopicOf, finalizedTenantUse } from "@moldau/control";
 import {
   firstOwnProducerId,
   type MetadataImage,
@@ -75,12 +75,12 @@ export function admitNodeWithoutTenants(image: MetadataImage, nodeId: number): D
   return { records: [record("FeatureLevelRecord", { name: TENANT_FEATURE, featureLevel: 0 })], reply: undefined };
 }
 
-/** Whether the node's release would write the duplicates of jobs. */
+/** Whether the node's release would write the duplicates of jobs, and ignore the aliases and most limits of tenants. */
 function lacksDeduplication({ features }: MetadataImage, { queueVersion = 0 }: RegisterNodeRequest): boolean {
   return queueVersion < (features.get(QUEUE_FEATURE) ?? 0);
 }
 
-/** Admits such a node, and disables deduplication, unless a topic has it. Then the reply is why it is rejected. */
+/** Admits such a node, and disables these, unless a topic or tenant uses them. Then the reply is why it is rejected. */
 function admitNodeWithoutDeduplication(image: MetadataImage, nodeId: number): Decision<string | undefined> {
   const topic = deduplicatingTopicOf(image);
   if (topic !== undefined)
@@ -88,6 +88,9 @@ function admitNodeWithoutDeduplication(image: MetadataImage, nodeId: number): De
       records: [],
       reply: `Topic ${topic} deduplicates jobs (${QUEUE_FEATURE} 1), so node ${nodeId} must be upgraded.`,
     };
+  const tenantUse = finalizedTenantUse(image);
+  if (tenantUse !== undefined)
+    return { records: [], reply: `Node ${nodeId} must be upgraded, because ${tenantUse} (${QUEUE_FEATURE} 1).` };
   return { records: [record("FeatureLevelRecord", { name: QUEUE_FEATURE, featureLevel: 0 })], reply: undefined };
 }
 

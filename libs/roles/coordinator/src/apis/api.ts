@@ -72,7 +72,12 @@ export function callerOf(call: KafkaCall): Caller {
   const { apiVersion, clientHost } = call;
   const clientId = call.clientId.slice(0, CLIENT_ID_MAX);
   // The format of Java's InetAddress without a name, which tools display.
-  return { apiVersion, clientId, clientHost: clientHost.startsWith("/") ? clientHost : `/${clientHost}` };
+  return {
+    apiVersion,
+    clientId,
+    clientHost: clientHost.startsWith("/") ? clientHost : `/${clientHost}`,
+    tenant: call.confinement?.tenant,
+  };
 }
 
 /** Whose permissions a request has. */

@@ -16,9 +16,11 @@ import {
   offsetsMirroredUntilMs,
   type PartitionImage,
   rewindsOf,
+  storedDocuments,
   type TopicImage,
 } from "@moldau/metadata";
 import { type Access, AclOperation, AclResourceType, type Requester } from "@moldau/security";
+import { aliasReserving, fullNameOf, isOutdatedName, tenantNamed, tenantsOf } from "@moldau/tenants";
 import type { Matcher } from "../expressions/matcher";
 import { TopicExpressions } from "../expressions/topic-expressions";
 import { streamsOverridesOf } from "./streams-settings-of";
@@ -49,7 +51,7 @@ export class ClusterTopics implements ClusterView {
   ) {
     this.version = Math.max(image().offset, 0);
     this.expressions = new TopicExpressions(matcher, {
-      topics: () => image().topicsByName.keys(),
+      topics: () => [...image().topicsByName.keys(), ...prefixedAliases(image(), tenantsOf(image()).keys())],
       onChange: () => this.version++,
     });
   }
@@ -97,11 +99,29 @@ export class ClusterTopics implements ClusterView {
     const { principal, host } = requester;
     if (known?.principal === principal && known.host === host) return known.topics;
     const { DESCRIBE } = AclOperation;
-    const allowed = topics.filter((topic) =>
+    const allowed = this.withAliasesResolved(topics, requester).filter((topic) =>
       this.access.allows(requester, DESCRIBE, AclResourceType.TOPIC, topic, { quiet: true }),
     );
     this.described.set(topics, { principal, host, topics: allowed });
     return allowed;
+  }
+
+  /** An alias matches only for the users of its tenant. */
+  private withAliasesResolved(names: readonly string[], { tenant }: Requester): readonly string[] {
+    const image = this.image();
+    if (names.every((name) => aliasReserving(image, name) === undefined)) return names;
+    const resolved = names.flatMap((name) => {
+      const alias = aliasReserving(image, name);
+      if (alias === undefined) return name;
+      return (alias.reader === tenant ? fullNameOf(image, alias) : undefined) ?? [];
+    });
+    return resolved.sort();
+  }
+
+  isOutdated(subscription: readonly string[], tenant: string): boolean {
+    const image = this.image();
+    const reader = tenantNamed(image, tenant);
+    return reader !== undefined && subscription.some((name) => isOutdatedName(image, reader, name));
   }
 
   /** Resolves once `topicsMatching` knows the expression, or after a timeout. */
@@ -129,12 +149,18 @@ export class ClusterTopics implements ClusterView {
   }
 
   /** Must be called for each new image before the image is used. */
-  onImage({ topics, nodes, before, after, aclsChanged }: MetadataDelta): void {
+  onImage({ topics, nodes, configs, before, after, aclsChanged }: MetadataDelta): void {
+    const { topicAliases, topicOffers } = storedDocuments;
+    const readers = configs.flatMap((resource) => topicAliases.idOf(resource) ?? []);
     let changed =
-      (aclsChanged && this.access.isOn) || !isSameAclPolicy(clusterAclPolicy(before), clusterAclPolicy(after));
+      readers.length > 0 ||
+      configs.some((resource) => topicOffers.idOf(resource) !== undefined) ||
+      (aclsChanged && this.access.isOn) ||
+      !isSameAclPolicy(clusterAclPolicy(before), clusterAclPolicy(after));
     if (changed) this.described = new WeakMap();
-    const added: string[] = [];
-    const removed: string[] = [];
+    // The matcher removes names before it adds them.
+    const added = prefixedAliases(after, readers);
+    const removed = prefixedAliases(before, readers);
     for (const nodeId of nodes) {
       // A broker that stops or restarts keeps its rack.
       if (before.brokers.get(nodeId)?.rack === after.brokers.get(nodeId)?.rack) continue;
@@ -156,6 +182,16 @@ export class ClusterTopics implements ClusterView {
     if (added.length + removed.length > 0) this.expressions.topicsChanged({ added, removed });
     if (changed) this.version = Math.max(after.offset, this.version + 1);
   }
+}
+
+/** Expressions match aliases as if they were topics of their tenants. */
+function prefixedAliases(image: MetadataImage, readers: Iterable<string>): string[] {
+  return [...readers].flatMap((reader) =>
+    Array.from(
+      storedDocuments.topicAliases.values(image, reader).keys(),
+      (name) => tenantsOf(image).get(reader)!.prefix + name,
+    ),
+  );
 }
 
 /** Whether a partition is new or has other replicas. Changes of the ISR do not count. */

@@ -5,7 +5,7 @@ import type { MetadataImage } from "@moldau/metadata";
 import { type Access, AclOperation, CLUSTER_NAME, type Requester } from "@moldau/security";
 import { type Pipeline, seenFromOutside, type Stage, workloadFindings } from "@moldau/health";
 import { finding, findingsFor } from "@moldau/problems";
-import { tenantOf } from "@moldau/tenants";
+import { tenantOf, tenantOwning } from "@moldau/tenants";
 import { CLUSTER, GROUP, TOPIC } from "../requests/authorization";
 import { type May, permissionsOf } from "../workloads/permitted";
 import { visibleWorkload } from "../workloads/visible-workloads";
@@ -17,7 +17,7 @@ interface Caller {
 }
 
 export function visiblePipeline(pipeline: Pipeline, image: MetadataImage, caller: Caller): PipelineDescription {
-  const permissions = new Permissions(caller, tenantOf(image, caller.requester.principal)?.name);
+  const permissions = new Permissions(caller, image);
   const { describesCluster, tenant } = permissions;
   const findings = describesCluster
     ? pipeline.findings.map((each) => withoutHiddenTopic(each, permissions))
@@ -88,13 +88,15 @@ function hiddenPartitions(image: MetadataImage, permissions: Permissions): Pipel
 
 class Permissions {
   readonly may: May;
+  readonly tenant: string | undefined;
   readonly describesCluster: boolean;
   private readonly isAdministrator: boolean;
 
   constructor(
     private readonly caller: Caller,
-    readonly tenant: string | undefined,
+    private readonly image: MetadataImage,
   ) {
+    this.tenant = tenantOf(image, caller.requester.principal)?.name;
     this.may = permissionsOf(caller.requester, caller.access);
     this.describesCluster = this.may(DESCRIBE, CLUSTER, CLUSTER_NAME);
     this.isAdministrator = this.may(ALTER, CLUSTER, CLUSTER_NAME);
@@ -105,7 +107,7 @@ class Permissions {
   maySee({ guard, view, serviceGroup }: Stage): boolean {
     switch (guard.type) {
       case "topics":
-        return guard.names.every(this.describesTopic);
+        return guard.names.every(this.describesTopic) && !this.isOfOtherTenant(guard);
       case "group":
         return this.may(DESCRIBE, GROUP, guard.name);
       case "connector":
@@ -117,6 +119,14 @@ class Permissions {
         if (!this.describesCluster && guard.orPrincipal !== this.caller.requester.principal) return false;
         return view.kind === "service" || [...view.reads, ...view.writes].some(this.describesTopic);
     }
+  }
+
+  /** A tenant sees its own queries, and those of the cluster that use only the tenant's topics. */
+  private isOfOtherTenant({ group, names }: { group?: string; names: readonly string[] }): boolean {
+    if (this.tenant === undefined || group === undefined) return false;
+    const ownerOf = (name: string) => tenantOwning(this.image, name)?.name;
+    const owner = ownerOf(group);
+    return owner === undefined ? names.some((name) => ownerOf(name) !== this.tenant) : owner !== this.tenant;
   }
 
   viewOf(stage: Stage): PipelineStage {

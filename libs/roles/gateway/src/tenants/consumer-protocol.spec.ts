@@ -6,9 +6,11 @@ import {
   Writer,
 } from "@moldau/protocol";
 import fc from "fast-check";
-import { addPrefix, mapAssignment, mapSubscription, removePrefix } from "./consumer-protocol";
+import { mapAssignment, mapSubscription, toFullName, toLocalName } from "./consumer-protocol";
+import { TenantNames } from "./tenant-names";
 
-const [add, remove] = [addPrefix("shop."), removePrefix("shop.")];
+const names = new TenantNames("shop.");
+const [add, remove] = [toFullName(names), toLocalName(names)];
 const userData = Buffer.from("orders");
 const owned = (topics: string[]) => topics.map((topic) => ({ topic, partitions: [0, 2] }));
 

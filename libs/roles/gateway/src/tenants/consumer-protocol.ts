@@ -1,10 +1,10 @@
 /**
  * Maps the topic names in the subscriptions and assignments of classic groups, which coordinators read. Most versions of SyncGroup
- * do not name the group's protocol, so all bytes that have the consumer protocol's layout are mapped. Only prefixes are inserted
- * and removed, so the members of any protocol receive exactly what was sent, including fields of later versions.
+ * do not name the group's protocol, so all bytes that have the consumer protocol's layout are mapped. Only prefixes and aliases are
+ * exchanged, so the members of any protocol receive exactly what was sent, including fields of later versions.
  */
 import { EMBEDDED_BUDGET } from "@moldau/protocol";
-import { STRING_BYTES_MAX, tooLong } from "./tenant-names";
+import { STRING_BYTES_MAX, type TenantNames, tooLong } from "./tenant-names";
 
 /** Returns the new bytes of a name; undefined to omit its entry. */
 type MapName = (name: Buffer) => Buffer | undefined;
@@ -14,17 +14,23 @@ const INT32_BYTES = 4;
 /** Coordinators do not read longer lists either. */
 const TOPICS_MAX = EMBEDDED_BUDGET.elements;
 
-export function addPrefix(prefix: string): MapName {
-  const bytes = Buffer.from(prefix);
+export function toFullName(names: TenantNames): MapName {
+  const bytes = Buffer.from(names.prefix);
   return (name) => {
+    const aliased = names.aliasedTopic(name.toString("latin1"));
+    if (aliased !== undefined) return Buffer.from(aliased);
     if (bytes.length + name.length > STRING_BYTES_MAX) throw tooLong();
     return Buffer.concat([bytes, name]);
   };
 }
 
-export function removePrefix(prefix: string): MapName {
-  const bytes = Buffer.from(prefix);
-  return (name) => (bytes.equals(name.subarray(0, bytes.length)) ? name.subarray(bytes.length) : undefined);
+export function toLocalName(names: TenantNames): MapName {
+  const bytes = Buffer.from(names.prefix);
+  return (name) => {
+    if (bytes.equals(name.subarray(0, bytes.length))) return name.subarray(bytes.length);
+    const alias = names.aliasOf(name.toString("latin1"));
+    return alias && Buffer.from(alias.name);
+  };
 }
 
 /** The layout is the version, the topics, the assignor's data and, from version 1 on, the owned partitions. */

@@ -1,9 +1,10 @@
 // Maps the fields that the schemas mark with `entityType`: to full names in a request, and to the tenant's names in a response.
 import { randomUuid, type Uuid, ZERO_UUID } from "@moldau/base";
+import type { TopicAlias } from "@moldau/extensions";
 import { ConfigResourceType } from "@moldau/metadata";
 import type { EntityField, EntityType } from "@moldau/protocol";
 import type { Gateway } from "../gateway";
-import { addPrefix, mapAssignment, mapSubscription, removePrefix } from "./consumer-protocol";
+import { mapAssignment, mapSubscription, toFullName, toLocalName } from "./consumer-protocol";
 import type { TenantNames } from "./tenant-names";
 
 type Struct = Record<string, unknown>;
@@ -27,6 +28,8 @@ export class NameMapping {
   #hasEmptyId = false;
   /** The request names the group whose id is empty, and whose full name is therefore the prefix. */
   #hasBarePrefix = false;
+  /** Called for each offered topic that the response names. */
+  onAlias: ((alias: TopicAlias) => void) | undefined;
 
   constructor(
     readonly names: TenantNames,
@@ -71,7 +74,7 @@ export class NameMapping {
   /** The id of a topic outside the tenant is replaced by one that no topic has, so it gets the response to an unknown id. */
   fullTopicId(id: Uuid): Uuid {
     const name = this.gateway.image.topicsById.get(id)?.name;
-    if (name === undefined ? !this.options.hidesUnknownIds || id === ZERO_UUID : this.names.ownsTopic(name)) return id;
+    if (name === undefined ? !this.options.hidesUnknownIds || id === ZERO_UUID : this.names.namesTopic(name)) return id;
     if (this.options.isInPlace) return HIDDEN + id;
     const { of, originals } = (this.#standIns ??= { of: new Map(), originals: new Map() });
     let standIn = of.get(id);
@@ -86,7 +89,13 @@ export class NameMapping {
     if (id.startsWith(HIDDEN)) return id.slice(HIDDEN.length);
     const name = this.gateway.image.topicsById.get(id)?.name;
     if (name === undefined) return this.#standIns?.originals.get(id) ?? id;
-    return this.names.ownsTopic(name) ? id : undefined;
+    this.#note(name);
+    return this.names.namesTopic(name) ? id : undefined;
+  }
+
+  #note(topic: string): void {
+    const alias = this.onAlias && this.names.aliasOf(topic);
+    if (alias) this.onAlias!(alias);
   }
 
   #localStructs(structs: readonly object[], fields: readonly EntityField[], version: number): readonly object[] {
@@ -120,9 +129,9 @@ export class NameMapping {
       case "pattern":
         return names.fullPattern(text);
       case "subscription":
-        return mapSubscription(value as Uint8Array, addPrefix(names.prefix));
+        return mapSubscription(value as Uint8Array, toFullName(names));
       case "assignment":
-        return mapAssignment(value as Uint8Array, addPrefix(names.prefix));
+        return mapAssignment(value as Uint8Array, toFullName(names));
       case "message":
         return text;
     }
@@ -140,6 +149,7 @@ export class NameMapping {
     const text = value as string;
     switch (type) {
       case "topicName":
+        this.#note(text);
         // An error for the whole request, or for an unknown id, has an empty name.
         return text === "" ? text : names.localTopic(text);
       case "topicId":
@@ -154,9 +164,9 @@ export class NameMapping {
       case "pattern":
         return names.localPattern(text);
       case "subscription":
-        return mapSubscription(value as Uint8Array, removePrefix(names.prefix));
+        return mapSubscription(value as Uint8Array, toLocalName(names));
       case "assignment":
-        return mapAssignment(value as Uint8Array, removePrefix(names.prefix));
+        return mapAssignment(value as Uint8Array, toLocalName(names));
       case "message": {
         const message = names.localMessage(this.#hasBarePrefix ? text.replace(` ${names.prefix} `, "  ") : text);
         const originals = this.#standIns?.originals;

@@ -11,7 +11,7 @@ import {
   Writer,
 } from "@moldau/protocol";
 import { AclOperation, AclResourceType, CLUSTER_NAME } from "@moldau/security";
-import { tenantOf } from "@moldau/tenants";
+import { aliasTableOf, isOffered, tenantOf } from "@moldau/tenants";
 import type { Gateway } from "../gateway";
 import { type Call, decode, encodeResponse, type ResponseFrame } from "../requests/call";
 import { CloseConnection } from "../requests/channel";
@@ -40,6 +40,8 @@ export class TenantCall implements Scope, TenantMapping {
   readonly #clientVersion: number;
   #adapted: ((response: object) => void)[] | undefined;
   #ownResponse: object | undefined;
+  readonly #imageAtStart: MetadataImage;
+  #namesRevokedTopic = false;
 
   /** @throws CloseConnection if the API has no rule */
   constructor(
@@ -52,7 +54,8 @@ export class TenantCall implements Scope, TenantMapping {
       throw new CloseConnection(`API key ${call.apiKey} is not served for tenants`, "unsupported");
     this.#rule = rule;
     this.#fields = markedFields().get(call.apiKey)!;
-    this.#mapping = new NameMapping(user.names, gateway, rule);
+    this.#mapping = new NameMapping(rule.resolvesAliases ? user.namesWithAliases : user.names, gateway, rule);
+    this.#imageAtStart = gateway.image;
     this.#clientVersion = call.version;
   }
 
@@ -61,7 +64,7 @@ export class TenantCall implements Scope, TenantMapping {
   }
 
   get names(): TenantNames {
-    return this.user.names;
+    return this.#mapping.names;
   }
 
   get image(): MetadataImage {
@@ -110,8 +113,13 @@ export class TenantCall implements Scope, TenantMapping {
     return undefined;
   }
 
-  /** Gives the handler's response the tenant's names. */
+  /**
+   * Gives the handler's response the tenant's names.
+   * @throws CloseConnection if it may have records that were written after a revocation
+   */
   finish(frame: ResponseFrame): ResponseFrame {
+    if (this.#namesRevokedTopic)
+      throw new CloseConnection("the offer of a topic has ended while a request was reading it");
     if (this.#rule.isInPlace || frame === null || this.#ownResponse !== undefined) return frame;
     if (this.#fields.response.length === 0 && this.#adapted === undefined) return frame;
     const { call } = this;
@@ -130,6 +138,13 @@ export class TenantCall implements Scope, TenantMapping {
   }
 
   mapResponse(response: object): void {
+    const { image } = this;
+    // A fetch is authorized before it waits for records.
+    if (this.#rule.isInPlace && image !== this.#imageAtStart) {
+      this.#mapping.onAlias = (alias) => {
+        this.#namesRevokedTopic ||= !isOffered(image, alias) && isOffered(this.#imageAtStart, alias);
+      };
+    }
     this.#mapping.toLocal(response, this.#fields.response, this.call.version);
   }
 }
@@ -154,7 +169,7 @@ export function tenantCallOf(call: Call, gateway: Gateway, forControllers: boole
     known = client.tenancy = {
       offset: image.offset,
       requester,
-      user: membership && new TenantUser(membership, requester),
+      user: membership && new TenantUser(membership, requester, aliasTableOf(image, membership.name)),
     };
   }
   const { user } = known;

@@ -15,7 +15,7 @@ it.each(["", ".", "..", "...", "!", "!.", "!a", "a", "shop.a", "a b", "__consume
 
 it("owns only the topics that it can name", () => {
   const topics = ["shop.a", "shop.abc", "shop....", "shop.", "shop..", "shop...", "shop_a", "bank.shop.a"];
-  expect(topics.filter((name) => names.ownsTopic(name))).toEqual(["shop.a", "shop.abc", "shop...."]);
+  expect(topics.filter((name) => names.namesTopic(name))).toEqual(["shop.a", "shop.abc", "shop...."]);
 });
 
 it.each([

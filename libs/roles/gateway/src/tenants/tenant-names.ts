@@ -1,5 +1,7 @@
 // Converts between a tenant's names and the full names of the cluster.
 import { prefixedPattern, TOPIC_NAME_LENGTH_MAX, topicNameProblem } from "@moldau/base";
+import type { TopicAlias } from "@moldau/extensions";
+import { type AliasTable, NO_ALIASES } from "@moldau/tenants";
 import { CloseConnection } from "../requests/channel";
 
 /** The longest string of Kafka's protocol. Unit: bytes. */
@@ -13,7 +15,21 @@ const INVALID_TOPICS = ["", ".", ".."];
 export class TenantNames {
   #quoted: RegExp | undefined;
 
-  constructor(readonly prefix: string) {}
+  /** Without `table`, an alias is an ordinary name of the tenant, and no topic outside the tenant has a name. */
+  constructor(
+    readonly prefix: string,
+    private readonly table: AliasTable = NO_ALIASES,
+  ) {}
+
+  /** The alias of a topic outside the tenant. */
+  aliasOf(fullName: string): TopicAlias | undefined {
+    return this.table === NO_ALIASES ? undefined : this.table.aliases.get(fullName);
+  }
+
+  /** The full name of the topic that an alias stands for. */
+  aliasedTopic(name: string): string | undefined {
+    return this.table === NO_ALIASES ? undefined : this.table.topics.get(name);
+  }
 
   /** @throws CloseConnection if the result is too long for Kafka's protocol */
   full(name: string): string {
@@ -26,16 +42,19 @@ export class TenantNames {
   }
 
   fullTopic(name: string): string {
-    return this.full(needsEscape(name) ? ESCAPE + name : name);
+    return this.aliasedTopic(name) ?? this.full(needsEscape(name) ? ESCAPE + name : name);
   }
 
   localTopic(name: string): string | undefined {
     const local = this.local(name);
-    if (local === undefined || !needsEscape(local)) return local;
+    if (local === undefined) return this.aliasOf(name)?.name;
+    if (!needsEscape(local)) return local;
     return local.startsWith(ESCAPE) ? local.slice(1) : undefined;
   }
 
-  ownsTopic(name: string): boolean {
+  /** Whether the tenant has a name for the topic. */
+  namesTopic(name: string): boolean {
+    if (this.aliasOf(name) !== undefined) return true;
     // Few names are short enough to be among the invalid ones, and this check is on the path of every record.
     return name.length > this.prefix.length + 2 ? name.startsWith(this.prefix) : this.localTopic(name) !== undefined;
   }
@@ -52,8 +71,9 @@ export class TenantNames {
   }
 
   /** Removes the prefix from the names that a message quotes, and corrects the rules for topic names that it cites. */
-  localMessage(message: string): string {
+  localMessage(fullMessage: string): string {
     const { prefix } = this;
+    const message = this.table === NO_ALIASES ? fullMessage : this.#withAliases(fullMessage);
     if (!message.includes(prefix)) return message;
     const invalid = INVALID_TOPICS.find((name) => message === topicNameProblem(this.fullTopic(name)));
     if (invalid !== undefined) return topicNameProblem(invalid)!;
@@ -66,6 +86,21 @@ export class TenantNames {
       .replaceAll(prefixedPattern(prefix, ""), "")
       .replace(this.#quoted, "")
       .replace(`allowed length ${TOPIC_NAME_LENGTH_MAX}`, `allowed length ${TOPIC_NAME_LENGTH_MAX - prefix.length}`);
+  }
+
+  /**
+   * Replaces the offered topics of tenants by their prefixed aliases, also before a partition number or a period. The name of a
+   * topic of the cluster is no secret, and could equal any word.
+   */
+  #withAliases(message: string): string {
+    return message.replace(/[\w.-]+/g, (word) => {
+      const unpunctuated = word.replace(/\.$/, "");
+      for (const name of [word, unpunctuated, unpunctuated.replace(/-\d+$/, "")]) {
+        const alias = this.aliasOf(name);
+        if (alias?.owner !== undefined) return this.prefix + alias.name + word.slice(name.length);
+      }
+      return word;
+    });
   }
 }
 

@@ -1,6 +1,8 @@
 // The extension call that describes and changes tenants. It returns the fields of a DescribeCluster response.
 import { KafkaError } from "@moldau/base";
 import {
+  isOfferChange,
+  type OfferChange,
   TENANT_LIMIT_OPTIONS,
   TENANT_LIMITS,
   type TenantChange,
@@ -13,16 +15,20 @@ import { auditedNames } from "@moldau/host";
 import { responseTag } from "@moldau/protocol";
 import { RemoteError } from "@moldau/rpc";
 import { AclOperation, AclResourceType, CLUSTER_NAME } from "@moldau/security";
-import { describeTenants, impactOf, tenantOf, tenantsOf } from "@moldau/tenants";
+import { describeTenants, impactOf, offersUnavailable, tenantOf, tenantsOf } from "@moldau/tenants";
 import type { Gateway } from "../gateway";
 import { type Call, callContext } from "../requests/call";
+import { offerDenial, withVisibleOffers } from "./offer-permissions";
+
+type Validating = { readonly validateOnly?: boolean | undefined };
 
 const WAIT_MS = 10_000;
 const USAGE_WAIT_MS = 1_000;
 const { NONE, CLUSTER_AUTHORIZATION_FAILED } = KafkaError;
 
 export async function handleTenantRequest(call: Call, gateway: Gateway, request: TenantRequest) {
-  const { principal, host } = call.requester;
+  const { principal } = call.requester;
+  if (isOfferChange(request)) return handleOfferChange(call, gateway, request);
   if (request.action === "describe") {
     const tenants = visibleTenants(call, gateway, request.name);
     return responseWith(tenants && (await withMeasuredUsage(call, gateway, tenants)));
@@ -45,9 +51,7 @@ export async function handleTenantRequest(call: Call, gateway: Gateway, request:
     return { unknownTags: [responseTag("tenants", { tenants: [], impact: await findImpact(gateway, request) })] };
   if (!request.validateOnly) {
     const { action, name, ...details } = request;
-    const names = auditedNames([`${action} ${name} ${JSON.stringify(details)}`]);
-    const clientId = call.clientId ?? "";
-    gateway.context.audit?.write({ event: "change", principal, host, clientId, api: "Tenant", ...names });
+    audit(call, gateway, `${action} ${name} ${JSON.stringify(details)}`);
     const ignored = ignoredSettings(gateway, request);
     if (ignored.length > 0) {
       const errorMessage = `The change was made without ${ignored.join(", ")}, because the controller runs an earlier release. Upgrade all nodes, then run moldau tenant alter.`;
@@ -55,6 +59,23 @@ export async function handleTenantRequest(call: Call, gateway: Gateway, request:
     }
   }
   return responseWith(described(gateway, request.name));
+}
+
+async function handleOfferChange(call: Call, gateway: Gateway, request: OfferChange & Validating) {
+  const { requester } = call;
+  const errorMessage = offerDenial(gateway, { requester, own: tenantOf(gateway.image, requester.principal) }, request);
+  if (errorMessage !== undefined) return { errorCode: CLUSTER_AUTHORIZATION_FAILED, errorMessage };
+  // A controller without the feature may not know the action.
+  const outcome = offersUnavailable(gateway.image) ?? (await store(call, gateway, request));
+  if (outcome.errorCode !== NONE) return outcome;
+  const { action, validateOnly, ...details } = request;
+  if (!validateOnly) audit(call, gateway, `${action} ${JSON.stringify(details)}`);
+  return responseWith([]);
+}
+
+function audit({ requester: { principal, host }, clientId }: Call, { context }: Gateway, change: string): void {
+  const names = auditedNames([change]);
+  context.audit?.write({ event: "change", principal, host, clientId: clientId ?? "", api: "Tenant", ...names });
 }
 
 /** Adds the amounts that the active controller knows. Without its response they are absent. */
@@ -118,7 +139,7 @@ function visibleTenants(
   }
   if (name !== undefined && name !== own.name) return [];
   return described(gateway, own.name).map((tenant) => ({
-    ...tenant,
+    ...withVisibleOffers(gateway, { requester, own }, tenant),
     users: tenant.users.filter(({ principal }) => own.admin || principal === requester.principal),
   }));
 }
@@ -129,7 +150,7 @@ function described({ image }: Gateway, name: string | undefined): TenantDescript
 }
 
 /** Waits until this gateway's metadata shows the change. */
-async function store(call: Call, gateway: Gateway, change: TenantChange & { validateOnly?: boolean | undefined }) {
+async function store(call: Call, gateway: Gateway, change: (TenantChange | OfferChange) & Validating) {
   const { peers, observer } = gateway.context;
   const unknown = { errorCode: KafkaError.REQUEST_TIMED_OUT, errorMessage: "No active controller has responded." };
   try {

@@ -1,5 +1,5 @@
 import { KafkaError } from "@moldau/base";
-import type { TenantDescription, TenantRequest, TenantResponse } from "@moldau/extensions";
+import { isOfferChange, type TenantDescription, type TenantRequest, type TenantResponse } from "@moldau/extensions";
 import { callTag, readResponseTag } from "@moldau/protocol";
 import type { TenantAdmin } from "../api/tenant-admin";
 import { calls } from "../calls";
@@ -20,6 +20,10 @@ export function tenantAdmin(cluster: Cluster): TenantAdmin {
     forgetTenant: (name) => change({ action: "forget", name }),
     assignTenantUser: (name, principal, options) => change({ ...options, action: "assign", name, principal }),
     releaseTenantUser: (name, principal) => change({ action: "release", name, principal }),
+    offerTopic: (offer, options) => change({ ...offer, ...options, action: "offer" }),
+    revokeTopicOffer: (offer) => change({ ...offer, action: "revoke" }),
+    acceptTopicOffer: (alias, options) => change({ ...alias, ...options, action: "accept" }),
+    removeTopicAlias: (alias) => change({ ...alias, action: "remove-alias" }),
   };
 }
 
@@ -38,7 +42,12 @@ async function supported(cluster: Cluster, request: TenantRequest): Promise<Tena
 function call(cluster: Cluster, request: TenantRequest): Promise<TenantResponse | undefined> {
   return cluster.retry(async () => {
     const response = await cluster.callAny(calls.describeCluster, { unknownTags: [callTag("tenants", request)] });
-    check(request.name === undefined ? "tenants" : `tenant ${request.name}`, response.errorCode, response.errorMessage);
+    check(subjectOf(request), response.errorCode, response.errorMessage);
     return readResponseTag("tenants", response.unknownTags);
   });
+}
+
+function subjectOf(request: TenantRequest): string {
+  if (isOfferChange(request)) return "name" in request ? `alias ${request.name}` : `offer of ${request.topic}`;
+  return request.name === undefined ? "tenants" : `tenant ${request.name}`;
 }

@@ -33,6 +33,9 @@ export type {
   TenantDescription,
   TenantImpact,
   TenantLimitChanges,
+  TopicAlias,
+  TopicAliasDescription,
+  TopicOffer,
 } from "@moldau/extensions";
 export type {
   PolicyConfigRule,

@@ -1,4 +1,12 @@
-import type { OwnTenant, TenantChange, TenantDescription, TenantImpact, TenantLimitChanges } from "@moldau/extensions";
+import type {
+  OwnTenant,
+  TenantChange,
+  TenantDescription,
+  TenantImpact,
+  TenantLimitChanges,
+  TopicAlias,
+  TopicOffer,
+} from "@moldau/extensions";
 
 export interface CreateTenantOptions {
   /** The default is the name and a dot. Existing topics and groups with the prefix become the tenant's. */
@@ -53,4 +61,18 @@ export interface TenantAdmin {
   ): Promise<void>;
   /** Makes an assigned principal a user of the cluster. It loses its passwords and tokens, and its ACLs within the tenant. */
   releaseTenantUser(name: string, principal: string): Promise<void>;
+  /** Lets another tenant read a topic once it has accepted the offer. The owner's administrators may call it too. */
+  offerTopic(offer: TopicOffer, options?: { validateOnly?: boolean | undefined }): Promise<void>;
+  /** The reader's requests for the topic are denied from then on, also on open connections. Its alias remains. */
+  revokeTopicOffer(offer: TopicOffer): Promise<void>;
+  /**
+   * Gives an offered topic a name in the reader, whose administrators may call it too. With `withoutOffer`, the cluster's
+   * administrators restore an alias whose offer has ended.
+   */
+  acceptTopicOffer(
+    alias: TopicAlias,
+    options?: { withoutOffer?: boolean | undefined; validateOnly?: boolean | undefined },
+  ): Promise<void>;
+  /** Frees the name. The offer remains, and so do the offsets of the reader's groups until they expire. */
+  removeTopicAlias(alias: Pick<TopicAlias, "reader" | "name">): Promise<void>;
 }

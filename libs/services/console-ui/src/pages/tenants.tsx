@@ -1,5 +1,5 @@
-import { printQuantity, type TenantLimitRow } from "@moldau/console-api";
-import { Heading } from "../parts/basics";
+import { printQuantity, type TenantLimitRow, type TopicOfferRow } from "@moldau/console-api";
+import { Heading, Tabs } from "../parts/basics";
 import { type Column, List } from "../parts/table";
 import { bytes, count, percent, UNKNOWN } from "../text/units";
 
@@ -41,16 +41,40 @@ const columns: Column<TenantLimitRow>[] = [
   { title: "Share", look: "number", cell: ({ used, max }) => (used !== null && max ? percent(used / max) : UNKNOWN) },
 ];
 
-export function TenantsPage() {
+const offerColumns: Column<TopicOfferRow>[] = [
+  { title: "Topic", look: "long", cell: ({ topic }) => topic },
+  { title: "Reader", look: "long", cell: ({ reader }) => reader },
+  { title: "Alias", look: "long", cell: ({ alias }) => alias ?? UNKNOWN },
+  { title: "State", cell: ({ state }) => state },
+];
+
+export function TenantsPage({ tab }: { tab: string | undefined }) {
   return (
     <>
-      <Heading title="Tenants" note="The cluster's administrators change limits with moldau tenant alter." />
-      <List
-        name="tenants"
-        params={{}}
-        columns={columns}
-        keyOf={({ tenant, limit }) => `${tenant} ${limit}`}
-        empty="No tenants: all users share the cluster's names and resources."
+      <Heading title="Tenants" note="Change limits with moldau tenant alter, and offered topics with moldau offer." />
+      <Tabs
+        base={["tenants"]}
+        current={tab}
+        of={{
+          Limits: (
+            <List
+              name="tenants"
+              params={{}}
+              columns={columns}
+              keyOf={({ tenant, limit }) => `${tenant} ${limit}`}
+              empty="No tenants: all users share the cluster's names and resources."
+            />
+          ),
+          Offers: (
+            <List
+              name="offers"
+              params={{}}
+              columns={offerColumns}
+              keyOf={({ topic, reader }) => `${topic} ${reader}`}
+              empty="No offers: each tenant reads only its own topics."
+            />
+          ),
+        }}
       />
     </>
   );

@@ -118,7 +118,7 @@ export const sections: readonly Section[] = [
     title: "Tenants",
     key: "a",
     icon: "M3 3.5h14v13H3zM10 3.5v13M10 10h7",
-    page: () => <TenantsPage />,
+    page: (tab) => <TenantsPage tab={tab} />,
   },
   {
     path: "access",

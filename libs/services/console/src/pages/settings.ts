@@ -1,10 +1,16 @@
 // Configurations, quotas, tenants, users and ACLs.
-import type { Acl, AclFilter } from "@moldau/client";
+import type { Acl, AclFilter, Admin, TenantDescription } from "@moldau/client";
 import { aclOperations, aclResourceTypes, type ConfigResource, type QuotaRow } from "@moldau/console-api";
 import { HttpError, validateInput } from "@moldau/services-kit";
 import { nullable, nullish, numeric, stringEnum, Type } from "@moldau/validation";
 import { hasCode, KafkaError } from "@moldau/base";
-import { TENANT_LIMIT_OPTIONS, TENANT_LIMITS, type TenantLimits } from "@moldau/extensions";
+import {
+  offerStatesOf,
+  ownedTopicText,
+  TENANT_LIMIT_OPTIONS,
+  TENANT_LIMITS,
+  type TenantLimits,
+} from "@moldau/extensions";
 import { text } from "../input";
 import { configKeyOf, plainValue, settableKeys } from "./config-keys";
 import { pageOf, type Readers, sortedPageOf, type Writers } from "./page";
@@ -42,7 +48,7 @@ const aclInput = Type.Object({
   resourceName: text,
 });
 
-export const settingReads: Readers<"configs" | "config-keys" | "quotas" | "tenants" | "users" | "acls"> = {
+export const settingReads: Readers<"configs" | "config-keys" | "quotas" | "tenants" | "offers" | "users" | "acls"> = {
   async configs(input, { admin }) {
     const resource = resourceOf(input);
     const own = resource.name === "" ? "all brokers" : resource.type;
@@ -73,11 +79,7 @@ export const settingReads: Readers<"configs" | "config-keys" | "quotas" | "tenan
   },
 
   async tenants(input, { admin }) {
-    const tenants = await admin.listTenants().catch((error: unknown) => {
-      if (hasCode(error, KafkaError.UNSUPPORTED_VERSION)) return [];
-      throw error;
-    });
-    const rows = tenants
+    const rows = (await tenantsOf(admin))
       .filter(({ isDeleted }) => !isDeleted)
       .flatMap(({ name: tenant, limits, usage }) =>
         TENANT_LIMITS.map((limit) => ({
@@ -89,6 +91,13 @@ export const settingReads: Readers<"configs" | "config-keys" | "quotas" | "tenan
         })),
       );
     return pageOf(input, rows, ({ tenant, option }) => `${tenant} ${option}`);
+  },
+
+  async offers(input, { admin }) {
+    const rows = offerStatesOf(await tenantsOf(admin)).map((offer) => {
+      return { topic: ownedTopicText(offer), reader: offer.reader, alias: offer.name ?? null, state: offer.state };
+    });
+    return pageOf(input, rows, ({ topic, reader, alias }) => `${topic} ${reader} ${alias ?? ""}`);
   },
 
   async users(input, { admin }) {
@@ -103,6 +112,13 @@ export const settingReads: Readers<"configs" | "config-keys" | "quotas" | "tenan
       [acl.principal, acl.resourceType, acl.resourceName, acl.operation, acl.permission, acl.host].join(" "),
     ),
 };
+
+function tenantsOf(admin: Pick<Admin, "listTenants">): Promise<TenantDescription[]> {
+  return admin.listTenants().catch((error: unknown) => {
+    if (hasCode(error, KafkaError.UNSUPPORTED_VERSION)) return [];
+    throw error;
+  });
+}
 
 export const settingWrites: Writers<"config" | "quota" | "user" | "add-acl" | "remove-acl"> = {
   config(input, { admin }) {

@@ -1,7 +1,7 @@
 import { hasCode, KafkaError } from "@moldau/base";
-import type { MirrorNote, TenantDescription } from "@moldau/extensions";
-import { type MirrorChange, TENANT_FEATURE } from "@moldau/metadata";
-import { planPolicies, planTenants } from "@moldau/mirror";
+import { aliasKeyOf, type MirrorNote, offerText, type TenantDescription } from "@moldau/extensions";
+import { type MirrorChange, QUEUE_FEATURE, TENANT_FEATURE } from "@moldau/metadata";
+import { planOffers, planPolicies, planTenants } from "@moldau/mirror";
 import { listed, mirrorNote } from "@moldau/problems";
 import { tenantsOf } from "@moldau/tenants";
 import { MirrorError } from "../mirror-error";
@@ -10,7 +10,7 @@ import type { Session } from "../session";
 const { CLUSTER_AUTHORIZATION_FAILED, UNSUPPORTED_VERSION } = KafkaError;
 const NOTES_MAX = 20;
 
-/** Copies the source's tenants with their members, and its topic policies. `tenants` is undefined if they are unknown. */
+/** Copies the source's tenants with their members and offers, and its topic policies. `tenants` is undefined if they are unknown. */
 export async function followTenants(
   session: Omit<Session, "signal">,
 ): Promise<{ tenants: readonly TenantDescription[] | undefined; notes: MirrorNote[] }> {
@@ -32,7 +32,7 @@ export async function followTenants(
     failures.set(reason, (failures.get(reason) ?? new Set()).add(subject));
   async function store(subject: string, change: MirrorChange): Promise<void> {
     // A controller of an earlier release does not know these changes.
-    if (!local.image.features.has(TENANT_FEATURE))
+    if (!local.image.features.has(change.kind === "offer" ? QUEUE_FEATURE : TENANT_FEATURE))
       return void fail(subject, "Upgrade all nodes of this cluster, then run moldau cluster finalize.");
     await local.change(name, change).catch((error: unknown) => {
       const isTemporary = hasCode(error, KafkaError.INVALID_UPDATE_VERSION, KafkaError.REQUEST_TIMED_OUT);
@@ -49,10 +49,16 @@ export async function followTenants(
     await store(`tenant ${change.name}`, { kind: "tenant", change });
     if (change.action === "create" && !tenantsOf(local.image).has(change.name)) rejected.add(change.name);
   }
+  const ofOffers = planOffers(local.image, mirror, tenants);
+  for (const change of ofOffers.changes) {
+    const subject = "name" in change ? `alias ${aliasKeyOf(change)}` : `offer of ${offerText(change)}`;
+    await store(subject, { kind: "offer", change });
+  }
   const ofPolicies = planPolicies(local.image, mirror, policies);
   for (const change of ofPolicies.changes) await store(`policy ${change.name}`, { kind: "policy", ...change });
   const conflict = "This cluster has a different one with that name. Remove it, or make it equal.";
   for (const each of ofTenants.conflicts) fail(`tenant ${each}`, conflict);
+  for (const each of ofOffers.conflicts) fail(`alias ${aliasKeyOf(each)}`, conflict);
   for (const each of ofPolicies.conflicts) fail(`policy ${each}`, conflict);
   const notes = [...failures].slice(0, NOTES_MAX).map(([error, subjects]): MirrorNote => {
     const what = `The mirror has not copied ${listed([...subjects].sort())}`;

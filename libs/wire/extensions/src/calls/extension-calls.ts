@@ -22,6 +22,7 @@ import { isRebalanceSummary, type RebalanceSummary } from "../rebalance-summary"
 import { isRegisteredNode, type RegisteredNode } from "../registered-node";
 import type { RecordLoss, ReplicaComparison } from "../replica-comparison";
 import type { TenantRequest, TenantResponse } from "../tenants";
+import { isOfferChange } from "../topic-offers";
 import type { PolicyRequest, PolicyResponse } from "../topic-policies";
 import { guardingGroupOf, type WorkloadChange, type WorkloadsDescription } from "../workloads";
 import { call, type CallPermission, MARKER, type NeededAcls } from "./call";
@@ -201,7 +202,9 @@ export const extensionCalls = {
     tag: 77_085,
     bytesMax: 8 * KIB,
     read: readTenantRequest,
-    permission: ({ action }) => (action === "describe" || action === "own" ? "filtered" : ALTER_CLUSTER),
+    // Offers and aliases need that permission within the caller's tenant, which the handler checks.
+    permission: (request) =>
+      request.action === "describe" || request.action === "own" || isOfferChange(request) ? "filtered" : ALTER_CLUSTER,
   }),
 
   // Clients send the remaining calls in carriers with an empty list of topics, so Apache Kafka changes nothing.

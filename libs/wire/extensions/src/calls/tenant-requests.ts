@@ -1,9 +1,20 @@
 // Validates the JSON of requests for tenants.
 import { TENANT_LIMITS, TENANT_RATES, type TenantRequest } from "../tenants";
+import { isOfferChange } from "../topic-offers";
 import type { ReadRequest } from "./call";
 
 const ACTIONS: readonly unknown[] = ["describe", "own", "create", "alter", "delete", "forget", "assign", "release"];
-const FLAGS = ["validateOnly", "withImpact", "isStrict", "adoptUsers", "keepTopics", "admin", "isDeleted", "isBlocked"];
+const FLAGS = [
+  "withoutOffer",
+  "validateOnly",
+  "withImpact",
+  "isStrict",
+  "adoptUsers",
+  "keepTopics",
+  "admin",
+  "isDeleted",
+  "isBlocked",
+];
 
 export function readTenantRequest(value: unknown): ReadRequest<TenantRequest> {
   const problem = problemOf((value ?? {}) as Record<string, unknown>);
@@ -12,9 +23,13 @@ export function readTenantRequest(value: unknown): ReadRequest<TenantRequest> {
 
 function problemOf(request: Record<string, unknown>): string | undefined {
   const { action, limits } = request;
-  if (!ACTIONS.includes(action)) return "The request for tenants is too long, or has an unknown action.";
+  const isOfOffer: boolean = isOfferChange(request);
+  if (!isOfOffer && !ACTIONS.includes(action)) return "The request for tenants is too long, or has an unknown action.";
   const required = {
-    name: action !== "describe" && action !== "own",
+    name: action !== "describe" && action !== "own" && action !== "offer" && action !== "revoke",
+    reader: isOfOffer,
+    topic: isOfOffer && action !== "remove-alias",
+    owner: false,
     principal: action === "assign" || action === "release",
     prefix: false,
   };
@@ -22,6 +37,7 @@ function problemOf(request: Record<string, unknown>): string | undefined {
     if (typeof request[field] !== "string" && (isRequired || request[field] !== undefined))
       return `The ${field} must be a string.`;
   }
+  if (request["owner"] === "") return "The owner must not be empty.";
   const flag = FLAGS.find((each) => request[each] !== undefined && typeof request[each] !== "boolean");
   if (flag !== undefined) return `${flag} must be true or false.`;
   if (limits === undefined && action !== "alter") return undefined;

@@ -27,6 +27,11 @@ export type Adapter<Request, Response> = (request: Request, scope: Scope) => ((r
 export interface ApiRule extends MappingOptions {
   /** The API affects the whole cluster. It is denied, because a tenant's user has no permission on that. */
   readonly isRejected?: boolean;
+  /**
+   * An alias stands for its topic. Set it only if the handler authorizes each topic that it changes, also for a caller with
+   * permissions on the cluster. In other APIs, an alias is a name within the tenant, for which everything is denied.
+   */
+  readonly resolvesAliases?: boolean;
   /** Older requests are handled in this version, which can express the mapped request. */
   readonly versionMin?: number;
   readonly adapt?: Adapter<never, never>;

@@ -13,25 +13,26 @@ import {
 
 /** The marks in the schema suffice, or the API has no names. */
 const mapped: ApiRule = {};
+const withAliases: ApiRule = { resolvesAliases: true };
 /** The messages carry records, so they are mapped between the handler and the codecs instead of being encoded twice. */
-const inPlace: ApiRule = { isInPlace: true };
-const ofGroup: ApiRule = { rejectsEmptyGroupId: true };
+const inPlace: ApiRule = { isInPlace: true, resolvesAliases: true };
+const ofGroup: ApiRule = { rejectsEmptyGroupId: true, resolvesAliases: true };
 const rejected: ApiRule = { isRejected: true };
 
 /** How each API works for a tenant's user. A request for an API without a rule closes the connection. */
 export const apiRules = new Map<number, ApiRule>([
   [ApiKey.Produce, inPlace],
   [ApiKey.Fetch, inPlace],
-  [ApiKey.ListOffsets, mapped],
-  [ApiKey.Metadata, mapped],
-  [ApiKey.OffsetCommit, mapped],
-  [ApiKey.OffsetFetch, mapped],
+  [ApiKey.ListOffsets, withAliases],
+  [ApiKey.Metadata, withAliases],
+  [ApiKey.OffsetCommit, withAliases],
+  [ApiKey.OffsetFetch, withAliases],
   [ApiKey.FindCoordinator, mapped],
   [ApiKey.JoinGroup, ofGroup],
   [ApiKey.Heartbeat, ofGroup],
   [ApiKey.LeaveGroup, ofGroup],
   [ApiKey.SyncGroup, ofGroup],
-  [ApiKey.DescribeGroups, mapped],
+  [ApiKey.DescribeGroups, withAliases],
   [ApiKey.ListGroups, mapped],
   [ApiKey.SaslHandshake, mapped],
   [ApiKey.ApiVersions, mapped],
@@ -40,7 +41,7 @@ export const apiRules = new Map<number, ApiRule>([
   [ApiKey.DeleteTopics, { hidesUnknownIds: true }],
   [ApiKey.DeleteRecords, mapped],
   [ApiKey.InitProducerId, mapped],
-  [ApiKey.OffsetForLeaderEpoch, mapped],
+  [ApiKey.OffsetForLeaderEpoch, withAliases],
   [ApiKey.AddPartitionsToTxn, mapped],
   [ApiKey.AddOffsetsToTxn, mapped],
   [ApiKey.EndTxn, mapped],
@@ -50,7 +51,7 @@ export const apiRules = new Map<number, ApiRule>([
   [ApiKey.DescribeAcls, { versionMin: 1, adapt: describeAcls }],
   [ApiKey.CreateAcls, { versionMin: 1, adapt: createAcls }],
   [ApiKey.DeleteAcls, { versionMin: 1, adapt: deleteAcls }],
-  [ApiKey.DescribeConfigs, { adapt: describeConfigs }],
+  [ApiKey.DescribeConfigs, { adapt: describeConfigs, resolvesAliases: true }],
   [ApiKey.AlterConfigs, { adapt: alterConfigs }],
   [ApiKey.AlterReplicaLogDirs, rejected],
   [ApiKey.DescribeLogDirs, { adapt: describeLogDirs }],
@@ -72,17 +73,17 @@ export const apiRules = new Map<number, ApiRule>([
   [ApiKey.AlterUserScramCredentials, { adapt: alterCredentials }],
   [ApiKey.DescribeQuorum, rejected],
   [ApiKey.UpdateFeatures, rejected],
-  [ApiKey.DescribeCluster, mapped],
-  [ApiKey.DescribeProducers, mapped],
+  [ApiKey.DescribeCluster, withAliases],
+  [ApiKey.DescribeProducers, withAliases],
   [ApiKey.UnregisterBroker, rejected],
   [ApiKey.DescribeTransactions, mapped],
   [ApiKey.ListTransactions, mapped],
   [ApiKey.ConsumerGroupHeartbeat, ofGroup],
-  [ApiKey.ConsumerGroupDescribe, mapped],
+  [ApiKey.ConsumerGroupDescribe, withAliases],
   [ApiKey.GetTelemetrySubscriptions, mapped],
   [ApiKey.PushTelemetry, mapped],
   [ApiKey.ListConfigResources, { adapt: listConfigResources }],
-  [ApiKey.DescribeTopicPartitions, mapped],
+  [ApiKey.DescribeTopicPartitions, withAliases],
   [ApiKey.ShareGroupHeartbeat, ofGroup],
   [ApiKey.ShareGroupDescribe, ofGroup],
   [ApiKey.ShareFetch, inPlace],
@@ -91,13 +92,13 @@ export const apiRules = new Map<number, ApiRule>([
   [ApiKey.RemoveRaftVoter, rejected],
   [ApiKey.InitializeShareGroupState, rejected],
   // A consumer may read the state without a permission on the cluster.
-  [ApiKey.ReadShareGroupState, mapped],
+  [ApiKey.ReadShareGroupState, withAliases],
   [ApiKey.WriteShareGroupState, rejected],
   [ApiKey.DeleteShareGroupState, rejected],
   [ApiKey.ReadShareGroupStateSummary, rejected],
   [ApiKey.StreamsGroupHeartbeat, ofGroup],
   [ApiKey.StreamsGroupDescribe, ofGroup],
-  [ApiKey.DescribeShareGroupOffsets, mapped],
+  [ApiKey.DescribeShareGroupOffsets, withAliases],
   [ApiKey.AlterShareGroupOffsets, ofGroup],
   [ApiKey.DeleteShareGroupOffsets, ofGroup],
   [ApiKey.StreamsGroupTopologyDescriptionUpdate, mapped],

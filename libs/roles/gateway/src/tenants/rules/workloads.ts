@@ -13,18 +13,22 @@ import {
 } from "@moldau/extensions";
 import type { Scope } from "./api-rule";
 
-/** One direction of the mapping. Undefined omits a name. */
-type MapName = (name: string) => string | undefined;
+/** One direction of the mapping. Undefined omits a name. Only the topics that are read can have aliases. */
+interface MapName<Mapped = string | undefined> {
+  (name: string): Mapped;
+  readonly input: (topic: string) => Mapped;
+}
 
-const toFull =
-  ({ names }: Scope) =>
-  (name: string) =>
-    names.full(name);
-const toLocal =
-  ({ names }: Scope): MapName =>
-  (name) =>
-    names.local(name);
-const all = (names: readonly string[], map: MapName) => names.flatMap((name) => map(name) ?? []);
+const toFull = ({ names }: Scope): MapName<string> =>
+  Object.assign((name: string) => names.full(name), {
+    input: (topic: string) => names.aliasedTopic(topic) ?? names.full(topic),
+  });
+const toLocal = ({ names }: Scope): MapName =>
+  Object.assign((name: string) => names.local(name), {
+    input: (topic: string) => names.local(topic) ?? names.aliasOf(topic)?.name,
+  });
+const all = (names: readonly string[], map: (name: string) => string | undefined) =>
+  names.flatMap((name) => map(name) ?? []);
 const changed = <T extends object>(value: T, changes: Partial<T>): T => Object.assign({}, value, changes);
 
 /** A query or connector keeps its name, which is unique within its service. */
@@ -36,7 +40,7 @@ function mapId<Id extends WorkloadId>(id: Id, map: MapName): Id {
 function mapDeclaration<Declared extends WorkloadDeclaration>(declared: Declared, map: MapName): Declared {
   return Object.assign({}, declared, {
     groups: all(declared.groups, map),
-    inputs: all(declared.inputs, map),
+    inputs: all(declared.inputs, map.input),
     outputs: all(declared.outputs, map),
     stateTopics: all(declared.stateTopics, map),
     contents: declared.contents?.filter((_, at) => map(declared.stateTopics[at] ?? "") !== undefined),
@@ -82,7 +86,7 @@ export function localWorkloads(response: CallResponse<"workloads">, scope: Scope
   const own = response.workloads.filter((record) => map(guardingGroupOf(record)) !== undefined);
   return {
     workloads: own.map((record) => mapId(mapRecord(record, map), map)),
-    affectedTopics: all(response.affectedTopics, map),
+    affectedTopics: all(response.affectedTopics, map.input),
   };
 }
 
@@ -96,7 +100,7 @@ export function fullServiceReport(report: ServiceReport, scope: Scope): ServiceR
       Object.assign({}, workload, {
         groupId: workload.groupId && map(workload.groupId),
         groups: workload.groups?.map(map),
-        reads: workload.reads.map(map),
+        reads: workload.reads.map(map.input),
         writes: workload.writes.map(map),
         stateTopics: workload.stateTopics?.map(map),
       }),
@@ -120,11 +124,10 @@ export function localPipeline(pipeline: PipelineDescription, scope: Scope): Pipe
     hiddenPartitions: "in-sync",
     stages: pipeline.stages.map((stage) =>
       changed(stage, {
-        id: text(stage.id),
-        name: NAMED_STAGES.includes(stage.kind) ? text(stage.name) : stage.name,
+        ...localIdentity(stage, scope),
         detail: text(stage.detail),
         problem: stage.problem && text(stage.problem),
-        reads: all(stage.reads, map),
+        reads: all(stage.reads, map.input),
         writes: all(stage.writes, map),
         internalTopics: all(stage.internalTopics, map),
         internalGroups: all(stage.internalGroups, map),
@@ -132,4 +135,10 @@ export function localPipeline(pipeline: PipelineDescription, scope: Scope): Pipe
     ),
     omitsClients: pipeline.omitsClients,
   };
+}
+
+function localIdentity({ id, kind, name }: PipelineStage, { names }: Scope): Pick<PipelineStage, "id" | "name"> {
+  const alias = kind === "topic" ? names.aliasOf(name) : undefined;
+  if (alias !== undefined) return { id: `${kind}:${alias.name}`, name: alias.name };
+  return { id: names.localMessage(id), name: NAMED_STAGES.includes(kind) ? names.localMessage(name) : name };
 }

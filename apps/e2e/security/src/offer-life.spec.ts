@@ -1,0 +1,159 @@
+// Offers of topics and their aliases in files, backups and mirrors.
+import { execFile } from "node:child_process";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { KafkaError } from "@moldau/base";
+import { type Admin, createAdmin, createProducer } from "@moldau/client";
+import { eventually } from "@moldau/e2e-support";
+import { offerStatesOf } from "@moldau/extensions";
+import { startCluster } from "@moldau/testkit";
+
+jest.setTimeout(180_000);
+
+const launcher = join(__dirname, "../../../cli/bin/moldau.cjs");
+const folder = mkdtempSync(join(tmpdir(), "moldau-offer-life-"));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+const USERS = { root: "root-secret", shop: "shop-secret", billing: "billing-secret" };
+type User = keyof typeof USERS;
+const ORDERS = { owner: "shop", topic: "orders", reader: "billing" };
+
+const document = (kind: string, name: string, spec: string) =>
+  `---\napiVersion: moldau/v1\nkind: ${kind}\nmetadata: { name: ${name} }\nspec: ${spec}\n`;
+const TENANTS = ["shop", "billing"]
+  .map((name) => document("KafkaTenant", name, `{ users: [{ name: ${name}, admin: true }] }`))
+  .join("");
+const TOPICS = ["shop.orders", "rates"].map((name) => document("KafkaTopic", name, "{ partitions: 1 }")).join("");
+const PLATFORM = [
+  document("KafkaTopicAlias", "sales", "{ tenant: billing, owner: shop, topic: orders }"),
+  document("KafkaTopicAlias", "rates", "{ tenant: billing, topic: rates }"),
+  document("KafkaTopicOffer", "orders", "{ owner: shop, readers: [billing] }"),
+  document("KafkaTopicOffer", "rates", "{ readers: [billing, shop] }"),
+  TOPICS,
+  TENANTS,
+].join("");
+
+const loginOf = (user: User) => ({
+  "security.protocol": "SASL_PLAINTEXT",
+  "sasl.mechanism": "SCRAM-SHA-512",
+  "sasl.jaas.config": `ScramLoginModule required username="${user}" password="${USERS[user]}";`,
+});
+
+async function startSite() {
+  const cluster = await startCluster({
+    sasl: { users: USERS },
+    config: {
+      "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+      "super.users": "User:root;User:admin",
+      "moldau.mirror.sync.interval.ms": "100",
+    },
+  });
+  const { bootstrap } = cluster;
+  const clientOf = (username: User) =>
+    ({ bootstrap, sasl: { mechanism: "SCRAM-SHA-512", username, password: USERS[username] } }) as const;
+  const admins = new Map<User, Admin>();
+  const as = (user: User) => admins.get(user) ?? admins.set(user, createAdmin(clientOf(user))).get(user)!;
+
+  /** Resolves with the exit status and all output. */
+  function moldau(user: User, line: string): Promise<string> {
+    const lines = Object.entries(loginOf(user)).map(([key, value]) => `${key}=${value}\n`);
+    writeFileSync(join(folder, "client.properties"), lines.join(""));
+    const args = [launcher, ...line.split(" "), "--command-config", "client.properties"];
+    const options = { cwd: folder, env: { MOLDAU_BOOTSTRAP: bootstrap.join() } };
+    return new Promise((resolve) =>
+      execFile(process.execPath, args, options, (error, out, err) => resolve(`${error?.code ?? 0} ${out}${err}`)),
+    );
+  }
+  return {
+    bootstrap,
+    as,
+    moldau,
+    apply(user: User, text: string, flags = "") {
+      writeFileSync(join(folder, "files.yaml"), text);
+      return moldau(user, `apply -f files.yaml --yes${flags}`);
+    },
+    async states() {
+      const states = offerStatesOf(await as("root").listTenants());
+      return states.map(({ topic, reader, name = "-", state }) => `${topic} ${reader} ${name} ${state}`);
+    },
+    async produce(topic: string, value: string) {
+      await using producer = createProducer(clientOf("root"));
+      await producer.send({ topic, value });
+    },
+    async read(user: User, topic: string) {
+      const { records } = await as(user).readRecords({ topic, partition: 0, offset: 0 }, { bytesMax: 1e5 });
+      return Array.from(records, ({ value }) => String(value));
+    },
+    async [Symbol.asyncDispose]() {
+      await Promise.all(Array.from(admins.values(), (admin) => admin.close()));
+      await cluster.stop();
+    },
+  };
+}
+
+const ALL = ["rates billing rates accepted", "rates shop - offered", "orders billing sales accepted"];
+
+it("applies, compares, exports and prunes the platform's offers", async () => {
+  await using site = await startSite();
+  expect(await site.apply("root", PLATFORM)).toMatch(
+    /^0 [^]*\+ offer shop\/orders to billing[^]*\+ alias billing\/sales/,
+  );
+  expect(await site.states()).toEqual(ALL);
+  await site.as("shop").revokeTopicOffer(ORDERS);
+  expect(await site.moldau("root", "diff -f files.yaml")).toMatch(/^1 [^]*\+ offer shop\/orders to billing/);
+
+  const exported = await site.moldau("root", "export tenants topics offers aliases");
+  await using copy = await startSite();
+  expect(await copy.apply("root", exported.slice("0 ".length))).toMatch(/^0 /);
+  expect(await copy.states()).toEqual([ALL[0], ALL[1], "orders billing sales revoked"]);
+
+  expect(await site.apply("root", TOPICS + TENANTS, " --prune")).toMatch(/^0 /);
+  expect(await site.states()).toEqual([]);
+});
+
+it("lets each tenant apply, back up and restore its own side", async () => {
+  await using site = await startSite();
+  await site.apply("root", TENANTS);
+  const alias = document("KafkaTopicAlias", "sales", "{ owner: shop, topic: orders }");
+  expect(await site.apply("billing", alias)).toMatch(/^[^0] [^]*not offered/);
+  const offer = document("KafkaTopicOffer", "orders", "{ readers: [billing] }");
+  expect(await site.apply("shop", offer + document("KafkaTopic", "orders", "{}"))).toMatch(/^0 /);
+  expect(await site.apply("billing", alias)).toMatch(/^0 /);
+  await site.produce("shop.orders", "tea");
+  expect(await site.read("billing", "sales")).toEqual(["tea"]);
+  expect(await site.moldau("shop", "backup of-shop")).toMatch(/^0 /);
+  expect(await site.moldau("billing", "backup of-billing")).toMatch(/^0 [^]*offered topics are left out: sales/);
+
+  await using restored = await startSite();
+  await restored.apply("root", TENANTS);
+  expect(await restored.moldau("shop", "restore of-shop")).toMatch(/^0 /);
+  expect(await restored.moldau("billing", "restore of-billing")).toMatch(/^0 /);
+  expect(await restored.read("billing", "sales")).toEqual(["tea"]);
+});
+
+it("restores them with the readers' offsets, and follows them with a mirror", async () => {
+  await using origin = await startSite();
+  await origin.apply("root", PLATFORM);
+  await origin.produce("shop.orders", "tea");
+  await origin.as("billing").commitOffsets("ledger", [{ topic: "sales", partition: 0, offset: 1 }]);
+  expect(await origin.moldau("root", "backup whole")).toMatch(/^0 /);
+  {
+    await using restored = await startSite();
+    expect(await restored.moldau("root", "restore whole")).toMatch(/^0 /);
+    expect(await restored.states()).toEqual(ALL);
+    expect(await restored.as("billing").committedOffsets("ledger")).toMatchObject([{ topic: "sales", offset: 1 }]);
+  }
+
+  await using standby = await startSite();
+  const source = { bootstrap: [...origin.bootstrap], properties: loginOf("root") };
+  await standby
+    .as("root")
+    .mirror({ action: "create", name: "m", source, options: { topics: ["*"], schemaTopic: null } });
+  await eventually(async () => expect(await standby.states()).toEqual(ALL));
+  await eventually(async () => expect(await standby.read("billing", "sales")).toEqual(["tea"]));
+  await origin.as("shop").revokeTopicOffer(ORDERS);
+  await origin.as("billing").removeTopicAlias({ reader: "billing", name: "rates" });
+  await eventually(async () => expect(await standby.states()).toEqual(await origin.states()));
+  await expect(standby.read("billing", "sales")).rejects.toMatchObject({ code: KafkaError.TOPIC_AUTHORIZATION_FAILED });
+});
