@@ -61,8 +61,8 @@ export async function startQuietTeam(client: ClientOptions, prefix: string) {
     () => seen.received.length > 0,
   );
   return {
-    admin,
-    errors: seen.errors as readonly string[],
+    findings: async () => (await admin.describePipeline())!.findings,
+    errors: (): readonly string[] => seen.errors,
     /** The times from a send to its acknowledgement, since the last call. */
     takeLatenciesMs(): number[] {
       const taken = latenciesMs;

@@ -6,7 +6,7 @@ import { eventually, quietPeriod, until } from "@moldau/e2e-support";
 import { argumentsOf, check } from "../../support/suites";
 import { PASSWORD, type SecuredCluster, startSecuredCluster } from "../tenant-administration/secured-cluster";
 import { exhaustionFaults, neighbourFaults, p99, throttlingFaults } from "./judge";
-import { startQuietTeam } from "./quiet-team";
+import { forkQuietTeam } from "./quiet-process";
 import { type Amount, AMOUNTS, createTopics, type Rate, RATES, type Team } from "./resources";
 
 const { values: options } = argumentsOf(
@@ -33,8 +33,10 @@ const SOON = { timeoutMs: 30_000 };
 let cluster: SecuredCluster;
 let root: Admin;
 let greedy: Team;
-let quiet: Awaited<ReturnType<typeof startQuietTeam>>;
+let quiet: Awaited<ReturnType<typeof forkQuietTeam>>;
 let nextId = 0;
+/** The other team's latencies while the present phase holds its limit. The suite's own checks are not part of that load. */
+let besideMs: number[] = [];
 
 beforeAll(async () => {
   cluster = await startSecuredCluster("--no-registry", "--no-rest", "--no-sql", "--no-connect");
@@ -57,9 +59,10 @@ beforeAll(async () => {
     prefix: "greedy.",
   };
   await createTopics(greedy);
-  quiet = await startQuietTeam(cluster.clientOf("quiet"), "quiet.");
+  quiet = await forkQuietTeam(cluster.clientOf("quiet"), "quiet.");
 });
 afterAll(async () => {
+  quiet.kill();
   await Promise.all([root.close(), greedy.admin.close(), greedy.producer.close()]);
   await cluster.stop();
 });
@@ -74,7 +77,14 @@ async function hold(step: () => Promise<unknown>): Promise<void> {
   const repeat = async () => {
     while (performance.now() < endMs) await step();
   };
-  await Promise.all(Array.from({ length: CLIENTS }, repeat));
+  await measured(() => Promise.all(Array.from({ length: CLIENTS }, repeat)));
+}
+
+async function measured<Result>(load: () => Promise<Result>): Promise<Result> {
+  await quiet.call("takeLatenciesMs");
+  const result = await load();
+  besideMs.push(...(await quiet.call("takeLatenciesMs")));
+  return result;
 }
 
 async function exhaust(amount: Amount): Promise<void> {
@@ -112,7 +122,7 @@ async function exhaust(amount: Amount): Promise<void> {
     [],
   );
   assert.deepEqual(
-    (await findingsOf(quiet.admin)).filter(({ id }) => id === "tenant-limit-reached"),
+    (await quiet.call("findings")).filter(({ id }) => id === "tenant-limit-reached"),
     [],
   );
 
@@ -157,7 +167,7 @@ async function floodConnections(): Promise<void> {
   await root.alterTenant("greedy", { connections: limit });
   await quietPeriod(2_500);
   const admins = Array.from({ length: 10 }, () => createAdmin({ ...cluster.clientOf("greedy"), timeoutMs: holdMs }));
-  const results = await Promise.allSettled(admins.map((admin) => admin.ownTenant()));
+  const results = await measured(() => Promise.allSettled(admins.map((admin) => admin.ownTenant())));
   const open = await cluster.metric("moldau_tenant_connections", "greedy");
   await Promise.all(admins.map((admin) => admin.close()));
   assert(
@@ -176,20 +186,21 @@ const phases = [
 describe(`--seed ${options.seed}`, () => {
   for (const { name, run } of phases.sort((a, b) => a.position - b.position)) {
     check(name, async () => {
-      quiet.takeLatenciesMs();
+      besideMs = [];
+      await quiet.call("takeLatenciesMs");
       await quietPeriod(options.latency ? holdMs : 500);
-      const alone = p99(quiet.takeLatenciesMs());
+      const alone = p99(await quiet.call("takeLatenciesMs"));
       await run().finally(() => root.alterTenant("greedy", { [name]: null }));
-      const beside = p99(quiet.takeLatenciesMs());
+      const beside = p99(besideMs);
       const latencies = `the other team's p99 is ${beside.toFixed(1)} ms, and ${alone.toFixed(1)} ms alone`;
-      assert.deepEqual(quiet.errors, []);
+      assert.deepEqual(await quiet.call("errors"), []);
       assert(!options.latency || beside <= 2 * alone, latencies);
       return latencies;
     });
   }
 
   check("the other team has all its records", async () => {
-    const seen = await quiet.stop();
+    const seen = await quiet.call("stop");
     assert.deepEqual(neighbourFaults(seen), []);
     return `${seen.sent.length} records`;
   });

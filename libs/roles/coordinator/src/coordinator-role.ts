@@ -159,10 +159,10 @@ function createParts(context: RoleContext<"coordinator">): CoordinatorParts {
     if (counters.transactions !== undefined) counters.transactions.value++;
   });
   counters.rebalances = registerGroupMetrics(metrics, () => shards.states());
-  registerTenantQueues(metrics, () => shards.states(), image);
   counters.transactions = registerTransactionMetrics(metrics, transactions);
   const lag = startLag({ ...base, states: () => shards.states() }, context);
-  const share = new ShareCoordinator(base, shards, { config, metrics });
+  registerTenantQueues(metrics, () => shards.states(), { image, omitted: lag.omitted });
+  const share = new ShareCoordinator(base, shards, { config, metrics, omitted: lag.omitted });
   const admission = new Admission(context, ownedIds(shards, transactions), processHeap());
   return { rebalances, matcher, topics, shards, cuts, transactions, share, lag, admission };
 }

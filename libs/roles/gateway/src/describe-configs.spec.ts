@@ -129,6 +129,7 @@ function start(records: MetadataRecord[] = []) {
       memory: { frameIsFree: () => undefined, lend: () => undefined, acceptsFileRanges: false },
       channel: { mute: () => undefined },
       workMs: 0,
+      laterWorkMs: 0,
     }) as Call;
   /** A flexible response header is the correlation id and one byte of tags. */
   const body = (answer: ResponseFrame) => new Reader(Buffer.concat(chunksOf(answer!)).subarray(5));

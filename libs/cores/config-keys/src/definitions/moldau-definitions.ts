@@ -223,7 +223,7 @@ export const moldauRows = {
     type: "int",
     default: 20_000,
     documentation:
-      "The most committed offsets of groups without members that a coordinator measures the lag of. Tenants get equal shares, and health reports the omitted groups.",
+      "The most partitions of groups without members that a coordinator measures the lag of. Tenants get equal shares, and health reports the omitted groups.",
     min: 0,
   },
   "moldau.coordinator.heap.percent.max": {

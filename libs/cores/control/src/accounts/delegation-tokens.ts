@@ -1,5 +1,7 @@
 import { KafkaError, type KafkaErrorCode } from "@moldau/base";
 import { type DelegationTokenImage, type MetadataImage, type MetadataRecord, record } from "@moldau/metadata";
+import { tenantOf } from "@moldau/tenants";
+import { roomOfUsers } from "../tenants/account-limits";
 import { type Decision, WrittenRecords } from "../decision";
 import { securityTooOld } from "./security-level";
 
@@ -60,6 +62,8 @@ export function createDelegationToken(
   let existing = 0;
   for (const { requester } of image.delegationTokens.values()) if (requester === asked.requester) existing++;
   if (existing >= TOKENS_PER_REQUESTER_MAX) return refused(KafkaError.POLICY_VIOLATION);
+  const noRoom = roomOfUsers("tokens", image, tenantOf(image, asked.requester)?.name)();
+  if (noRoom !== undefined) return refused(noRoom.errorCode);
   const lifetimeMs = maxLifetimeMs > 0 ? Math.min(maxLifetimeMs, settings.maxLifetimeMs) : settings.maxLifetimeMs;
   const maxTimestamp = after(nowMs, lifetimeMs);
   const expirationTimestamp = Math.min(maxTimestamp, after(nowMs, settings.expiryTimeMs));

@@ -12,6 +12,7 @@ import type { AlterClientQuotasRequest } from "@moldau/protocol";
 import { clientQuotaKeys, ipQuotaKeys, type QuotaValueType } from "@moldau/quotas";
 import type { Membership } from "@moldau/tenants";
 import { type ApiError, apiError, type Decision, noError, WrittenRecords } from "../decision";
+import { roomOfUsers } from "../tenants/account-limits";
 import { liftedQuota, ownershipRecords } from "../tenants/tenant-quotas";
 
 type Entry = AlterClientQuotasRequest["entries"][number];
@@ -21,7 +22,7 @@ export interface AlteredQuotas extends ApiError {
 }
 
 /** A tenant's user. */
-export interface QuotaRequester extends Pick<Membership, "isStrict"> {
+export interface QuotaRequester extends Pick<Membership, "name" | "isStrict"> {
   /** Called for an accepted change that lifts a quota of the cluster, which only a tenant that is not strict can make. */
   onLifted(reason: string): void;
 }
@@ -44,6 +45,7 @@ export function* alterClientQuotasInSteps(
 ): Steps<Decision<AlteredQuotas[]>> {
   const written = new WrittenRecords();
   const reply = new Map<string, AlteredQuotas>();
+  const takeRoom = roomOfUsers("quotas", image, requester?.name);
   for (const { entity: names, ops } of request.entries) {
     yield;
     const entity: QuotaEntity = new Map(names.map(({ entityType, entityName }) => [entityType, entityName]));
@@ -57,7 +59,9 @@ export function* alterClientQuotasInSteps(
     }
     const types = entityProblem(entity, isHost);
     const outcome = types instanceof Map ? changes(image, { entity, id, types, ops }, requester) : (types as ApiError);
-    const error = Array.isArray(outcome) ? written.add(outcome) : outcome;
+    const isNew = Array.isArray(outcome) && outcome.length > 0 && !image.clientQuotas.has(id);
+    const noRoom = isNew ? takeRoom() : undefined;
+    const error = noRoom ?? (Array.isArray(outcome) ? written.add(outcome) : outcome);
     reply.set(id, { entity: parts, ...(error ?? noError) });
   }
   return { records: request.validateOnly ? [] : written.all, reply: [...reply.values()] };

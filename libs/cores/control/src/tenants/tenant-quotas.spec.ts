@@ -1,10 +1,11 @@
 import { KafkaError } from "@moldau/base";
+import { storedDocuments } from "@moldau/metadata";
 import { alterClientQuotas, type QuotaRequester } from "../configuration/alter-client-quotas";
 import { World } from "../testing/world";
 
 type Entity = { user?: string | null; "client-id"?: string | null };
 
-const strict: QuotaRequester = { isStrict: true, onLifted: () => undefined };
+const strict: QuotaRequester = { name: "shop", isStrict: true, onLifted: () => undefined };
 const ada = { user: "ada" };
 let world: World;
 beforeEach(() => (world = new World()));
@@ -52,6 +53,13 @@ it("lets a strict tenant change its own quota freely, and only lower the cluster
 it("accepts and reports the same from another tenant", () => {
   const onLifted = jest.fn();
   set({ user: null }, 25);
-  expect([20, 30].map((value) => set(ada, value, { onLifted }))).toEqual([true, true]);
+  expect([20, 30].map((value) => set(ada, value, { name: "shop", onLifted }))).toEqual([true, true]);
   expect(onLifted.mock.calls).toEqual([[expect.stringContaining("limited request_percentage to 25")]]);
+});
+
+it("bounds the quotas of a tenant by its limit on users", () => {
+  world.apply([storedDocuments.tenants.tenant.record({ name: "shop", prefix: "shop.", limits: { users: 1 } }, "shop")]);
+  const ofClient = (id: number) => ({ user: "shop.app", "client-id": `client-${id}` });
+  expect(Array.from({ length: 101 }, (_, id) => set(ofClient(id), 5, strict)).indexOf(false)).toBe(100);
+  expect([set(ofClient(0), 6, strict), set(ofClient(200), 5)]).toEqual([true, true]);
 });

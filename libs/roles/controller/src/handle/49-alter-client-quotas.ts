@@ -39,7 +39,11 @@ export const alterClientQuotas = controllerApi({
     let lifted: string | undefined;
     const { reply, offset } = await context.queue.decide((image) => {
       const tenant = tenantOf(image, principal);
-      const requester = tenant && { isStrict: tenant.isStrict, onLifted: (reason: string) => (lifted = reason) };
+      const requester = tenant && {
+        name: tenant.name,
+        isStrict: tenant.isStrict,
+        onLifted: (reason: string) => (lifted = reason),
+      };
       return decideQuotas(image, request, (name) => isIP(name) !== 0 || known.has(name), requester);
     });
     if (lifted !== undefined && !request.validateOnly) {

@@ -68,13 +68,13 @@ function countByState(known: readonly string[], groups: readonly { state: string
 export function registerTenantQueues(
   metrics: Metrics,
   current: () => Iterable<GroupState>,
-  image: () => MetadataImage,
+  { image, omitted }: { image: () => MetadataImage; omitted: () => ReadonlySet<string> },
 ): void {
   metrics.gauge("moldau_tenant_share_group", "1 for each share group of a tenant.", ["tenant", "group"], function* () {
     for (const { shareGroups } of current()) {
       for (const groupId of shareGroups.keys()) {
         const tenant = tenantOwning(image(), groupId);
-        if (tenant !== undefined) yield [[tenant.name, groupId], 1];
+        if (tenant !== undefined && !omitted().has(groupId)) yield [[tenant.name, groupId], 1];
       }
     }
   });

@@ -140,7 +140,7 @@ function* draftsOf(state: GroupState, omitted: ReadonlySet<string>): Generator<D
   for (const group of measured(state.groups.values())) yield draftOf(group, classicKind(group));
   for (const group of measured(state.consumerGroups.values())) yield draftOf(group, "group");
   for (const group of measured(state.streamsGroups.values())) yield draftOf(group, "streams");
-  for (const group of state.shareGroups.values()) yield draftOf(group, "queue");
+  for (const group of measured(state.shareGroups.values())) yield draftOf(group, "queue");
 }
 
 function classicKind(group: { protocolType: string; protocolName: string | null }): GroupFacts["kind"] {

@@ -2,6 +2,7 @@
 import type { GroupState } from "@moldau/groups";
 import type { MetadataImage } from "@moldau/metadata";
 import { tenantOwning } from "@moldau/tenants";
+import { partitionsOf } from "../share/share-groups";
 
 interface IdleGroup {
   readonly groupId: string;
@@ -11,7 +12,7 @@ interface IdleGroup {
 }
 
 /**
- * The groups without members whose offsets exceed `seriesMax`. Each tenant may use an equal share, and what the others leave,
+ * The groups without members whose offsets or share-partitions exceed `seriesMax`. Each tenant may use an equal share, and what the others leave,
  * so one tenant's groups do not displace those of another.
  */
 export function omittedGroups(
@@ -40,6 +41,11 @@ export function omittedGroups(
 
 function* idleGroups(states: readonly GroupState[], image: Pick<MetadataImage, "configs">): Generator<IdleGroup> {
   for (const state of states) {
+    for (const { groupId, members, statePartitions } of state.shareGroups.values()) {
+      if (members.size > 0) continue;
+      const series = Math.max(1, partitionsOf(statePartitions.initialized).length);
+      yield { groupId, tenant: tenantOwning(image, groupId)?.name, series };
+    }
     for (const groups of [state.groups, state.consumerGroups, state.streamsGroups]) {
       for (const { groupId, members } of groups.values()) {
         if (members.size > 0) continue;

@@ -14,7 +14,7 @@ const SELECTION_KEPT_MS = 2_000;
 export function startLag(
   base: Omit<LagPollerContext, "intervalMs" | "omitted">,
   { config, telemetry: { metrics }, clock, facts }: RoleContext<"coordinator">,
-): { stop(): void } {
+): { stop(): void; omitted: () => ReadonlySet<string> } {
   let selection: { omitted: ReadonlySet<string>; atMs: number } | undefined;
   function omitted(): ReadonlySet<string> {
     const atMs = clock.monotonicMs();
@@ -37,5 +37,6 @@ export function startLag(
     return count === 0 ? [] : [finding("idle-groups-omitted", { subject, nodeId: base.nodeId, count })];
   }
   facts?.provide(async () => ({ groups: await reader.read(), findings: findings() }));
-  return new LagPoller({ ...context, intervalMs }, tracker);
+  const poller = new LagPoller({ ...context, intervalMs }, tracker);
+  return { stop: () => poller.stop(), omitted };
 }

@@ -1,4 +1,4 @@
-// Decides whether a new group or transactional id may be created. Existing ones are always served.
+// Decides whether a new group, transactional id or committed offset may be created. Existing ones are always served.
 import { KafkaError } from "@moldau/base";
 import type { HealthFinding } from "@moldau/extensions";
 import { type RoleContext, TenantMeter } from "@moldau/host";
@@ -9,12 +9,15 @@ import type { Refusal } from "../shards/owned-shard";
 import { HeapEstimate } from "./heap-estimate";
 import type { Heap } from "./heap-watch";
 import { IdCounts, type OwnedIds } from "./id-counts";
+import { OffsetCounts, type OwnedOffsets } from "./offset-counts";
 
 export type IdKind = "groups" | "transactionalIds";
 
 const HEAP_KEY = "moldau.coordinator.heap.percent.max";
 /** The largest owner is rejected at this share of the maximum, which leaves the rest to the other tenants. */
 const LARGEST_OWNER_SHARE = 0.8;
+/** This many offsets need about as much memory as an ordinary group. */
+const OFFSETS_PER_OBJECT = 30;
 const REJECTION_KEPT_MS = 60_000;
 const KINDS: readonly IdKind[] = ["groups", "transactionalIds"];
 
@@ -22,11 +25,13 @@ export class Admission {
   readonly #counts: Record<IdKind, IdCounts>;
   readonly #meters: Record<IdKind, TenantMeter>;
   readonly #heap: HeapEstimate;
+  readonly #offsets: OffsetCounts;
+  readonly #heapByOffsets: HeapEstimate;
   #lackedMemoryMs = -Infinity;
 
   constructor(
     private readonly context: RoleContext<"coordinator">,
-    ids: Record<IdKind, OwnedIds>,
+    ids: Record<IdKind, OwnedIds> & { offsets: OwnedOffsets },
     heap: Heap,
   ) {
     const counts = (kind: IdKind) => new IdCounts(ids[kind], () => context.clock.monotonicMs());
@@ -34,30 +39,47 @@ export class Admission {
     this.#counts = { groups: counts("groups"), transactionalIds: counts("transactionalIds") };
     this.#meters = { groups: meter("groups"), transactionalIds: meter("transactionalIds") };
     this.#heap = new HeapEstimate(heap, () => this.#total());
+    const { observer, clock } = context;
+    this.#offsets = new OffsetCounts(ids.offsets, {
+      image: () => observer.image,
+      monotonicMs: () => clock.monotonicMs(),
+    });
+    this.#heapByOffsets = new HeapEstimate(heap, () => this.#offsets.total / OFFSETS_PER_OBJECT);
     context.facts?.provide(() => ({ findings: this.#findings() }));
   }
 
   /** `ignoresTenantLimit` is for a mirror's copies, which their source has admitted. */
   admit(kind: IdKind, id: string, { ignoresTenantLimit = false } = {}): Refusal | undefined {
-    const message = this.#memoryProblem(id) ?? (ignoresTenantLimit ? undefined : this.#meters[kind].take(id, 1));
+    const lackOfMemory = this.#memoryProblem(id, this.#heap, () => this.#hasLargestOwner(id));
+    const message = lackOfMemory ?? (ignoresTenantLimit ? undefined : this.#meters[kind].take(id, 1));
     return message === undefined ? undefined : { refused: KafkaError.POLICY_VIOLATION, message };
+  }
+
+  /** `count` is the number of partitions for which the group has no offset yet. */
+  admitOffsets(groupId: string, count: number): Refusal | undefined {
+    const message = this.#memoryProblem(groupId, this.#heapByOffsets, () => this.#offsets.hasLargestOwner(groupId));
+    if (message !== undefined) return { refused: KafkaError.POLICY_VIOLATION, message };
+    this.#offsets.add(groupId, count);
+    return undefined;
   }
 
   stop(): void {
     for (const kind of KINDS) this.#meters[kind].stop();
     this.#heap.stop();
+    this.#heapByOffsets.stop();
   }
 
   #total(): number {
     return this.#counts.groups.ids.count() + this.#counts.transactionalIds.ids.count();
   }
 
-  #memoryProblem(id: string): string | undefined {
-    const { config, clock, telemetry } = this.context;
-    const [percent, max] = [this.#heap.percent, config.number(HEAP_KEY)];
-    if (percent < max * LARGEST_OWNER_SHARE || (percent < max && !this.#hasLargestOwner(id))) return undefined;
+  #memoryProblem(id: string, { percent }: HeapEstimate, hasLargestOwner: () => boolean): string | undefined {
+    const { config, clock, observer, telemetry } = this.context;
+    const max = config.number(HEAP_KEY);
+    if (percent < max * LARGEST_OWNER_SHARE) return undefined;
+    if (percent < max && (tenantsOf(observer.image).size === 0 || !hasLargestOwner())) return undefined;
     this.#lackedMemoryMs = clock.monotonicMs();
-    const message = `The coordinator has no memory for further groups and transactional ids (${HEAP_KEY}). Delete unused groups, or have the cluster's administrator add coordinators.`;
+    const message = `The coordinator has no memory for further groups, offsets and transactional ids (${HEAP_KEY}). Delete unused groups, or have the cluster's administrator add coordinators.`;
     rateLimited(telemetry.log).warn({ id, heapPercent: Math.round(percent) }, message);
     return message;
   }
@@ -65,7 +87,6 @@ export class Admission {
   /** The users outside the tenants count as one owner. */
   #hasLargestOwner(id: string): boolean {
     const { image } = this.context.observer;
-    if (tenantsOf(image).size === 0) return false;
     const { groups, transactionalIds } = this.#counts;
     const countOf = (tenant: string) => (groups.recent.get(tenant) ?? 0) + (transactionalIds.recent.get(tenant) ?? 0);
     const counts = [...new Set([...groups.recent.keys(), ...transactionalIds.recent.keys()])].map(countOf);
@@ -77,7 +98,11 @@ export class Admission {
   #findings(): HealthFinding[] {
     const { clock, config, nodeId } = this.context;
     const isRecent = clock.monotonicMs() - this.#lackedMemoryMs < REJECTION_KEPT_MS;
-    if (!isRecent || this.#heap.percent < config.number(HEAP_KEY) * LARGEST_OWNER_SHARE) return [];
+    if (
+      !isRecent ||
+      Math.max(this.#heap.percent, this.#heapByOffsets.percent) < config.number(HEAP_KEY) * LARGEST_OWNER_SHARE
+    )
+      return [];
     return [finding("coordinator-memory-full", { subject: String(nodeId), nodeId, count: this.#total() })];
   }
 }

@@ -48,7 +48,11 @@ function admissionOf(context: RoleContext<"coordinator">, groups: string[]) {
   const heap = { limitBytes: 100, bytes: 0, collect: (): void => undefined };
   const admission = new Admission(
     context,
-    { groups: { count: () => groups.length, all: () => groups }, transactionalIds: { count: () => 0, all: () => [] } },
+    {
+      groups: { count: () => groups.length, all: () => groups },
+      transactionalIds: { count: () => 0, all: () => [] },
+      offsets: () => [],
+    },
     {
       limitBytes: heap.limitBytes,
       usedBytes: () => heap.bytes,
@@ -56,7 +60,7 @@ function admissionOf(context: RoleContext<"coordinator">, groups: string[]) {
     },
   );
   const admitted = (...names: string[]) => names.filter((id) => admission.admit("groups", id) === undefined);
-  return { heap, admitted, [Symbol.dispose]: () => admission.stop() };
+  return { heap, admission, admitted, [Symbol.dispose]: () => admission.stop() };
 }
 
 it("rejects each way of creating a group beyond a tenant's limit, and nothing else", async () => {
@@ -114,6 +118,20 @@ it("rejects the largest owner first when the heap fills, and follows the groups 
   expect(admitted()).toEqual([]);
   await remedied("coordinator-memory-full", findings, () => (groups.length = 1500));
   expect(admitted()).toHaveLength(3);
+});
+
+it("rejects the further offsets of a few groups when they fill the heap", () => {
+  using subject = admissionOf(node([tenant("shop"), tenant("bank")]).context, ["shop.a", "bank.a"]);
+  const { heap, admission } = subject;
+  const admitted = () => ["shop.a", "bank.a"].filter((id) => admission.admitOffsets(id, 1) === undefined);
+  expect(admission.admitOffsets("shop.a", 100_000)).toBeUndefined();
+  expect(admitted()).toHaveLength(2);
+  heap.bytes = 50;
+  heap.collect();
+  expect(admitted()).toEqual(["bank.a"]);
+  heap.bytes = 70;
+  heap.collect();
+  expect(admitted()).toEqual([]);
 });
 
 it("bounds the series of idle groups, and keeps those of a small tenant", async () => {

@@ -1,5 +1,5 @@
-// The calls that create a group if it does not exist.
-import { findGroup, type GroupCalls } from "@moldau/groups";
+// The calls that create a group or an offset if it does not exist.
+import { findGroup, type GroupCalls, type GroupState } from "@moldau/groups";
 import type { GroupShards } from "../groups/group-kind";
 import type { Refusal } from "../shards/owned-shard";
 import type { Admission } from "./admission";
@@ -16,20 +16,35 @@ const CREATES: { [K in keyof GroupCalls]?: (ask: GroupCalls[K]["ask"]) => boolea
   shareBeginReset: () => true,
 };
 
+const COMMITS: readonly (keyof GroupCalls)[] = ["commitOffsets", "commitTransactionalOffsets"];
+type Commit = GroupCalls["commitOffsets" | "commitTransactionalOffsets"]["ask"];
+
 export type GroupRejection = <K extends keyof GroupCalls>(
   groupId: string,
   call: K,
   ask: GroupCalls[K]["ask"],
 ) => Refusal | undefined;
 
-/** Rejects a call that would create a group beyond a limit. The shard must get an admitted call in the same event-loop iteration. */
+/** Rejects a call that would create a group or an offset beyond a limit. The shard must get an admitted call in the same event-loop iteration. */
 export function newGroupRejection(
   shards: GroupShards,
   admission: Admission,
   options: { ignoresTenantLimit: boolean },
 ): GroupRejection {
   return (groupId, call, ask) => {
-    const state = CREATES[call]?.(ask) ? shards.stateOf(groupId) : undefined;
-    return state && findGroup(state, groupId) === undefined ? admission.admit("groups", groupId, options) : undefined;
+    const state = call in CREATES ? shards.stateOf(groupId) : undefined;
+    if (state === undefined) return undefined;
+    const isNew = CREATES[call]!(ask) && findGroup(state, groupId) === undefined;
+    const rejection = isNew ? admission.admit("groups", groupId, options) : undefined;
+    if (rejection !== undefined || !COMMITS.includes(call)) return rejection;
+    const offsets = newOffsets(state, (ask as Commit).body);
+    return offsets > 0 ? admission.admitOffsets(groupId, offsets) : undefined;
   };
+}
+
+function newOffsets(state: GroupState, { groupId, topics }: Commit["body"]): number {
+  let count = 0;
+  for (const { name, partitions } of topics)
+    for (const { partitionIndex } of partitions) if (state.offset(groupId, name, partitionIndex) === undefined) count++;
+  return count;
 }

@@ -3,12 +3,17 @@ import type { GroupShards } from "../groups/group-kind";
 import type { TransactionCoordinator } from "../transactions/transaction-coordinator";
 import type { IdKind } from "./admission";
 import type { OwnedIds } from "./id-counts";
+import type { OwnedOffsets } from "./offset-counts";
 
 export function ownedIds(
   groups: GroupShards,
   { shards: transactions }: TransactionCoordinator,
-): Record<IdKind, OwnedIds> {
+): Record<IdKind, OwnedIds> & { offsets: OwnedOffsets } {
   return {
+    *offsets() {
+      for (const state of groups.states())
+        for (const groupId of state.groupsWithOffsets()) yield [groupId, state.offsetCountOf(groupId)];
+    },
     groups: {
       count: () => [...groups.states()].reduce((sum, state) => sum + countGroups(state), 0),
       *all() {

@@ -11,6 +11,8 @@ export interface QueueMetricsContext extends ShardsBase {
   states(): Iterable<GroupState>;
   /** `moldau.group.lag.interval.ms`; 0 disables polling. */
   readonly intervalMs: number;
+  /** The groups without members that exceed `moldau.group.lag.idle.series.max`. */
+  readonly omitted: () => ReadonlySet<string>;
 }
 
 const LABELS = ["group", "topic", "partition"];
@@ -99,7 +101,8 @@ export class QueueMetrics {
   }
 
   private async poll(): Promise<void> {
-    const groups = this.groups();
+    const omitted = this.context.omitted();
+    const groups = this.groups().filter(({ groupId }) => !omitted.has(groupId));
     const owned = new Set(groups.map(({ groupId }) => groupId));
     for (const groupId of this.readings.keys()) if (!owned.has(groupId)) this.readings.delete(groupId);
     await forEachLimited(groups, GROUPS_AT_ONCE, async (group) => {

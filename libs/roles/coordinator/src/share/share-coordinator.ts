@@ -5,7 +5,7 @@ import type { Metrics } from "@moldau/telemetry";
 import type { GroupShards } from "../groups/group-kind";
 import { ImageWatch } from "../image-watch";
 import type { ShardsBase } from "../shards/owned-shards";
-import { QueueMetrics } from "./queue-metrics";
+import { QueueMetrics, type QueueMetricsContext } from "./queue-metrics";
 import { ShareGroups } from "./share-groups";
 import { ShareStateClient } from "./share-state-client";
 import { createShareStateShards, type ShareStateShards } from "./share-state-shards";
@@ -21,7 +21,11 @@ export class ShareCoordinator {
   private readonly watch = new ImageWatch();
   private readonly stopping = new AbortController();
 
-  constructor(base: ShardsBase, groupShards: GroupShards, { config, metrics }: { config: Config; metrics: Metrics }) {
+  constructor(
+    base: ShardsBase,
+    groupShards: GroupShards,
+    { config, metrics, omitted }: { config: Config; metrics: Metrics } & Pick<QueueMetricsContext, "omitted">,
+  ) {
     const { watch } = this;
     const { signal } = this.stopping;
     // Every request that waits for a retry listens.
@@ -31,7 +35,7 @@ export class ShareCoordinator {
     this.state = new ShareStateClient({ ...base, watch, signal, timeoutMs });
     this.groups = new ShareGroups({ ...base, shards: groupShards, state: this.state });
     const intervalMs = config.number("moldau.group.lag.interval.ms");
-    this.queueMetrics = new QueueMetrics({ ...base, states: () => groupShards.states(), intervalMs }, metrics);
+    this.queueMetrics = new QueueMetrics({ ...base, states: () => groupShards.states(), intervalMs, omitted }, metrics);
   }
 
   onImage(delta: MetadataDelta, image: MetadataImage): void {

@@ -167,8 +167,10 @@ class ProduceCall implements Delivery<ResponseFrame> {
 
   #respond(partitions: PartitionResponse[], failed: PartitionAppend | undefined): ResponseFrame {
     const { call, gateway } = this;
+    const isOverLimit = failed?.result!.errorCode === KafkaError.POLICY_VIOLATION;
+    const pauseMs = isOverLimit ? (call.client.tenantTraffic?.countRejection(call.channel) ?? 0) : 0;
     return encodeResponse(call, writeProduceResponse, {
-      throttleTimeMs: gateway.quotas.produceThrottleMs(call, this.#bandwidthThrottleMs),
+      throttleTimeMs: gateway.quotas.produceThrottleMs(call, Math.max(this.#bandwidthThrottleMs, pauseMs)),
       responses: groupByTopic(this.#request, partitions),
       nodeEndpoints: failed === undefined ? NONE : hintedEndpoints(call, gateway, this.items),
     });

@@ -63,6 +63,7 @@ export async function metadata(call: Call, gateway: Gateway): Promise<ResponseFr
   const wanted = withoutDuplicates(asked);
   const created = mayCreate ? await autoCreate(call, gateway, wanted) : undefined;
 
+  const beganMs = gateway.clock.monotonicMs();
   const { image } = gateway;
   const endpoints = gateway.endpointsForClient(call);
   const substitutes = substitutesFor(call, endpoints, gateway.policyOf(call.listener));
@@ -122,7 +123,11 @@ export async function metadata(call: Call, gateway: Gateway): Promise<ResponseFr
     return "errorCode" in topic ? encoded.encode(topic) : topic;
   });
   const { clusterId } = image;
-  return encoded.response(call, { brokers, clusterId, controllerId, clusterAuthorizedOperations: ofCluster }, topics);
+  const fields = { brokers, clusterId, controllerId, clusterAuthorizedOperations: ofCluster };
+  const response = encoded.response(call, fields, topics);
+  // Nearly all of the work follows the first wait, and none of it waits for another node.
+  call.laterWorkMs = Math.max(0, gateway.clock.monotonicMs() - Math.max(beganMs, call.startedMs + call.workMs));
+  return response;
 }
 
 /**

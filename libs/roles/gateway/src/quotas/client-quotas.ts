@@ -184,7 +184,8 @@ export class ClientQuotas {
   private countProcessing(call: Call): number {
     if (!this.enabled) return 0;
     const nowMs = this.clock.monotonicMs();
-    const tenantMs = call.client.tenantTraffic?.countWork(call.channel, call.workMs * PERCENT_PER_MS, nowMs) ?? 0;
+    const percentage = (call.workMs + call.laterWorkMs) * PERCENT_PER_MS;
+    const tenantMs = call.client.tenantTraffic?.countWork(call.channel, percentage, nowMs) ?? 0;
     if (!this.request.enabled) return tenantMs;
     const throttleMs = this.request.record(call, call.workMs * PERCENT_PER_MS, nowMs);
     if (throttleMs > 0) mute(this.request, call, throttleMs, nowMs);

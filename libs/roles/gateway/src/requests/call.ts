@@ -67,6 +67,8 @@ export interface Call {
   readonly channel: Channel;
   /** Processing time before the first wait; measured only while there are quotas. Unit: ms. */
   workMs: number;
+  /** Processing time after the first wait, where it is known. Only the limits of tenants count it. Unit: ms. */
+  laterWorkMs: number;
 }
 
 /** A call to another role, of a request that is not sampled: cheaper than a span, which it becomes only if it is wanted. */

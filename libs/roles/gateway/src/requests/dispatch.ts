@@ -152,6 +152,7 @@ function openCall(
     memory: origin.memory,
     channel: origin.channel,
     workMs: 0,
+    laterWorkMs: 0,
   };
   return { call, served };
 }
@@ -168,7 +169,11 @@ function finish(
   const { quotas, context } = gateway;
   if (gateway.policy.kind !== "self") countLoad(call, response);
   gateway.audit?.record(call, response);
-  if (tenantCall !== undefined) response = tenantCall.finish(response);
+  if (tenantCall !== undefined) {
+    const beganMs = quotas.limitsTenants ? gateway.clock.monotonicMs() : undefined;
+    response = tenantCall.finish(response);
+    if (beganMs !== undefined) call.laterWorkMs += gateway.clock.monotonicMs() - beganMs;
+  }
   if (quotas.enabled) {
     if (throttling === "exempt") quotas.countExemptWork(call);
     else if (throttling !== "own") response = quotas.countWork(call, response);

@@ -6,6 +6,9 @@ import type { Channel } from "../requests/channel";
 /** A pause of the whole process counts for the request that it has interrupted, and must not block that tenant for long. */
 const WORK_DEBT_MS_MAX = 1_000;
 
+/** A client that repeats a rejected request at once would otherwise cost the nodes more than one that is served. */
+const REJECTION_PAUSE_MS = 100;
+
 /** The counters of all tenants at this gateway. */
 export function trafficCounters(metrics: Metrics) {
   return {
@@ -17,7 +20,7 @@ export function trafficCounters(metrics: Metrics) {
     ]),
     throttled: metrics.counter(
       "moldau_tenant_throttled_requests_total",
-      "Requests that were throttled by a tenant's produce rate, consume rate or request percentage.",
+      "Requests that were throttled by a tenant's rates, its request percentage or its limit on bytes.",
       ["tenant"],
     ),
     rejected: metrics.counter(
@@ -56,6 +59,11 @@ export class TenantTraffic {
     if (share === undefined) return 0;
     share.spend(bytes, nowMs);
     return this.mute(channel, share.throttleMs(nowMs));
+  }
+
+  /** Pauses a producer that the limit on stored bytes may have rejected. Returns the throttle time. Unit: ms. */
+  countRejection(channel: Channel): number {
+    return this.limits.storedBytes === undefined ? 0 : this.mute(channel, REJECTION_PAUSE_MS);
   }
 
   /** One second of this gateway's share, and the least possible if the response will be withheld. */
