@@ -4,7 +4,8 @@ import { Decimal, type Field, type Row, Types } from "@moldau/rows";
 import { compileSchema } from "@moldau/schema-codecs";
 import fc from "fast-check";
 import { avroBinding } from "./avro/avro-binding";
-import { directAvro } from "./avro/direct-avro";
+import { directReader } from "./avro/direct-reader";
+import { directWriter } from "./avro/direct-writer";
 import { textOf } from "./bytes";
 import { jsonReader, jsonWriter, rowCodec, schemaOfColumns } from "./index";
 import { jsonScanner } from "./json/scan-json";
@@ -90,7 +91,7 @@ describe("the direct Avro codec", () => {
   const source = schemaOfColumns({ name: "AVRO" }, fields)!;
   const schema = parseSchema(source.schema);
   const [codec, general] = [compileSchema(source).codec(), avroBinding(schema)];
-  const direct = directAvro(schema, general.type)!;
+  const direct = { read: directReader(schema, general.type)!, write: directWriter(schema, general.type)! };
 
   it("agrees with the general codec, also on damaged records", () => {
     fc.assert(

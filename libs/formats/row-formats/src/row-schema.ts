@@ -5,7 +5,8 @@ import { type DataType, type Field, payloadType, type RowFormat, Types, type Val
 import { type Codec, compileSchema, descriptorOf, type SchemaSource } from "@moldau/schema-codecs";
 import { avroBinding } from "./avro/avro-binding";
 import { avroSchemaOf, DEFAULT_NAMESPACE } from "./avro/avro-schema";
-import { directAvro } from "./avro/direct-avro";
+import { directReader } from "./avro/direct-reader";
+import { directWriter } from "./avro/direct-writer";
 import { apply, resolutionOf } from "./avro/resolve-avro";
 import { textOf } from "./bytes";
 import { indexOfField } from "./conversion";
@@ -122,12 +123,12 @@ function bind(source: SchemaSource, codec: Codec, options: MessageOptions): RowS
     };
   }
   const schema = parseAvro(source);
-  const { type, read, write } = avroBinding(schema, options.columns && Types.struct(options.columns));
-  const direct = directAvro(schema, type, options.readFields);
+  const target = options.columns && Types.struct(options.columns);
+  const { type, read, write } = avroBinding(schema, target);
   return {
     type,
-    read: withFallback(direct?.read, (payload) => read(codec.decode(payload, "avro-json"))),
-    write: withFallback(direct?.write, (value) => codec.encode(write(value), "avro-json")),
+    read: withFallback(directReader(schema, type, target), (payload) => read(codec.decode(payload, "avro-json"))),
+    write: withFallback(directWriter(schema, type), (value) => codec.encode(write(value), "avro-json")),
   };
 }
 

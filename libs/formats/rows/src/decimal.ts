@@ -81,7 +81,8 @@ export class Decimal {
 
   /** Negative, zero or positive; 1.0 equals 1.00. */
   compare(other: Decimal): number {
-    return this.subtract(other).sign;
+    if (this.scale !== other.scale) return this.subtract(other).sign;
+    return this.unscaled < other.unscaled ? -1 : Number(this.unscaled > other.unscaled);
   }
 
   withScale(scale: number, rounding: Rounding = "unnecessary"): Decimal {

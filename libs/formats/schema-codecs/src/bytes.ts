@@ -45,12 +45,16 @@ export class ByteReader {
 
   /** Rounded beyond 2^53. */
   varint(): number {
+    const { bytes, end } = this;
     let value = 0;
-    for (let weight = 1; weight <= 2 ** 63; weight *= 128) {
-      const byte = this.bytes[this.take(1)]!;
+    for (let at = this.at, weight = 1; weight <= 2 ** 63; weight *= 128) {
+      if (at >= end) throw new Mismatch("the record ends too early");
+      const byte = bytes[at++]!;
       if (weight === 2 ** 63 && byte > 1) break;
       value += (byte & 0x7f) * weight;
-      if (byte < 0x80) return value;
+      if (byte >= 0x80) continue;
+      this.at = at;
+      return value;
     }
     throw new Mismatch("a number has more than 64 bits");
   }
@@ -69,6 +73,12 @@ export class ByteReader {
   }
 
   int(): number {
+    // Most are lengths and branches of one byte.
+    const first = this.at < this.end ? this.bytes[this.at]! : 0x80;
+    if (first < 0x80) {
+      this.at++;
+      return (first >>> 1) ^ -(first & 1);
+    }
     const value = this.zigzag();
     if (typeof value === "bigint" || (value | 0) !== value) throw new Mismatch("an int has more than 32 bits");
     return value;

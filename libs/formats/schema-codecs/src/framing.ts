@@ -41,6 +41,12 @@ export function namesSchema(bytes: Uint8Array, part: RecordPart): boolean {
   return idLengthOf(headerOf(part) ?? bytes) !== undefined;
 }
 
+/** The id in the first five bytes, unless the record names its schema in another way or not at all. It costs less than `readFrame`. */
+export function prefixedSchemaId(bytes: Uint8Array, part: RecordPart): number | undefined {
+  if (bytes[0] !== 0 || bytes.length < idLengths[0]! || (part.headers?.length && headerOf(part))) return undefined;
+  return (bytes[1]! << 24) | (bytes[2]! << 16) | (bytes[3]! << 8) | bytes[4]!;
+}
+
 /** @throws CodecError if the record names no schema. As in Confluent's deserializers, a header goes before a prefix. */
 export function readFrame(bytes: Uint8Array, part: RecordPart): Frame {
   const header = headerOf(part);

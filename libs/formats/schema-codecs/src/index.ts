@@ -6,7 +6,15 @@ export { compiledBytes, compileSchema } from "./compile-schema";
 export { withConversions } from "./conversions";
 export { parseJson, printJson } from "./exact-json";
 export { type Example, exampleOf } from "./examples/example-of";
-export { namesSchema, readFrame, type RecordPart, schemaHeaderName, type SchemaId, writeSchemaId } from "./framing";
+export {
+  namesSchema,
+  prefixedSchemaId,
+  readFrame,
+  type RecordPart,
+  schemaHeaderName,
+  type SchemaId,
+  writeSchemaId,
+} from "./framing";
 export { compareNumbers, ExactNumber, isNumeric, numberIn } from "./numbers";
 export { fieldParametersOf } from "./protobuf/field-parameters";
 export { descriptorSchemaOf, type GeneratedMessage } from "./protobuf/generated";

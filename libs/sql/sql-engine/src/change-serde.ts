@@ -8,17 +8,14 @@ import { OtherKey } from "./replaced-keys";
 
 const UNAVAILABLE = "__debezium_unavailable_value";
 
-/** The queries that share a fetch get the same bytes. The first leaves its decoded row on them, so that it lives as long as the record. */
-const AS_EVENT = Symbol("decoded event");
-const AS_ROW = Symbol("decoded row");
-type SharedBytes = Uint8Array & { [AS_EVENT]?: ConnectRow; [AS_ROW]?: ConnectRow };
-
 export function decoderOf(
   { topic, changeFormat }: Pick<Source, "topic" | "changeFormat">,
   role: "key" | "value",
   registry: RegistryPort | undefined,
+  columns?: readonly Field[],
 ): ConnectDecoder {
   return new ConnectDecoder({
+    columns,
     hasEvents: role === "value" && changeFormat!.name === "DEBEZIUM",
     async schemaOf(id) {
       if (!registry) throw new ValueError("the record names a schema, but no schema registry is configured");
@@ -36,8 +33,8 @@ function absenceFinder(columns: readonly Field[]): (decoded: ConnectRow, values:
       const members = Object.keys(row!).map((name) => name.toUpperCase());
       return names.filter((name, index) => values[index] === null && !members.includes(name.toUpperCase()));
     }
-    const absent = byType.get(type) ?? names.filter((name) => indexOfField(type.fields, name) < 0);
-    byType.set(type, absent);
+    let absent = byType.get(type);
+    if (!absent) byType.set(type, (absent = names.filter((name) => indexOfField(type.fields, name) < 0)));
     return absent;
   };
 }
@@ -56,8 +53,7 @@ export function changeSerde(
   registry: RegistryPort | undefined,
   warn?: (message: string, details: { column: string }) => void,
 ): Serde<Row | null> {
-  const decoder = decoderOf(source, role, registry);
-  const slot = source.changeFormat!.name === "DEBEZIUM" ? AS_EVENT : AS_ROW;
+  const decoder = decoderOf(source, role, registry, columns);
   const read = columnReader(columns, source.changeFormat!.timeDigits);
   const absentIn = absenceFinder(columns);
   const { keySinceMs } = source.changeFormat!;
@@ -81,7 +77,7 @@ export function changeSerde(
       );
     const absent = role === "value" && row?.includes(null) ? absentIn(decoded, row) : [];
     if (absent.length > 0) absentColumns.set(row!, absent);
-    const unavailable = columns[row?.indexOf(UNAVAILABLE) ?? -1];
+    const unavailable = row?.includes(UNAVAILABLE) ? columns[row.indexOf(UNAVAILABLE)] : undefined;
     if (unavailable)
       warn?.(
         `An event in topic ${source.topic} has a placeholder instead of ${unavailable.name}. Set REPLICA IDENTITY FULL on the table.`,
@@ -96,9 +92,7 @@ export function changeSerde(
     },
     deserialize(bytes, context) {
       if (role === "key" && columns.length === 0) return null;
-      const shared = bytes as SharedBytes;
-      const decoded = shared[slot] ?? decoder.decode(shared, context);
-      if (!isPromise(decoded)) shared[slot] = decoded;
+      const decoded = decoder.decode(bytes!, context);
       return isPromise(decoded) ? decoded.then(rowOf) : rowOf(decoded);
     },
   };

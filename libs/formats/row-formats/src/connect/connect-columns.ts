@@ -28,6 +28,7 @@ import { fromBase64 } from "../bytes";
 import { type Conversion, conversion } from "../conversion";
 import { charLengthOf, labelsOf, logicalTypeIn, meaningOf, textMeaningOf } from "../meanings";
 import { checkedInteger } from "../scalars";
+import { commonMicrosOf } from "./common-times";
 import type { ConnectRow } from "./connect-decoder";
 import { connectJsonReader, elementsOf, membersOf } from "./connect-json";
 
@@ -106,12 +107,12 @@ export function columnReader(
   const readJson = schemalessReader(target, timeDigits);
   return ({ type, row }) => {
     if (type === undefined) return readJson(row) as Row | null;
-    if (!conversions.has(type))
-      conversions.set(
-        type,
-        conversion(type, target, (from, to) => specialConversion(from, to, timeDigits)),
-      );
-    return conversions.get(type)!(row) as Row | null;
+    let convert = conversions.get(type);
+    if (!convert) {
+      convert = conversion(type, target, (from, to) => specialConversion(from, to, timeDigits));
+      conversions.set(type, convert);
+    }
+    return convert(row) as Row | null;
   };
 }
 
@@ -139,9 +140,10 @@ function logicalConversion(logical: LogicalType, to: DataType): Conversion | und
   const { kind } = withoutMicros(to);
   const fits =
     kind === "TIME" ? logical.kind === "time" : kind === "TIMESTAMP" && /^(?:timestamp|instant)$/.test(logical.kind);
+  const commonMicros = to.kind === "TIMESTAMP(6)" ? commonMicrosOf(logical) : undefined;
   return (value) => {
     if (!fits) throw new ValueError(`a ${logical.kind} cannot be read as ${to.kind}`);
-    return timeOf(logical.read(value) as bigint | number, to);
+    return commonMicros?.(value) ?? timeOf(logical.read(value) as bigint | number, to);
   };
 }
 

@@ -3,11 +3,13 @@ import { BoundedMap } from "@moldau/base";
 import {
   type DataType,
   excerpt,
+  type Field,
   FormatError,
   isEnvelope,
   parseEnvelopeSchema,
   type Row,
   TableTruncated,
+  Types,
   type Value,
   ValueError,
 } from "@moldau/rows";
@@ -17,6 +19,7 @@ import {
   type CompiledSchema,
   compileSchema,
   namesSchema,
+  prefixedSchemaId,
   printJson,
   readFrame,
   type RecordPart,
@@ -26,6 +29,7 @@ import {
 import { bufferOf } from "../bytes";
 import { rowSchema } from "../row-schema";
 import { connectJsonReader, membersOf, parseBytes, typeOfConnectSchema } from "./connect-json";
+import { eventMembersOf } from "./event-members";
 
 export type StructType = Extract<DataType, { kind: "STRUCT" }>;
 
@@ -37,6 +41,8 @@ export type ConnectRow =
 export interface ConnectDecoderOptions {
   /** Whether a record is one of Debezium's change events, whose row is the field `after`. */
   readonly hasEvents: boolean;
+  /** If set, the fields of a row that match none of these may be NULL, which is faster. */
+  readonly columns?: readonly Field[] | undefined;
   schemaOf(id: SchemaId): Promise<SchemaSource | undefined>;
 }
 
@@ -44,10 +50,13 @@ interface Version {
   readonly source: SchemaSource;
   readonly compiled: CompiledSchema;
   readonly readers: Map<Codec, (payload: Uint8Array) => ConnectRow>;
+  /** The reader of all records, if the schema is one of Avro. */
+  readAvro?: (payload: Uint8Array) => ConnectRow;
 }
 
 /** Producers choose the schemas, so their number is not bounded otherwise. */
 const SCHEMAS_MAX = 32;
+const PREFIX_BYTES = 5;
 const [START, PAYLOAD] = ['{"schema":{', '},"payload":'];
 const NO_EVENT = "it is not a change event with the fields op and after; for plain rows, use the format 'connect'";
 
@@ -56,18 +65,29 @@ export class ConnectDecoder {
   private readonly versions = new BoundedMap<number | string, Version>(SCHEMAS_MAX);
   private readonly envelopes = new BoundedMap<string, (payload: unknown) => ConnectRow>(SCHEMAS_MAX);
   private last: { readonly prefix: Buffer; read(payload: unknown): ConnectRow } | undefined;
+  /** The fields of a record that are read. A type other than a struct stands for all fields within it. */
+  private readonly target: readonly Field[] | undefined;
 
-  constructor(private readonly options: ConnectDecoderOptions) {}
+  constructor(private readonly options: ConnectDecoderOptions) {
+    const { hasEvents, columns } = options;
+    const after = { name: "after", type: columns ? Types.struct(columns) : Types.STRING };
+    this.target = hasEvents ? [{ name: "op", type: Types.STRING }, after] : columns;
+  }
 
   /** A promise only if the record names a new schema. Fails with `ValueError`, or with the error of `schemaOf`. */
   decode(bytes: Uint8Array, part: RecordPart): ConnectRow | Promise<ConnectRow> {
+    const prefixed = prefixedSchemaId(bytes, part);
+    const readAvro = prefixed === undefined ? undefined : this.versions.get(prefixed)?.readAvro;
+    if (readAvro) return readAvro(bytes.subarray(PREFIX_BYTES));
     if (!namesSchema(bytes, part)) return this.decodeJson(bufferOf(bytes));
     const { schemaId, open } = readFrame(bytes, part);
     const id = schemaId.guid ?? schemaId.id;
-    const read = ({ source, compiled, readers }: Version) =>
+    const read = (version: Version) =>
       asValueError(() => {
+        const { source, compiled, readers } = version;
         const { codec, payload } = open(compiled);
         if (!readers.has(codec)) readers.set(codec, this.readerOf(source, codec).read);
+        if (isAvro(source)) version.readAvro = readers.get(codec)!;
         return readers.get(codec)!(payload);
       });
     const known = this.versions.get(id);
@@ -86,24 +106,34 @@ export class ConnectDecoder {
   }
 
   private readerOf(source: SchemaSource, codec: Codec) {
-    const readFields = this.options.hasEvents ? ["op", "after"] : undefined;
-    const { type, read } = rowSchema(source, codec, { opensBoxes: true, readFields });
-    const readJson = source.schemaType === "JSON" ? connectJsonReader(type) : undefined;
-    return this.rowsOf(type, readJson ? (payload: Uint8Array) => readJson(parseBytes(payload)) : read);
+    // The columns would also choose the types of Protobuf's fields.
+    const columns = isAvro(source) ? this.target : undefined;
+    const { type, read } = rowSchema(source, codec, { opensBoxes: true, columns });
+    const readJson = source.schemaType === "JSON" ? this.jsonReaderOf(type) : undefined;
+    return this.rowsOf(type, readJson ? (payload: Uint8Array) => readJson(this.parse(bufferOf(payload))) : read);
+  }
+
+  private jsonReaderOf(type: DataType): (json: unknown) => Value {
+    return connectJsonReader(type, this.target && Types.struct(this.target));
+  }
+
+  /** Of an event, the result can lack the members that are not read. */
+  private parse(bytes: Buffer): unknown {
+    return (this.options.hasEvents ? eventMembersOf(bytes) : undefined) ?? parseBytes(bytes);
   }
 
   private decodeJson(bytes: Buffer): ConnectRow {
     const { last } = this;
     // The schema is most of a record, and is rarely a new one.
     if (last?.prefix.equals(bytes.subarray(0, last.prefix.length)) && bytes.at(-1) === 0x7d)
-      return last.read(parseBytes(bytes.subarray(last.prefix.length, -1)));
-    const json = parseBytes(bytes);
+      return last.read(this.parse(bytes.subarray(last.prefix.length, -1)));
+    const json = this.parse(bytes);
     if (!isEnvelope(json)) return this.withoutSchema(json);
     if (json.schema === null) return this.withoutSchema(json.payload);
     const text = printJson(json.schema);
     if (!this.envelopes.has(text)) {
       const type = typeOfConnectSchema(parseEnvelopeSchema(json.schema));
-      this.envelopes.set(text, this.rowsOf(type, connectJsonReader(type)).read);
+      this.envelopes.set(text, this.rowsOf(type, this.jsonReaderOf(type)).read);
     }
     this.last = { prefix: Buffer.from(START + text.slice(1, -1) + PAYLOAD), read: this.envelopes.get(text)! };
     return this.last.read(json.payload);
@@ -137,6 +167,8 @@ export class ConnectDecoder {
     };
   }
 }
+
+const isAvro = ({ schemaType = "AVRO" }: SchemaSource) => schemaType === "AVRO";
 
 function rowAfter<T>(operation: unknown, after: T): T | null {
   if (operation === "d") return null;

@@ -1,7 +1,7 @@
 // The JSON that Connect's converters write, with a schema in each record or in a registry.
 import { type ConnectSchema, type DataType, Decimal, Types, type Value, ValueError } from "@moldau/rows";
 import { isNumeric, parseJson, printJson } from "@moldau/schema-codecs";
-import { mapFields } from "../binding";
+import { mapFields, targetOfField } from "../binding";
 import { textOf } from "../bytes";
 import { jsonReader } from "../json/read-json";
 import { logicalTypeIn, withLogicalType, withMeaning } from "../meanings";
@@ -49,18 +49,21 @@ export function elementsOf(json: unknown): readonly unknown[] {
   throw new ValueError("it is not a JSON array");
 }
 
-/** Returns a reader for a result of `parseBytes`. The result throws `ValueError`. */
-export function connectJsonReader(type: DataType): (json: unknown) => Value {
-  const read = presentReader(type);
+/** Returns a reader for a result of `parseBytes`. The fields that `target` lacks are NULL. The result throws `ValueError`. */
+export function connectJsonReader(type: DataType, target?: DataType): (json: unknown) => Value {
+  const read = presentReader(type, target);
   return (json) => (json === null || json === undefined ? null : read(json));
 }
 
-function presentReader(type: DataType): (json: unknown) => Value {
+function presentReader(type: DataType, target: DataType | undefined): (json: unknown) => Value {
   if (type.kind === "STRUCT") {
-    const fields = type.fields.map(({ name, type }) => ({ name, read: connectJsonReader(type) }));
+    const fields = type.fields.map(({ name, type }) => {
+      const wanted = targetOfField(target, name);
+      return { name, read: wanted === null ? undefined : connectJsonReader(type, wanted) };
+    });
     return (json) => {
       const members = membersOf(json);
-      return mapFields(fields, ({ name, read }) => (Object.hasOwn(members, name) ? read(members[name]) : null));
+      return mapFields(fields, ({ name, read }) => (read && Object.hasOwn(members, name) ? read(members[name]) : null));
     };
   }
   if (type.kind === "ARRAY") {
@@ -79,6 +82,7 @@ function presentReader(type: DataType): (json: unknown) => Value {
   const isInteger = type.kind === "INTEGER" || type.kind === "BIGINT";
   return (json) => {
     if (type.kind === "STRING" && typeof json === "string") return json;
+    if (type.kind === "BOOLEAN" && typeof json === "boolean") return json;
     return isInteger && Number.isSafeInteger(json) ? checkedInteger(type, json as number) : read(printJson(json));
   };
 }

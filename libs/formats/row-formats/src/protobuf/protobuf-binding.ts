@@ -18,8 +18,6 @@ import { scalarBinding, wellKnownBinding } from "./scalar-bindings";
 export interface MessageOptions {
   /** Whether the messages in which the converter's `exact.schemas` wraps nullable lists and elements stand for their content. */
   readonly opensBoxes?: boolean;
-  /** The other fields at the top of an Avro record may be read as NULL, which is faster. */
-  readonly readFields?: readonly string[] | undefined;
   /** Keeps the nanoseconds and the unsigned 64-bit integers of Protobuf, in other types than those of ksqlDB. */
   readonly isExact?: boolean;
   /** Called while a time is read that has more digits than its type. */

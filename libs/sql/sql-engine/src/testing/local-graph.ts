@@ -1,4 +1,5 @@
 // Drives a graph of views from records in memory, for specs and the model test.
+import { isDeepStrictEqual } from "node:util";
 import { assert } from "@moldau/base";
 import type { Row } from "@moldau/rows";
 import {
@@ -41,8 +42,6 @@ function orderedStore(): OrderedStore & { readonly size: number } {
 export class LocalGraph {
   readonly store: ReturnType<typeof orderedStore> | undefined;
   readonly graph: ViewGraph;
-  /** The number of rows that commits have written or deleted. */
-  changeCount = 0;
   private readonly views = new Map<string, { readonly view: GraphView; readonly rows: Map<unknown, Row> }>();
   /** The number of records that a table has read from each partition. */
   private readonly positions = new WeakMap<GraphTable, number[]>();
@@ -92,11 +91,10 @@ export class LocalGraph {
         assert(changed.size < changed.add(id).size, "a commit changes a key once");
         const [keys, values] = [key.values(), value?.values()];
         const row = values && view.sink.columns.map(({ role }) => (role === "key" ? keys : values).next().value!);
-        assert(row ? identityOf(row) !== identityOf(rows.get(id) ?? null) : rows.has(id), "a commit has only changes");
+        assert(!isDeepStrictEqual(row, rows.get(id)), "a commit has only changes");
         if (row) rows.set(id, row);
         else rows.delete(id);
       }
-      this.changeCount += changed.size;
     }
   }
 

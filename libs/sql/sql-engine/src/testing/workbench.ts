@@ -13,7 +13,14 @@ import {
   splitScript,
 } from "@moldau/sql";
 import { MemoryStore } from "@moldau/state-store";
-import { type OutputRecord, type ReadOnlyKeyValueStore, type StoreView, type Task, toBytes } from "@moldau/topology";
+import {
+  type InputRecord,
+  type OutputRecord,
+  type ReadOnlyKeyValueStore,
+  type StoreView,
+  type Task,
+  toBytes,
+} from "@moldau/topology";
 import {
   failureHandler,
   type Materialization,
@@ -96,6 +103,10 @@ export class Workbench {
     return Promise.all(
       offsets.map(async (offset) => (await read(this.inputAt(offset))).row.slice(0, source.columns.length)),
     );
+  }
+
+  inputsOf(topic: string): InputRecord[] {
+    return this.records.flatMap((record, offset) => (record.topic === topic ? this.inputAt(offset) : []));
   }
 
   storeOf(name: string): StoreView<Row> {

@@ -1,0 +1,230 @@
+// The operators of views have the same results, including generated keys, on logged stores, in memory and on a temporary store.
+import { SeededRandom } from "@moldau/base";
+import type { Row } from "@moldau/rows";
+import { type ColumnState, FunctionRegistry, identityOf, materializerOf } from "@moldau/sql";
+import { LocalGraph } from "./testing/local-graph";
+import { Workbench } from "./testing/workbench";
+
+const functions = new FunctionRegistry();
+const TABLES = `
+  CREATE TABLE items (id INT PRIMARY KEY, maker INT, price DECIMAL(6, 2), weight DOUBLE, note STRING, tags ARRAY<STRING>)
+    WITH (kafka_topic='items', partitions=1, change_format='debezium');
+  CREATE TABLE makers (id INT PRIMARY KEY, city STRING, size INT) WITH (kafka_topic='makers', partitions=1, change_format='debezium');`;
+
+class Bench extends Workbench {
+  readonly graphs = (["memory", "store"] as const).map(
+    (state) => new LocalGraph(state, (topic) => [this.inputsOf(topic)]),
+  );
+  /** What the views of the first graph have reported. */
+  readonly reports: string[] = [];
+  readonly states: ColumnState[] = [];
+
+  async create(name: string, select: string): Promise<void> {
+    await this.run(`CREATE VIEW ${name} AS ${select};`);
+    this.addToGraphs(name);
+  }
+
+  addToGraphs(name: string): void {
+    const query = materializerOf(this.catalog, name)!;
+    this.graphs[0]!.add(query, {
+      functions,
+      log: ({ message }) => void this.reports.push(`${name}: ${message}`),
+      onColumn: (state) => void this.states.push(state),
+    });
+    this.graphs[1]!.add(query, { functions });
+  }
+
+  send(topic: string, id: number | null, op: string, after: string | object = "null"): Promise<void> {
+    const value = `{"op":"${op}","after":${typeof after === "string" ? after : JSON.stringify({ id, ...after })}}`;
+    return this.produce({ topic, key: id === null ? null : `{"id":${id}}`, value, timestampMs: 0, headers: [] });
+  }
+
+  /** The rows of a view in both graphs, which must be equal. */
+  async shared(name: string, nowMs?: number): Promise<string[]> {
+    for (const graph of this.graphs) await graph.commit(nowMs);
+    const [inMemory, onStore] = this.graphs.map((graph) => textsOf(graph.rowsOf(name)));
+    expect(onStore).toEqual(inMemory);
+    return inMemory!;
+  }
+
+  async logged(name: string): Promise<string[]> {
+    const rows = await this.rowsOf(name);
+    const latest = new Map(this.inputsOf(name).map(({ key, value }, index) => [String(key), value && rows[index]!]));
+    return textsOf([...latest.values()].filter((row) => row !== null));
+  }
+}
+
+const textsOf = (rows: readonly Row[]) => rows.map((row) => identityOf(row) as string).sort();
+const newBench = async () => (await new Bench().run(TABLES)) as Bench;
+
+const VIEWS = [
+  "SELECT maker, COUNT(*), SUM(price), AVG(price), MIN(note), MAX(weight), COUNT(DISTINCT weight) n FROM items GROUP BY maker",
+  "SELECT weight, tags, COUNT(DISTINCT price), SUM(weight) FROM items GROUP BY weight, tags",
+  "SELECT city, note, price FROM items JOIN makers ON maker = makers.id WHERE size > 0",
+  "SELECT m.id, COUNT(i.id), MAX(price) FROM makers m LEFT JOIN items i ON maker = m.id AND price > size GROUP BY m.id",
+  "SELECT i.id AS item, m.id, city FROM items i FULL JOIN makers m ON maker = size",
+  "SELECT a.id, b.id AS other, city FROM items a JOIN items b ON a.maker = b.id JOIN makers m ON b.maker = m.size",
+  "SELECT id, note FROM items ORDER BY price DESC LIMIT 5",
+  "SELECT * FROM (SELECT id, tags, ROW_NUMBER() OVER (PARTITION BY maker ORDER BY note NULLS FIRST, weight) n FROM items) s WHERE n < 3",
+  "SELECT id, ROW_NUMBER() OVER (ORDER BY maker), SUM(price) OVER (PARTITION BY note ORDER BY maker) FROM items",
+  "SELECT id, note FROM items WHERE price > (SELECT AVG(size) FROM makers)",
+  "SELECT maker, STRING_AGG(note, '+'), ARRAY_AGG(DISTINCT price) AS prices FROM items GROUP BY maker",
+  "SELECT tag FROM items, UNNEST(tags) tag UNION ALL SELECT city FROM makers UNION ALL VALUES ('a')",
+  "SELECT id, city FROM makers m WHERE NOT EXISTS (SELECT * FROM items WHERE maker = m.id AND weight > 0)",
+  "SELECT COUNT(*) AS n FROM V2 JOIN makers USING (city)",
+];
+
+function change(bench: Bench, random: SeededRandom): Promise<void> {
+  const topic = random.pick(["items", "items", "items", "makers"]);
+  if (random.chance(0.01)) return bench.send(topic, null, "t");
+  const id = random.below(topic === "items" ? 40 : 5);
+  if (random.chance(0.2)) return bench.send(topic, id, "d");
+  const small = () => random.pick([null, 0, 1, 1, 2, 3]);
+  // Long texts are stored under their digests, which then decide among rows of equal rank.
+  const text = () => random.pick([null, "a", "b", "\uffff", "😀", "x".repeat(130), "y".repeat(130)]);
+  if (topic === "makers") return bench.send(topic, id, "u", { city: text(), size: small() });
+  const row = JSON.stringify({
+    id,
+    maker: small(),
+    price: small(),
+    note: text(),
+    tags: random.pick([null, [], ["a", null]]),
+  });
+  return bench.send(
+    topic,
+    id,
+    "u",
+    `${row.slice(0, -1)},"weight":${random.pick(["null", "0.0", "-0.0", "0.1", "-1e20"])}}`,
+  );
+}
+
+it("has the results of logged stores, and frees all state", async () => {
+  const [bench, random] = [await newBench(), new SeededRandom(1)];
+  const names = VIEWS.map((_, index) => `V${index}`);
+  for (const [index, select] of VIEWS.entries()) await bench.run(`CREATE VIEW V${index} AS ${select};`);
+  // Views join the graphs one by one, so they find tables that have rows but lack columns.
+  const waiting = names.toSorted(() => random.next() - 0.5);
+  const added: string[] = [];
+  let rows = 0;
+  for (let round = 0; round < VIEWS.length + 4; round++) {
+    for (let count = random.pick([1, 8, 25]); count > 0; count--) await change(bench, random);
+    for (const name of waiting.splice(0, 1)) {
+      bench.addToGraphs(name);
+      added.push(name);
+    }
+    for (const name of added) {
+      const shared = await bench.shared(name);
+      expect([name, shared]).toEqual([name, await bench.logged(name)]);
+      rows += shared.length;
+    }
+  }
+  expect([bench.reports, bench.log, rows > 500]).toEqual([[], [], true]);
+  for (const graph of bench.graphs) for (const name of names) graph.remove(name);
+  expect(bench.graphs.map(({ graph, store }) => [graph.tables, graph.bytes, store?.size ?? 0])).toEqual([
+    [[], 0, 0],
+    [[], 0, 0],
+  ]);
+});
+
+it("accounts for the memory of rows, and returns it when they are deleted", async () => {
+  const [bench, random] = [await newBench(), new SeededRandom(3)];
+  const [graph] = bench.graphs as [LocalGraph];
+  for (const index of [0, 2, 4, 6, 8]) await bench.create(`V${index}`, VIEWS[index]!);
+  for (let count = 0; count < 60; count++) await change(bench, random);
+  await graph.commit();
+  expect(graph.graph.bytes).toBeGreaterThan(10_000);
+  for (const topic of ["items", "makers"]) await bench.send(topic, null, "t");
+  await graph.commit();
+  expect(graph.graph.bytes).toBe(0);
+});
+
+it("keeps many rows of one key in order", async () => {
+  const [bench, random] = [await newBench(), new SeededRandom(4)];
+  const prices = new Map<number, number>();
+  await bench.run(
+    "CREATE VIEW V AS SELECT city, MAX(price), COUNT(*) FROM items JOIN makers ON maker = makers.id GROUP BY city;",
+  );
+  bench.addToGraphs("V");
+  await bench.run("DROP VIEW V;");
+  for (const city of ["Brno", "Linz", "Graz"]) {
+    for (let count = 0; count < 400; count++) {
+      const id = random.below(500);
+      prices.set(id, random.below(9999));
+      await bench.send("items", id, "u", { maker: 1, price: prices.get(id) });
+    }
+    await bench.shared("V");
+    await bench.send("makers", 1, "u", { city });
+    expect(await bench.shared("V")).toEqual([`["${city}",${Math.max(...prices.values())}.00,${prices.size}]`]);
+  }
+});
+
+it("takes the time from the commit", async () => {
+  const bench = await newBench();
+  await bench.create(
+    "V",
+    "SELECT id, city FROM makers WHERE TIMESTAMP '1970-01-01' + size * INTERVAL '1 second' > NOW()",
+  );
+  for (const id of [1, 2, 3]) await bench.send("makers", id, "c", { city: "a", size: id });
+  const countAt = async (nowMs: number) => (await bench.shared("V", nowMs)).length;
+  expect([await countAt(0), await countAt(2000), await countAt(500), await countAt(3000)]).toEqual([3, 1, 1, 0]);
+});
+
+it("loses an invalid value only in the views that use it, including later ones", async () => {
+  const bench = await newBench();
+  await bench.create("CITIES", "SELECT id, city FROM makers");
+  await bench.create("SIZES", "SELECT i.id, size FROM items i JOIN makers m ON maker = m.id");
+  await bench.send("makers", 1, "c", { city: "Brno", size: "large" });
+  await bench.shared("SIZES");
+  await bench.send("items", 7, "c", { maker: 1 });
+  await bench.create("LATER", "SELECT id, size FROM makers");
+  const all = async () => [await bench.shared("CITIES"), await bench.shared("SIZES"), await bench.shared("LATER")];
+  expect(await all()).toEqual([['[1,"Brno"]'], [], []]);
+  expect(bench.reports).toEqual([expect.stringMatching(/^SIZES: .*large/), expect.stringMatching(/^LATER: .*large/)]);
+  await bench.send("makers", 1, "u", { city: "Brno", size: 3 });
+  expect(await all()).toEqual([['[1,"Brno"]'], ["[7,3]"], ["[1,3]"]]);
+});
+
+it("keeps the earlier row if no view can read a record, but gives a later view its own table", async () => {
+  const bench = await newBench();
+  await bench.create("SIZES", "SELECT id, size FROM makers");
+  await bench.send("makers", 1, "c", { city: "Brno", size: 3 });
+  await bench.send("makers", 1, "u", { city: "Linz", size: "large" });
+  expect(await bench.shared("SIZES")).toEqual(["[1,3]"]);
+  await bench.create("CITIES", "SELECT id, city FROM makers");
+  expect([await bench.shared("CITIES"), bench.reports.length]).toEqual([['[1,"Linz"]'], 1]);
+});
+
+it("reports a dropped column and a placeholder only to the views that use them", async () => {
+  const bench = await newBench();
+  await bench.create("CITIES", "SELECT id, city FROM makers");
+  await bench.create("SIZES", "SELECT id, size FROM makers");
+  await bench.send("makers", 1, "c", { city: "Brno", size: 3 });
+  await bench.send("makers", 1, "u", { city: "__debezium_unavailable_value" });
+  await bench.shared("SIZES");
+  expect(bench.states.filter(({ state }) => state !== "present")).toEqual([
+    { table: "MAKERS", column: "SIZE", state: "removed" },
+  ]);
+  expect(bench.reports).toEqual([expect.stringMatching(/^CITIES: .*placeholder/)]);
+});
+
+it("stops only the view whose operator fails", async () => {
+  const bench = await newBench();
+  const [graph] = bench.graphs as [LocalGraph];
+  await bench.create("SMALL", "SELECT id, size FROM makers");
+  await bench.create("LARGE", "SELECT id, REPEAT(city, size) AS a FROM makers");
+  await bench.run("DROP VIEW LARGE;");
+  await graph.commit();
+  jest.spyOn(String.prototype, "repeat").mockImplementationOnce(() => {
+    throw new RangeError("out of memory");
+  });
+  await bench.send("makers", 1, "c", { city: "a", size: 2 });
+  await expect(graph.commit()).rejects.toThrow("out of memory");
+  jest.restoreAllMocks();
+  graph.remove("LARGE");
+  await bench.send("makers", 2, "c", { city: "a", size: 5 });
+  await graph.commit();
+  expect(graph.rowsOf("SMALL")).toEqual([
+    [1, 2],
+    [2, 5],
+  ]);
+});
