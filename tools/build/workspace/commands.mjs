@@ -29,6 +29,10 @@ export const suites = {
     tenants: suite("tenants", "a tenant tries to reach another one with every version of every API"),
     "tenant-offers": suite("tenant-offers", "real clients read a topic that another tenant has offered"),
     "tenant-resources": suite("tenant-resources", "a tenant exhausts each of its limits beside another one"),
+    "tenant-services": suite(
+      "tenant-services",
+      "one registry, REST proxy and console for two tenants (Python, Chromium)",
+    ),
     fuzz: program("verify/fuzz/run.ts", "malformed input for the parsers"),
     tiering: suite("tiering", "tiered storage under faults, and the restore from its bucket (MinIO)"),
     balancer: suite("balancer", "brokers that are lost, added and decommissioned under load"),

@@ -8,6 +8,7 @@ interface Options {
   name?: string[];
   tlsKeystore?: string;
   tlsTruststore?: string;
+  serveTenants?: boolean;
   config?: string;
 }
 
@@ -20,6 +21,7 @@ export function registry(program: Command, session: Session): void {
     .option("--name <host>", "name by which a reverse proxy or a browser calls it; repeat it", collect)
     .option("--tls-keystore <path>", "key and certificate for HTTPS")
     .option("--tls-truststore <file>", "CA of the other nodes' certificates")
+    .option("--serve-tenants", "serve the users of tenants too, each with its tenant's own schemas")
     .option("--config <file>", "schema-registry.properties; SCHEMA_REGISTRY_* variables and flags take precedence")
     .addHelpText(
       "after",
@@ -40,6 +42,7 @@ export function registry(program: Command, session: Session): void {
           "moldau.host.names": given.name?.join(),
           "ssl.keystore.location": given.tlsKeystore,
           "ssl.truststore.location": given.tlsTruststore,
+          "moldau.serve.tenants": given.serveTenants ? "true" : undefined,
         },
       }),
     );

@@ -74,6 +74,7 @@ export async function upCommand(args: readonly string[]): Promise<void> {
     directories: nodesIn(options.dataDir),
   });
   const secure = findSecureCluster(options.dataDir, { isWanted: options.secure, given: said.given() });
+  if (options.servesTenants && secure === undefined) throw new UsageError("--serve-tenants needs --secure");
   const overrides = new Map([
     ...(secure?.settings ?? []),
     ...scatteredLogs(options),
@@ -130,6 +131,7 @@ export async function upCommand(args: readonly string[]): Promise<void> {
       let admin: AdminServer | undefined;
       const services = new HttpServices({
         dataDir: options.dataDir,
+        servesTenants: options.servesTenants,
         sql: options.sql,
         logDirs: configs.flatMap(({ plan, config }) => (plan.roles.includes("broker") ? config.list("log.dirs") : [])),
         log: telemetry.log,

@@ -25,6 +25,7 @@ export interface UpArguments extends ClusterShape {
   strict: boolean;
   /** Whether a new cluster is to have logins, ACLs and certificates. */
   secure: boolean;
+  servesTenants: boolean;
   /** Whether a new cluster begins with the contents of its bucket. */
   restore: boolean;
   readOnly: boolean;
@@ -101,6 +102,7 @@ export function upDefinition(): Command {
       "port of the schema registry: 8081, or a free port if --port is changed",
       wholeNumber(0, 65535),
     )
+    .option("--serve-tenants", "the schema registry serves the users of tenants too; needs --secure", false)
     .option(
       "--rest-port <p>",
       "port of the REST proxy: 8082, or a free port if --port is changed",
@@ -193,6 +195,7 @@ export function parseUpArguments(args: readonly string[]): UpArguments | undefin
     adminPort: number;
     registry: boolean;
     registryPort?: number;
+    serveTenants: boolean;
     rest: boolean;
     restPort?: number;
     sql: boolean;
@@ -224,6 +227,8 @@ export function parseUpArguments(args: readonly string[]): UpArguments | undefin
   if (given.readOnly && given.force) throw new UsageError("--read-only never takes the bucket; remove --force");
   if (given.postgresPort !== undefined && !given.sql)
     throw new UsageError("--postgres-port needs the SQL server; remove --no-sql");
+  if (given.serveTenants && !given.registry)
+    throw new UsageError("--serve-tenants needs the schema registry; remove --no-registry");
   const isAuto = given.brokers === "auto";
   const dataDir = resolve(inHomeDirectory(given.data));
   const stored = storedNodeCounts(dataDir);
@@ -263,6 +268,7 @@ export function parseUpArguments(args: readonly string[]): UpArguments | undefin
       needsSql: given.postgresPort !== undefined,
       connect: given.connect && given.connectPort,
     },
+    servesTenants: given.serveTenants,
     sql: { functionsDir: given.sqlFunctions, memoryMb: given.sqlMemory, postgresPort: given.postgresPort },
     connect: { allowedPaths: given.connectAllow, pluginPaths: given.connectPlugins, configFile: given.connectConfig },
     advertise: given.advertise ?? ((split && !isAuto) || given.gateways > 1 ? "ports" : "self"),

@@ -43,5 +43,6 @@ export * as json from "./model/json";
 export { read } from "./model/json";
 export * from "./model/subjects";
 export * from "./registry-error";
-export { RegisteredSchemas } from "./state/registered-schemas";
+export { RegisteredSchemas, SEQUENTIAL_IDS_MAX } from "./state/registered-schemas";
+export * from "./state/shared-schemas";
 export { changeOf, type Decision, noteRecord, schemaRecord, type TopicRecord } from "./state/topic-records";

@@ -33,6 +33,8 @@ export const Code = {
   noLiveVersion: 40907,
   associationFrozen: 40908,
   keyExists: 40971,
+  /** Confluent's registry has no such code. */
+  ambiguousId: 40990,
   invalidSchema: 42201,
   invalidVersion: 42202,
   invalidLevel: 42203,

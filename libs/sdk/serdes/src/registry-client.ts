@@ -39,8 +39,10 @@ export class RegistryClient {
     return this.http.request(method, path, body, traceparents.get(this)) as Promise<T>;
   }
 
-  subjects(options: { subjectPrefix?: string; deleted?: boolean } = {}): Promise<string[]> {
-    return this.request("GET", `/subjects${query(options)}`);
+  /** `shared: false` omits the subjects of topics that another tenant owns. */
+  subjects(options: { subjectPrefix?: string; deleted?: boolean; shared?: boolean } = {}): Promise<string[]> {
+    const shared = options.shared === false && "false";
+    return this.request("GET", `/subjects${query({ ...options, shared })}`);
   }
 
   versions(subject: string): Promise<number[]> {

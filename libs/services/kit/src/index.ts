@@ -32,7 +32,7 @@ export {
   type Route,
   sendError,
 } from "./routes";
-export { CLUSTER, PermissionCache } from "./permission-cache";
+export { type CallerPermissions, CLUSTER, PermissionCache } from "./permission-cache";
 export { reportToCluster } from "./report-to-cluster";
 export { Properties, type SettingSources } from "./settings/properties";
 export * from "./settings/service-settings";

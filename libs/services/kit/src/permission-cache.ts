@@ -1,7 +1,7 @@
 // Permissions are requested with the caller's own credentials (KIP-430). Super users, prefixes and any authorizer
 // therefore apply as they do for records, and a service needs no permission to read ACLs.
 import { KafkaError } from "@moldau/base";
-import { type AclOperation, createAdmin, KafkaClientError } from "@moldau/client";
+import { type AclOperation, type Admin, createAdmin, KafkaClientError, type OwnTenant } from "@moldau/client";
 import type { Caller } from "./authenticator";
 import { HttpError } from "./http-error";
 
@@ -39,6 +39,7 @@ export class CallerPermissions {
   private readonly wanted = new Set<string>();
   private lastLookup: Promise<unknown> = Promise.resolve();
   private next: Promise<void> | undefined;
+  private membership: Promise<OwnTenant | undefined> | undefined;
 
   constructor(
     private readonly caller: Caller,
@@ -48,6 +49,17 @@ export class CallerPermissions {
   /** False for a topic that has not been loaded. */
   may(operation: AclOperation, topic: string): boolean {
     return this.known.get(topic)?.includes(operation) ?? false;
+  }
+
+  /**
+   * For a service that serves all tenants: the tenant whose topics the names mean. Call it before `load`, which
+   * otherwise rejects the users of every tenant but the service's own.
+   */
+  tenant(): Promise<OwnTenant | undefined> {
+    return (this.membership ??= this.withAdmin((admin) => admin.ownTenant()).catch((error: unknown) => {
+      this.membership = undefined;
+      throw error;
+    }));
   }
 
   /** One request at a time looks up all topics that the caller's requests are waiting for. */
@@ -65,16 +77,29 @@ export class CallerPermissions {
     this.wanted.clear();
     this.next = undefined;
     if (topics.length === 0) return;
-    const admin = createAdmin(this.caller.client);
-    try {
+    await this.withAdmin(async (admin) => {
       const reported = await admin.authorizedOperations(topics.filter((topic) => topic !== CLUSTER));
       // A user who has just joined a tenant has reported its permissions for that tenant's topics.
-      await this.caller.requireSameTenant?.(admin);
+      await this.requireExpectedTenant(admin);
       for (const topic of topics) {
         this.known.set(topic, reported.topics.get(topic) ?? []);
         this.onCached(topic);
       }
       this.known.set(CLUSTER, reported.cluster);
+    });
+  }
+
+  private async requireExpectedTenant(admin: Admin): Promise<void> {
+    if (this.membership === undefined) return this.caller.requireSameTenant?.(admin);
+    const [expected, actual] = await Promise.all([this.membership, admin.ownTenant()]);
+    if (expected?.prefix !== actual?.prefix)
+      throw new HttpError(503, "the caller's tenant has changed; try again in a few seconds");
+  }
+
+  private async withAdmin<Result>(work: (admin: Admin) => Promise<Result>): Promise<Result> {
+    const admin = createAdmin(this.caller.client);
+    try {
+      return await work(admin);
     } catch (error) {
       if (error instanceof HttpError) throw error;
       const isUnauthenticated =

@@ -23,7 +23,7 @@ export function sameTenantCheck(service: ClientOptions): SameTenantCheck {
       403,
       tenant === undefined
         ? "this service belongs to a tenant, and serves only the users of that tenant"
-        : `this service does not serve the tenant ${tenant}; a tenant runs its own, with the credentials of one of its users`,
+        : `this service does not serve the tenant ${tenant}; a tenant runs its own, with the credentials of one of its users, or uses a schema registry that has moldau.serve.tenants=true`,
     );
   };
 }

@@ -16,8 +16,10 @@ import { Code, RegistryError } from "@moldau/schemas";
 import { CONTENT_TYPE } from "./http/content-types";
 import { Dispatcher } from "./http/dispatcher";
 import { type NodeOptions, withDefaults } from "./options";
-import { registryRoutes } from "./routes";
+import { registryRoutes, topicRoutes } from "./routes";
 import { RegistryStore } from "./store";
+import { requireServableTenants } from "./tenants/startup-check";
+import { TenantStores } from "./tenants/tenant-stores";
 
 export interface OpenRegistry {
   readonly handle: Handler;
@@ -29,6 +31,7 @@ export interface OpenRegistry {
 /** A node of the registry without a listener. Resolves when it has read all schemas. */
 export async function openRegistry(options: NodeOptions): Promise<OpenRegistry> {
   const settings = withDefaults({ ...options, names: [new URL(options.url).hostname, ...(options.names ?? [])] });
+  if (settings.servesTenants) await requireServableTenants(settings);
   const metrics = createServiceMetrics("moldau_registry");
   const forwarder = await createForwarder(settings);
   const store = await RegistryStore.open(settings).catch((error: unknown) => {
@@ -36,12 +39,15 @@ export async function openRegistry(options: NodeOptions): Promise<OpenRegistry> 
     throw error;
   });
   const { election } = store;
-  const dispatcher = new Dispatcher(store, forwarder);
+  const tenants = settings.servesTenants ? new TenantStores(store) : undefined;
+  const dispatcher = new Dispatcher(store, forwarder, tenants);
   const hasLeader = (): boolean => election.leader !== undefined;
   metrics.gauge("is_leader", "1 in the node that writes.", () => Number(election.isLeader));
   metrics.gauge("has_leader", "1 while this node knows a leader.", () => Number(hasLeader()));
   metrics.gauge("subjects", "Subjects, soft-deleted ones included.", () => store.schemas.counts.subjects);
   metrics.gauge("schemas", "Registered schema ids.", () => store.schemas.counts.schemas);
+  metrics.gauge("loaded_tenants", "Tenants whose schemas this node has in memory.", () => tenants?.count ?? 0);
+  metrics.gauge("loaded_tenant_bytes", "The estimated memory of the loaded tenants.", () => tenants?.bytes ?? 0);
   metrics.counter("elections_total", "Elections in which this node took part.", () => election.term);
   metrics.counter(
     "forwarded_total",
@@ -60,7 +66,7 @@ export async function openRegistry(options: NodeOptions): Promise<OpenRegistry> 
     // Karapace's followers send this request to their leader.
     { method: "GET", path: "/master_available", handle: () => ({ master_available: hasLeader() }) },
   ];
-  const served = registryRoutes.map((route): Route => ({
+  const served = [...registryRoutes, ...(tenants ? topicRoutes : [])].map((route): Route => ({
     ...route,
     handle: (exchange) => dispatcher.serve(route, exchange),
   }));
@@ -93,7 +99,11 @@ export async function openRegistry(options: NodeOptions): Promise<OpenRegistry> 
       onCompleted: metrics.onCompleted,
     }),
     failed: store.failed,
-    stop: async () => void (await Promise.all([endReports(), store.close()]).finally(() => forwarder.close())),
+    async stop() {
+      // The next leader finds the tenants' groups without this node.
+      await tenants?.close();
+      await Promise.all([endReports(), store.close()]).finally(() => forwarder.close());
+    },
   };
 }
 

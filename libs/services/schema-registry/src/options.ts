@@ -13,6 +13,13 @@ export const defaultSettings = {
   sessionTimeoutMs: 10_000,
   heartbeatIntervalMs: 1_000,
   isModeMutable: true,
+  /** Whether the users of tenants get their tenant's schemas, instead of status 403. */
+  servesTenants: false,
+  /** The memory for the schemas and keys of one tenant. */
+  tenantBytesMax: 32 * 1024 * 1024,
+  /** Beyond these two limits, the tenants that were not used for the longest time are unloaded. */
+  loadedTenantBytesMax: 256 * 1024 * 1024,
+  loadedTenantsMax: 200,
 };
 
 export interface NodeOptions extends ServiceTelemetry, Partial<typeof defaultSettings> {

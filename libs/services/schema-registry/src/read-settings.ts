@@ -74,6 +74,10 @@ export async function readSettings(sources: SettingSources): Promise<{ options: 
     sessionTimeoutMs,
     heartbeatIntervalMs,
     isModeMutable: declared.get("mode.mutability"),
+    servesTenants: declared.get("moldau.serve.tenants"),
+    tenantBytesMax: declared.get("moldau.tenant.max.bytes"),
+    loadedTenantBytesMax: declared.get("moldau.tenant.cache.max.bytes"),
+    loadedTenantsMax: declared.get("moldau.tenant.cache.max.count"),
     defaults: {
       compatibilityLevel: read(
         levelJson,

@@ -95,5 +95,23 @@ export const REGISTRY_KEYS = {
     defaultText: "None",
     documentation: "The URLs of other registries' nodes to which requests with credentials may be forwarded.",
   },
+  "moldau.serve.tenants": {
+    type: "boolean",
+    defaultText: "`false`",
+    documentation: "Whether the registry [serves the users of tenants](../security/tenant-services.md).",
+  },
+  "moldau.tenant.max.bytes": {
+    type: "long",
+    min: 1,
+    defaultText: "32 MiB",
+    documentation: "The limit for the schemas, settings and keys of one tenant.",
+  },
+  "moldau.tenant.cache.max.bytes": {
+    type: "long",
+    min: 1,
+    defaultText: "256 MiB, 200",
+    documentation: "The limits for the tenants that a node keeps in memory.",
+  },
+  "moldau.tenant.cache.max.count": { type: "int", min: 1 },
   ...TELEMETRY_DECLARATIONS,
 } as const satisfies ServiceKeys;

@@ -34,8 +34,41 @@ export const createError: CreateError = (failure, message) => new RegistryError(
 /** A change was rejected because the topic follows another cluster. */
 class MirroredError extends RegistryError {}
 
+/** The message of each of a tenant's limits names its option. */
+const isTenantLimit = (error: unknown): boolean => (error as Error).message.includes("--max-");
+
+/** Clients would retry after a status of 500, although only an administrator can lift a limit. */
+export const limitError = (error: unknown) => new RegistryError(Code.notPermitted, (error as Error).message);
+
+/** The schemas and keys that a request reads and changes. */
+export interface Store {
+  readonly settings: NodeSettings;
+  readonly admin: Admin;
+  readonly schemas: RegisteredSchemas;
+  readonly keys: RegisteredKeys;
+  /** Resolves when the state has all acknowledged changes, or when the cluster does not respond. */
+  refresh(kind?: TopicKind): Promise<void>;
+  /**
+   * For decisions that depend on each other: no other change runs between them. A deletion is accepted by a full store.
+   * @throws NotLeader
+   */
+  exclusively<Result>(
+    work: (commit: Commit) => Promise<Result>,
+    kind?: TopicKind,
+    purpose?: { isDeletion: boolean },
+  ): Promise<Result>;
+}
+
+/** For a tenant's store. It reads no topic before `load`, and takes no part in elections before `election.join`. */
+export interface OnDemand {
+  /** See `RegisteredSchemas`. */
+  readonly idBase: number;
+  /** Called with each record that is read. The record is ignored if the result is false. */
+  admits(record: TopicRecord): boolean;
+}
+
 /** A node's copy of the schemas and encryption keys, and the only way to change them. */
-export class RegistryStore {
+export class RegistryStore implements Store {
   /** Another object when a mirror has replaced the topic. */
   schemas: RegisteredSchemas;
   readonly keys = new RegisteredKeys();
@@ -43,32 +76,43 @@ export class RegistryStore {
   /** Versions that a late write of a former leader has overwritten, by the key of that record. */
   private readonly repairs = new Map<string, { subject: string; version: number }>();
   private isLoaded = false;
+  private isClosed = false;
   private retry: NodeJS.Timeout | undefined;
   private hasReportedMirror = false;
 
-  private constructor(readonly settings: NodeSettings) {
-    this.schemas = new RegisteredSchemas(settings.defaults);
+  private constructor(
+    readonly settings: NodeSettings,
+    private readonly onDemand: OnDemand | undefined,
+  ) {
+    this.schemas = new RegisteredSchemas(settings.defaults, onDemand?.idBase);
   }
 
   /** Resolves when all schemas have been read. */
-  static async open(settings: NodeSettings): Promise<RegistryStore> {
-    const store = new RegistryStore(settings);
+  static async open(settings: NodeSettings, onDemand?: OnDemand): Promise<RegistryStore> {
+    const store = new RegistryStore(settings, onDemand);
+    const admits = (record: TopicRecord): boolean => onDemand?.admits(record) ?? true;
     store.topics = await TopicStore.open({
       ...settings,
       url: advertisedUrl(settings.url),
       protocol: registryElection,
+      isDeferred: onDemand !== undefined,
       topics: {
         schemas: {
           name: settings.topic,
-          apply: (record) => store.applySchema(record),
+          apply: (record) => admits(record) && store.applySchema(record),
+          isLazy: onDemand !== undefined,
           onReplaced: () => store.forgetSchemas(),
         },
-        keys: { name: settings.keyTopic, apply: (record) => void store.keys.apply(record), isLazy: true },
+        keys: {
+          name: settings.keyTopic,
+          apply: (record) => void (admits(record) && store.keys.apply(record)),
+          isLazy: true,
+        },
       },
       createError,
       onElected: () => store.writeLeaderRecords(),
     });
-    store.isLoaded = true;
+    store.isLoaded = onDemand === undefined;
     return store;
   }
 
@@ -85,22 +129,22 @@ export class RegistryStore {
     return this.topics.failed;
   }
 
-  /** Resolves when the state has all acknowledged changes, or when the cluster does not respond. */
+  /** Creates the topic if necessary, and reads it. */
+  async load(kind: TopicKind): Promise<void> {
+    await this.topics.load(kind);
+    this.isLoaded ||= kind === "schemas";
+  }
+
   refresh(kind: TopicKind = "schemas"): Promise<void> {
     return this.topics.refresh(kind);
   }
 
-  /** Makes a decision on the latest state, and writes its records. @throws NotLeader */
-  change<Result>(decide: () => Decision<Result>, kind: TopicKind = "schemas"): Promise<Result> {
-    return this.exclusively((commit) => commit(decide()), kind);
-  }
-
-  /** For decisions that depend on each other: no other change runs between them. @throws NotLeader */
   exclusively<Result>(work: (commit: Commit) => Promise<Result>, kind: TopicKind = "schemas"): Promise<Result> {
     return this.topics
       .change(kind, (write) => work(({ result, writes }) => write(writes).then(() => result)))
       .catch((error: unknown) => {
-        throw hasCode(error, KafkaError.POLICY_VIOLATION) ? this.mirroredError(kind) : error;
+        if (!hasCode(error, KafkaError.POLICY_VIOLATION)) throw error;
+        throw isTenantLimit(error) ? limitError(error) : this.mirroredError(kind);
       });
   }
 
@@ -113,6 +157,7 @@ export class RegistryStore {
   }
 
   close(): Promise<void> {
+    this.isClosed = true;
     clearTimeout(this.retry);
     return this.topics.close();
   }
@@ -126,7 +171,7 @@ export class RegistryStore {
   }
 
   private forgetSchemas(): void {
-    this.schemas = new RegisteredSchemas(this.settings.defaults);
+    this.schemas = new RegisteredSchemas(this.settings.defaults, this.onDemand?.idBase);
     this.repairs.clear();
     this.renewLeaderNote();
   }
@@ -165,8 +210,8 @@ export class RegistryStore {
       if (settings.requiresAuthentication) writes.push(noteRecord({ ...schemas.note, leader: election.url }));
       return { result: undefined, writes };
     };
-    this.change(decide).catch((error: Error) => {
-      if (election.leader !== election.url) return;
+    this.exclusively((commit) => commit(decide())).catch((error: Error) => {
+      if (this.isClosed || election.leader !== election.url) return;
       const isMirrored = error instanceof MirroredError;
       if (!isMirrored) settings.log("warn", `cannot write to ${settings.topic}, and will retry: ${error.message}`);
       else if (!this.hasReportedMirror) settings.log("info", error.message);

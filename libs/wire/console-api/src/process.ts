@@ -120,6 +120,8 @@ export interface ConsoleSettings {
   sqlUrl: string;
   /** The URL of a Connect worker; empty for none. */
   connectUrl: string;
+  /** The entries of `moldau.console.tenant.urls`, each `TENANT:SERVICE=URL`. */
+  tenantUrls: readonly string[];
   /** The HTTP services in other processes, which keep their own spans. */
   traceUrls: string[];
 }

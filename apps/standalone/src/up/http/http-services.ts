@@ -30,6 +30,7 @@ export interface ServiceEnvironment {
   readonly dataDir: string;
   /** The log directories of the brokers. */
   readonly logDirs?: readonly string[];
+  readonly servesTenants?: boolean | undefined;
   readonly sql?: SqlFlags;
   readonly log: Logger;
   readonly audit?: AuditLog | undefined;
@@ -164,6 +165,7 @@ export class HttpServices {
       tls: secure?.tls,
       subjectClaim: this.around.subjectClaim,
       nodeName: "moldau-up",
+      servesTenants: this.around.servesTenants,
       ...this.telemetryOf("registry"),
     }).catch((error: Error & { code?: unknown }) => {
       if (secure === undefined || error.code !== KafkaError.SASL_AUTHENTICATION_FAILED) throw error;

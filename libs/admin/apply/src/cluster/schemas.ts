@@ -27,7 +27,8 @@ export class SchemaDriver implements Driver {
   ) {}
 
   list(): Promise<string[]> {
-    return this.registry().subjects({ subjectPrefix: ":*:" });
+    // The subjects of a shared topic are declared by its owner.
+    return this.registry().subjects({ subjectPrefix: ":*:", shared: false });
   }
 
   async read(subject: string, declared?: Resource): ReturnType<Driver["read"]> {

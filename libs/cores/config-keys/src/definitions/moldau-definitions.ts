@@ -16,6 +16,14 @@ function url(value: string): string | undefined {
     : `"${value}" is not a URL, e.g. http://127.0.0.1:4318`;
 }
 
+function tenantUrls(value: string): string | undefined {
+  const entries = value.split(",").flatMap((entry) => entry.trim() || []);
+  const wrong = entries.find((entry) => !/^[^:=]+:(?:sql|connect|registry)=https?:\/\/[^\s/]+/.test(entry));
+  return wrong === undefined
+    ? undefined
+    : `"${wrong}" is not TENANT:SERVICE=URL with the service sql, connect or registry, e.g. shop:sql=https://sql.shop:8088`;
+}
+
 /** Keys that Kafka does not have. */
 export const moldauRows = {
   "moldau.cluster.id": {
@@ -173,6 +181,13 @@ export const moldauRows = {
     documentation:
       "The Connect worker whose connectors the console shows, with each user's credentials; moldau up uses its own.",
     check: url,
+  },
+  "moldau.console.tenant.urls": {
+    type: "list",
+    default: [],
+    documentation:
+      "The tenants' own services, which the console uses for their users. Each entry is TENANT:SERVICE=URL, where SERVICE is sql, connect or registry.",
+    check: tenantUrls,
   },
   "moldau.console.trace.urls": {
     type: "list",

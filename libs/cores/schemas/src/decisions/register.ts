@@ -104,7 +104,7 @@ function evolve(schemas: RegisteredSchemas, request: SchemaRequest): Decision<Re
   const twin = schemas
     .withGuid(guidOf(next))
     .findLast((each) => contextOf(each.subject) === context && hasSameContent(each, next));
-  return store(schemas, next, { version, id: twin?.id ?? schemas.highestId(context) + 1 });
+  return store(schemas, next, { version, id: twin?.id ?? schemas.nextId(context) });
 }
 
 function importSchema(schemas: RegisteredSchemas, request: SchemaRequest, id: number): Decision<RegisteredSchema> {

@@ -13,6 +13,8 @@ const REFERENCES_MAX = 1_000;
 const REFERENCED_LENGTH_MAX = 4_000_000;
 /** A restore notes a highest id under this name, because it may have lost whole contexts. */
 const ALL_CONTEXTS = "*";
+/** Ids above this one are in a range that was chosen at random. */
+export const SEQUENTIAL_IDS_MAX = 1_000_000;
 
 class Index {
   readonly groups = new Map<string, RegisteredSchema[]>();
@@ -47,7 +49,14 @@ export class RegisteredSchemas {
   private readonly contexts = new Set([DEFAULT_CONTEXT]);
   private readonly associationsByKey = new Map<string, Association>();
 
-  constructor(defaults: Config = {}) {
+  /**
+   * `idBase`: new ids continue after it in each context that has only sequential ids. The records of a shared topic carry
+   * its owner's ids, so the ids of two tenants should differ.
+   */
+  constructor(
+    defaults: Config = {},
+    private readonly idBase = 0,
+  ) {
     this.settings = new ScopedSettings(defaults);
   }
 
@@ -158,6 +167,11 @@ export class RegisteredSchemas {
 
   highestId(context: string): number {
     return Math.max(this.highestIds.get(context) ?? 0, this.highestIds.get(ALL_CONTEXTS) ?? 0);
+  }
+
+  nextId(context: string): number {
+    const highest = this.highestId(context);
+    return (highest < SEQUENTIAL_IDS_MAX ? Math.max(highest, this.idBase) : highest) + 1;
   }
 
   /** The schemas that refer to this version. */

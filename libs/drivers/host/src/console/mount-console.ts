@@ -73,6 +73,7 @@ function settingsOf(config: Config, { registry = "", sql = "", connect = "" }: S
     registryUrl: config.string("moldau.console.schema.registry.url") || registry,
     sqlUrl: config.string("moldau.console.sql.url") || sql,
     connectUrl: config.string("moldau.console.connect.url") || connect,
+    tenantUrls: config.list("moldau.console.tenant.urls"),
     traceUrls: [
       ...(["schema.registry", "sql", "connect"] as const).flatMap((name) =>
         config.string(`moldau.console.${name}.url`).split(","),

@@ -8,6 +8,7 @@ import { type NamedReports, tenantReports } from "../tenant-reports";
 import { TtlCache } from "../ttl-cache";
 import { ServiceClient } from "../service-client";
 import { rememberingTimestamps } from "../records/timestamps";
+import { TENANT_URLS_KEY, type TenantServices } from "./tenant-services";
 
 const REGISTRY_TIMEOUT_MS = 8_000;
 const SCHEMA_BYTES_MAX = 8 * 1024 * 1024;
@@ -25,6 +26,8 @@ export class UserContext {
   readonly connect: ServiceClient;
   /** The services in other processes, which keep their own spans. */
   readonly traceSources: readonly ServiceClient[];
+  /** The SQL server and the Connect worker of the user's tenant. */
+  readonly tenantTraceSources: readonly ServiceClient[];
   readonly cache = new TtlCache();
 
   constructor(
@@ -33,9 +36,12 @@ export class UserContext {
       authorization: string | undefined;
       settings: ConsoleSettings;
       clusterReports: ClusterReports;
+      /** They replace the cluster's services. */
+      ofTenant?: TenantServices | undefined;
     },
   ) {
-    const { caller, authorization, settings } = parts;
+    const { caller, authorization, settings, ofTenant = {} } = parts;
+    const registryUrl = ofTenant.registry ?? settings.registryUrl;
     const admin = createAdmin(caller.client);
     this.principal = caller.principal;
     this.client = caller.client;
@@ -47,30 +53,32 @@ export class UserContext {
       recordTimestamps: rememberingTimestamps(admin),
     };
     this.registry =
-      settings.registryUrl === ""
+      registryUrl === ""
         ? undefined
         : createRegistryClient({
-            url: settings.registryUrl,
+            url: registryUrl,
             auth: authorization === undefined ? undefined : { header: authorization },
             tls: caller.client.tls,
             timeoutMs: REGISTRY_TIMEOUT_MS,
             cacheBytesMax: SCHEMA_BYTES_MAX,
           });
     const credentials = { authorization, tls: caller.client.tls };
-    this.traceSources = settings.traceUrls.map((url) => {
+    const traceSourceAt = (url: string) => {
       const title = `service at ${URL.canParse(url) ? new URL(url).host : "an invalid URL"}`;
       return new ServiceClient({ title, key: "its URL in the moldau.console keys", url, ...credentials });
-    });
+    };
+    this.traceSources = settings.traceUrls.map(traceSourceAt);
+    this.tenantTraceSources = [ofTenant.sql, ofTenant.connect].flatMap((url) => (url ? traceSourceAt(url) : []));
     this.sql = new ServiceClient({
       title: "SQL server",
-      key: "moldau.console.sql.url",
-      url: settings.sqlUrl,
+      key: ofTenant.sql ? TENANT_URLS_KEY : "moldau.console.sql.url",
+      url: ofTenant.sql ?? settings.sqlUrl,
       ...credentials,
     });
     this.connect = new ServiceClient({
       title: "Connect worker",
-      key: "moldau.console.connect.url",
-      url: settings.connectUrl,
+      key: ofTenant.connect ? TENANT_URLS_KEY : "moldau.console.connect.url",
+      url: ofTenant.connect ?? settings.connectUrl,
       ...credentials,
     });
   }

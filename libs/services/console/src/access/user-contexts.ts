@@ -1,13 +1,21 @@
 import type { IncomingMessage } from "node:http";
 import type { ConsoleSettings, Session } from "@moldau/console-api";
 import { basicAuthorization } from "@moldau/http-client";
-import { type Caller, createAuthenticator, HttpError, type Authenticator, validateInput } from "@moldau/services-kit";
+import {
+  type Caller,
+  createAuthenticator,
+  HttpError,
+  type Authenticator,
+  PermissionCache,
+  validateInput,
+} from "@moldau/services-kit";
 import { Type } from "@moldau/validation";
 import { text } from "../input";
 import type { ClusterReports } from "../cluster-reports";
 import { TtlCache } from "../ttl-cache";
 import { chooseConnection } from "./cluster-connection";
 import { Sessions } from "./sessions";
+import { servicesOf } from "./tenant-services";
 import { UserContext } from "./user-context";
 
 const CONTEXTS_MAX = 32;
@@ -21,6 +29,7 @@ const passwordInput = Type.Object({ user: text, password: text });
 export class UserContexts {
   private readonly sessions = new Sessions();
   private readonly cache = new TtlCache();
+  private readonly memberships = new PermissionCache();
   /** Least recently used first. */
   private readonly active = new Map<string, { ctx: UserContext; usedMs: number }>();
   private readonly sweeping = setInterval(() => this.sweep(), IDLE_MS).unref();
@@ -36,11 +45,14 @@ export class UserContexts {
   async of(request: IncomingMessage): Promise<UserContext> {
     const authorization = this.sessions.use(sessionIdOf(request), performance.now());
     const caller = await this.verify(request, authorization);
+    const { settings, clusterReports } = this;
+    const needsTenant = settings.tenantUrls.length > 0 && authorization !== undefined;
+    const tenant = needsTenant ? (await this.memberships.of(caller).tenant())?.name : undefined;
     if (this.isClosed) throw new HttpError(503, "this process is stopping");
-    const key = `${caller.key} ${caller.client.bootstrap.join()}`;
+    const key = `${caller.key} ${caller.client.bootstrap.join()} ${tenant ?? ""}`;
+    const ofTenant = tenant === undefined ? undefined : servicesOf(settings, tenant);
     const ctx =
-      this.active.get(key)?.ctx ??
-      new UserContext({ caller, authorization, settings: this.settings, clusterReports: this.clusterReports });
+      this.active.get(key)?.ctx ?? new UserContext({ caller, authorization, settings, clusterReports, ofTenant });
     this.active.delete(key);
     this.active.set(key, { ctx, usedMs: performance.now() });
     if (this.active.size > CONTEXTS_MAX) void this.evict(this.active.keys().next().value!);

@@ -66,8 +66,8 @@ export const traceReads: Readers<"traces" | "trace"> = {
 
 async function readSpans(ctx: UserContext, query: { sampleMs?: number; traceId?: string }) {
   const reports = (await ctx.reportsIfAllowed()) ?? (await ctx.clusterReports());
-  // The services of this console are the cluster's, and have no spans for a tenant.
-  const services = "nodes" in reports ? ctx.traceSources : [];
+  // The cluster's services have no spans for a tenant.
+  const services = "nodes" in reports ? ctx.traceSources : ctx.tenantTraceSources;
   const problems: string[] = [];
   const signal = AbortSignal.timeout(query.sampleMs ? SAMPLE_MS + RESPONSE_MS : RESPONSE_MS);
   const ofServices = services.map((service) =>

@@ -147,7 +147,9 @@ export class CompactedTopic {
 
   private async send(records: readonly StoredRecord[]): Promise<RecordPlace[]> {
     const { name, client, writeTimeoutMs: timeoutMs } = this.options;
-    this.producer ??= createProducer({ ...client, timeoutMs, acks: -1, idempotent: true, lingerMs: 0 });
+    // A deleted topic must not return with the cluster's default, which is not compaction.
+    const settings = { timeoutMs, acks: -1, idempotent: true, lingerMs: 0, allowAutoTopicCreation: false } as const;
+    this.producer ??= createProducer({ ...client, ...settings });
     try {
       return await this.producer.sendAll(records.map((record) => ({ topic: name, ...record })));
     } catch (error) {

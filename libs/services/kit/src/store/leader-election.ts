@@ -16,6 +16,8 @@ export interface ElectionOptions {
   readonly isEligible?: boolean;
   readonly sessionTimeoutMs: number;
   readonly heartbeatIntervalMs: number;
+  /** The node takes no part in elections until `join` is called. */
+  readonly isDeferred?: boolean | undefined;
   /** Default: `stickyElection`. */
   readonly protocol?: ElectionProtocol;
   readonly log: Log;
@@ -37,26 +39,29 @@ export class LeaderElection {
   term = 0;
   readonly url: string;
   readonly sessionTimeoutMs: number;
-  /** Notified after each election. */
+  /** Notified after each election, and after each failure to take part in one. */
   readonly changed = new Condition();
   /** Rejects when the group rejects this node. */
   readonly ended: Promise<void>;
   private readonly protocol: ElectionProtocol;
-  private readonly member: GroupMember;
+  private member: GroupMember | undefined;
+  private end!: (ended: Promise<void>) => void;
+  private hasLeft = false;
   private wasLeader = false;
 
   constructor(private readonly options: ElectionOptions) {
-    const {
-      url,
-      groupId,
-      sessionTimeoutMs,
-      heartbeatIntervalMs,
-      isEligible = true,
-      protocol = stickyElection,
-    } = options;
-    this.url = url;
-    this.sessionTimeoutMs = sessionTimeoutMs;
-    this.protocol = protocol;
+    this.url = options.url;
+    this.sessionTimeoutMs = options.sessionTimeoutMs;
+    this.protocol = options.protocol ?? stickyElection;
+    this.ended = new Promise((resolve) => (this.end = resolve));
+    if (!options.isDeferred) this.join();
+  }
+
+  /** It has no effect on a node that has joined or left. */
+  join(): void {
+    if (this.member !== undefined || this.hasLeft) return;
+    const { options, protocol } = this;
+    const { url, groupId, sessionTimeoutMs, heartbeatIntervalMs, isEligible = true } = options;
     const name = (options.nodeName ?? url).replace(/[^\w.]+/g, "-");
     this.member = joinGroup(options.client, {
       groupId,
@@ -81,19 +86,28 @@ export class LeaderElection {
       },
       onError: (error) => this.reportNoLeader(error),
     });
-    this.ended = this.member.ended.catch((error: unknown) => {
+    const ended = this.member.ended.catch((error: Error) => {
+      this.problem = error.message;
+      this.changed.notify();
       if (!(error instanceof KafkaClientError) || error.code !== KafkaError.FENCED_INSTANCE_ID) throw error;
       throw new Error(`another node advertises ${url}, too; give each node its own URL (--advertise, host.name)`);
     });
+    this.end(ended);
+  }
+
+  /** False if there is a leader, or a known reason why there is none. */
+  get isElecting(): boolean {
+    return this.leader === undefined && this.problem === ELECTING;
   }
 
   /** This is also false on a leader that was disconnected or paused for so long that another node may have been elected. */
   get isLeader(): boolean {
-    return this.leader === this.url && this.member.isConfirmed;
+    return this.leader === this.url && this.member?.isConfirmed === true;
   }
 
-  leave(): Promise<void> {
-    return this.member.leave();
+  async leave(): Promise<void> {
+    this.hasLeft = true;
+    await this.member?.leave();
   }
 
   private accept(assignment: string): void {
@@ -112,6 +126,7 @@ export class LeaderElection {
   private reportNoLeader({ message }: Error): void {
     this.problem = message;
     this.options.log("warn", `there is no leader: ${message}`);
+    this.changed.notify();
   }
 }
 

@@ -41,6 +41,7 @@ export class TopicStore<Key extends string> {
   private writing: Key | undefined;
   private readonly refreshed = new Condition();
   private isDisconnected = false;
+  private isClosed = false;
   private lastChange: Promise<unknown> = Promise.resolve();
   private queuedChanges = 0;
 
@@ -69,6 +70,11 @@ export class TopicStore<Key extends string> {
     });
     store.election.ended.catch(store.fail);
     return store;
+  }
+
+  /** Creates and reads a lazy topic, unless that has been done. */
+  async load(key: Key): Promise<void> {
+    await this.topic(key);
   }
 
   /** Call before a read. Resolves when the state has all acknowledged changes, or when the cluster does not respond. */
@@ -117,6 +123,7 @@ export class TopicStore<Key extends string> {
   }
 
   private async closeClients(): Promise<void> {
+    this.isClosed = true;
     await this.admin.close();
     await Promise.allSettled([...this.topics.values()].map(async (topic) => (await topic).close()));
   }
@@ -159,6 +166,7 @@ export class TopicStore<Key extends string> {
   private topic(key: Key): Promise<CompactedTopic> {
     let opened = this.topics.get(key);
     if (opened === undefined) {
+      if (this.isClosed) return Promise.reject(this.createError("noLeader", "the store was closed; try again"));
       const { topics, client, replicationFactor, log, sessionTimeoutMs } = this.options;
       const { admin, createError } = this;
       // Retries end with the session, after which another node may be the leader.

@@ -2,9 +2,11 @@ import type { IncomingMessage } from "node:http";
 import {
   auditChange,
   type Exchange,
+  type Caller,
   createAuthenticator,
   type Forwarder,
   HttpError,
+  type LeaderElection,
   LeaderForwarder,
   NotLeader,
   type Authenticator,
@@ -13,97 +15,149 @@ import {
 } from "@moldau/services-kit";
 import { RegistryError } from "@moldau/schemas";
 import { createError, type RegistryStore } from "../store";
-import { RequestContext, type RegistryRoute } from "./request-context";
+import { sourceFor } from "../tenants/caller-sources";
+import { SharedTopics } from "../tenants/shared-topics";
+import type { TenantStores } from "../tenants/tenant-stores";
+import { RequestContext, type RegistryRoute, type Source } from "./request-context";
 import { negotiate } from "./content-types";
-import { allowAll, type Permissions, permissionsOf } from "./permissions";
+import { allowAll, permissionsOf } from "./permissions";
 
 const BODY_BYTES_MAX = 4 * 1024 * 1024;
 /** The limit for the bodies of all requests in progress. */
 const HELD_BYTES_MAX = 128 * 1024 * 1024;
+/** The part of that limit which one tenant can use. */
+const TENANT_HELD_BYTES_MAX = HELD_BYTES_MAX / 4;
 /** Always taken: the number of connections bounds these, and large ones must not keep them out. */
 const SMALL_BODY_BYTES = 16 * 1024;
+
+interface Call {
+  readonly route: RegistryRoute;
+  readonly exchange: Exchange;
+  readonly caller: Caller;
+  readonly body: Buffer | undefined;
+}
 
 /** Authenticates and authorizes a request, and passes it to its route or to the leader. */
 export class Dispatcher {
   readonly leader: LeaderForwarder;
   readonly authenticator: Authenticator;
   private readonly permissions = new PermissionCache();
+  private readonly sharedTopics: SharedTopics;
   private heldBytes = 0;
+  private readonly heldBytesByTenant = new Map<string, number>();
 
   constructor(
     private readonly store: RegistryStore,
-    forwarder: Forwarder,
+    private readonly forwarder: Forwarder,
+    /** Undefined unless the node serves tenants. */
+    private readonly tenants: TenantStores | undefined,
   ) {
     const { client, requiresAuthentication, subjectClaim } = store.settings;
     this.authenticator = createAuthenticator({
       client,
       required: requiresAuthentication,
       subjectClaim,
-      rejectsOtherTenants: true,
+      rejectsOtherTenants: tenants === undefined,
     });
-    this.leader = new LeaderForwarder({
-      election: store.election,
-      forwarder,
-      whyUntrusted: (leader) => this.whyUntrusted(leader),
-      // A deletion that may have arrived is not repeated, because "latest" would then be another version.
-      isIdempotent: ({ method, url }) => method === "PUT" || /\/versions\/?(?:\?|$)/.test(url!),
-      // Other registries accept fewer content types.
-      contentType: "application/json",
-      createError,
-    });
+    this.sharedTopics = new SharedTopics(store.admin);
+    this.leader = this.forwarderTo(store.election, (leader) => this.whyUntrusted(leader));
   }
 
   async serve(route: RegistryRoute, exchange: Exchange): Promise<unknown> {
     const { request, response } = exchange;
     response.setHeader("content-type", negotiate(request));
     const caller = await this.authenticator.authenticate(request);
-    const permissions = this.authenticator.required ? permissionsOf(caller, this.permissions) : allowAll;
-    const handle = (body?: Buffer) =>
-      this.leader.serve(exchange, body, () =>
-        this.handleLocally(route, exchange, { principal: caller.principal, permissions }, body),
+    const handle = (body?: Buffer) => {
+      const call = { route, exchange, caller, body };
+      const { tenants } = this;
+      return this.leader.serve(exchange, body, () =>
+        tenants ? this.handleWithTenants(call, tenants) : this.handleWithoutTenants(call),
       );
+    };
     if (route.method !== "POST" && route.method !== "PUT") return handle();
-    return this.withBody(request, async (body) => {
+    const tenant = this.tenants && (await this.permissions.of(caller).tenant());
+    return this.withBody(request, tenant?.name, async (body) => {
       // The body may have taken minutes to arrive.
       await caller.confirm();
       return handle(body);
     });
   }
 
-  private async handleLocally(
-    route: RegistryRoute,
-    exchange: Exchange,
-    { principal, permissions }: { principal: string; permissions: Permissions },
-    body: Buffer | undefined,
-  ): Promise<unknown> {
-    const handle = async (): Promise<unknown> => {
-      const ctx = new RequestContext(this.store, permissions, exchange, body, route.alias);
-      if (route.permission !== "authenticated") await permissions.require(route.permission, [ctx.subject]);
-      try {
-        return await route.handle(ctx);
-      } catch (error) {
-        // While a mirror copies the topic, no leader can write its URL there, and so none is trusted.
-        const { leader } = this.store.election;
-        if (error instanceof NotLeader && leader !== undefined && this.whyUntrusted(leader) !== undefined)
-          await this.store.rejectIfMirrored();
-        throw error;
-      } finally {
-        if (ctx.hasChanged) {
-          const names = Object.values({ ...ctx.params, context: "", subject: ctx.subject });
-          const api = `${route.method} ${route.path}`;
-          auditChange(this.store.settings.log, { request: exchange.request, principal, api, names });
-        }
-      }
-    };
+  private async handleWithoutTenants(call: Call): Promise<unknown> {
+    const { store } = this;
+    const { caller, route } = call;
+    const permissions = this.authenticator.required ? permissionsOf(caller, this.permissions.of(caller)) : allowAll;
     if (route.isImmutable) {
       try {
-        return await handle();
+        return await this.handle(call, { store, permissions });
       } catch (error) {
         if (!(error instanceof RegistryError)) throw error;
       }
     }
-    await this.store.refresh();
-    return handle();
+    await store.refresh();
+    return this.handle(call, { store, permissions });
+  }
+
+  private async handleWithTenants(call: Call, tenants: TenantStores): Promise<unknown> {
+    const { caller, route, exchange, body } = call;
+    const ofCaller = this.permissions.of(caller);
+    const tenant = await ofCaller.tenant();
+    const lease = tenants.lease();
+    const storeOf = (prefix: string) =>
+      prefix === "" ? this.store.refresh().then(() => this.store) : lease.storeOf(prefix);
+    const handle = async (): Promise<unknown> => {
+      const store = await storeOf(tenant?.prefix ?? "");
+      const permissions = permissionsOf(caller, ofCaller);
+      const parts = { tenant: tenant?.name, store, permissions, sharedTopics: this.sharedTopics, storeOf };
+      const { params, query } = exchange;
+      const isRead = route.method === "GET" || route.permission === "describe";
+      return this.handle(call, await sourceFor(parts, { params, query, isRead }), tenant?.prefix);
+    };
+    try {
+      if (tenant === undefined || !this.store.election.isLeader) return await handle();
+      const store = await lease.storeOf(tenant.prefix);
+      return await this.forwarderTo(store.election, (leader) => store.whyUntrusted(leader)).serve(
+        exchange,
+        body,
+        handle,
+      );
+    } finally {
+      lease.release();
+    }
+  }
+
+  /** `prefix`: the audit log has full names. */
+  private async handle({ route, exchange, caller, body }: Call, source: Source, prefix = ""): Promise<unknown> {
+    const ctx = new RequestContext(source, exchange, body, route.alias);
+    if (route.permission !== "authenticated") await ctx.permissions.require(route.permission, [ctx.subject]);
+    try {
+      return await route.handle(ctx);
+    } catch (error) {
+      // While a mirror copies the topic, no leader can write its URL there, and so none is trusted.
+      const { leader } = this.store.election;
+      if (error instanceof NotLeader && leader !== undefined && this.whyUntrusted(leader) !== undefined)
+        await this.store.rejectIfMirrored();
+      throw error;
+    } finally {
+      if (ctx.hasChanged) {
+        const names = Object.values({ ...ctx.params, context: "", topic: "", subject: prefix + ctx.subject });
+        const api = `${route.method} ${route.path}`;
+        auditChange(this.store.settings.log, { request: exchange.request, principal: caller.principal, api, names });
+      }
+    }
+  }
+
+  private forwarderTo(election: LeaderElection, whyUntrusted: (leader: string) => string | undefined): LeaderForwarder {
+    return new LeaderForwarder({
+      election,
+      forwarder: this.forwarder,
+      whyUntrusted,
+      // A deletion that may have arrived is not repeated, because "latest" would then be another version.
+      isIdempotent: ({ method, url }) => method === "PUT" || /\/versions\/?(?:\?|$)/.test(url!),
+      // Other registries accept fewer content types.
+      contentType: "application/json",
+      createError,
+    });
   }
 
   private whyUntrusted(leader: string): string | undefined {
@@ -113,14 +167,18 @@ export class Dispatcher {
     return `it has not written its URL to ${settings.topic}, and is not in moldau.trusted.leaders`;
   }
 
-  private async withBody(request: IncomingMessage, use: (body: Buffer) => Promise<unknown>): Promise<unknown> {
+  private async withBody(
+    request: IncomingMessage,
+    tenant: string | undefined,
+    use: (body: Buffer) => Promise<unknown>,
+  ): Promise<unknown> {
     let bytes = 0;
     let count!: (chunk: Buffer) => void;
     const body = new Promise<Buffer>((resolve, reject) => {
       count = ({ length }) => {
         bytes += length;
-        this.heldBytes += length;
-        if (bytes <= SMALL_BODY_BYTES || this.heldBytes <= HELD_BYTES_MAX) return;
+        const isWithinLimits = this.hold(length, tenant);
+        if (bytes <= SMALL_BODY_BYTES || isWithinLimits) return;
         request.pause();
         reject(new HttpError(429, "too many large requests at once; try again", { connection: "close" }));
       };
@@ -130,7 +188,17 @@ export class Dispatcher {
       return await use(await body);
     } finally {
       request.off("data", count);
-      this.heldBytes -= bytes;
+      this.hold(-bytes, tenant);
     }
+  }
+
+  /** Counts bytes of a body, or releases them. Returns false if a limit is exceeded. */
+  private hold(bytes: number, tenant: string | undefined): boolean {
+    this.heldBytes += bytes;
+    if (tenant === undefined) return this.heldBytes <= HELD_BYTES_MAX;
+    const ofTenant = (this.heldBytesByTenant.get(tenant) ?? 0) + bytes;
+    if (ofTenant === 0) this.heldBytesByTenant.delete(tenant);
+    else this.heldBytesByTenant.set(tenant, ofTenant);
+    return this.heldBytes <= HELD_BYTES_MAX && ofTenant <= TENANT_HELD_BYTES_MAX;
   }
 }

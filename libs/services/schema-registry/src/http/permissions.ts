@@ -1,6 +1,6 @@
 // Kafka's ACLs have no resource type for subjects, so a subject has the permissions of its topic.
 import type { AclOperation } from "@moldau/client";
-import { type Caller, CLUSTER, HttpError, type PermissionCache } from "@moldau/services-kit";
+import { type Caller, type CallerPermissions, CLUSTER, HttpError } from "@moldau/services-kit";
 import { Code, isContext } from "@moldau/schemas";
 
 /** The default context. Like every other context, it is authorized as the cluster resource. */
@@ -18,8 +18,16 @@ export const allowAll: Permissions = { require: () => Promise.resolve(), visible
 const topicOf = (subject: string): string =>
   isContext(subject) ? WHOLE_REGISTRY : subject.replace(/(?<=.)-(?:key|value)$/, "");
 
-export function permissionsOf(caller: Caller, cache: PermissionCache): Permissions {
-  const permissions = cache.of(caller);
+/** For the schemas of a shared topic: its permissions apply to all of them, also to those that are only referenced. */
+export function permissionsOfTopic(permissions: Permissions, topic: string): Permissions {
+  const ofTopic = [`${topic}-value`];
+  return {
+    require: (operation, subjects) => permissions.require(operation, subjects.length === 0 ? [] : ofTopic),
+    visible: async (items) => ((await permissions.visible(ofTopic)).length === 0 ? [] : items),
+  };
+}
+
+export function permissionsOf(caller: Caller, permissions: CallerPermissions): Permissions {
   return {
     async require(operation, subjects) {
       const topics = subjects.map(topicOf);

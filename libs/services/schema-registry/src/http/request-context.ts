@@ -1,7 +1,18 @@
 import type { AclOperation } from "@moldau/client";
 import { type Exchange, HttpError, type Method, parseJson } from "@moldau/services-kit";
-import { ANY_CONTEXT, Code, LATEST, qualify, type RegisteredSchemas, scopeOf, json, read } from "@moldau/schemas";
-import type { RegistryStore } from "../store";
+import {
+  ANY_CONTEXT,
+  Code,
+  type Decision,
+  isReferencedSubject,
+  LATEST,
+  qualify,
+  type RegisteredSchemas,
+  scopeOf,
+  json,
+  read,
+} from "@moldau/schemas";
+import type { Store, TopicKind } from "../store";
 import type { Permissions } from "./permissions";
 
 export interface RegistryRoute {
@@ -28,8 +39,18 @@ export const route = (
   return { method, path, permission, handle, ...more };
 };
 
+/** The schemas with which a request is served, and the caller's permissions on them. */
+export interface Source {
+  readonly store: Store;
+  readonly permissions: Permissions;
+  /** The shared topics that the caller can read, for lists. */
+  shared?(): Promise<Source[]>;
+}
+
 /** A request, in the registry's terms. */
 export class RequestContext {
+  readonly store: Store;
+  readonly permissions: Permissions;
   readonly params: Exchange["params"];
   readonly query: URLSearchParams;
   /** The context of a path that begins with /contexts/NAME, as the prefix of its subjects. */
@@ -40,12 +61,14 @@ export class RequestContext {
   hasChanged = false;
 
   constructor(
-    readonly store: RegistryStore,
-    readonly permissions: Permissions,
-    { params, query }: Exchange,
+    private readonly source: Source,
+    private readonly exchange: Exchange,
     private readonly bytes: Buffer | undefined,
     private readonly alias: RegistryRoute["alias"],
   ) {
+    const { params, query } = exchange;
+    this.store = source.store;
+    this.permissions = source.permissions;
     this.params = params;
     this.query = query;
     this.scope = scopeNamed(params["context"] ?? ".");
@@ -57,7 +80,7 @@ export class RequestContext {
   }
 
   /** Like the store's method, but notes for the audit log whether a record was written. */
-  readonly exclusively: RegistryStore["exclusively"] = (work, kind) =>
+  readonly exclusively: Store["exclusively"] = (work, kind) =>
     this.store.exclusively(
       (commit) =>
         work(async (decision) => {
@@ -66,9 +89,29 @@ export class RequestContext {
           return result;
         }),
       kind,
+      { isDeletion: this.exchange.request.method === "DELETE" },
     );
 
-  readonly change: RegistryStore["change"] = (decide, kind) => this.exclusively((commit) => commit(decide()), kind);
+  /** Makes a decision on the latest state, and writes its records. @throws NotLeader */
+  readonly change = <Result>(decide: () => Decision<Result>, kind?: TopicKind): Promise<Result> =>
+    this.exclusively((commit) => commit(decide()), kind);
+
+  /** The caller's own items, and those of its shared topics unless the request has `shared=false`, sorted by subject. */
+  async withShared<Item extends { readonly subject: string }>(
+    list: (ctx: RequestContext) => Promise<readonly Item[]>,
+  ): Promise<readonly Item[]> {
+    const sources = this.query.get("shared") === "false" ? undefined : await this.source.shared?.();
+    const own = await list(this);
+    if (!sources?.length) return own;
+    const contexts = sources.map((source) => new RequestContext(source, this.exchange, this.bytes, this.alias));
+    const shared = (await Promise.all(contexts.map(list)))
+      .flat()
+      .filter(({ subject }) => !isReferencedSubject(subject));
+    const hidden = new Set(shared.map(({ subject }) => subject));
+    return [...own.filter(({ subject }) => !hidden.has(subject)), ...shared].sort((a, b) =>
+      a.subject < b.subject ? -1 : Number(a.subject > b.subject),
+    );
+  }
 
   subjectNamed(name: string): string {
     const subject = qualify(name, this.scope);

@@ -35,3 +35,9 @@ export const registryRoutes: readonly RegistryRoute[] = [
   // A client whose URL ends with /contexts/NAME sees only that context.
   ...inAnyContext.map((each) => ({ ...each, path: `/contexts/:context${each.path}` })),
 ];
+
+/** A client whose URL ends with /topics/NAME gets the schemas of that topic's owner, even if it sends only ids. */
+export const topicRoutes: readonly RegistryRoute[] = inAnyContext.map((each) => ({
+  ...each,
+  path: `/topics/:topic${each.path}`,
+}));

@@ -58,7 +58,7 @@ async function describeId(ctx: RequestContext) {
   const hint = hintOf(ctx);
   const own = holders.findLast(({ subject }) => subject === hint);
   // The subject may have this id in a context that this node does not know yet.
-  if (own === undefined && hint !== "" && !ctx.store.election.isLeader) await ctx.store.refresh();
+  if (own === undefined && hint !== "") await ctx.store.refresh();
   const known = own ?? (await withId(ctx))[0]!;
   const maxId = ctx.flag("fetchMaxId") ? ctx.schemas.highestId(contextOf(known.subject)) : undefined;
   // Karapace's parameter, on which its REST proxy relies.
@@ -84,6 +84,11 @@ async function subjectsOfId(ctx: RequestContext): Promise<string[]> {
 }
 
 async function listSchemas(ctx: RequestContext) {
+  return ctx.page(await ctx.withShared(chosenSchemas), USUAL_LIMIT).map(({ entity }) => entity());
+}
+
+/** The entities are built only for the requested page. */
+async function chosenSchemas(ctx: RequestContext) {
   const { schemas } = ctx;
   const prefix = ctx.prefix("");
   const ruleType = ctx.query.get("ruleType");
@@ -94,10 +99,13 @@ async function listSchemas(ctx: RequestContext) {
     .filter((subject) => associationsOf(subject) !== undefined)
     .flatMap((subject) => schemas.versionsOf(subject, ctx).slice(ctx.flag("latestOnly") ? -1 : 0))
     .filter(({ ruleSet }) => !ruleType || rulesIn(ruleSet).some(({ type }) => type === ruleType));
-  return ctx.page(chosen, USUAL_LIMIT).map((known) => ({
-    ...plainEntityOf(known),
-    aliases: aliases?.get(known.subject),
-    associations: unlessEmpty(associationsOf(known.subject)!.map(associationEntityOf)),
+  return chosen.map((known) => ({
+    subject: known.subject,
+    entity: () => ({
+      ...plainEntityOf(known),
+      aliases: aliases?.get(known.subject),
+      associations: unlessEmpty(associationsOf(known.subject)!.map(associationEntityOf)),
+    }),
   }));
 }
 

@@ -66,13 +66,17 @@ export const subjectRoutes = [
 ];
 
 async function listSubjects(ctx: RequestContext): Promise<string[]> {
+  return ctx.page(await ctx.withShared(chosenSubjects)).map(({ subject }) => subject);
+}
+
+function chosenSubjects(ctx: RequestContext): Promise<readonly { subject: string }[]> {
   const { schemas } = ctx;
   const deletedOnly = ctx.flag("deletedOnly");
   const prefix = ctx.prefix(ANY_CONTEXT);
   const names = schemas
     .subjectNames({ deleted: deletedOnly || ctx.deleted })
     .filter((subject) => hasPrefix(subject, prefix) && !(deletedOnly && schemas.has(subject)));
-  return ctx.page(await ctx.permissions.visible(names));
+  return ctx.permissions.visible(names.map((subject) => ({ subject })));
 }
 
 function listVersions(ctx: RequestContext): number[] {

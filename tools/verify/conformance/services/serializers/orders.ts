@@ -1,5 +1,6 @@
+import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import type { RegistryClient, Schema } from "@moldau/serdes";
 
 export const schemasFolder = join(__dirname, "schemas/shop");
@@ -25,4 +26,11 @@ export function orders(registry: RegistryClient): Promise<{ schema: Schema; valu
       return { schema: { ...schemaOf("order"), references: [{ name: reference, subject, version }] }, value };
     }),
   );
+}
+
+/** The value of `Job.descriptors`. */
+export function orderDescriptors(): string {
+  const buf = require.resolve("@bufbuild/buf/bin/buf");
+  const args = [buf, "build", "--as-file-descriptor-set", "--exclude-source-info", "-o", "-"];
+  return execFileSync(process.execPath, args, { cwd: dirname(schemasFolder) }).toString("base64");
 }

@@ -1,7 +1,5 @@
 // Each serializer registers its schemas and writes an order in each format. The records go through topics that validate them, and
 // each deserializer reads all of them.
-import { execFileSync } from "node:child_process";
-import { dirname } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { type ClientOptions, createAdmin, createConsumer, createProducer, type Header } from "@moldau/client";
 import { createRegistryClient, schemaSerde } from "@moldau/serdes";
@@ -9,7 +7,7 @@ import { type Result, skipped } from "../results";
 import type { Stage } from "../stage";
 import { drivers, prepare, runDriver } from "./drivers";
 import type { Job, Outcome, Task } from "./job";
-import { orders, schemasFolder } from "./orders";
+import { orderDescriptors, orders } from "./orders";
 
 export async function serializers(stage: Stage): Promise<Result[]> {
   const results: Result[] = [];
@@ -23,15 +21,7 @@ export async function serializers(stage: Stage): Promise<Result[]> {
   }
   const cluster = await stage.cluster();
   const { url } = await cluster.registry();
-  const buf = [
-    require.resolve("@bufbuild/buf/bin/buf"),
-    "build",
-    "--as-file-descriptor-set",
-    "--exclude-source-info",
-    "-o",
-    "-",
-  ];
-  const descriptors = execFileSync(process.execPath, buf, { cwd: dirname(schemasFolder) }).toString("base64");
+  const descriptors = orderDescriptors();
   const registry = createRegistryClient({ url });
   // Otherwise a map that is registered from descriptors keeps its entry type, which Go's parser refuses.
   await registry.request("PUT", "/config", { normalize: true });
@@ -90,7 +80,8 @@ function runOurs({ url, tasks }: Job): Promise<Outcome[]> {
   return Promise.all(tasks.map((task) => run(task).catch((error) => ({ error: String(error) }))));
 }
 
-async function throughTopic(client: ClientOptions, task: Task): Promise<Outcome> {
+/** Produces the record to a new topic that validates it, and reads it back. */
+export async function throughTopic(client: ClientOptions, task: Task): Promise<Outcome> {
   const { topic, bytes, header, inHeader } = task;
   if (inHeader !== Boolean(header)) return { error: "the schema is named in the wrong place" };
   const [admin, producer, consumer] = [createAdmin(client), createProducer(client), createConsumer(client)];

@@ -9,7 +9,12 @@ const protobuf = installed("@bufbuild/protobuf");
 const { FileDescriptorSetSchema } = installed("@bufbuild/protobuf/wkt");
 
 const job = JSON.parse(readFileSync(0, "utf8")) as Job;
-const registry = new confluent.SchemaRegistryClient({ baseURLs: [job.url] });
+const { origin, pathname, username, password } = new URL(job.url);
+const userInfo = decodeURIComponent(`${username}:${password}`);
+const registry = new confluent.SchemaRegistryClient({
+  baseURLs: [origin + pathname.replace(/\/$/, "")],
+  basicAuthCredentials: username ? { credentialsSource: "USER_INFO", userInfo } : undefined,
+});
 const files = protobuf.fromBinary(FileDescriptorSetSchema, Buffer.from(job.descriptors, "base64"));
 const order = protobuf.createFileRegistry(files).getMessage("shop.Order");
 const classes: Record<string, string> = { AVRO: "Avro", JSON: "Json", PROTOBUF: "Protobuf" };
