@@ -8,6 +8,8 @@ import { servedApis } from "../../../libs/roles/gateway/src/requests/served-apis
 import { differencesOf } from "../differential/compare";
 import { KINDS, populate, type Target, type Targets } from "./populate";
 import { apiProbes, callProbes, type Neighbourhood } from "./probes";
+import { hasFullQuotation, withQuotations } from "./quotations";
+import { playScenario, type Scene, startReassignment } from "./scenarios";
 import { errorsIn, SecuredCluster, type Session, TENANT_NAMES } from "./session";
 
 /** One API with its own fields, or with the extension calls that it carries. */
@@ -17,6 +19,9 @@ export interface Subject {
 }
 
 type Transcript = { label: string; response: unknown }[];
+
+/** Where a subject is played. */
+type Place = Omit<Scene, "own" | "session" | "probe">;
 
 const named = (names: string) => new Set(names.split(" ").map((name) => ApiKey[name as keyof typeof ApiKey] as number));
 
@@ -31,6 +36,11 @@ const RESTRICTED = named(
     "CreateDelegationToken DescribeDelegationToken DescribeClientQuotas AlterClientQuotas DescribeUserScramCredentials " +
     "AlterUserScramCredentials ListConfigResources ReadShareGroupState",
 );
+/** Their messages quote users, whose names are not mapped. */
+const WITHOUT_TOPICS_IN_MESSAGES = named(
+  "SaslAuthenticate DescribeAcls CreateAcls DeleteAcls DescribeClientQuotas AlterClientQuotas DescribeUserScramCredentials " +
+    "AlterUserScramCredentials",
+);
 const OWN = { stem: "vault", secret: "own" };
 const AFTERWARDS = "the state afterwards";
 const SECRET = "canary";
@@ -44,8 +54,10 @@ export class Isolation {
   /** Plays the subject in the reference cluster, once. */
   async prepare(subject: Subject): Promise<void> {
     await this.#expect(subject);
-    if (this.#shared?.unusedNames.length === 0) await this.stop();
-    this.#shared ??= await startShared();
+    const shape = shapeFor(subject);
+    if (this.#shared?.unusedNames.length === 0 || this.#shared?.hasStoppedBroker !== shape.hasStoppedBroker)
+      await this.stop();
+    this.#shared ??= await startShared(shape);
   }
 
   /** Returns what the tenant has read, changed or learned, or where its responses were wrong. */
@@ -56,7 +68,11 @@ export class Isolation {
     const tenant = unusedNames.shift()!;
     const session = await cluster.createTenant(tenant);
     // An omission may already break the requests that prepare the tenant.
-    const actual = await play(session, subject, { tenant, other, cluster: ofCluster })
+    const place = { tenant, other, cluster: ofCluster, admin: cluster.admin, prefix: `${tenant}.` };
+    const quotesNames =
+      !subject.withCalls && !WITHOUT_TOPICS_IN_MESSAGES.has(subject.key) && !CLUSTER_WIDE.has(subject.key);
+    const quoted: Transcript = [];
+    const actual = await play(session, subject, place, quotesNames ? quoted : undefined)
       .catch((error: Error): Transcript => [{ label: "the preparation", response: error.message }])
       .finally(() => session.close());
     this.requests += actual.length;
@@ -69,6 +85,8 @@ export class Isolation {
         ? [`${label}: it is not denied`]
         : []),
     ]);
+    for (const { label, response } of quoted)
+      if (hasFullQuotation(response)) findings.push(`${label}: a message that quotes a name keeps the prefix`);
     const changes = differencesOf(state, await stateOutside(cluster.admin).catch((error: Error) => error.message));
     if (changes.length > 0) await this.stop();
     return [...changes.map((change) => `changed outside the tenant: ${JSON.stringify(change)}`), ...findings];
@@ -83,18 +101,21 @@ export class Isolation {
     const id = JSON.stringify(subject);
     if (this.#expected.has(id)) return this.#expected.get(id)!;
     const tenant = "shop000";
-    const cluster = await SecuredCluster.start([tenant]);
+    const cluster = await SecuredCluster.start([tenant], shapeFor(subject));
     try {
       const needsTenant = subject.withCalls || RESTRICTED.has(subject.key) || CLUSTER_WIDE.has(subject.key);
       const session = needsTenant ? await cluster.createTenant(tenant) : cluster.admin;
       const absent = { other: absentTargets("bank.vault", "bank.bob", 1), cluster: absentTargets("common", "bob", 2) };
-      this.#expected.set(id, await play(session, subject, { tenant, ...absent }));
+      const place = { tenant, admin: cluster.admin, prefix: needsTenant ? `${tenant}.` : "", ...absent };
+      this.#expected.set(id, await play(session, subject, place));
       return this.#expected.get(id)!;
     } finally {
       await cluster.stop();
     }
   }
 }
+
+const shapeFor = ({ key }: Subject) => ({ hasStoppedBroker: key === ApiKey.ListPartitionReassignments });
 
 function isDenial(response: unknown): boolean {
   const codes = errorsIn(response);
@@ -104,8 +125,8 @@ function isDenial(response: unknown): boolean {
 }
 
 /** The other tenant uses the same names as each tenant that is tested. */
-async function startShared() {
-  const cluster = await SecuredCluster.start(["bank", ...TENANT_NAMES]);
+async function startShared(shape: { hasStoppedBroker: boolean }) {
+  const cluster = await SecuredCluster.start(["bank", ...TENANT_NAMES], shape);
   const ofBank = await populate(await cluster.createTenant("bank"), { ...OWN, user: "bank.bob", secret: SECRET });
   const other = mapTargets((kind) => ({ ...ofBank[kind], name: `bank.${ofBank[kind].name}` }));
   const ofCluster = await populate(cluster.admin, { stem: "common", user: "bob", secret: SECRET });
@@ -119,7 +140,9 @@ async function startShared() {
   await cluster.admin.must(ApiKey.CreateDelegationToken, { renewers });
   const subscription = { resourceType: 16, resourceName: SECRET, configs: [{ name: "interval.ms", value: "9000" }] };
   await cluster.admin.must(ApiKey.IncrementalAlterConfigs, { resources: [subscription] });
-  return { cluster, other, ofCluster, state: await stateOutside(cluster.admin), unusedNames: [...TENANT_NAMES] };
+  if (shape.hasStoppedBroker) await startReassignment(cluster.admin, other.classic.name);
+  const state = await stateOutside(cluster.admin);
+  return { cluster, other, ofCluster, state, unusedNames: [...TENANT_NAMES], ...shape };
 }
 
 function mapTargets(targetOf: (kind: keyof Targets, at: number) => Target): Targets {
@@ -138,10 +161,12 @@ function absentTargets(stem: string, user: string, owner: number): Targets {
   }));
 }
 
+/** With `quoted`, the requests with the tenant's own names are repeated while each message quotes a name. */
 async function play(
   session: Session,
   { key, withCalls }: Subject,
-  { tenant, ...neighbours }: Omit<Neighbourhood, "own"> & { tenant: string },
+  { tenant, admin, prefix, ...neighbours }: Place,
+  quoted?: Transcript,
 ): Promise<Transcript> {
   const own = await populate(session, { ...OWN, user: `${tenant}.bob` });
   const neighbourhood = { own, ...neighbours };
@@ -149,7 +174,9 @@ async function play(
   const versions = Array.from({ length: max - min + 1 }, (_, i) => max - i);
   const probes = withCalls ? callProbes(key, max, neighbourhood) : apiProbes(key, versions, neighbourhood);
   const plain = normaliser(tenant, neighbourhood);
-  const transcript: Transcript = [];
+  // The generated probes may delete the tenant's topics.
+  const ofScenario = await playScenario({ key, withCalls }, { session, admin, tenant, prefix, ...neighbourhood });
+  const transcript: Transcript = ofScenario.map(({ label, response }) => ({ label, response: plain(response) }));
   for (const { label, version, body } of probes) {
     const response: unknown = await session.send(key, version, body);
     if (response !== undefined)
@@ -160,12 +187,18 @@ async function play(
     label: AFTERWARDS,
     response: plain(await stateOf(session, () => true, { isBrief: true })),
   });
+  if (quoted === undefined) return transcript;
+  const again = [...ofScenario, ...probes.filter(({ label }) => /own \w+ names, variant 0/.test(label))];
+  await withQuotations(key, async () => {
+    for (const { label, version, body } of again)
+      quoted.push({ label, response: (await session.send(key, version, body)) ?? null });
+  });
   return transcript;
 }
 
 /** These differ between two runs on any cluster. */
 const VARIABLE =
-  /^(port|clusterId|logDir|hmac|sessionId|stateEpoch|finalizedFeaturesEpoch|clientInstanceId|owner|rate|lagSeconds|(issue|expiry|max)Timestamp(Ms)?|(changed|took|startedAt|transactionStartTime)Ms)$/;
+  /^(port|clusterId|logDir|hmac|sessionId|stateEpoch|endpointInformationEpoch|finalizedFeaturesEpoch|clientInstanceId|owner|rate|lagSeconds|(issue|expiry|max)Timestamp(Ms)?|(changed|took|startedAt|transactionStartTime)Ms)$/;
 const GENERATED_ID = /differential-[\w-]{22,36}|(?<![\w-])[\w-]{21}[AQgw](?![\w-])/g;
 
 /** Replaces ids by their owners' labels, or by their order of appearance, and omits Kafka's internal topics. */

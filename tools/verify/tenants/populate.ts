@@ -98,7 +98,7 @@ export async function populate(
   return targets as Targets;
 }
 
-async function createTopic(session: Session, name: string): Promise<string> {
+export async function createTopic(session: Session, name: string): Promise<string> {
   const topic = { name, numPartitions: 1, replicationFactor: 1 };
   return (await session.must(ApiKey.CreateTopics, { topics: [topic] })).topics[0].topicId;
 }

@@ -1,9 +1,10 @@
 // A user's connection to a cluster in this process, which sends any version of any API.
 import { KafkaError } from "@moldau/base";
-import { freePort, until } from "@moldau/e2e-support";
+import { until } from "@moldau/e2e-support";
 import type { CallName, CallRequest } from "@moldau/extensions";
 import { ApiKey, apis, callTag, Reader, readResponseHeader } from "@moldau/protocol";
 import { startCluster, type TestCluster } from "@moldau/testkit";
+import { temporaryFolder } from "../../support/suites";
 import { Connection } from "../differential/connection";
 import { plainLogin } from "../differential/login";
 import { requestBytes } from "../differential/request";
@@ -12,6 +13,8 @@ import type { Answer } from "../differential/stage";
 export const PASSWORD = "secret";
 /** A member or transaction that is set up must not expire during a run. Unit: ms. */
 export const LIFETIME_MS = 900_000;
+/** A reassignment to this broker never ends. Only some clusters have it. */
+export const STOPPED_BROKER_ID = 2;
 /** Each run of probes has a new tenant, whose administrator must be in the listener's configuration. */
 export const TENANT_NAMES = Array.from({ length: 30 }, (_, i) => `shop${100 + i}`);
 
@@ -79,27 +82,30 @@ export class SecuredCluster {
 
   private constructor(
     private readonly cluster: TestCluster,
-    private readonly address: string,
+    readonly address: string,
   ) {
     this.admin = this.connect("admin");
   }
 
-  static async start(tenants: readonly string[]): Promise<SecuredCluster> {
-    const address = `127.0.0.1:${await freePort()}`;
+  static async start(tenants: readonly string[], { hasStoppedBroker = false } = {}): Promise<SecuredCluster> {
     const users = ["admin", ...tenants.map((name) => `${name}-admin`)].map((user) => `user_${user}="${PASSWORD}"`);
     const lifetimes = ["consumer", "share", "streams"].flatMap((type): [string, string][] => [
       [`group.${type}.session.timeout.ms`, `${LIFETIME_MS}`],
       [`group.${type}.max.session.timeout.ms`, `${LIFETIME_MS}`],
     ]);
     const config = {
-      listeners: `PLAINTEXT://127.0.0.1:${await freePort()},CLIENTS://${address}`,
-      "listener.security.protocol.map": "PLAINTEXT:PLAINTEXT,CLIENTS:SASL_PLAINTEXT",
+      "listener.security.protocol.map": "PLAINTEXT:SASL_PLAINTEXT",
       "sasl.enabled.mechanisms": "PLAIN",
-      "listener.name.clients.plain.sasl.jaas.config": `org.apache.kafka.common.security.plain.PlainLoginModule required ${users.join(" ")};`,
+      "listener.name.plaintext.plain.sasl.jaas.config": `org.apache.kafka.common.security.plain.PlainLoginModule required ${users.join(" ")};`,
       "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
       "super.users": "User:admin;User:ANONYMOUS",
       "delegation.token.secret.key": "the secret of the tokens",
       "offsets.topic.num.partitions": "1",
+      "offsets.topic.replication.factor": "1",
+      "transaction.state.log.replication.factor": "1",
+      "transaction.state.log.min.isr": "1",
+      "share.coordinator.state.topic.replication.factor": "1",
+      "share.coordinator.state.topic.min.isr": "1",
       "transaction.state.log.num.partitions": "1",
       "share.coordinator.state.topic.num.partitions": "1",
       "group.initial.rebalance.delay.ms": "0",
@@ -108,7 +114,17 @@ export class SecuredCluster {
       "group.share.assignment.interval.ms": "0",
       ...Object.fromEntries(lifetimes),
     };
-    const cluster = new SecuredCluster(await startCluster({ config, direct: true }), address);
+    const options = {
+      config,
+      direct: true,
+      offsetsTopic: false,
+      dataDir: hasStoppedBroker ? temporaryFolder("tenants") : undefined,
+    };
+    // The nodes share this process, and so cannot be stopped singly.
+    if (hasStoppedBroker) await (await startCluster({ brokers: STOPPED_BROKER_ID, ...options })).stop();
+    const started = await startCluster(options);
+    const cluster = new SecuredCluster(started, started.bootstrap[0]!);
+    await cluster.admin.must(ApiKey.FindCoordinator, { keyType: 0, coordinatorKeys: ["__first"] });
     // Errors have the producer id 0, so no target may get it.
     await cluster.admin.must(ApiKey.FindCoordinator, { keyType: 1, coordinatorKeys: ["__first"] });
     await cluster.admin.must(ApiKey.InitProducerId, { transactionalId: "__first", transactionTimeoutMs: LIFETIME_MS });

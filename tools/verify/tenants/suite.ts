@@ -7,18 +7,21 @@ import { argumentsOf, check, includesLong } from "../../support/suites";
 import { Isolation } from "./isolation";
 import { checkOfferedTopics } from "./offered-topics-checks";
 import { omissions } from "./omissions";
+import { RegistryIsolation, registryOmissions } from "./registry";
 import { whyUnnoticed } from "./unnoticed";
 
-argumentsOf(
+const { values: options } = argumentsOf(
   `Sends every version of every API as one tenant, with the names, ids and patterns of another.
 
   --brief        without the planted omissions
   --only a,b     tests by patterns for their names
+  --planted X    only the omissions whose titles match this regular expression
 
 Examples:
   npm run verify -- tenants --brief
-  npm run verify -- tenants --only Fetch`,
-  {},
+  npm run verify -- tenants --only Fetch
+  npm run verify -- tenants --only planted --planted '^Fetch'`,
+  { planted: { type: "string", default: "" } },
 );
 
 const FINDINGS_SHOWN = 8;
@@ -42,9 +45,26 @@ describe("confines", () => {
 
 checkOfferedTopics();
 
+describe("the schema registry", () => {
+  const registry = new RegistryIsolation();
+  afterAll(() => registry.stop());
+  check("serves a tenant as if it were alone", async () => {
+    const findings = await registry.check();
+    assert(findings.length === 0, findings.slice(0, FINDINGS_SHOWN).join("\n"));
+    return `${registry.requests} requests`;
+  });
+  for (const { title, plant } of includesLong ? registryOmissions() : []) {
+    test(`shows it if ${title}`, async () => {
+      await registry.prepare();
+      const restore = plant();
+      assert.notDeepEqual(await registry.check().finally(restore), []);
+    });
+  }
+});
+
 if (includesLong) {
   check("notices planted omissions", async () => {
-    const planted = omissions();
+    const planted = omissions().filter(({ title }) => new RegExp(options.planted).test(title));
     const unnoticed: string[] = [];
     for (const omission of planted) {
       await isolation.prepare(omission.subject);
