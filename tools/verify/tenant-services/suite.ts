@@ -197,7 +197,8 @@ describeUnless(!findChromium() && "chromium is not on PATH")("the console", () =
     const shown = () => tester.page.locator("main").innerText();
     const sql = startService(
       "shop",
-      "sql-server",
+      "sql",
+      "server",
       "--listen",
       sqlAddress,
       "--state-dir",
