@@ -30,7 +30,8 @@ import { SendQueue } from "./send-queue";
 import { ProgressCheck } from "./progress-check";
 import type { ClientAddress } from "./remote-address";
 import { Slot } from "./slot";
-import { descriptorOf, isSecure, queuedInHandle, readInto } from "./socket-handle";
+import { descriptorOf, isSecure, readInto } from "./socket-handle";
+import { queuedInHandle } from "./node-internals";
 import type { SharedTurn } from "./shared-turn";
 import { systemCalls } from "./system-calls";
 

@@ -4,6 +4,7 @@ import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import { connect as connectTls, TLSSocket } from "node:tls";
 import { BufferPool } from "@moldau/base";
 import { MessageSocket } from "./message-socket";
+import { isNode } from "./runtime";
 import { contextOf, identity } from "./testing/certificates";
 
 const MB = 1024 * 1024;
@@ -61,7 +62,7 @@ it("closes the connection to a peer that announces too long a message", async ()
   await sender.whenClosed;
 });
 
-it("decrypts messages without the events of a readable stream", async () => {
+it("decrypts messages, under Node without the events of a readable stream", async () => {
   const [client, accepted] = await connectedPair();
   const own = identity("localhost");
   const server = new TLSSocket(accepted, { isServer: true, secureContext: contextOf(own) });
@@ -76,5 +77,5 @@ it("decrypts messages without the events of a readable stream", async () => {
   for (const bytes of sent) sender.socket.send([bytes]);
   await echo.whenClosed;
   expect(intact).toEqual(sent.map(() => true));
-  expect([server.listenerCount("data"), secured.listenerCount("data")]).toEqual([0, 0]);
+  expect([server.listenerCount("data"), secured.listenerCount("data")]).toEqual(isNode ? [0, 0] : [1, 1]);
 });

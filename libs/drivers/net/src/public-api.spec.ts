@@ -1,8 +1,7 @@
-// Other runtimes get only Node's public API. These are the server's tests with that restriction.
-jest.mock("./native-handle", () => ({
-  hasNodeInternals: false,
-  handleOf: () => undefined,
-  takeHandle: () => undefined,
-}));
+// Other runtimes, and a version of Node whose private parts have changed, get only the public API. These are the tests with that restriction.
 
-describe("plaintext", () => void jest.requireActual("./kafka-server.spec"));
+jest.mock("./runtime", () => ({ isNode: false }));
+
+describe.each(["kafka-server", "message-socket"])("%s, with the public API", (name) => {
+  jest.requireActual(`./${name}.spec`);
+});

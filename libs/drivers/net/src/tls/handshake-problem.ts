@@ -15,6 +15,8 @@ export function notTls(first: Uint8Array): string | undefined {
   return unexpectedProxyHeader(first) ?? "neither TLS nor Kafka's protocol on a port with TLS";
 }
 
+export const NO_CERTIFICATE = "the client presented no certificate, but ssl.client.auth is required";
+
 /** OpenSSL's reasons, as a part of the error's code, and what they mean to people. The first match counts. */
 const reasons: readonly (readonly [code: RegExp, meaning: string])[] = [
   [
@@ -27,7 +29,7 @@ const reasons: readonly (readonly [code: RegExp, meaning: string])[] = [
     /ALERT_(HANDSHAKE_FAILURE|PROTOCOL_VERSION|INSUFFICIENT_SECURITY)/,
     "the client accepts none of this listener's protocols and ciphers",
   ],
-  [/PEER_DID_NOT_RETURN_A_CERTIFICATE/, "the client presented no certificate, but ssl.client.auth is required"],
+  [/PEER_DID_NOT_RETURN_A_CERTIFICATE/, NO_CERTIFICATE],
   [/UNSUPPORTED_PROTOCOL|VERSION_TOO_LOW/, "the client supports no TLS version in ssl.enabled.protocols"],
   [
     /NO_SHARED_CIPHER|NO_SUITABLE_SIGNATURE_ALGORITHM/,

@@ -54,6 +54,19 @@ describe("client certificates", () => {
     const [one, two] = [...kafka.connections];
     expect(two!.peerCertificate).toEqual(one!.peerCertificate);
   });
+
+  it("are required also of a client that resumes a session which had none", async () => {
+    const optional = tlsPort(server, "requested", alice);
+    const { port, server: kafka, refused } = await serve({}, { tls: optional });
+    const first = new Client(port, true, as());
+    let session: Buffer | undefined;
+    first.socket.on("session", (ticket: Buffer) => (session = ticket));
+    await answer(first);
+    await until("a ticket", () => session !== undefined);
+    const strict = await kafka.listen({ host: "127.0.0.1", port: 0, tls: { ...optional, clientAuth: "required" } });
+    expect(await answer(new Client(strict, true, as(undefined, { session })))).toBe("closed");
+    expect(refused).toEqual([expect.stringContaining("presented no certificate")]);
+  });
 });
 
 describe("a client that speaks something else", () => {

@@ -2,11 +2,12 @@ import type { X509Certificate } from "node:crypto";
 import type { Socket } from "node:net";
 import type { SecureContext } from "node:tls";
 import type { Limits } from "../limits";
-import { handleOf } from "../native-handle";
+import { TLS_ERROR_EVENT, tlsParts, verificationError } from "../node-internals";
 import { clientOf } from "../remote-address";
+import { isNode } from "../runtime";
 import type { Unauthenticated } from "../unauthenticated";
 import { onFirstBytes } from "./first-bytes";
-import { certificateProblem, handshakeProblem, notTls } from "./handshake-problem";
+import { certificateProblem, handshakeProblem, NO_CERTIFICATE, notTls } from "./handshake-problem";
 import { SecureSocket } from "./secure-socket";
 
 /** The reason for a connection that only tests whether the port is open, as load balancers and the `moldau` command do. */
@@ -89,12 +90,12 @@ export class Handshakes {
       socket = secure;
       if (port.clientAuth !== "none") port.connections?.add(secure);
       const closed = () => handshake.fail("the client disconnected during the TLS handshake");
-      secure.on("error", failedBy).on("_tlsError", failedBy).on("close", closed);
+      secure.on("error", failedBy).on(TLS_ERROR_EVENT, failedBy).on("close", closed);
       secure.once("secure", () => {
         const refusal = port.clientAuth === "none" ? undefined : certificateRefusal(secure, port);
         if (refusal !== undefined) return handshake.fail(refusal);
         if (!settle()) return;
-        secure.off("error", failedBy).off("_tlsError", failedBy).off("close", closed);
+        secure.off("error", failedBy).off(TLS_ERROR_EVENT, failedBy).off("close", closed);
         done(secure);
       });
     });
@@ -121,21 +122,19 @@ export class Handshakes {
 /** Node lets clients with a bad certificate in unless a server of its own refuses them. */
 function certificateRefusal(socket: SecureSocket, port: TlsPort): string | undefined {
   const certificate = socket.getPeerX509Certificate();
-  if (certificate === undefined) return undefined;
+  // OpenSSL does not ask for a certificate when it resumes a session, which may have begun without one.
+  if (certificate === undefined) return port.clientAuth === "required" ? NO_CERTIFICATE : undefined;
   const code = verificationError(socket);
   if (code === "DEPTH_ZERO_SELF_SIGNED_CERT" && port.trustsNamesake?.(certificate)) return undefined;
   return code === undefined ? undefined : certificateProblem(code);
 }
 
-/** OpenSSL's code for what is wrong with the peer's certificate. Node sets `authorized` only for the sockets of a `tls.Server`. */
-function verificationError(socket: SecureSocket): string | undefined {
-  const handle = handleOf(socket);
-  if (handle?.verifyError !== undefined) return handle.verifyError()?.code;
-  return socket.authorized ? undefined : String(socket.authorizationError);
-}
-
 /** Why this runtime cannot serve a port. Deno requests a client's certificate on such sockets, but does not verify it. */
 export function runtimeProblemOf({ clientAuth }: TlsPort): string | undefined {
-  if (clientAuth === "none" || process.versions["deno"] === undefined) return undefined;
-  return "Deno does not verify the certificates of clients; set ssl.client.auth=none, or use Node";
+  const { hasVerifyError } = tlsParts();
+  if (clientAuth === "none") return undefined;
+  if (process.versions["deno"] !== undefined)
+    return "Deno does not verify the certificates of clients; set ssl.client.auth=none, or use Node";
+  if (hasVerifyError || !isNode) return undefined;
+  return `the certificates of clients cannot be verified with Node ${process.versions.node}; use a version that Moldau supports`;
 }

@@ -1,7 +1,7 @@
 import type { Socket } from "node:net";
-import { type SecureContext, TLSSocket, type TLSSocketOptions } from "node:tls";
+import type { SecureContext } from "node:tls";
 import type { Arrived, StreamReader } from "../frame-reader";
-import { type Handle, hasNodeInternals, takeHandle } from "../native-handle";
+import { AcceptedTlsSocket, type DirectReads, TLS_ERROR_EVENT } from "../node-internals";
 
 /** Up to this size pieces of an answer are joined, so that they share TLS records and system calls. */
 const JOIN_BYTES = 16 * 1024;
@@ -30,67 +30,28 @@ interface Target {
 /** For the first bytes after the handshake, since Node asks for memory before it. It is free again when the read is over. */
 const early = Buffer.allocUnsafeSlow(64 * 1024);
 
-/** Parts of Node that its types do not declare. */
-interface Internals {
-  _wrapHandle(wrap: unknown, handle: unknown, hasActiveWrite: boolean): unknown;
-  _tlsOptions: { handle: Handle };
-}
-const internals = TLSSocket.prototype as unknown as Partial<Internals>;
-/** Whether this version of Node lets a `SecureSocket` take over the handle of an accepted socket. */
-export const takesOverHandles = hasNodeInternals && internals._wrapHandle !== undefined;
-
-/**
- * The server's side of TLS over an accepted connection. It decrypts straight into the memory of its requests, which takes a third of the
- * CPU less than `data` events. Node offers that (`onread`) only for sockets that it opens itself, so the accepted socket's handle moves into
- * this one. Other runtimes, and a version of Node that has changed inside, get the usual events.
- */
-export class SecureSocket extends TLSSocket {
+/** The server's side of TLS over an accepted connection. Where it can, it decrypts straight into the memory of its requests. */
+export class SecureSocket extends AcceptedTlsSocket {
   private readonly target: Target;
-  private readonly isDirect: boolean;
   /** A stream has one write in progress at a time. */
   private writeDone: Done | undefined;
 
   /** `first` are bytes that were already read from `accepted`. */
   constructor(accepted: Socket, first: Uint8Array, { context, requestCert, requireCert }: SecureSocketOptions) {
     const target: Target = {};
-    const isDirect = takesOverHandles;
-    if (!isDirect) accepted.unshift(first);
-    super(isDirect ? (undefined as unknown as Socket) : accepted, {
-      secureContext: context,
-      isServer: true,
-      requestCert,
-      rejectUnauthorized: requireCert,
-      ...(isDirect && {
-        handle: takeHandle(accepted),
-        onread: {
-          buffer: () => target.reader?.space() ?? early,
-          callback: (bytes: number, buffer: Uint8Array) => arrived(target, bytes, buffer),
-        },
-      }),
-    } as TLSSocketOptions);
+    const reads: DirectReads = {
+      buffer: () => target.reader?.space() ?? early,
+      callback: (bytes, buffer) => arrived(target, bytes, buffer),
+    };
+    super(accepted, first, { secureContext: context, requestCert, rejectUnauthorized: requireCert }, reads);
     this.target = target;
-    this.isDirect = isDirect;
-    if (!isDirect) return;
-    // Node expects that a socket which is not made from another one has to connect first.
-    Object.assign(this, { connecting: false });
-    // Whoever made this socket first has to listen for what comes of it.
-    queueMicrotask(() =>
-      (this as unknown as { _handle: { receive(bytes: Uint8Array): void } | null })._handle?.receive(first),
-    );
-  }
-
-  /** Called by Node's constructor. */
-  protected _wrapHandle(wrap: unknown, handle: unknown, hasActiveWrite: boolean): unknown {
-    const own = (this as unknown as Internals)._tlsOptions.handle;
-    return internals._wrapHandle!.call(this as unknown as Internals, wrap, own ?? handle, hasActiveWrite);
   }
 
   /** From now on decrypted bytes go to `reader`; `read` is called after each read, as by `readInto`. */
   readInto(reader: StreamReader, read: (arrived: Arrived) => boolean): this {
     Object.assign(this.target, { reader, read });
-    // Node reports errors of TLS to the server that it has made the socket for.
-    this.on("_tlsError", (error: Error) => this.destroy(error));
-    if (this.isDirect) return this;
+    this.on(TLS_ERROR_EVENT, (error: Error) => this.destroy(error));
+    if (this.hasDirectReads) return this;
     return this.on("data", (chunk: Buffer) => {
       if (!read(chunk)) this.pause();
     });
