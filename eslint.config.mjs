@@ -2,6 +2,7 @@ import nx from "@nx/eslint-plugin";
 import { existsSync } from "node:fs";
 import tseslint from "typescript-eslint";
 import { commentSubject } from "./tools/build/workspace/comment-subject.mjs";
+import { noInternals } from "./tools/build/workspace/no-internals.mjs";
 import { noPushInCondition } from "./tools/build/workspace/no-push-in-condition.mjs";
 import { noSleep } from "./tools/build/workspace/no-sleep.mjs";
 import { noTools } from "./tools/build/workspace/no-tools.mjs";
@@ -132,6 +133,17 @@ export default tseslint.config(
       clarity: { rules: { "no-push-in-condition": noPushInCondition } },
     },
     rules: { "timers/timer-length": "error", "clarity/no-push-in-condition": "error" },
+  },
+  {
+    files: ["{libs,apps}/**/*.ts"],
+    ignores: [
+      "**/*.spec.ts",
+      "**/testing/**",
+      "libs/drivers/net/src/node-internals.ts",
+      "libs/drivers/threads/src/v8-flags.ts",
+    ],
+    plugins: { runtime: { rules: { "no-internals": noInternals } } },
+    rules: { "runtime/no-internals": "error" },
   },
   {
     files: ["libs/{base,cores,roles,streams,connect}/**/*.ts"],

@@ -21,10 +21,11 @@ function linesNamed(code: string): Record<string, number[]> {
     timers: linesOf("timers/timer-length"),
     push: linesOf("clarity/no-push-in-condition"),
     tools: linesOf("layout/no-tools"),
+    internals: linesOf("runtime/no-internals"),
   };
 }
 
-it("report keys added after a spread, timers that may be too long, paths into tools, and conditions that change a list", () => {
+it("report keys added after a spread, timers that may be too long, paths into tools, conditions that change a list, and internals of Node", () => {
   const code = [
     `export const known = { a: 1, b: 2 };`,
     `export const gains = { ...known, c: 3 };`,
@@ -48,11 +49,14 @@ it("report keys added after a spread, timers that may be too long, paths into to
     `export const script = "../../tools/build/run.mjs";`,
     `export const add = (list?: number[]) => { if (!list?.push(1)) throw new Error(); };`,
     `export const addIf = (list: number[]) => { if (list.length < 9) list.push(1); };`,
+    `export const handle = (socket: object) => Reflect.get(socket, "_handle");`,
+    `export const tune = async () => (await import("node:v8")).setFlagsFromString("--no-opt");`,
   ];
   expect(linesNamed(code.join("\n"))).toEqual({
     spread: [2, 3],
     timers: [12, 13, 14, 15, 16],
     tools: [20],
     push: [21],
+    internals: [23, 24],
   });
 }, 120_000);

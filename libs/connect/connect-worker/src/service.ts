@@ -1,14 +1,14 @@
 import type { ServiceDefinition } from "@moldau/services-kit";
+import { allocateYoung } from "@moldau/threads";
 import { readSettings } from "./settings/read-settings";
 import { startWorker } from "./start-worker";
-import { tuneHeap } from "./tune-heap";
 
 export const connectService: ServiceDefinition = {
   name: "moldau-connect",
   title: "connect worker",
   async configure(sources) {
     const { config, ...settings } = await readSettings(sources);
-    tuneHeap();
+    allocateYoung();
     return {
       ...settings,
       client: config.client,

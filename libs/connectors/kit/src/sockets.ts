@@ -42,5 +42,6 @@ export function checkedSocket(
   const open = socket.connect.bind(socket);
   const connect = (): Socket => open({ host, port, lookup: checkedLookup(access) });
   // mysql2 passes no host to TLS. Without `_host`, Node would verify an IP address against the name `localhost`.
+  // eslint-disable-next-line runtime/no-internals -- Connectors must not depend on the package net.
   return Object.assign(socket, { connect, _host: host });
 }

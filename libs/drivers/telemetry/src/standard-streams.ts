@@ -46,6 +46,7 @@ function reopen(stream: StandardStream): number | undefined {
  * object.
  */
 function unblock(stream: StandardStream): void {
+  // eslint-disable-next-line runtime/no-internals -- Logging must not depend on the package net.
   const handle: unknown = Reflect.get(stream === 1 ? process.stdout : process.stderr, "_handle");
   if (typeof handle !== "object" || handle === null) return;
   const setBlocking: unknown = Reflect.get(handle, "setBlocking");

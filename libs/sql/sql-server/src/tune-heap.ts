@@ -1,6 +1,6 @@
-import { setFlagsFromString } from "node:v8";
+import { setHeapGrowth } from "@moldau/threads";
 
-/** How much the heap may grow between two full garbage collections. V8's own choice is up to 300. */
+/** How much the heap may grow between two full garbage collections. */
 const HEAP_GROWTH_PERCENT = 50;
 
 /**
@@ -8,6 +8,5 @@ const HEAP_GROWTH_PERCENT = 50;
  * defaults then let garbage take several times the memory of the live objects.
  */
 export function tuneHeap(): void {
-  setFlagsFromString(`--heap-growing-percent=${HEAP_GROWTH_PERCENT}`);
-  setFlagsFromString("--no-allocation-site-pretenuring");
+  setHeapGrowth(HEAP_GROWTH_PERCENT);
 }

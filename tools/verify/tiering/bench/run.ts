@@ -1,6 +1,5 @@
 // The performance goals of tiered storage, with MinIO on the same machine. Prints results and asserts nothing.
 import { availableParallelism } from "node:os";
-import { raiseGcThreshold } from "../../../../libs/drivers/host/src/process/gc-threshold";
 import { withMinio } from "../tiered-cluster";
 import { measureHistory } from "./history";
 import { measureJoin } from "./join";
@@ -16,8 +15,6 @@ const parts = {
 };
 const only = new RegExp(`^(${/--only=(\S+)/.exec(process.argv.join(" "))?.[1]?.replaceAll(",", "|") ?? ".*"})$`);
 
-// The clients share the cores with what they measure.
-raiseGcThreshold();
 withMinio(async (minio) => {
   console.log(
     `Node ${process.version}, ${availableParallelism()} cores for the cluster, its clients and MinIO. Medians, with ranges.`,

@@ -1,4 +1,4 @@
-import { setFlagsFromString } from "node:v8";
+import { clearHeapLimit } from "@moldau/threads";
 
 /**
  * Makes V8 apply a limit to the heaps of new threads, and returns the limit that holds.
@@ -10,6 +10,6 @@ export function applyHeapLimit(
   options = [process.env.NODE_OPTIONS ?? "", ...process.execArgv],
 ): number {
   const processMb = Number([...options.join(" ").matchAll(/--max[-_]old[-_]space[-_]size=(\d+)/g)].at(-1)?.[1] ?? 0);
-  if (processMb > limitMb) setFlagsFromString("--max-old-space-size=0");
+  if (processMb > limitMb) clearHeapLimit();
   return Math.min(limitMb, processMb || Infinity);
 }

@@ -5,10 +5,9 @@ import { isatty } from "node:tty";
 import { timerMs } from "@moldau/base";
 import { raiseFileThreads } from "@moldau/disk";
 import { type OwnedTelemetry, writeStandard } from "@moldau/telemetry";
+import { allocateYoung } from "@moldau/threads";
 import { exitProcess } from "./exit-process";
 import { returnFreeMemory } from "./free-memory";
-import { raiseGcThreshold } from "./gc-threshold";
-import { allocateYoung, keepTicksFast } from "./short-lived";
 import type { StopTimes } from "./stop-times";
 
 /** The user's input cannot be used. The message is one line that says what to do; the exit status is 2. */
@@ -78,9 +77,7 @@ export async function runUntilStopped(
   start: (life: ProcessLife) => Promise<RunningProcess>,
 ): Promise<void> {
   // These tune V8 and the allocator for a server. They affect only speed and memory.
-  raiseGcThreshold();
   allocateYoung();
-  keepTicksFast();
   returnFreeMemory();
   let end!: (outcome: { reason: string; error?: Error }) => void;
   const ended = new Promise<{ reason: string; error?: Error }>((resolve) => (end = resolve));
