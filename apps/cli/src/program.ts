@@ -1,7 +1,7 @@
 import { Command } from "commander";
 import { addGlobalOptions, createSession, examples, type Session, type Terminal } from "@moldau/admin-kit";
 import { MOLDAU_VERSION } from "@moldau/base";
-import { captureCommands, connectCommands } from "@moldau/connect-cli";
+import { captureCommands, connectCommands, viewCopyCommands } from "@moldau/connect-cli";
 import { clusterFinalize } from "./commands/cluster-finalize";
 import { aclCommands } from "./commands/acl";
 import { applyCommands } from "./commands/apply";
@@ -173,6 +173,7 @@ export function createProgram(terminal: Terminal): { program: Command; session: 
   sqlCommands(program, session);
   query(program, session);
   captureCommands(program, session);
+  viewCopyCommands(program, session);
   connectWorker(connectCommands(program, session), session);
   kafkaToolsCommand(program, session);
   program.commandsGroup("Other:");

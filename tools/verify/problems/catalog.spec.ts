@@ -13,7 +13,7 @@ function filesIn(folder: string): string[] {
 }
 
 const connectSuites = ["incidents", "copy", "captures", "schemas"].map((name) => `tools/verify/connect/${name}`);
-const files = ["libs", "apps", "tools/verify/problems", ...connectSuites]
+const files = ["libs", "apps", "tools/verify/problems", "tools/verify/sql/view-copies", ...connectSuites]
   .flatMap(filesIn)
   .filter((path) => !path.startsWith("libs/cores/problems/") && !path.endsWith("problems/catalog.spec.ts"));
 const read = (path: string) => readFileSync(join(root, path), "utf8");

@@ -197,6 +197,7 @@ const INCIDENTS: Record<IncidentId, object> = {
   "waiting-rows": { subject: "0", table: "orders", error: "It is not unique." },
   "pending-repair": { error: "It is too long.", ...table },
   "rebuilding-copy": table,
+  "waiting-view-copy": { connectorName: "reports", reason: "The view daily does not exist." },
   "outdated-columns": { source: "shop", error: "A view depends on it.", ...table },
   "unconverted-rows": { rows: 1, table: "moldau_rebuild_saved", ...table },
   "differing-copy": { source: "shop", sink: "reports", different: 0, missing: 0, extra: 1, ...table },

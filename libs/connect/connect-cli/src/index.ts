@@ -1,2 +1,3 @@
 export { connectCommands } from "./commands";
 export { captureCommands } from "./capture/commands";
+export { viewCopyCommands } from "./view-copy/commands";

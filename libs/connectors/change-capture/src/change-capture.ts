@@ -14,6 +14,7 @@ import {
   placeholderKey,
   REBUILD_PREFIX,
   REMOVED_ROWS_TABLE,
+  VIEW_OFFSETS_TABLE,
 } from "@moldau/connectors-kit";
 import { columnMappers } from "./column-mappers";
 import type { ChangeCaptureConfig } from "./config";
@@ -97,7 +98,7 @@ export class ChangeCapture {
   captures(table: TableId): boolean {
     if (this.isSignalTable(table)) return true;
     // It describes this database as the target of a copy, and the next copy's target has its own.
-    if (table.name === COPIES_TABLE || table.name === REMOVED_ROWS_TABLE) return false;
+    if ([COPIES_TABLE, REMOVED_ROWS_TABLE, VIEW_OFFSETS_TABLE].includes(table.name)) return false;
     if (table.name.startsWith(REBUILD_PREFIX)) return false;
     const { includes, options } = this;
     const family = [table, ...(table.ancestors ?? [])];

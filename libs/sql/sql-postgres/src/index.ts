@@ -1,2 +1,3 @@
 export { PostgresServer } from "./postgres-server";
 export { rejectConnection } from "./session/startup";
+export { ViewCopyRoutes } from "./view-copies/view-copy-routes";

@@ -1,5 +1,6 @@
 import type { IncomingMessage } from "node:http";
 import type { Socket } from "node:net";
+import { VIEW_CHANGES_PATH, VIEW_COMMIT_PATH } from "@moldau/extensions";
 import {
   createAuthenticator,
   createForwarder,
@@ -11,7 +12,7 @@ import {
   type Route,
   tracesRoute,
 } from "@moldau/services-kit";
-import type { PostgresServer } from "@moldau/sql-postgres";
+import type { PostgresServer, ViewCopyRoutes } from "@moldau/sql-postgres";
 import { type QueryHost, TransientQueries } from "@moldau/sql-queries";
 import { StreamsRuntime } from "@moldau/streams";
 import { CaptureWatch } from "./captures/capture-watch";
@@ -100,6 +101,7 @@ export async function openSqlServer(options: NodeOptions): Promise<OpenSqlServer
   const routes: Route[] = [
     ...statements.routes,
     ...transient.routes,
+    ...viewCopyRoutes(node, host),
     ...statusRoutes(node),
     tracesRoute(settings, node.authenticator),
     { method: "GET", path: "/metrics", handle: () => metrics.reply() },
@@ -140,6 +142,17 @@ async function openPostgres(node: SqlNode, host: QueryHost, queries: TransientQu
     queries,
     httpErrorOf,
   });
+}
+
+/** Their code is loaded with the first request. */
+function viewCopyRoutes({ store: { admin }, forwarder }: SqlNode, queries: QueryHost): Route[] {
+  let loaded: Promise<ViewCopyRoutes> | undefined;
+  const load = async () => new (await import("@moldau/sql-postgres")).ViewCopyRoutes({ queries, admin, forwarder });
+  const routes = () => (loaded ??= load());
+  return [
+    { method: "POST", path: VIEW_COMMIT_PATH, handle: async (exchange) => (await routes()).commit(exchange) },
+    { method: "POST", path: VIEW_CHANGES_PATH, handle: async (exchange) => (await routes()).changes(exchange) },
+  ];
 }
 
 async function openNode(settings: NodeSettings): Promise<SqlNode> {

@@ -84,6 +84,12 @@ export class RunningTopology {
     return snapshotOf(this.#topology, store, partition);
   }
 
+  /** The offset before which the output of a topology with `inLockstep` is the result of one cut, if this instance has a whole one. */
+  committedEnd(): number | undefined {
+    const { tasks, plan } = this.#topology;
+    return tasks?.context.lockstep?.committedEndOf(plan.applicationId);
+  }
+
   getKeyValueStore<K, V>(
     store: StoreName<ReadOnlyKeyValueStore<K, V>>,
     options?: StoreQueryOptions,

@@ -24,4 +24,5 @@ export * from "./state-topics";
 export * from "./tenants";
 export * from "./topic-offers";
 export type * from "./topic-policies";
+export * from "./view-changes";
 export * from "./workloads";

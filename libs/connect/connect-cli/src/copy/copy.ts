@@ -7,7 +7,7 @@ import { note, untilRead } from "../capture/waiting";
 import { printable } from "../views";
 import { WorkerApi } from "../worker-api";
 import { ensureConnectors, printedConfigs } from "./connectors";
-import { type Config, planCopy, resourceOf } from "./plan";
+import { type Config, planCopy, resourceOf, warnOfPasswords } from "./plan";
 import { parseTarget } from "./target";
 import { verifyAll } from "./verification";
 
@@ -95,12 +95,7 @@ export async function copy(
 
 async function print(session: Session, configs: readonly Config[], folder: string | undefined): Promise<void> {
   const files = await Promise.all(configs.map(resourceOf));
-  const isSecret = ([key, value]: [string, string]): boolean => key.endsWith("password") && !value.startsWith("${");
-  if (configs.some((config) => Object.entries(config).some(isSecret)))
-    await note(
-      session,
-      "warning: the files contain passwords; before you share them, replace each with a reference such as ${env:NAME}",
-    );
+  await warnOfPasswords(session, configs);
   if (folder === undefined) return session.terminal.output.write(files.join("---\n"));
   const paths = configs.map(({ name }) => join(folder, `${name}.yaml`));
   for (const [index, path] of paths.entries()) await session.terminal.saveFile(path, files[index]!);

@@ -4,9 +4,11 @@ import {
   isCaptureName,
   namespaceOf,
   qualifiedTables,
+  type Session,
   sourceKeys,
   usageError,
 } from "@moldau/admin-kit";
+import { note } from "../capture/waiting";
 import { type Target, targetKeys } from "./target";
 
 export type Config = Readonly<Record<string, string>> & { readonly name: string };
@@ -68,4 +70,13 @@ export async function resourceOf({ name, "connector.class": className, ...config
     metadata: { name },
     spec: { class: className, config },
   });
+}
+
+export async function warnOfPasswords(session: Session, configs: readonly Config[]): Promise<void> {
+  const isSecret = ([key, value]: [string, string]): boolean => key.endsWith("password") && !value.startsWith("${");
+  if (configs.some((config) => Object.entries(config).some(isSecret)))
+    await note(
+      session,
+      "warning: the files contain passwords; before you share them, replace each with a reference such as ${env:NAME}",
+    );
 }

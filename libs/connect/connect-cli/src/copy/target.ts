@@ -67,13 +67,19 @@ export function targetKeys(
   };
 }
 
-function databaseKeys(target: DatabaseUrl, keepsSchemas: boolean): Keys {
+export function connectionKeysOf(target: DatabaseUrl): Keys {
   const query = String(target.parameters);
   return {
-    "connector.class": "io.debezium.connector.jdbc.JdbcSinkConnector",
     "connection.url": `jdbc:${target.kind}://${target.host}:${target.port}/${encodeURIComponent(target.database)}${query && `?${query}`}`,
     "connection.user": target.user,
     ...(target.password !== undefined && { "connection.password": target.password }),
+  };
+}
+
+function databaseKeys(target: DatabaseUrl, keepsSchemas: boolean): Keys {
+  return {
+    "connector.class": "io.debezium.connector.jdbc.JdbcSinkConnector",
+    ...connectionKeysOf(target),
     "table.name.format": keepsSchemas ? "${source.schema}.${source.table}" : "${source.table}",
     "quote.identifiers": "true",
     "insert.mode": "upsert",

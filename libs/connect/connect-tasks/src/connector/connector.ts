@@ -91,7 +91,7 @@ export async function assemble(given: Properties, scope: Scope): Promise<Assembl
   if (plugin.kind === "source" && plugin.keepsNulls && codec) warnOfProtobuf(codec, findings);
   if (incompatibleSchemas && properties[INCOMPATIBLE_SCHEMAS] === undefined && codec) warnOfMigrations(codec, findings);
   await findings.attempt({ key: "connector.class" }, () =>
-    plugin.kind === "sink" ? checkTopics(common) : config && checkExactlyOnce(plugin, config, common, scope),
+    plugin.kind === "sink" ? checkInput(plugin, common) : config && checkExactlyOnce(plugin, config, common, scope),
   );
   if (plugin.kind === "source" && clients) checkInterval(common, clients, scope, findings);
   if (findings.errors.length > 0 || !config || !codec || !clients) return { findings, plugin };
@@ -154,6 +154,13 @@ function warnOfMigrations({ steps }: RecordCodec, findings: Findings): void {
 export function readsTopic({ topics, "topics.regex": pattern }: CommonConfig, topic: string): boolean {
   if (pattern === "") return topics.includes(topic);
   return new JavaPattern(pattern).matches(topic) && !isHiddenFromPattern(pattern, topic);
+}
+
+function checkInput({ openFeed }: SinkConnector, common: CommonConfig): void {
+  if (openFeed === undefined) return checkTopics(common);
+  const keys = ["topics", "topics.regex", "transforms", "errors.deadletterqueue.topic.name"] as const;
+  const key = keys.find((each) => common[each].length > 0);
+  if (key) throw new ConfigError(`This connector fetches its own input, so it cannot have ${key}.`, { key });
 }
 
 /** The first two messages are Kafka's. */

@@ -58,6 +58,8 @@ export async function alterOffsets(connector: Connector, given: unknown): Promis
 export async function resetOffsets(connector: Connector): Promise<void> {
   if (!isSource(connector)) {
     await informSink(connector);
+    // Such a sink has no group.
+    if ("openFeed" in connector.plugin) return;
     return withEmptyGroup(connector, () => resetGroup(connector));
   }
   const store = await new OffsetStore(connector).load();

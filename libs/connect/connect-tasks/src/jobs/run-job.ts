@@ -6,6 +6,7 @@ import { Task } from "../connector/task";
 import { Tracer } from "../connector/tracer";
 import { type InputOf, type Job, type JobName, REPORT_MS, type ResultOf } from "../messages";
 import { followSchemas, resync } from "../schema/follow-schemas";
+import { runFeed } from "../sink/feed-loop";
 import { SinkLoop } from "../sink/sink-loop";
 import { transactionalIdOf } from "../source/commits";
 import { runSource } from "../source/source-loop";
@@ -67,6 +68,7 @@ async function runTask(properties: Properties, scope: Scope, { isPaused, ...plac
     task.tracer = new Tracer(connector, place.taskId);
     await task.deadLetters?.create();
     if (isSource(connector)) await runSource(task as Task<SourceConnector>);
+    else if ((connector.plugin as SinkConnector).openFeed) await runFeed(task as Task<SinkConnector>);
     else await new SinkLoop(task as Task<SinkConnector>).run();
   } catch (error) {
     // Stopping aborts a start.

@@ -57,7 +57,7 @@ async function testConnections({ plugin, context, codec, admin, scope }: Connect
 
 /** A sink waits for its topics without an error, which would hide a misspelled name. */
 async function warnOfMissingTopics({ plugin, common, admin }: Connector, { warnings }: Findings): Promise<void> {
-  if (plugin.kind !== "sink") return;
+  if (plugin.kind !== "sink" || plugin.openFeed) return;
   const names = (await admin.listTopics().catch(() => undefined))?.map(({ name }) => name);
   if (names === undefined) return;
   const missing = common.topics.filter((topic) => !names.includes(topic));

@@ -1,7 +1,7 @@
 import type { ConfigDefinition, ConfigOf } from "../config/definition";
 import type { SinkRecord, TopicPartition } from "../data/record";
 import type { ConnectorDescription, Context, TaskContext } from "./context";
-import type { CopyReader, CopyRepair } from "./tables";
+import type { CopyReader, CopyRepair, TableStatus } from "./tables";
 
 /** The offset of the next record to read. The topic is the `originalTopic` of the records. */
 export interface PartitionOffset extends TopicPartition {
@@ -94,6 +94,19 @@ export interface SinkTask {
   readonly batchSizeMax?: number;
 }
 
+export type FeedContext<C> = Context<C> & Pick<SinkContext<C>, "writingCluster">;
+
+/** The task of a sink that fetches its own input. The worker calls `wait` and `write` in turns, and begins again after a `RetriableError`. */
+export interface SinkFeed {
+  /** Returns within a few seconds, also if there is no new input. */
+  wait(): Promise<void>;
+  /** Writes what the last `wait` has found, and resolves with the number of records. */
+  write(): Promise<number>;
+  tables(): readonly TableStatus[];
+  lagSeconds(): number;
+  close(): Promise<void> | void;
+}
+
 export interface SinkConnector<D extends ConfigDefinition = ConfigDefinition> extends ConnectorDescription<D> {
   readonly kind: "sink";
   /**
@@ -103,6 +116,8 @@ export interface SinkConnector<D extends ConfigDefinition = ConfigDefinition> ex
   readonly storesOffsets?: { readonly target: string; readonly when?: Readonly<Record<string, string>> };
   /** Starts a task. A sink without `tasks` has `tasks.max` of them. */
   start(context: SinkContext<ConfigOf<D>>): Promise<SinkTask> | SinkTask;
+  /** A sink that fetches its own input has this method. The worker calls it instead of `start`, and the connector has no topics or transforms. */
+  openFeed?(context: FeedContext<ConfigOf<D>>): Promise<SinkFeed>;
   /**
    * This method is for a sink of tables. It opens the table for `sample`, to compare those of `fields` that it writes.
    * @throws ConfigError

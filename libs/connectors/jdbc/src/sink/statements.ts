@@ -146,7 +146,10 @@ function partOf(change: Change, { table, mode }: StatementOptions, isChecked: bo
 function deletion(table: TargetTable, keys: readonly Assignment[]): Part {
   const head = `DELETE FROM ${table.quoted} WHERE `;
   // For `(a, b) IN ((1, 2))`, MariaDB reads the whole table.
-  if (keys.length > 1) return { head, row: `(${pairsOf(keys).join(" AND ")})`, separator: " OR " };
+  if (keys.length > 1 || keys[0]!.literal === "NULL") {
+    const matches = keys.map(({ column, literal }) => `${column.quoted} ${literal === "NULL" ? "IS" : "="} ${literal}`);
+    return { head, row: `(${matches.join(" AND ")})`, separator: " OR " };
+  }
   return { head: `${head}${keys[0]!.column.quoted} IN (`, row: keys[0]!.literal, tail: ")" };
 }
 

@@ -1,5 +1,5 @@
 // The sink's connection, and what it knows of the database's tables.
-import { errorKindOf, type Log, type SinkContext } from "@moldau/connect";
+import { errorKindOf, type FeedContext, type Log } from "@moldau/connect";
 import type { ForeignKey } from "@moldau/connectors-kit";
 import { connect, type ConnectionContext } from "../database/connect";
 import { type Database, displayName } from "../database/database";
@@ -16,7 +16,7 @@ const DEFINITIONS_MS = 30_000;
 
 /** Connects for writing. `log` gets the messages about tables. */
 export async function openTarget(
-  context: SinkContext<ConnectionContext["config"]>,
+  context: FeedContext<ConnectionContext["config"]>,
   settings: SinkSettings,
   log: Log,
 ): Promise<Target> {

@@ -1,4 +1,5 @@
 // Reads the definitions of tables from the system catalogs.
+import { isViewTableSql } from "@moldau/connectors-kit";
 import type { TableId } from "@moldau/connectors-change-capture";
 import type { PostgresConfig } from "../config";
 import type { Connection } from "../connection/connection";
@@ -93,7 +94,11 @@ export function rememberAncestors({ context }: TableScope, all: readonly ListedT
     if (ancestors) context.state?.set(`ancestors:${oid}`, JSON.stringify(ancestors));
 }
 
-/** All user tables, in the order of their OIDs. */
+export async function isCopyOfView(connection: Connection, oid: number): Promise<boolean> {
+  return (await connection.query(`SELECT 1 AS found WHERE ${isViewTableSql("$1")}`, [oid])).length > 0;
+}
+
+/** All user tables other than the copies of views, in the order of their OIDs. */
 export async function listTables(connection: Connection, config: PostgresConfig): Promise<ListedTable[]> {
   const rows = await connection.query<Omit<ListedTable, "rejection"> & { cause: Rejection["cause"] | null }>(
     `
@@ -120,6 +125,7 @@ export async function listTables(connection: Connection, config: PostgresConfig)
       ARRAY(SELECT relid::oid FROM pg_partition_ancestors(c.oid) WHERE relid <> c.oid) AS "ancestorOids"
     FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
     WHERE relkind IN ('r', 'p') AND nspname !~ '^pg_' AND nspname <> 'information_schema' AND relname <> 'spatial_ref_sys'
+      AND NOT ${isViewTableSql("c.oid")}
     ORDER BY c.oid`,
     [config["publication.name"]],
   );

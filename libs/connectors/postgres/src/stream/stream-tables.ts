@@ -2,7 +2,7 @@
 import { addTo } from "@moldau/base";
 import { describeGenerations } from "../catalog/generations";
 import { columnsAlteredSince } from "../catalog/storage";
-import { ancestorsOf, describeTable, type TableDefinition } from "../catalog/tables";
+import { ancestorsOf, describeTable, isCopyOfView, type TableDefinition } from "../catalog/tables";
 import { describeTypes } from "../catalog/types";
 import type { Connection } from "../connection/connection";
 import type { CapturedTable } from "../events/captured-table";
@@ -134,6 +134,10 @@ export class StreamTables {
     const placed = scope.capture.captures(relation) && (await this.withAncestors(relation));
     if (placed && scope.capture.captures(placed)) {
       const connection = await side.open();
+      if (await isCopyOfView(connection, relation.oid)) {
+        this.tables.set(relation, null);
+        return null;
+      }
       // The server has applied the row filter to the stream.
       const current = await describeTable(scope, connection, relation.oid, { withRowFilter: false });
       const generated = current.unsent.length > 0 && (await this.generatedColumns(connection, relation, current));

@@ -3,6 +3,7 @@ import { shellWord } from "@moldau/base";
 import {
   ConnectConfigKey,
   isCapture,
+  isViewCopy,
   isRunBy,
   targetStateRecord,
   taskCommitRecord,
@@ -36,7 +37,7 @@ export function* reviewConnectors(
       service && cluster.records.find((each) => each.name === name && isRunBy(each, { service }));
     const sources = new Map<string, Source>();
     for (const [name, config] of connectors) {
-      if (config.get("topics") || config.get("topics.regex")) continue;
+      if (config.get("topics") || config.get("topics.regex") || isViewCopy(config.get("connector.class"))) continue;
       const topics = outputsOf(config, recordOf(name), dataTopics);
       const completeMs = topics.reduce(
         (least, each) => Math.min(least, each.completeMs),

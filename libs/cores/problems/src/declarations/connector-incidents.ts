@@ -243,6 +243,16 @@ export const CONNECTOR_INCIDENTS = {
     remedy:
       "Remove the cause that the incident names, or alter the column yourself. Then wait, or run `moldau capture resync`.",
   },
+  "waiting-view-copy": {
+    workload: "Copy of views",
+    page: "connect/view-copies.md#when-the-tables-wait",
+    text: ({ reason }: { reason: string }) => `All tables of the copy stay at their last commit. ${reason}`,
+    repair: ({ connectorName }: { connectorName: string }) =>
+      `Create or resume that view, or list the other views in \`moldau view-copy alter ${shellWord(connectorName)} --view NAME\`.`,
+    cause:
+      "A view was dropped or paused, has failed, or no longer follows commits. The other tables wait too, so that all show one commit. The incident ends by itself.",
+    remedy: "Create or resume the view, or remove it from the copy with `moldau view-copy alter`.",
+  },
   "unconverted-rows": {
     ...COPY_SCHEMA,
     text: ({ subject, rows, table }: Subject & { rows: number; table: string }) =>

@@ -7,6 +7,7 @@ import { ANSWER_SLACK_MS, type Cluster } from "../cluster";
 import { FetchedRecords } from "../consumer/fetched-records";
 import { partitionName } from "../topic-partition";
 import { byLeader } from "./list-offsets";
+import { hasOffsetGaps } from "./offset-gaps";
 
 type Position = Parameters<Admin["readRecords"]>[0];
 
@@ -43,7 +44,7 @@ export function readRecords(
       aborted: isolationLevel === 1 ? data?.abortedTransactions : null,
       decompressedBytesMax,
     });
-    return { records: each(fetched), nextOffset: fetched.endOffset };
+    return { records: each(fetched), nextOffset: fetched.endOffset, hasGaps: hasOffsetGaps(bytes, at.offset) };
   });
 }
 

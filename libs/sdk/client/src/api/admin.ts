@@ -395,12 +395,13 @@ export interface Admin extends TenantAdmin, SecurityAdmin, ShareGroupAdmin, Sche
   /**
    * Fetches once from a partition's leader, without waiting; intended for tools that inspect a log. Returns at least
    * one whole batch if there is one. Records are decoded during iteration, and include records of aborted transactions
-   * unless `isolation` is read_committed. `nextOffset` is the offset for the next call.
+   * unless `isolation` is read_committed. `nextOffset` is the offset for the next call. `hasGaps` is true if compaction
+   * has removed records of the fetched offsets.
    */
   readRecords(
     position: TopicPartitionName & { offset: number },
     options: { bytesMax: number; decompressedBytesMax?: number; isolation?: "read_uncommitted" | "read_committed" },
-  ): Promise<{ records: Iterable<IncomingRecord>; nextOffset: number }>;
+  ): Promise<{ records: Iterable<IncomingRecord>; nextOffset: number; hasGaps?: boolean }>;
   /**
    * Fetches batches from one replica, leader or follower, from these offsets up to its high watermark; intended for
    * comparing replicas. Waits up to `maxWaitMs` for the first batch, and does not retry.

@@ -40,7 +40,7 @@ export function relationOf(source: Source, sources: ReadonlyMap<string, Source>)
   };
 }
 
-function publicColumns({ columns }: Source): Source["columns"] {
+export function publicColumns({ columns }: Source): Source["columns"] {
   const names = new Set(columns.map(({ name }) => name));
   return columns.map((column) => ({ ...column, name: publicName(column.name, (name) => names.has(name)) }));
 }

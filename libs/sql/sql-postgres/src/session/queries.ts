@@ -148,7 +148,7 @@ export class Queries {
     if (stored) return { source: respelled(stored, text), stored };
     const name = swapCase(text);
     const remedy = /^(?:pg_|information_schema\.)/.test(name)
-      ? "This port has only the catalogs that describe relations and their columns."
+      ? "This port has only the catalogs that describe relations and their columns. For a tool that needs others, keep the views as tables in PostgreSQL with moldau view-copy create."
       : "Create views, tables and streams with moldau sql.";
     throw new PostgresError("undefined_table", `The relation "${name}" does not exist. ${remedy}`);
   }

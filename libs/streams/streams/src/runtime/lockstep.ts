@@ -22,6 +22,8 @@ export interface Follower {
   readonly inputs: readonly string[];
   readonly output: string;
   isPaused(): boolean;
+  /** Whether it has committed only a part of the results of a cut. */
+  readonly hasPartialOutput?: boolean;
   /** Whether the topic has records after the end up to which the task may read. */
   hasMore(topic: string): boolean;
   /** Returns whether the task has work to do, after which it calls `onCommitted`. */
@@ -128,6 +130,12 @@ export class Lockstep {
       this.listeners.add(check);
       check();
     });
+  }
+
+  /** The exclusive end of a topology's output at its last cut. Undefined before the first one, and within a partly committed one. */
+  committedEndOf(id: string): number | undefined {
+    const [follower, progress] = [...this.followers].find(([{ applicationId }]) => applicationId === id) ?? [];
+    return progress?.published && !follower!.hasPartialOutput ? progress.outputEnd : undefined;
   }
 
   /** Returns whether a follower has passed a cut without any work, so that its readers can take that cut now. */

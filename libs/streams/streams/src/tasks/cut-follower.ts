@@ -12,6 +12,7 @@ export class CutFollower implements Follower {
   phase: "new" | "reading" | "releasing" | "reached" | "resting" = "new";
   /** Whether it has a cut that it has not committed yet. */
   hasNewCut = false;
+  hasPartialOutput = false;
   /** Where the task must have arrived in each topic. */
   private readonly ends = new Map<string, number>();
 
@@ -59,6 +60,7 @@ export class CutFollower implements Follower {
 
   /** Returns whether the commit had all results of the cut. */
   onCommitted(): boolean {
+    this.hasPartialOutput = this.phase === "releasing";
     if (this.phase !== "reached") return false;
     this.phase = "resting";
     this.hasNewCut = false;

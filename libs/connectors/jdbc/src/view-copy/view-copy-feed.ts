@@ -1,0 +1,186 @@
+// The task of a copy of views. Each transaction moves all tables from one commit of the views to a later one. While one view has no
+// such commit, all tables wait, so that they never show different commits.
+import { randomUUID } from "node:crypto";
+import { setTimeout as delay } from "node:timers/promises";
+import { timerMs } from "@moldau/base";
+import { type ConfigOf, type FeedContext, reportIncident, type SinkFeed, type TableStatus } from "@moldau/connect";
+import type { ViewCommit, ViewObstacle, ViewPosition } from "@moldau/extensions";
+import { incident } from "@moldau/problems";
+import { openTarget, type Target } from "../sink/target";
+import { commit as commitUnlessFenced } from "../sink/transaction";
+import type { viewCopyKeys } from "./config";
+import { OffsetsTable } from "./offsets-table";
+import { sinkSettingsOf } from "./sink-settings";
+import type { SqlServer } from "./sql-server";
+import { TableTransfer } from "./table-transfer";
+import { type Commit, transfer } from "./transfer";
+
+/** While the views do not change, the status is confirmed at this interval. */
+const IDLE_MS = 5_000;
+const OBSTACLE_PAUSE_MS = 1_000;
+/** A shorter wait is a part of ordinary work, such as DROP VIEW followed by CREATE VIEW. */
+const GRACE_MS = 10_000;
+/** The locks of a worker that has vanished must not hold up its successor for long. */
+const BEGIN = "BEGIN; SET LOCAL idle_in_transaction_session_timeout = '90s'; SET CONSTRAINTS ALL DEFERRED";
+const INCIDENT_KEY = "waiting-view-copy";
+
+interface Connection {
+  readonly target: Target;
+  readonly offsets: OffsetsTable;
+  positions: readonly (ViewPosition | undefined)[];
+}
+
+interface Wait {
+  readonly sinceMs: number;
+  readonly message: string;
+  /** Since when it has needed an operator. Undefined if it ends by itself. */
+  readonly troubleMs: number | undefined;
+}
+
+export class ViewCopyFeed implements SinkFeed {
+  private readonly writer = randomUUID();
+  private hasClaimed = false;
+  private connection: Connection | undefined;
+  private found: (ViewCommit & { readonly latestMs: number }) | undefined;
+  private written: Commit | undefined;
+  private transfers: readonly TableTransfer[] = [];
+  private waiting: Wait | undefined;
+  /** Undefined at first, because an earlier task may have left its incident open. */
+  private reportedProblem: string | null | undefined;
+  private readonly startedMs = performance.now();
+  private dueMs = 0;
+
+  constructor(
+    private readonly context: FeedContext<ConfigOf<typeof viewCopyKeys>>,
+    private readonly server: SqlServer,
+  ) {}
+
+  async wait(): Promise<void> {
+    const { config, signal } = this.context;
+    await delay(timerMs(Math.max(0, this.dueMs - performance.now())), undefined, { signal });
+    await this.withConnection(async ({ positions }) => {
+      const views = config.views.map((name, index) => ({ name, position: positions[index] }));
+      const isCurrent = this.written !== undefined && this.waiting === undefined;
+      const found = await this.server.commit({ views, waitMs: isCurrent ? IDLE_MS : OBSTACLE_PAUSE_MS });
+      this.found = { ...found, latestMs: performance.now() };
+    });
+  }
+
+  write(): Promise<number> {
+    const { views, obstacle, latestMs } = this.found!;
+    this.dueMs = performance.now() + (obstacle ? OBSTACLE_PAUSE_MS : this.context.config["commit.interval.ms"]);
+    return this.withConnection(async (connection) => {
+      if (views) return this.writeCommit(connection, { views, latestMs });
+      this.onObstacle(obstacle);
+      await connection.offsets.noteWaiting(this.writer, obstacle.message);
+      return 0;
+    });
+  }
+
+  tables(): TableStatus[] {
+    const { written, waiting } = this;
+    return this.context.config.views.map((name, index): TableStatus => {
+      const running = this.transfers[index];
+      if (running?.isLoading) return { name, state: "SNAPSHOTTING", rows: running.rowCount };
+      if (waiting && hasLasted(waiting.troubleMs)) return { name, state: "STALE", detail: waiting.message };
+      if (!written || hasLasted(waiting?.sinceMs)) return { name, state: "SNAPSHOTTING", detail: waiting?.message };
+      return { name, state: "IN_SYNC", detail: written.views[index]!.warning };
+    });
+  }
+
+  lagSeconds(): number {
+    const sinceMs = performance.now() - (this.written?.latestMs ?? this.startedMs);
+    const isIdle = this.written && !this.waiting && this.transfers.length === 0 && sinceMs < 2 * IDLE_MS;
+    if (isIdle) return 0;
+    return (this.waiting || this.transfers.length === 0 ? sinceMs : performance.now() - this.found!.latestMs) / 1000;
+  }
+
+  close(): void {
+    this.disconnect();
+    this.server.close();
+  }
+
+  private async writeCommit(connection: Connection, first: Commit): Promise<number> {
+    const { target, offsets } = connection;
+    const { config, log } = this.context;
+    await target.database.execute(BEGIN);
+    const stored = await offsets.lock(this.writer);
+    const transfers: TableTransfer[] = (this.transfers = []);
+    for (const [index, view] of first.views.entries())
+      transfers.push(
+        await TableTransfer.begin(target.table(`${config.schema}.${view.name}`), stored[index]!, view, log),
+      );
+    const reached = await transfer(first, transfers, this.server);
+    await offsets.record(reached.views, performance.now() - reached.latestMs);
+    await commitUnlessFenced(target, undefined);
+    connection.positions = reached.views.map(({ end }) => end);
+    this.written = reached;
+    this.transfers = [];
+    this.waiting = undefined;
+    this.resolveIncident();
+    return transfers.reduce((sum, { rowCount }) => sum + rowCount, 0);
+  }
+
+  private onObstacle({ kind, message }: ViewObstacle): void {
+    const { connectorName, log } = this.context;
+    this.noteWaiting(message, { endsByItself: kind === "pending" });
+    if (kind === "pending") return this.resolveIncident();
+    if (!hasLasted(this.waiting!.troubleMs) || this.reportedProblem === message) return;
+    this.reportedProblem = message;
+    reportIncident(log, incident(INCIDENT_KEY, { connectorName, reason: message }));
+  }
+
+  private resolveIncident(): void {
+    if (this.reportedProblem !== null) this.context.log.incidents?.resolve(INCIDENT_KEY);
+    this.reportedProblem = null;
+  }
+
+  private noteWaiting(message: string, { endsByItself }: { endsByItself: boolean }): void {
+    const nowMs = performance.now();
+    const troubleMs = endsByItself ? undefined : (this.waiting?.troubleMs ?? nowMs);
+    this.waiting = { sinceMs: this.waiting?.sinceMs ?? nowMs, message, troubleMs };
+  }
+
+  /** After an error, only the offsets table tells whether a commit has succeeded, so the next attempt connects again. */
+  private async withConnection<T>(work: (connection: Connection) => Promise<T>): Promise<T> {
+    try {
+      return await work((this.connection ??= await this.connect()));
+    } catch (error) {
+      const { message } = error as Error;
+      const { connection } = this;
+      this.transfers = [];
+      this.noteWaiting(message, { endsByItself: false });
+      // If the database is the cause, its readers see only the growing lag.
+      await connection?.target.database
+        .execute("ROLLBACK")
+        .then(() => connection.offsets.noteWaiting(this.writer, message))
+        .catch(() => undefined);
+      this.disconnect();
+      throw error;
+    }
+  }
+
+  private async connect(): Promise<Connection> {
+    const { context } = this;
+    const settings = sinkSettingsOf(context);
+    const target = await openTarget({ ...context, config: settings }, settings, context.log);
+    try {
+      const offsets = new OffsetsTable(target.database, context);
+      if (!this.hasClaimed) await offsets.claim(this.writer);
+      this.hasClaimed = true;
+      return { target, offsets, positions: (await offsets.lock(this.writer)).map(({ position }) => position) };
+    } catch (error) {
+      target.database.close();
+      throw error;
+    }
+  }
+
+  private disconnect(): void {
+    this.connection?.target.database.close();
+    this.connection = undefined;
+  }
+}
+
+function hasLasted(sinceMs: number | undefined): boolean {
+  return sinceMs !== undefined && performance.now() - sinceMs >= GRACE_MS;
+}

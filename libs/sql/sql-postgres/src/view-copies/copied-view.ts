@@ -1,0 +1,44 @@
+// A view as a table of PostgreSQL: its name, its columns, and the identity of its log.
+import type { ViewColumn } from "@moldau/extensions";
+import type { DataType } from "@moldau/rows";
+import type { Source } from "@moldau/sql";
+import { publicColumns } from "../catalog/database";
+import { swapCase } from "../dialect/names";
+import { formatPostgresType, modifierOf, postgresTypeOf } from "../types/postgres-types";
+import type { ViewCopyHost } from "./host";
+
+/** The largest precision that a column of PostgreSQL can declare. */
+const PRECISION_MAX = 1000;
+
+export function findView(name: string, sources: ReadonlyMap<string, Source>): Source | undefined {
+  return sources.get(name) ?? sources.get(swapCase(name));
+}
+
+export function viewColumnsOf(view: Source): ViewColumn[] {
+  return publicColumns(view).map(({ name, type, role }) => ({ name, type: columnTypeOf(type), isKey: role === "key" }));
+}
+
+/** It differs from the type on the port where that is not valid for a column or its index. */
+function columnTypeOf(type: DataType): string {
+  const { oid, name, element } = postgresTypeOf(type);
+  const modifier = type.kind === "DECIMAL" && type.precision > PRECISION_MAX ? -1 : modifierOf(type);
+  const [scalar, brackets] = element ? [element.name, "[]"] : [name, ""];
+  // Values of json cannot be compared.
+  if (scalar === "json") return `jsonb${brackets}`;
+  // Without a length, `character` has one character.
+  if (scalar === "bpchar" && modifier < 0) return `bpchar${brackets}`;
+  return formatPostgresType(oid, modifier);
+}
+
+export class Logs {
+  private clusterId: string | undefined;
+
+  constructor(private readonly admin: ViewCopyHost["admin"]) {}
+
+  /** In the order of the views. A mirror's topics can have other offsets, so the cluster is a part of the identity. */
+  async of(views: readonly Source[]): Promise<string[]> {
+    this.clusterId ??= (await this.admin.describeCluster()).clusterId;
+    const topics = await this.admin.describeTopics([...new Set(views.map(({ topic }) => topic))]);
+    return views.map(({ topic }) => `${this.clusterId}/${topics.find(({ name }) => name === topic)!.topicId}`);
+  }
+}
