@@ -116,7 +116,7 @@ check("the manual's commands", async () => {
   assert.match(await cluster.moldau("billing", "offer accept shop/returns"), /^1 .*not offered/);
   assert.match(await cluster.moldau("billing", "offer create shop/returns --to billing"), /^1 .*only its own topics/);
   assert.match(await cluster.moldau("shop", "offer create returns --to billing --as taken"), /^2 .*chooses its alias/);
-  assert.match(await moldau("shop", "offer create returns --to billing"), /moldau offer accept shop\/returns/);
+  assert.match(await moldau("shop", "offer create returns --to billing"), /offered shop\/returns to tenant billing/);
   assert.match(await moldau("billing", "offer list"), /shop\/returns +billing +- +offered/);
   await moldau("billing", "offer accept shop/returns --as refunds");
   assert.match(await moldau("billing", "consume refunds --offset beginning -e"), /^0 vase/);
@@ -142,10 +142,10 @@ for (const protocol of ["classic", "consumer"] as const) {
       "shop-orders 2",
     ]);
     assert.deepEqual(await admins.shop.listGroups(), []);
-    const pipelines = { billing: await admins.billing.describePipeline(), shop: await admins.shop.describePipeline() };
-    assert.match(JSON.stringify(pipelines.billing), /"id":"topic:shop-orders"/);
-    assert.doesNotMatch(JSON.stringify(pipelines.billing), /hidden-/);
-    assert.doesNotMatch(JSON.stringify(pipelines.shop), /billing|own-/);
+    const pipelineOf = async (admin: Admin) => JSON.stringify(await admin.describePipeline({ stages: true }));
+    await eventually(async () => assert.match(await pipelineOf(admins.billing), /"id":"topic:shop-orders"/));
+    assert.doesNotMatch(await pipelineOf(admins.billing), /hidden-/);
+    assert.doesNotMatch(await pipelineOf(admins.shop), /billing|own-/);
   });
 }
 

@@ -38,6 +38,7 @@ export * from "./balancing/move-progress";
 export { changeMirror } from "./mirrors/change-mirror";
 export { changeTenant } from "./tenants/change-tenant";
 export { finalizedTenantUse } from "./tenants/finalized-settings";
+export { withGroupConfigLimit } from "./tenants/group-config-limit";
 export { policiesForMirror } from "./mirrors/mirrored-tenants";
 export { changePolicy, unknownPolicy } from "./policies/change-policy";
 export { changeWorkloads } from "./workloads/change-workloads";

@@ -29,6 +29,9 @@ export function planOffers(
   const shared = atSource.filter(({ name, prefix, aliases }) => aliases && tenantNamed(image, name)?.prefix === prefix);
   const readers = shared.filter(({ prefix }) => selectsPrefix(mirror.options, prefix));
   const readerNames = new Set(readers.map(({ name }) => name));
+  // An owner with another prefix is a different tenant.
+  const hasSameOwner = ({ owner }: TopicOffer) =>
+    atSource.every(({ name, prefix }) => name !== owner || (tenantNamed(image, name)?.prefix ?? prefix) === prefix);
   const hasCopiedTopic = (offer: TopicOffer) => {
     const topic = image.topicsByName.get(fullNameOf(image, offer) ?? "");
     return topic !== undefined && mirroredTopicOf(image, topic.id)?.mirror === mirror.name;
@@ -40,7 +43,7 @@ export function planOffers(
     copies.offer.read(image, mirror.name, offerText(offer)) ??
     (mirror.isFailback && readerNames.has(offer.reader) && hasCopiedTopic(offer));
   const revoked = allOffers(image).filter((offer) => !offered.has(offerText(offer)) && isCopiedOffer(offer));
-  const added = offers.filter((offer) => !isOffered(image, offer) && hasCopiedTopic(offer));
+  const added = offers.filter((offer) => !isOffered(image, offer) && hasCopiedTopic(offer) && hasSameOwner(offer));
 
   const aliases = readers.flatMap(({ aliases = [] }) => aliases.map(({ isOffered: _isOffered, ...alias }) => alias));
   const accepted = new Set(aliases.map(aliasText));
@@ -52,7 +55,7 @@ export function planOffers(
   const conflicts: TopicAlias[] = [];
   const missing = aliases.filter((alias) => {
     const local = aliasNamed(image, alias);
-    if (local === undefined) return true;
+    if (local === undefined) return hasSameOwner(alias);
     if (aliasText(local) === aliasText(alias)) return false;
     if (isCopiedAlias(local)) return true;
     conflicts.push(alias);

@@ -7,6 +7,7 @@ import {
   type AlteredResource,
   incrementalAlterConfigsInSteps as decideSome,
   type ResourceAuthorizer,
+  withGroupConfigLimit,
 } from "@moldau/control";
 import {
   readAlterConfigsRequest,
@@ -45,7 +46,7 @@ export const alterConfigs = controllerApi({
     const policies = new RequestPolicies(context, client, request);
     const refusalOf = resourceAuthorizer(access, client);
     const { reply, offset } = await queue.decide((image) =>
-      decideAll(image, settings, request, refusalOf, policies.of(image)),
+      decideAll(image, settings, request, withGroupConfigLimit(image, client.tenant, refusalOf), policies.of(image)),
     );
     return { response: { responses: policies.withWarnings(reply, subjectOf) }, offset };
   },
@@ -60,7 +61,7 @@ export const incrementalAlterConfigs = controllerApi({
     const policies = new RequestPolicies(context, client, request);
     const refusalOf = resourceAuthorizer(access, client);
     const { reply, offset } = await queue.decide((image) =>
-      decideSome(image, settings, request, refusalOf, policies.of(image)),
+      decideSome(image, settings, request, withGroupConfigLimit(image, client.tenant, refusalOf), policies.of(image)),
     );
     return { response: { responses: policies.withWarnings(reply, subjectOf) }, offset };
   },

@@ -1,6 +1,5 @@
 // Maps the fields that the schemas mark with `entityType`: to full names in a request, and to the tenant's names in a response.
 import { randomUuid, type Uuid, ZERO_UUID } from "@moldau/base";
-import type { TopicAlias } from "@moldau/extensions";
 import { ConfigResourceType } from "@moldau/metadata";
 import type { EntityField, EntityType } from "@moldau/protocol";
 import type { Gateway } from "../gateway";
@@ -28,8 +27,6 @@ export class NameMapping {
   #hasEmptyId = false;
   /** The request names the group whose id is empty, and whose full name is therefore the prefix. */
   #hasBarePrefix = false;
-  /** Called for each offered topic that the response names. */
-  onAlias: ((alias: TopicAlias) => void) | undefined;
 
   constructor(
     readonly names: TenantNames,
@@ -89,13 +86,7 @@ export class NameMapping {
     if (id.startsWith(HIDDEN)) return id.slice(HIDDEN.length);
     const name = this.gateway.image.topicsById.get(id)?.name;
     if (name === undefined) return this.#standIns?.originals.get(id) ?? id;
-    this.#note(name);
     return this.names.namesTopic(name) ? id : undefined;
-  }
-
-  #note(topic: string): void {
-    const alias = this.onAlias && this.names.aliasOf(topic);
-    if (alias) this.onAlias!(alias);
   }
 
   #localStructs(structs: readonly object[], fields: readonly EntityField[], version: number): readonly object[] {
@@ -149,7 +140,6 @@ export class NameMapping {
     const text = value as string;
     switch (type) {
       case "topicName":
-        this.#note(text);
         // An error for the whole request, or for an unknown id, has an empty name.
         return text === "" ? text : names.localTopic(text);
       case "topicId":

@@ -1,4 +1,5 @@
 // One request of a tenant's user. Handlers and the other roles see only full names.
+import { KafkaError } from "@moldau/base";
 import type { MetadataImage } from "@moldau/metadata";
 import {
   apis,
@@ -11,11 +12,12 @@ import {
   Writer,
 } from "@moldau/protocol";
 import { AclOperation, AclResourceType, CLUSTER_NAME } from "@moldau/security";
-import { aliasTableOf, isOffered, tenantOf } from "@moldau/tenants";
+import { aliasTableOf, tenantOf } from "@moldau/tenants";
 import type { Gateway } from "../gateway";
 import { type Call, decode, encodeResponse, type ResponseFrame } from "../requests/call";
 import { CloseConnection } from "../requests/channel";
 import { NameMapping } from "./name-mapping";
+import { denyRevokedTopics } from "./revoked-reads";
 import type { Adapter, ApiRule, Scope } from "./rules/api-rule";
 import { apiRules } from "./rules/api-rules";
 import { callsOf, mapCalls } from "./rules/call-rules";
@@ -41,7 +43,6 @@ export class TenantCall implements Scope, TenantMapping {
   #adapted: ((response: object) => void)[] | undefined;
   #ownResponse: object | undefined;
   readonly #imageAtStart: MetadataImage;
-  #namesRevokedTopic = false;
 
   /** @throws CloseConnection if the API has no rule */
   constructor(
@@ -113,20 +114,18 @@ export class TenantCall implements Scope, TenantMapping {
     return undefined;
   }
 
-  /**
-   * Gives the handler's response the tenant's names.
-   * @throws CloseConnection if it may have records that were written after a revocation
-   */
+  /** Gives the handler's response the tenant's names. */
   finish(frame: ResponseFrame): ResponseFrame {
-    if (this.#namesRevokedTopic)
-      throw new CloseConnection("the offer of a topic has ended while a request was reading it");
     if (this.#rule.isInPlace || frame === null || this.#ownResponse !== undefined) return frame;
-    if (this.#fields.response.length === 0 && this.#adapted === undefined) return frame;
     const { call } = this;
+    const traffic = call.client.tenantTraffic;
+    const mayBeRejected = this.#rule.createsCounted && traffic?.pausesRejections;
+    if (this.#fields.response.length === 0 && this.#adapted === undefined && !mayBeRejected) return frame;
     const api = apis.get(call.apiKey)!;
     const reader = new Reader(Buffer.concat(chunksOf(frame)));
     readResponseHeader(reader, call.apiKey, call.version);
     const response = api.readResponse(reader, call.version) as object;
+    if (mayBeRejected && hasPolicyViolation(response)) traffic.countRejection(call.channel);
     this.mapResponse(response);
     for (const adapt of this.#adapted ?? []) adapt(response);
     call.version = this.#clientVersion;
@@ -139,14 +138,17 @@ export class TenantCall implements Scope, TenantMapping {
 
   mapResponse(response: object): void {
     const { image } = this;
-    // A fetch is authorized before it waits for records.
-    if (this.#rule.isInPlace && image !== this.#imageAtStart) {
-      this.#mapping.onAlias = (alias) => {
-        this.#namesRevokedTopic ||= !isOffered(image, alias) && isOffered(this.#imageAtStart, alias);
-      };
-    }
+    if (this.#rule.waitsForRecords && image !== this.#imageAtStart) denyRevokedTopics(response, this.names, image);
     this.#mapping.toLocal(response, this.#fields.response, this.call.version);
   }
+}
+
+function hasPolicyViolation(part: object): boolean {
+  if ((part as { errorCode?: number }).errorCode === KafkaError.POLICY_VIOLATION) return true;
+  return Object.values(part).some(
+    (value) =>
+      Array.isArray(value) && value.some((each) => typeof each === "object" && hasPolicyViolation(each as object)),
+  );
 }
 
 const carriers = new Map<string, boolean>();

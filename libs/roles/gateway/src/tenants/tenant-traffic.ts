@@ -20,7 +20,7 @@ export function trafficCounters(metrics: Metrics) {
     ]),
     throttled: metrics.counter(
       "moldau_tenant_throttled_requests_total",
-      "Requests that were throttled by a tenant's rates, its request percentage or its limit on bytes.",
+      "Requests that were throttled by a tenant's rates or request percentage, or after a rejection.",
       ["tenant"],
     ),
     rejected: metrics.counter(
@@ -61,9 +61,14 @@ export class TenantTraffic {
     return this.mute(channel, share.throttleMs(nowMs));
   }
 
-  /** Pauses a producer that the limit on stored bytes may have rejected. Returns the throttle time. Unit: ms. */
+  get pausesRejections(): boolean {
+    const { storedBytes, groups, transactionalIds, users, acls } = this.limits;
+    return (storedBytes ?? groups ?? transactionalIds ?? users ?? acls) !== undefined;
+  }
+
+  /** Pauses a connection whose request has failed with POLICY_VIOLATION. Returns the throttle time. Unit: ms. */
   countRejection(channel: Channel): number {
-    return this.limits.storedBytes === undefined ? 0 : this.mute(channel, REJECTION_PAUSE_MS);
+    return this.pausesRejections ? this.mute(channel, REJECTION_PAUSE_MS) : 0;
   }
 
   /** One second of this gateway's share, and the least possible if the response will be withheld. */

@@ -32,6 +32,10 @@ export interface ApiRule extends MappingOptions {
    * permissions on the cluster. In other APIs, an alias is a name within the tenant, for which everything is denied.
    */
   readonly resolvesAliases?: boolean;
+  /** The response has the records of a fetch. */
+  readonly waitsForRecords?: boolean;
+  /** Clients use it to create something that a limit of the tenant counts, and are paused after a rejection. */
+  readonly createsCounted?: boolean;
   /** Older requests are handled in this version, which can express the mapped request. */
   readonly versionMin?: number;
   readonly adapt?: Adapter<never, never>;

@@ -16,16 +16,18 @@ const mapped: ApiRule = {};
 const withAliases: ApiRule = { resolvesAliases: true };
 /** The messages carry records, so they are mapped between the handler and the codecs instead of being encoded twice. */
 const inPlace: ApiRule = { isInPlace: true, resolvesAliases: true };
+const fetching: ApiRule = { waitsForRecords: true, ...inPlace };
+const creating: ApiRule = { createsCounted: true };
 const ofGroup: ApiRule = { rejectsEmptyGroupId: true, resolvesAliases: true };
 const rejected: ApiRule = { isRejected: true };
 
 /** How each API works for a tenant's user. A request for an API without a rule closes the connection. */
 export const apiRules = new Map<number, ApiRule>([
   [ApiKey.Produce, inPlace],
-  [ApiKey.Fetch, inPlace],
+  [ApiKey.Fetch, fetching],
   [ApiKey.ListOffsets, withAliases],
   [ApiKey.Metadata, withAliases],
-  [ApiKey.OffsetCommit, withAliases],
+  [ApiKey.OffsetCommit, { resolvesAliases: true, ...creating }],
   [ApiKey.OffsetFetch, withAliases],
   [ApiKey.FindCoordinator, mapped],
   [ApiKey.JoinGroup, ofGroup],
@@ -36,11 +38,11 @@ export const apiRules = new Map<number, ApiRule>([
   [ApiKey.ListGroups, mapped],
   [ApiKey.SaslHandshake, mapped],
   [ApiKey.ApiVersions, mapped],
-  [ApiKey.CreateTopics, mapped],
+  [ApiKey.CreateTopics, creating],
   // With a permission on the cluster, the controller deletes a topic without authorizing its name.
   [ApiKey.DeleteTopics, { hidesUnknownIds: true }],
   [ApiKey.DeleteRecords, mapped],
-  [ApiKey.InitProducerId, mapped],
+  [ApiKey.InitProducerId, creating],
   [ApiKey.OffsetForLeaderEpoch, withAliases],
   [ApiKey.AddPartitionsToTxn, mapped],
   [ApiKey.AddOffsetsToTxn, mapped],
@@ -49,7 +51,7 @@ export const apiRules = new Map<number, ApiRule>([
   [ApiKey.TxnOffsetCommit, ofGroup],
   // Version 0 has no prefixed patterns.
   [ApiKey.DescribeAcls, { versionMin: 1, adapt: describeAcls }],
-  [ApiKey.CreateAcls, { versionMin: 1, adapt: createAcls }],
+  [ApiKey.CreateAcls, { versionMin: 1, adapt: createAcls, ...creating }],
   [ApiKey.DeleteAcls, { versionMin: 1, adapt: deleteAcls }],
   [ApiKey.DescribeConfigs, { adapt: describeConfigs, resolvesAliases: true }],
   [ApiKey.AlterConfigs, { adapt: alterConfigs }],
@@ -70,7 +72,7 @@ export const apiRules = new Map<number, ApiRule>([
   [ApiKey.DescribeClientQuotas, { adapt: describeQuotas }],
   [ApiKey.AlterClientQuotas, { adapt: alterQuotas }],
   [ApiKey.DescribeUserScramCredentials, { adapt: describeCredentials }],
-  [ApiKey.AlterUserScramCredentials, { adapt: alterCredentials }],
+  [ApiKey.AlterUserScramCredentials, { adapt: alterCredentials, ...creating }],
   [ApiKey.DescribeQuorum, rejected],
   [ApiKey.UpdateFeatures, rejected],
   [ApiKey.DescribeCluster, withAliases],
@@ -86,7 +88,7 @@ export const apiRules = new Map<number, ApiRule>([
   [ApiKey.DescribeTopicPartitions, withAliases],
   [ApiKey.ShareGroupHeartbeat, ofGroup],
   [ApiKey.ShareGroupDescribe, ofGroup],
-  [ApiKey.ShareFetch, inPlace],
+  [ApiKey.ShareFetch, fetching],
   [ApiKey.ShareAcknowledge, inPlace],
   [ApiKey.AddRaftVoter, rejected],
   [ApiKey.RemoveRaftVoter, rejected],
