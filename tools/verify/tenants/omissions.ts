@@ -47,9 +47,9 @@ function ofMarks(key: number): Omission[] {
 
 function ofRule(key: number): Omission[] {
   const rule = apiRules.get(key)!;
-  // Without `isInPlace`, the mapping is only slower.
+  // Without `isInPlace`, the mapping is only slower. The other three concern only offered topics and limits.
   return Object.keys(rule)
-    .filter((part) => part !== "isInPlace")
+    .filter((part) => !["isInPlace", "resolvesAliases", "waitsForRecords", "createsCounted"].includes(part))
     .map((part) => ({
       title: `${apis.get(key)!.name} rule ${part}`,
       subject: { key, withCalls: false },

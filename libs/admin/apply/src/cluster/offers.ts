@@ -7,7 +7,7 @@ import type { Change } from "../planner/resource";
 import { alterCheck } from "./access";
 import { type Driver, ignoring } from "./driver";
 
-const { RESOURCE_NOT_FOUND, UNKNOWN_TOPIC_OR_PARTITION, UNSUPPORTED_VERSION } = KafkaError;
+const { RESOURCE_NOT_FOUND, UNSUPPORTED_VERSION } = KafkaError;
 
 /** The tenants that the caller sees, and its own. There are none for Apache Kafka. */
 async function visibleTenants(admin: Admin): Promise<{ own: string | undefined; tenants: TenantDescription[] }> {
@@ -26,7 +26,7 @@ export async function ownAliases(admin: Admin): Promise<Set<string>> {
 function unlessCreated(plan: readonly Change[]): (error: unknown) => void {
   return (error) => {
     const creates = plan.some(({ type, action }) => action === "create" && ["tenant", "topic", "offer"].includes(type));
-    if (!creates || !hasCode(error, RESOURCE_NOT_FOUND, UNKNOWN_TOPIC_OR_PARTITION)) throw error;
+    if (!creates || !hasCode(error, RESOURCE_NOT_FOUND)) throw error;
   };
 }
 

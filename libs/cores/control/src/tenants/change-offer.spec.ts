@@ -56,7 +56,7 @@ it("does not tell a reader whether a topic or its owner exists", () => {
 
 it.each<[OfferChange, RegExp]>([
   [{ action: "offer", ...ORDERS, reader: "shop" }, /to itself/],
-  [{ action: "offer", ...ORDERS, topic: "absent" }, /^UNKNOWN_TOPIC/],
+  [{ action: "offer", ...ORDERS, topic: "absent" }, /^RESOURCE_NOT_FOUND The topic shop\/absent does not exist/],
   [{ action: "offer", topic: "shop.orders", reader: "billing" }, /Name it as shop\/orders/],
   [{ action: "offer", topic: "__consumer_offsets", reader: "billing" }, /cannot be offered/],
   [{ action: "offer", owner: "billing", topic: "sales", reader: "shop" }, /is an alias/],

@@ -76,8 +76,9 @@ function offer(image: MetadataImage, wanted: TopicOffer): Outcome {
   }
   if (owner !== undefined && aliasNamed(image, { reader: owner, name: topic }) !== undefined)
     return apiError(INVALID_REQUEST, `${topic} is an alias. Only the owner of its topic can offer that.`);
+  // Clients would repeat the request after UNKNOWN_TOPIC_OR_PARTITION.
   if (!image.topicsByName.has(fullName))
-    return apiError(KafkaError.UNKNOWN_TOPIC_OR_PARTITION, `The topic ${ownedTopicText(wanted)} does not exist.`);
+    return apiError(RESOURCE_NOT_FOUND, `The topic ${ownedTopicText(wanted)} does not exist.`);
   if (isInternalTopic(fullName))
     return apiError(INVALID_REQUEST, `The internal topic ${topic} has the data of all tenants, and cannot be offered.`);
   if (isOffered(image, wanted)) return [];

@@ -48,6 +48,6 @@ function call(cluster: Cluster, request: TenantRequest): Promise<TenantResponse 
 }
 
 function subjectOf(request: TenantRequest): string {
-  if (isOfferChange(request)) return "name" in request ? `alias ${request.name}` : `offer of ${request.topic}`;
+  if (isOfferChange(request)) return "offers";
   return request.name === undefined ? "tenants" : `tenant ${request.name}`;
 }
