@@ -1,11 +1,11 @@
-// Offers of topics and their aliases in files, backups and mirrors.
+// Offers of topics and their aliases in files, backups and mirrors, and their revocation.
 import { execFile } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { KafkaError } from "@moldau/base";
-import { type Admin, createAdmin, createProducer } from "@moldau/client";
-import { eventually } from "@moldau/e2e-support";
+import { type Admin, createAdmin, createConsumer, createProducer } from "@moldau/client";
+import { eventually, until } from "@moldau/e2e-support";
 import { offerStatesOf } from "@moldau/extensions";
 import { startCluster } from "@moldau/testkit";
 
@@ -67,6 +67,7 @@ async function startSite() {
   }
   return {
     bootstrap,
+    clientOf,
     as,
     moldau,
     apply(user: User, text: string, flags = "") {
@@ -156,4 +157,17 @@ it("restores them with the readers' offsets, and follows them with a mirror", as
   await origin.as("billing").removeTopicAlias({ reader: "billing", name: "rates" });
   await eventually(async () => expect(await standby.states()).toEqual(await origin.states()));
   await expect(standby.read("billing", "sales")).rejects.toMatchObject({ code: KafkaError.TOPIC_AUTHORIZATION_FAILED });
+});
+
+it("denies a fetch that was waiting when the offer was revoked", async () => {
+  await using site = await startSite();
+  await site.apply("root", PLATFORM);
+  await using consumer = createConsumer({ ...site.clientOf("billing"), maxWaitMs: 20_000 });
+  await consumer.assign([{ topic: "sales", partition: 0, offset: 0 }]);
+  await site.produce("shop.orders", "tea");
+  await until(async () => (await consumer.poll(100)).length > 0);
+  expect(await consumer.poll(200)).toEqual([]);
+  await site.as("shop").revokeTopicOffer(ORDERS);
+  await site.produce("shop.orders", "secret");
+  await expect(consumer.poll(30_000)).rejects.toMatchObject({ code: KafkaError.TOPIC_AUTHORIZATION_FAILED });
 });
