@@ -27,6 +27,7 @@ const faults: readonly Row[] = [
 ];
 
 const step = (name: string) => `sql/src/views/logged/${name}.ts`;
+const graph = (name: string) => `sql/src/views/graph/${name}.ts`;
 const operator = (name: string) => `sql/src/views/operators/${name}.ts`;
 
 /** For `--views --mutants`. */
@@ -47,6 +48,11 @@ const viewFaults: readonly Row[] = [
   ["view-numbers-one-copy", operator("top"), "copy < entry.count", "copy < 1"],
   ["view-needs-removal-first", step("result"), "? [after] :", "? [after.slice(-1)] :"],
   ["view-keeps-old-window-values", operator("window"), "isSameRow(old[i]!, current[j]!)", "true"],
+  ["view-keeps-removed-extreme", operator("aggregate"), "place <= 0", "place < 0"],
+  ["view-shares-both-sides-of-self-join", graph("shared-sides"), "isReadTwice ? undefined", "false ? undefined"],
+  ["view-replays-shared-side", graph("running-view"), "shared[index] !== kept", "true"],
+  ["view-fills-no-column", graph("shared-table"), "if (!before) return;", "return;"],
+  ["view-keeps-row-in-index", "sql/src/views/state/memory-rows.ts", "if (before) this.remove(before);", ""],
   [
     "view-ignores-null-in-subquery",
     "sql/src/views/logical/subqueries.ts",

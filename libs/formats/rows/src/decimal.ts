@@ -18,6 +18,8 @@ export class Decimal {
 
   /** Keeps trailing zeros. @throws ValueError */
   static parse(text: string): Decimal {
+    const short = parseShort(text);
+    if (short) return short;
     const parts = text.length <= 2 * DECIMAL_DIGITS_MAX ? decimalText.exec(text) : null;
     if (parts === null) throw new ValueError(`${excerpt(text)} is not a decimal number`);
     const [, sign, whole, fraction = "", exponent = "0"] = parts;
@@ -93,6 +95,7 @@ export class Decimal {
 
   /** This number as a value of `DECIMAL(precision, scale)`. @throws ValueError if it does not fit */
   fit({ precision, scale }: { precision: number; scale: number }, rounding: Rounding = "unnecessary"): Decimal {
+    if (scale === this.scale && magnitude(this.unscaled) < powerOfTen(precision)) return this;
     const fitted = this.withScale(scale, rounding === "unnecessary" ? "down" : rounding);
     const isInexact = rounding === "unnecessary" && scale < this.scale && fitted.compare(this) !== 0;
     if (isInexact || magnitude(fitted.unscaled) >= powerOfTen(precision)) {
@@ -123,6 +126,20 @@ export class Decimal {
   private unscaledAt(scale: number): bigint {
     return scale === this.scale ? this.unscaled : this.unscaled * powerOfTen(scale - this.scale);
   }
+}
+
+/** Digits with an optional minus and point, which fit a double. Undefined for any other text. */
+function parseShort(text: string): Decimal | undefined {
+  const first = text.startsWith("-") ? 1 : 0;
+  if (text.length === first || text.length > 15) return undefined;
+  let [digits, point] = [0, -1];
+  for (let at = first; at < text.length; at++) {
+    const digit = text.charCodeAt(at) - 0x30;
+    if (digit >= 0 && digit <= 9) digits = 10 * digits + digit;
+    else if (text[at] === "." && point < 0 && at > first) point = at;
+    else return undefined;
+  }
+  return new Decimal(BigInt(first === 1 ? -digits : digits), point < 0 ? 0 : text.length - 1 - point);
 }
 
 function magnitude(value: bigint): bigint {

@@ -90,7 +90,9 @@ export interface RowText {
 
 export function rowText(types: readonly DataType[], environment: Environment): RowText {
   const { write, read } = tupleMapping(types, environment);
-  return { print: (row) => JSON.stringify(write(row)), parse: (text) => read(JSON.parse(text) as unknown[]) };
+  const isNumeric = types.every(({ kind }) => INTEGER_KINDS.has(kind));
+  const print = (row: Row) => (isNumeric && integerText(row)) || JSON.stringify(write(row));
+  return { print, parse: (text) => read(JSON.parse(text) as unknown[]) };
 }
 
 function isSmall(value: Value, depth = 0): boolean {

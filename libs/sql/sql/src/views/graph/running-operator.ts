@@ -2,10 +2,13 @@
 import type { Row } from "@moldau/rows";
 import type { Emit, Operator, OperatorTask, Process } from "../operators/operator";
 import { HashTable } from "../state/hash-table";
-import { hashOfRow, isSameRow } from "../state/identity";
+import { hashOfRow, heapBytesOf, isSameRow } from "../state/identity";
 import { type Change, NO_KEY } from "../state/state";
 
 const WAITING_MAX = 4096;
+const WAITING_BYTES_MAX = 8 << 20;
+/** Measuring each row would take as long as aggregating it. */
+const MEASURED_EVERY = 8;
 const KEYS_IN_STEP = 128;
 const NO_CHANGES: readonly Change[] = [];
 
@@ -20,6 +23,7 @@ export class RunningOperator {
   private readonly process: Process;
   private waiting = noKeys();
   private count = 0;
+  private bytes = 0;
   private hasStarted = false;
 
   constructor(
@@ -40,7 +44,9 @@ export class RunningOperator {
     }
     return (row, weight) => {
       this.changesOf(keyOf(row)).inputs[side]!.push({ row, weight });
-      if (++this.count >= WAITING_MAX) Array.from(this.processWaiting());
+      if (++this.count % MEASURED_EVERY !== 0) return;
+      this.bytes += MEASURED_EVERY * heapBytesOf(row);
+      if (this.count >= WAITING_MAX || this.bytes >= WAITING_BYTES_MAX) Array.from(this.processWaiting());
     };
   }
 
@@ -61,7 +67,7 @@ export class RunningOperator {
 
   private *processWaiting(): Iterable<void> {
     const { items } = this.waiting;
-    [this.waiting, this.count] = [noKeys(), 0];
+    [this.waiting, this.count, this.bytes] = [noKeys(), 0, 0];
     for (let index = 0; index < items.length; index++) {
       this.process(items[index]!.key, items[index]!.inputs);
       if ((index + 1) % KEYS_IN_STEP === 0) yield;

@@ -7,7 +7,7 @@ import { columnsOf, rowFieldsOf, type Source } from "../../catalog";
 import type { PlanContext } from "../../planner/context";
 import { type Emit, joined, picker, typesOf } from "../operators/operator";
 import { HashTable, NO_SLOT } from "../state/hash-table";
-import { agreeAt, hashOfRow, haveSameStart } from "../state/identity";
+import { agreeAt, hashOfRow, haveSameStart, heapBytesOf } from "../state/identity";
 import type { Cells, KeyedRows, RowIndex, StateArea } from "../state/state";
 import type { GraphTable, TableEvent } from "./contract";
 import type { GraphState, Holdings } from "./graph-state";
@@ -16,6 +16,7 @@ import { TableReports, type TableUser, usesAny } from "./table-reports";
 
 /** A row that changes again before this many others have changed reaches the views only once. */
 const WAITING_MAX = 512;
+const WAITING_BYTES_MAX = 8 << 20;
 /** A change can have many results. */
 const CHANGES_IN_STEP = 64;
 
@@ -55,6 +56,7 @@ export class SharedTable implements GraphTable {
   private readonly reports: TableReports;
   private readers: readonly TableReader[] = [];
   private waiting: HashTable<RowEvent>;
+  private waitingBytes = 0;
   /** The number of fields that `fill` leaves as they are. */
   private knownLength = 0;
   private decoder: ReturnType<typeof tableDecoder> | undefined;
@@ -228,9 +230,10 @@ export class SharedTable implements GraphTable {
     const key = keyedRowOf(event);
     const hash = hashOfRow(this.state.seed, key, this.keyLength);
     const slot = waiting.find(hash, key);
+    this.waitingBytes = (waiting.size === 0 ? 0 : this.waitingBytes) + heapBytesOf(key);
     if (slot === NO_SLOT) waiting.insert(hash, event);
     else waiting.items[slot] = event;
-    if (waiting.size >= WAITING_MAX) this.flushAtOnce();
+    if (waiting.size >= WAITING_MAX || this.waitingBytes >= WAITING_BYTES_MAX) this.flushAtOnce();
   }
 
   private flushAtOnce(): void {

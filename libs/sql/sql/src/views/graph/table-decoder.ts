@@ -1,10 +1,11 @@
 // The records of a topic as the events of a shared table. A value that is invalid must not cost a row in views that do not use it.
-import { type Field, type Row, TableTruncated, ValueError } from "@moldau/rows";
+import { containsType, type Field, type Row, TableTruncated, ValueError } from "@moldau/rows";
 import { type InputRecord, isPromise } from "@moldau/topology";
 import { columnsOf, type Source } from "../../catalog";
 import type { LogEntry, PlanContext } from "../../planner/context";
 import { atLeastOne, isReadByName } from "../../planner/read-source";
-import { fieldReader, recordReader, timestampReader } from "../../planner/record-rows";
+import { type FieldReader, fieldReader, recordReader, timestampReader } from "../../planner/record-rows";
+import { copyValue } from "../../transient/memory";
 import { absentColumns, followsTruncations } from "../absent-columns";
 import type { TableEvent } from "./contract";
 
@@ -66,7 +67,12 @@ function decoderOf({ source, fields, context, log }: DecoderOptions, values: rea
   const keySerde = context.serdeOf(source, "key", keys, used, log);
   const valueSerde = context.serdeOf(source, "value", decoded, used, log);
   const timestampOf = source.timestamp && timestampReader(source, decoded, source.timestamp);
-  const rowOf = recordReader(fields.map(({ name }) => fieldReader(source, decoded, name)));
+  const readers = fields.map(({ name, type }): FieldReader => {
+    const read = fieldReader(source, decoded, name);
+    // Bytes can be a view of a whole fetch.
+    return containsType(type, ({ kind }) => kind === "BYTES") ? (...parts) => copyValue(read(...parts)) : read;
+  });
+  const rowOf = recordReader(readers);
 
   const recover = (error: unknown, record: InputRecord): TableEvent => {
     if (error instanceof TableTruncated && followsTruncations(source)) return { kind: "truncate" };

@@ -69,12 +69,20 @@ function extreme({ name, type, args, filter }: Bound, { at }: Call): Maintained 
   const order = sortOrderOf([{ ...ordered, descending: name === "MAX", at }]);
   const open: Maintained["open"] = (state, place) => {
     const values = state.sortedBag({ ...place, row: [type] }, order);
-    return (_total, key, changes) => {
+    return (total, key, changes) => {
+      let first = total;
+      // Only the bag knows what follows a removed result, and which of two values of equal rank comes first.
+      let needsScan = false;
       for (const { row, weight } of changes) {
         const value = filter && !filter(row) ? null : argument(row);
-        if (value !== null) values.add(key, { row: [value], weight });
+        if (value === null) continue;
+        values.add(key, { row: [value], weight });
+        const place = first === null ? -1 : order.compare(value, first);
+        if (place < 0 && weight > 0) first = value;
+        else if (place <= 0) needsScan = true;
       }
-      let first: Value = null;
+      if (!needsScan) return first;
+      first = null;
       values.scan(key, ({ row }) => {
         first = row[0]!;
         return false;

@@ -8,11 +8,30 @@ import { labelRanks, rankOfUnit } from "../../values/order";
 import { holdsTimes } from "../../values/time-text";
 
 const hex = (value: number | bigint, digits: number) => value.toString(16).padStart(digits, "0");
-const reversed = (digits: string) => digits.replace(/./g, (digit) => hex(15 - parseInt(digit, 16), 1));
 const bits = new DataView(new ArrayBuffer(8));
 
+const DIGITS = "0123456789abcdef";
+const LOW_DIGITS = 6;
+const LOW_RANGE = 16 ** LOW_DIGITS;
+
+function reversed(digits: string): string {
+  let result = "";
+  for (let at = 0; at < digits.length; at++) {
+    const code = digits.charCodeAt(at);
+    result += DIGITS[15 - (code < 0x61 ? code - 0x30 : code - 0x57)]!;
+  }
+  return result;
+}
+
+/** V8 is slow at printing a number beyond 32 bits in another base than ten. */
+function digitsOf(value: number | bigint): string {
+  if (typeof value === "bigint" || value < LOW_RANGE || !Number.isSafeInteger(value)) return value.toString(16);
+  const high = Math.floor(value / LOW_RANGE);
+  return digitsOf(high | 0) + hex((value - high * LOW_RANGE) | 0, LOW_DIGITS);
+}
+
 function ofInteger(value: number | bigint): string {
-  const digits = hex(value < 0 ? -value : value, 1);
+  const digits = digitsOf(value < 0 ? -value : value);
   const magnitude = hex(digits.length, 3) + digits;
   return value < 0 ? `0${reversed(magnitude)}` : `1${magnitude}`;
 }

@@ -3,11 +3,11 @@
 //
 //   a row                   key: the text of its key                                                      value: its text
 //   an entry of an index    key: the text of the indexed values, a line break, and that of the row's key  value: 1
-import type { Row } from "@moldau/rows";
+import type { Row, Value } from "@moldau/rows";
 import type { Environment } from "../../functions";
 import { type RowText, rowText } from "../../planner/internal-serde";
 import type { OrderedStore } from "../graph/contract";
-import { agreeAt } from "./identity";
+import { agreeAt, heapBytesOf } from "./identity";
 import { type KeyedRows, PAGE_ROWS, type RowIndex, type StateArea, type Types } from "./state";
 import { type TextEntries, TextState } from "./text-state";
 
@@ -15,8 +15,9 @@ import { type TextEntries, TextState } from "./text-state";
 const LAST_KEY = "\x7f";
 /** Many scans need only their first entry. */
 const FIRST_PAGE_ENTRIES = 4;
-const CACHED_ROWS_MAX = 16_384;
-const CACHED_TEXT_MAX = 512;
+const PAGE_CHARACTERS = 4 << 20;
+/** For each table. */
+const CACHED_BYTES_MAX = 8 << 20;
 
 class PrefixedEntries implements TextEntries {
   constructor(
@@ -33,24 +34,26 @@ class PrefixedEntries implements TextEntries {
   }
 
   *range(from: string, to: string): ReturnType<TextEntries["range"]> {
-    for (const page of this.pages(from, to, FIRST_PAGE_ENTRIES))
+    for (const page of this.pages(from, to))
       for (const { key, value } of page) yield { key: key.slice(this.prefix.length), value };
   }
 
   /** The keys include the prefix. */
-  *pages(from: string, to: string, firstLimit: number): Iterable<ReturnType<OrderedStore["range"]>> {
+  *pages(from: string, to: string, firstLimit = FIRST_PAGE_ENTRIES): Iterable<ReturnType<OrderedStore["range"]>> {
     let start = this.prefix + from;
-    for (let limit = firstLimit; ; limit = Math.min(8 * limit, PAGE_ROWS)) {
+    for (let limit = firstLimit; ;) {
       const page = this.store.range(start, this.prefix + to, limit);
       yield page;
       if (page.length < limit) return;
       // No key has a control character other than a line break.
       start = `${page.at(-1)!.key}\x01`;
+      const longest = page.reduce((length, { value }) => Math.max(length, value.length), 1);
+      limit = Math.min(8 * limit, PAGE_ROWS, Math.ceil(PAGE_CHARACTERS / longest));
     }
   }
 
   *clear(): Iterable<void> {
-    for (const page of this.pages("", LAST_KEY, PAGE_ROWS)) {
+    for (const page of this.pages("", LAST_KEY)) {
       for (const { key } of page) this.store.put(key, null);
       yield;
     }
@@ -81,42 +84,46 @@ class StoreRows implements KeyedRows {
   private readonly printKey: (row: Row) => string;
   private text: RowText;
   /** A join finds the rows of a small table again and again. */
-  private readonly cache = new Map<string, Row>();
+  private readonly cache = new Map<Value, Row>();
+  private cachedBytes = 0;
 
   constructor(
     private readonly entries: PrefixedEntries,
     private readonly environment: Environment,
     private types: Types,
-    keyLength: number,
+    private readonly keyLength: number,
   ) {
     const { print } = rowText(types.slice(0, keyLength), environment);
-    this.printKey = (row) => print(row.slice(0, keyLength));
+    this.printKey = (row) => print(row.length === keyLength ? row : row.slice(0, keyLength));
     this.text = rowText(types, environment);
   }
 
   get(key: Row): Row | undefined {
-    const id = this.printKey(key);
+    const id = this.cacheIdOf(key);
     const cached = this.cache.get(id);
     if (cached) return cached;
-    const text = this.entries.get(id);
+    const text = this.entries.get(typeof id === "string" ? id : this.printKey(key));
     if (text === null) return undefined;
     const row = this.text.parse(text);
-    if (this.cache.size >= CACHED_ROWS_MAX) this.cache.clear();
-    if (text.length <= CACHED_TEXT_MAX) this.cache.set(id, row);
+    if (this.cachedBytes > CACHED_BYTES_MAX) {
+      this.cache.clear();
+      this.cachedBytes = 0;
+    }
+    this.cache.set(id, row);
+    this.cachedBytes += heapBytesOf(row);
     return row;
   }
 
   put(row: Row): Row | undefined {
-    return this.replace(this.printKey(row), this.text.print(row));
+    return this.replace(row, this.text.print(row));
   }
 
   delete(key: Row): Row | undefined {
-    return this.replace(this.printKey(key), null);
+    return this.replace(key, null);
   }
 
   *pages(): Iterable<readonly Row[]> {
-    for (const page of this.entries.pages("", LAST_KEY, PAGE_ROWS))
-      yield page.map(({ value }) => this.text.parse(value));
+    for (const page of this.entries.pages("", LAST_KEY)) yield page.map(({ value }) => this.text.parse(value));
   }
 
   widen(types: Types): void {
@@ -148,11 +155,18 @@ class StoreRows implements KeyedRows {
     };
   }
 
-  private replace(id: string, text: string | null): Row | undefined {
+  /** A map has one zero. */
+  private cacheIdOf(key: Row): Value {
+    const first = key[0];
+    return this.keyLength === 1 && typeof first === "number" && first !== 0 ? first : this.printKey(key);
+  }
+
+  private replace(key: Row, text: string | null): Row | undefined {
+    const id = this.printKey(key);
     const before = this.entries.get(id);
     if (before !== text) this.entries.put(id, text);
     if (before === null) return undefined;
-    this.cache.delete(id);
+    this.cache.delete(this.cacheIdOf(key));
     return this.text.parse(before);
   }
 }
