@@ -45,7 +45,7 @@ export interface SavedTenant extends Tenant {
   members: { principal: string; admin: boolean; isBlocked?: boolean | undefined }[];
 }
 
-export interface SavedOffers {
+interface SavedOffers {
   /** Set if a user of this tenant has made the backup. It then has only that tenant's side of each offer. */
   tenant?: string | undefined;
   made: TopicOffer[];
