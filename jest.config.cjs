@@ -17,7 +17,8 @@ module.exports = {
   moduleFileExtensions: ["ts", "js", "mjs", "json", "node"],
   testEnvironment: "<rootDir>/tools/build/workspace/jest-environment.cjs",
   testEnvironmentOptions: { customExportConditions: ["@moldau/source", "node", "node-addons"] },
-  runtime: "<rootDir>/tools/build/workspace/jest-runtime.cjs",
+  setupFilesAfterEnv: ["<rootDir>/tools/build/workspace/jest-property-seed.cjs"],
+  testSequencer: "<rootDir>/tools/build/workspace/jest-sequencer.cjs",
   reporters: [
     "default",
     "<rootDir>/tools/build/workspace/jest-summary-reporter.cjs",

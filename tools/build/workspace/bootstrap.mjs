@@ -9,7 +9,7 @@ import { dirname, join, relative } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { choose, generators, suites } from "./commands.mjs";
 import { ensureInstalled } from "./install.mjs";
-import { longSpecs } from "./long-specs.cjs";
+import { longSpecs, meansWholeRun, withoutLongSpecs } from "./long-specs.cjs";
 import { packages, root } from "./packages.mjs";
 
 const [major, minor] = process.versions.node.split(".").map(Number);
@@ -142,10 +142,10 @@ async function main([command, ...args]) {
       return;
     case "test":
       ensureBuilt();
-      if (args.length > 0) return jest(args);
+      if (!meansWholeRun(args)) return jest(args);
       // The first project has all code for Node. A build of each package would check it a second time.
       tsc("tsconfig.spec.json", "libs/services/console-ui");
-      return jest(["--testPathIgnorePatterns", "/node_modules/", "/dist/", ...longSpecs]);
+      return jest([...args, ...withoutLongSpecs]);
     case "test:long":
       ensureBuilt();
       return jest([...longSpecs, ...args]);

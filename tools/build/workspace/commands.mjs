@@ -25,6 +25,7 @@ export const suites = {
       "a year of schedules with rollouts and wrong clocks, against crontab",
     ),
     chaos: program("verify/chaos/run.mjs", "real faults against real processes under load"),
+    races: program("verify/races/run.ts", "npm test in random orders, under load and with paused processes"),
     mutants: program("verify/mutants/run.ts", "planted faults, and which simulation finds each"),
     tenants: suite("tenants", "a tenant tries to reach another one with every version of every API"),
     "tenant-offers": suite("tenant-offers", "real clients read a topic that another tenant has offered"),

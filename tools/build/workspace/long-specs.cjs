@@ -21,3 +21,9 @@ exports.longSpecs = [
   "/libs/testing/simulation/src/mirror/",
   "[/.](model|crash|simulation|count-work|directory-move|random-run|read-budget|round-trip|windows|macos|same-over-tls)\\.spec\\.ts$",
 ];
+
+/** Whether these arguments of Jest select no specs of their own, so that they mean those of `npm test`. */
+exports.meansWholeRun = (args) => args.every((arg) => /^--(randomize$|seed=|shard=)/.test(arg));
+
+/** The arguments with which Jest omits the long specs. */
+exports.withoutLongSpecs = ["--testPathIgnorePatterns", "/node_modules/", "/dist/", ...exports.longSpecs];

@@ -11,11 +11,7 @@ test("a wait that times out reports its cause", async () => {
   await expect(eventually(() => Promise.reject(new Error("dry")), { timeoutMs: 5 })).rejects.toThrow("dry");
 });
 
-afterEach(() => void Reflect.deleteProperty(globalThis, "testDeadlineMs"));
-
 test("a wait ends before the timeout of its test, and quotes an unnamed condition", async () => {
-  // Only the repository's environment tells a test its deadline.
-  if (process.env["JEST_UNPATCHED"]) Object.assign(globalThis, { testDeadlineMs: performance.now() + 1_000 });
   const isRaining = false;
   await expect(until(() => isRaining)).rejects.toThrow("isRaining");
 }, 1_000);
