@@ -31,6 +31,8 @@ class GroupRequests implements MirroredGroups {
   readonly #lastTimesMs = new BoundedMap<string, number>(REMEMBERED_MAX);
   /** The groups that a source uses, with the version of the entry that does not say so yet. */
   readonly #unrecorded = new BoundedMap<string, { session: Session; version: number | undefined }>(REMEMBERED_MAX);
+  /** The look-ups of groups without an entry that their sources have not responded to yet. */
+  readonly #firstLookUps = new Set<{ session: Session; groupId: string }>();
   readonly #lookUps = this.#runsOf("the source was not checked for a group", (session, groupId) =>
     this.#lookUp(session, groupId),
   );
@@ -54,7 +56,7 @@ class GroupRequests implements MirroredGroups {
     const { clock } = this.local.context;
     const deadlineMs = clock.monotonicMs() + waitMs;
     const isHeld = () => isGroupHeld(this.local.image, groupId);
-    const mustWait = () => isHeld() || this.#isUnrecorded(groupId);
+    const mustWait = () => isHeld() || this.#isUnrecorded(groupId) || this.#awaitsSource(groupId);
     if (!mustWait()) {
       await this.#briefly(groupId, this.#lookUps, (session) => {
         const state = entryOf(session, groupId)?.state;
@@ -80,23 +82,33 @@ class GroupRequests implements MirroredGroups {
   }
 
   async #lookUp(session: Session, groupId: string): Promise<void> {
+    const lookUp = { session, groupId };
+    if (entryOf(session, groupId) === undefined) this.#firstLookUps.add(lookUp);
     try {
       await new GroupReview(session).one(groupId, (isInUse, version) => {
+        this.#firstLookUps.delete(lookUp);
         if (isInUse) this.#unrecorded.set(groupId, { session, version });
         else if (this.#unrecorded.get(groupId)?.session === session) this.#unrecorded.delete(groupId);
       });
     } finally {
+      this.#firstLookUps.delete(lookUp);
       // Only now, so that members that join at the same time all wait for the result.
       this.#noteTime(`${session.name}:${groupId}`);
     }
   }
 
+  /** A source that is only slow may be running the group, whose members here would then read its records again. */
+  #awaitsSource(groupId: string): boolean {
+    for (const { session, groupId: id } of this.#firstLookUps) {
+      if (id === groupId && session.source.isReachable && isSelected(session, groupId)) return true;
+    }
+    return false;
+  }
+
   #isUnrecorded(groupId: string): boolean {
     const { session, version } = this.#unrecorded.get(groupId) ?? {};
     if (session === undefined) return false;
-    const { mirror, signal } = session;
-    const isWanted = !signal.aborted && isFollowing(mirror) && selectsGroup(mirror.options, groupId);
-    if (isWanted && entryOf(session, groupId)?.version === version) return true;
+    if (isSelected(session, groupId) && entryOf(session, groupId)?.version === version) return true;
     this.#unrecorded.delete(groupId);
     return false;
   }
@@ -145,6 +157,11 @@ class GroupRequests implements MirroredGroups {
   #noteTime(key: string): void {
     this.#lastTimesMs.set(key, this.local.context.clock.monotonicMs());
   }
+}
+
+/** Whether the mirror still copies the group. */
+function isSelected({ mirror, signal }: Session, groupId: string): boolean {
+  return !signal.aborted && isFollowing(mirror) && selectsGroup(mirror.options, groupId);
 }
 
 /** Resolves with a reason if it has not succeeded. */
