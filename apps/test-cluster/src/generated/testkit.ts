@@ -536,6 +536,25 @@ export const testkit: Definition = {
       }
     },
     {
+      "name": "settled",
+      "description": "Waits until the cluster has reacted to all earlier changes: every node has the same metadata, partitions have their leaders and in-sync replicas, coordinators have loaded their groups, due uploads are done, and mirrors have copied what they have seen at their sources. It does not wait for what needs a stopped node, but needs an active controller.",
+      "parameters": [
+        {
+          "options": [ "timeoutMs" ]
+        }
+      ],
+      "request": {
+        "type": "object",
+        "properties": {
+          "timeoutMs": {
+            "description": "Default: 20 s.",
+            "type": "integer"
+          }
+        },
+        "additionalProperties": false
+      }
+    },
+    {
       "name": "makeJobsDue",
       "description": "Ends the delays and retry backoffs of a share group's jobs, and sends the next job of each schedule of its topics, instead of at its time. Returns the number of these jobs. It does not wait for them to run.",
       "parameters": [

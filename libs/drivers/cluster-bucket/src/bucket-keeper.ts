@@ -98,6 +98,11 @@ export class BucketKeeper {
     return [`${doing} ${this.options.store.location}${this.trouble ? `: ${this.trouble}` : ""}`];
   }
 
+  pendingWork(): string[] {
+    const isUploaded = this.term === undefined || this.uploads?.isDue === false;
+    return isUploaded ? [] : [`the cluster's state is not in ${this.options.store.location} yet`];
+  }
+
   onLeadership(isActive: boolean): void {
     this.term?.abort();
     this.uploads?.stop();

@@ -67,6 +67,10 @@ export interface HostOptions {
 export interface RunningHost {
   /** Empty when every role can serve; otherwise one line per reason. */
   notReady(query?: ReadinessQuery): string[];
+  /** The background work of the roles that is due and unfinished, with one line for each. */
+  pendingWork(): Promise<string[]>;
+  /** The offset of each copy of the metadata in this process. */
+  metadataOffsets(): number[];
   /** How the connections of the first node to other processes are protected. */
   readonly security: ClusterSecurity;
   /** `host:port` of each address for Kafka clients, ordered by node. */
@@ -237,6 +241,18 @@ class Host implements RunningHost {
       role.notReady(query).map((reason) => `${name} ${nodeId}: ${reason}`),
     );
     return this.unfinishedStart === undefined ? reasons : [...reasons, this.unfinishedStart];
+  }
+
+  async pendingWork(): Promise<string[]> {
+    const ofRoles = this.started.map(async ({ role, name, nodeId }) =>
+      ((await role.pendingWork?.()) ?? []).map((work) => `${name} ${nodeId}: ${work}`),
+    );
+    return (await Promise.all(ofRoles)).flat();
+  }
+
+  metadataOffsets(): number[] {
+    const ofRoles = this.started.flatMap(({ role }) => role.metadataOffset?.() ?? []);
+    return this.observes() && this.observer !== undefined ? [this.observer.image.offset, ...ofRoles] : ofRoles;
   }
 
   kafkaAddresses(): string[] {

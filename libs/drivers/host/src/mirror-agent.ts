@@ -58,6 +58,8 @@ export interface MirrorAgent {
   forward(writes: readonly ForwardedWrite[], options: ForwardOptions): Promise<AppendResult[]>;
   /** During a cut-over: creates a topic at the source, and its copy. Undefined if this cluster has to create it itself. */
   createTopic(topic: NewTopic): Promise<{ errorCode: number; errorMessage: string | null } | undefined>;
+  /** The partitions that this gateway has not copied as far as it has seen their sources. */
+  pendingWork(): Promise<string[]>;
   readonly groups: MirroredGroups;
   stop(): Promise<void>;
 }

@@ -74,6 +74,10 @@ export interface ReadinessQuery {
 export interface RunningRole {
   /** Empty when the role can serve; otherwise what it waits for, in words ("no active controller yet"). */
   notReady(query?: ReadinessQuery): string[];
+  /** The background work that is due and unfinished, in words, such as uploads. It does not affect readiness. */
+  pendingWork?(): string[] | Promise<string[]>;
+  /** Set if the role has its own copy of the metadata, instead of the process's observer. */
+  metadataOffset?(): number;
   /** `host:port` of the addresses for Kafka clients, bootstrap first. Only gateways have them. */
   kafkaAddresses?(): string[];
   /** First part of a clean stop: moves leaders away and accepts nothing new. */

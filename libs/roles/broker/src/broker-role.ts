@@ -171,6 +171,7 @@ async function startBroker(context: RoleContext<"broker">, tieringOptions: Tieri
       ];
       return reasons.length > 0 ? reasons : gate.notReady(query);
     },
+    pendingWork: () => tiering.pendingWork(),
     async drain() {
       tiering.noteShutdown();
       if (!config.boolean("controlled.shutdown.enable")) return;

@@ -152,6 +152,8 @@ async function startController(context: RoleContext<"controller">, bucketOptions
       if (reasons.length > 0) return reasons;
       return metadata.image.offset < 0 ? ["the metadata of the cluster is not loaded yet"] : [];
     },
+    pendingWork: () => bucket?.pendingWork() ?? [],
+    metadataOffset: () => metadata.image.offset,
     // Controllers stop last. `quorum.stop` transfers the leadership first.
     drain: () => Promise.resolve(),
     async stop() {

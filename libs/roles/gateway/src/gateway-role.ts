@@ -218,6 +218,7 @@ async function startGateway(context: RoleContext<"gateway">, options: GatewayOpt
 
   return {
     notReady: () => reasonsNotReady({ gateway, gate, registration, ports }),
+    pendingWork: () => gateway.mirrors.pendingWork(),
     kafkaAddresses: () => [formatAddress(endpoint.host, endpoint.port || bound)],
     drain: async () => {
       drainDeadlineMs = context.clock.monotonicMs() + times.gatewayMs;

@@ -99,6 +99,11 @@ class Agent implements MirrorAgent {
     return createAtSource(await this.#sessions(), topic);
   }
 
+  async pendingWork(): Promise<string[]> {
+    const all = await Promise.all([...this.#mirrors.values()].map(({ running }) => running));
+    return all.flatMap((running) => running?.pendingWork() ?? []);
+  }
+
   async stop(): Promise<void> {
     this.#unsubscribe();
     const all = [...this.#mirrors.values()];

@@ -77,6 +77,10 @@ export class RunningMirror {
     } else this.#supervision.supervisor.noteMetadata();
   }
 
+  pendingWork(): string[] {
+    return this.#copier.pendingWork().map((work) => `mirror ${this.session.name} ${work}`);
+  }
+
   #watchDrain(): void {
     const { local, name, mirror } = this.session;
     const promotionId = mirror.phase === "draining" ? mirror.promotion?.id : undefined;

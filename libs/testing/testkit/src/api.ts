@@ -179,6 +179,12 @@ export interface TestCluster {
    */
   waitForGroup(groupId: string, options?: WaitOptions & { topics?: readonly string[] }): Promise<void>;
   /**
+   * Waits until the cluster has reacted to all earlier changes: every node has the same metadata, partitions have their leaders
+   * and in-sync replicas, coordinators have loaded their groups, due uploads are done, and mirrors have copied what they have
+   * seen at their sources. It does not wait for what needs a stopped node, but needs an active controller.
+   */
+  settled(options?: WaitOptions): Promise<void>;
+  /**
    * Ends the delays and retry backoffs of a share group's jobs, and sends the next job of each schedule of its topics, instead of at its
    * time. Returns the number of these jobs. It does not wait for them to run.
    */

@@ -7,6 +7,7 @@ type Names<Options> = Readonly<Record<keyof Options, true>>;
 type Call =
   | "waitForRecords"
   | "waitForGroup"
+  | "settled"
   | "moveLeader"
   | "cutConnections"
   | "failRequests"
@@ -44,6 +45,7 @@ const TOPIC_OPTIONS: Names<TopicToCreate> = { partitions: true, replicationFacto
 const CALL_OPTIONS: { readonly [Name in Call]: Names<OptionsOf<Name>> } = {
   waitForRecords: { timeoutMs: true },
   waitForGroup: { timeoutMs: true, topics: true },
+  settled: { timeoutMs: true },
   moveLeader: { timeoutMs: true, partition: true, to: true },
   cutConnections: { clientId: true },
   failRequests: { api: true, clientId: true, count: true, error: true, applied: true },

@@ -27,6 +27,8 @@ export interface ClusterControl {
   /** Removes all faults, and starts the stopped nodes. */
   recover(): Promise<void>;
   advertiseExternally(addresses: readonly string[]): Promise<void>;
+  /** What the cluster has still to do; null if it has settled. */
+  unsettledReason(): Promise<string | null>;
   metrics(): Promise<string>;
   restart(): Promise<void>;
   stop(): Promise<void>;

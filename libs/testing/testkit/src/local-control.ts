@@ -9,6 +9,7 @@ import { withExternalAddresses } from "./external-listener";
 import type { FaultRule } from "./faults/fault-rule";
 import { checkOptions, clientProblemOf, planNodes } from "./plan-cluster";
 import { ChildRunner } from "./processes/child-runner";
+import { unsettledReason } from "./processes/progress";
 import { LocalRunner, type Runner } from "./processes/runner";
 import { createScramUsers, planSecurity, type Security } from "./security";
 
@@ -103,6 +104,12 @@ export class LocalControl implements ClusterControl {
     const after = withExternalAddresses(before, addresses);
     for (const set of this.#sets) set.plans = set.plans.map((plan) => after[before.indexOf(plan)]!);
     await this.restart();
+  }
+
+  async unsettledReason(): Promise<string | null> {
+    if (this.#stopping !== undefined) throw new Error("the cluster is stopped");
+    const stopped = this.#sets.flatMap(({ plans, runner }) => (runner ? [] : plans.map(({ nodeId }) => nodeId)));
+    return unsettledReason(await Promise.all(this.#runners().map((runner) => runner.progress(stopped)))) ?? null;
   }
 
   async metrics(): Promise<string> {

@@ -5,6 +5,7 @@ import { makeJobsDue } from "./actions/jobs";
 import { leaderOf, moveLeader } from "./actions/leaders";
 import { deleteEverything } from "./actions/reset";
 import { createTopics, waitForRecords } from "./actions/topics";
+import { waitUntil } from "./actions/wait-until";
 import type { NodeSelector, TestCluster } from "./api";
 import { checked } from "./check-arguments";
 import { type ClusterControl, type ClusterFacts, ownAdmin, ownClientOptions } from "./control";
@@ -42,6 +43,8 @@ export function testClusterOf(facts: ClusterFacts, control: ClusterControl): Tes
     waitForRecords: async (topic, count, options) =>
       waitForRecords(admin(), { topic, count }, checked("waitForRecords", options)),
     waitForGroup: async (groupId, options) => waitForGroup(admin(), groupId, checked("waitForGroup", options)),
+    settled: async (options) =>
+      waitUntil(async () => (await control.unsettledReason()) ?? undefined, checked("settled", options)),
     makeJobsDue: async (groupId) => makeJobsDue(admin(), ownClientOptions(facts), groupId),
     async reset() {
       await control.recover();

@@ -54,6 +54,11 @@ export class StateUploads {
     return this.pendingSinceMs === undefined ? 0 : this.options.clock.monotonicMs() - this.pendingSinceMs;
   }
 
+  /** Whether the bucket lacks a lasting change that this cluster may upload. */
+  get isDue(): boolean {
+    return this.pendingSinceMs !== undefined && !this.isFenced;
+  }
+
   onChange(delta: MetadataDelta): void {
     if (isLasting(delta)) this.noteChange();
   }
@@ -82,8 +87,7 @@ export class StateUploads {
   private schedule(): void {
     clearTimeout(this.timer);
     if (this.stopping.signal.aborted) return;
-    const isDue = this.pendingSinceMs !== undefined && !this.isFenced;
-    const waitMs = isDue
+    const waitMs = this.isDue
       ? Math.max(0, this.pausedUntilMs - this.options.clock.monotonicMs())
       : Math.min(INTERVAL_MS, this.options.sweepIntervalMs);
     this.timer = setTimeout(() => void this.start(), timerMs(waitMs));

@@ -350,6 +350,15 @@ export class Tiering {
     };
   }
 
+  /** A closed segment that the settings keep from the bucket for a while has no lag in time, and is not due. */
+  pendingWork(): string[] {
+    return [...this.#tasks].flatMap(([hosted, task]) => {
+      const { lag, problem } = this.factsOf(hosted)!;
+      if (!task.isCatchingUp && lag.ms === 0) return [];
+      return `${hosted.name} waits for remote storage${problem === undefined ? "" : `: ${problem}`}`;
+    });
+  }
+
   #beginStop(): StopDeadline {
     return (this.#deadline ??= new StopDeadline(this.#context, this.#shared.store));
   }

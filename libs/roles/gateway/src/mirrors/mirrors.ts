@@ -55,6 +55,11 @@ export class Mirrors {
     return (this.#agent ??= this.#startAgent());
   }
 
+  async pendingWork(): Promise<string[]> {
+    const agent = await this.#agent?.catch(() => undefined);
+    return agent?.pendingWork() ?? [];
+  }
+
   #follow(mirrors: readonly Mirror[]): void {
     const { telemetry } = this.context;
     this.areFollowing = mirrors.some(isFollowing);

@@ -60,6 +60,15 @@ export class Copier implements FetchOwner {
     this.#leaderCalls.wake();
   }
 
+  pendingWork(): string[] {
+    if (this.#assignedBy !== this.session.local.image) return ["has not applied the metadata"];
+    const isCopied = ({ position, seen, appending }: Cursor) =>
+      position !== undefined && seen !== undefined && position.endOffset >= seen.endOffset && appending === 0;
+    return [...this.#cursors.values()]
+      .filter((cursor) => !isCopied(cursor))
+      .map((cursor) => `is copying ${nameOf(cursor)}${cursor.problem === "" ? "" : `: ${cursor.problem}`}`);
+  }
+
   stop(cursor: Cursor, stop: MirrorStop, endOffset?: number): void {
     if (cursor.isStopping) return;
     cursor.isStopping = true;

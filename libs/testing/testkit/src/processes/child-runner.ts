@@ -4,6 +4,7 @@ import type { Socket } from "node:net";
 import { join } from "node:path";
 import type { FaultRule } from "../faults/fault-rule";
 import { type Outcome, resultOf } from "./calls";
+import type { Progress } from "./progress";
 import type { NodesToStart, Runner } from "./runner";
 import type { ServiceOptions, ServiceUrls } from "./services";
 
@@ -63,6 +64,10 @@ export class ChildRunner implements Runner {
 
   cutConnections(filter: { clientId?: string | undefined }): Promise<number> {
     return this.#call("cutConnections", filter);
+  }
+
+  progress(stoppedNodeIds: readonly number[]): Promise<Progress> {
+    return this.#call("progress", stoppedNodeIds);
   }
 
   metrics(): Promise<string> {

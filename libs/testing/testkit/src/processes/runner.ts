@@ -9,6 +9,7 @@ import { withSerialization } from "@moldau/serialized-peers";
 import { createTestTelemetry, type Telemetry } from "@moldau/telemetry";
 import type { FaultRule } from "../faults/fault-rule";
 import { FaultyServers } from "../faults/faulty-servers";
+import { type Progress, progressOf } from "./progress";
 import { type ServiceOptions, Services, type ServiceUrls } from "./services";
 
 export interface NodesToStart {
@@ -25,6 +26,7 @@ export interface Runner {
   startServices(wanted: ServiceOptions): Promise<ServiceUrls>;
   setFaults(rules: readonly FaultRule[]): Promise<void>;
   cutConnections(filter: { clientId?: string | undefined }): Promise<number>;
+  progress(stoppedNodeIds: readonly number[]): Promise<Progress>;
   metrics(): Promise<string>;
   /** Stops everything cleanly. */
   close(): Promise<void>;
@@ -87,6 +89,11 @@ export class LocalRunner implements Runner {
 
   cutConnections({ clientId }: { clientId?: string | undefined }): Promise<number> {
     return Promise.resolve(this.#servers.cutConnections(clientId));
+  }
+
+  async progress(stoppedNodeIds: readonly number[]): Promise<Progress> {
+    if (this.#host === undefined) return { metadataOffsets: [], pending: ["a node is starting"] };
+    return progressOf(this.#host, stoppedNodeIds);
   }
 
   metrics(): Promise<string> {

@@ -31,6 +31,7 @@ export function connectTo({ url, authorization, facts }: SharedAddress): TestClu
     cutConnections: remote("cutConnections"),
     recover: remote("recover"),
     advertiseExternally: remote("advertiseExternally"),
+    unsettledReason: remote("unsettledReason"),
     metrics: remote("metrics"),
     restart: remote("restart"),
     stop: () => Promise.resolve(),
