@@ -68,10 +68,14 @@ it("moves a leader, kills its node, and starts it again in a reset", async () =>
 });
 
 it.each([
-  ["waitForGroup", { groupId: "g", timeout: 1 }, "400 the request has the unknown field timeout; it takes groupId"],
+  [
+    "waitForGroup",
+    { groupId: "g", timeout: 60_000 },
+    "400 the request has the unknown field timeout; it takes groupId",
+  ],
   ["waitForRecords", { topic: "a", count: "1" }, "400 count must be integer"],
   ["createTopics", { topics: { a: { records: [{ value: { base64: "?" } }] } } }, "400 topics/a/records/0/value/base64"],
-  ["waitForGroup", { groupId: "g", timeoutMs: 1 }, "409 after 1 ms"],
+  ["waitForGroup", { groupId: "g", timeoutMs: 0 }, "409 after 0 ms"],
   ["failRequests", { api: "Produce", error: "NOT_LEADER_FOR_PARTITION" }, "did you mean NOT_LEADER_OR_FOLLOWER?"],
   ["failRequests", { api: "produce", error: "INVALID_RECORD" }, "400 api must be one of"],
   ["failRequests", { api: "Produce", error: "INVALID" }, "400 error must be the name"],

@@ -1,3 +1,5 @@
+import { findShortLimits } from "./short-limits.mjs";
+
 const SLEEPS = [
   "ImportDeclaration[source.value=/^(node:)?timers.promises$/] > :not(Literal, [imported.name='setImmediate'])",
   "NewExpression[callee.name='Promise'] CallExpression[callee.name='setTimeout']",
@@ -15,10 +17,13 @@ export const noSleep = {
       sleep:
         "Wait for a condition with `until`, or give the reason for the pause with `quietPeriod` or `simulateDelay` (@moldau/e2e-support).",
       deadline: "Use `until` (@moldau/e2e-support) instead of a loop with its own deadline.",
+      limit:
+        "A busy machine can exceed {{name}} of {{limitMs}} ms. Use `VirtualClock` or `useStallFreeTime` (@moldau/e2e-support), or at least 10 s.",
     },
   },
   create: (context) => ({
     [SLEEPS.join(", ")]: (node) => context.report({ node, messageId: "sleep" }),
     [CLOCK_IN_LOOP_CONDITION]: (node) => context.report({ node, messageId: "deadline" }),
+    ...findShortLimits(context, (node, data) => context.report({ node, messageId: "limit", data })),
   }),
 };

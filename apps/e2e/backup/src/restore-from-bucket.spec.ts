@@ -48,7 +48,13 @@ async function start(brokers: number, more: Record<string, string> = {}, dataDir
     "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
     "super.users": "User:ANONYMOUS",
   };
-  const cluster = await startCluster({ brokers, dataDir, config: { ...config, ...authorizer, ...more } });
+  // A start waits for about 90 syncs, one after another, and a busy disk takes a good part of a second for each.
+  const cluster = await startCluster({
+    brokers,
+    dataDir,
+    readyMs: 120_000,
+    config: { ...config, ...authorizer, ...more },
+  });
   clusters.push(cluster);
   return cluster;
 }
@@ -195,4 +201,4 @@ it("restores a cluster from its bucket onto fewer brokers, and fences the former
   rmSync(join(root, "unmounted", "cluster"), { recursive: true });
   const withoutOwner = { "moldau.remote.storage.url": pathToFileURL(join(root, "unmounted")).href };
   await expect(start(1, withoutOwner)).rejects.toThrow(/contains a cluster.* moldau up --restore/);
-}, 180_000);
+}, 300_000);

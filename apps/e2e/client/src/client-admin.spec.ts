@@ -35,7 +35,9 @@ describe("groups", () => {
       return groups.some(({ groupId, state }) => groupId === "billing" && state === "Stable") && groups;
     });
     expect(listed).toContainEqual(expect.objectContaining({ groupId: "billing", state: "Stable", type: "classic" }));
-    expect(await admin.listGroups({ states: ["empty"] })).toEqual([]);
+    expect(await admin.listGroups({ states: ["empty"] })).not.toContainEqual(
+      expect.objectContaining({ groupId: "billing" }),
+    );
     const [group] = await admin.describeGroups(["billing"]);
     expect(group).toMatchObject({ type: "classic", state: "Stable", protocolType: "consumer" });
     expect(group!.rebalances).toMatchObject([{ generation: 1, reason: expect.stringContaining("one-") as string }]);

@@ -14,8 +14,8 @@ beforeAll(async () => {
     config: {
       "group.consumer.heartbeat.interval.ms": "100",
       "group.consumer.min.heartbeat.interval.ms": "100",
-      "group.consumer.session.timeout.ms": "8000",
-      "group.consumer.min.session.timeout.ms": "8000",
+      "group.consumer.session.timeout.ms": "10000",
+      "group.consumer.min.session.timeout.ms": "10000",
     },
   });
   admin = createAdmin({ bootstrap: cluster.bootstrap });
@@ -278,7 +278,7 @@ it.each(["consumer", "classic"] as const)(
 
 it("rejects options that the protocol or the cluster does not support", async () => {
   const bootstrap = cluster.bootstrap;
-  expect(() => createConsumer({ bootstrap, groupProtocol: "consumer", sessionTimeoutMs: 1 })).toThrow(
+  expect(() => createConsumer({ bootstrap, groupProtocol: "consumer", sessionTimeoutMs: 60_000 })).toThrow(
     'sessionTimeoutMs and heartbeatIntervalMs are set in the cluster with groupProtocol "consumer"',
   );
   const strange = createConsumer({

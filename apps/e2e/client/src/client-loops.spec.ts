@@ -1,5 +1,5 @@
 import { once } from "node:events";
-import { quietPeriod, simulateDelay, until } from "@moldau/e2e-support";
+import { quietPeriod, simulateDelay, until, useStallFreeTime } from "@moldau/e2e-support";
 import {
   type Consumer,
   type ConsumerOptions,
@@ -11,6 +11,8 @@ import {
   retryTopics,
 } from "@moldau/client";
 import { startCluster, type TestCluster } from "@moldau/testkit";
+
+useStallFreeTime();
 
 // Loops take records ahead. None of these may be lost when a loop ends, rests, or gives partitions to another member.
 

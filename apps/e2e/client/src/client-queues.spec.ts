@@ -13,9 +13,11 @@ import {
   text,
   type WorkerOptions,
 } from "@moldau/client";
-import { isApacheKafka, simulateDelay, until } from "@moldau/e2e-support";
+import { isApacheKafka, simulateDelay, until, useStallFreeTime } from "@moldau/e2e-support";
 import { deadLetterOrigin, readQueue, redrive } from "@moldau/inspect";
 import { startCluster, type TestCluster } from "@moldau/testkit";
+
+useStallFreeTime();
 
 // Share consumers, workers and dead letters. Each test has a topic and a share group of the same name.
 

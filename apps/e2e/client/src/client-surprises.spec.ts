@@ -1,6 +1,8 @@
 import { type Consumer, type ConsumerOptions, createAdmin, createConsumer, createProducer } from "@moldau/client";
-import { until } from "@moldau/e2e-support";
+import { until, useStallFreeTime } from "@moldau/e2e-support";
 import { startCluster, type TestCluster } from "@moldau/testkit";
+
+useStallFreeTime();
 
 // What a program, or the world around it, does to the client unexpectedly.
 

@@ -9,8 +9,10 @@ import {
   KafkaClientError,
 } from "@moldau/client";
 import { KafkaError } from "@moldau/base";
-import { until } from "@moldau/e2e-support";
+import { until, useStallFreeTime } from "@moldau/e2e-support";
 import { startCluster, type TestCluster } from "@moldau/testkit";
+
+useStallFreeTime();
 
 // The project's own client against all roles in this process.
 

@@ -53,7 +53,9 @@ async function roundTrip({ producer, consumer, record, offset, configs }: RoundT
 }
 
 it("a new cluster has no topics", async () => {
-  expect(await admin.listTopics()).toEqual([]);
+  await using created = await startCluster();
+  await using itsAdmin = createAdmin(created.client);
+  expect(await itsAdmin.listTopics()).toEqual([]);
 });
 
 it.each<RoundTrip>([

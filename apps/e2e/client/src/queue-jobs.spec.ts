@@ -7,8 +7,10 @@ import {
   startSchedule,
   text,
 } from "@moldau/client";
-import { eventually, until } from "@moldau/e2e-support";
+import { eventually, until, useStallFreeTime } from "@moldau/e2e-support";
 import { startCluster, type TestCluster } from "@moldau/testkit";
+
+useStallFreeTime();
 
 // Single jobs and schedules. Each test has a queue of its own.
 

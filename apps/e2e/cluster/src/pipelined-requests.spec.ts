@@ -80,7 +80,7 @@ const named = (name: string) => [...apis.values()].find((api) => api.name === na
 
 /** Fields that must differ from an empty message, so that the request is answered and does not disturb the others. */
 const messages: Readonly<Record<string, object>> = {
-  Produce: { acks: -1, timeoutMs: 1000 },
+  Produce: { acks: -1, timeoutMs: 30_000 },
   ApiVersions: { clientSoftwareName: "raw", clientSoftwareVersion: "1" },
   ListOffsets: { replicaId: -1 },
   DescribeAcls: { resourceTypeFilter: 1, patternTypeFilter: 1, operation: 1, permissionType: 1 },

@@ -1,10 +1,12 @@
 import { randomBytes } from "node:crypto";
 import { KafkaError, splitAddress } from "@moldau/base";
 import { type Admin, createAdmin, createProducer, createTransactionalProducer } from "@moldau/client";
-import { quietPeriod, simulateDelay, until } from "@moldau/e2e-support";
+import { quietPeriod, simulateDelay, until, useStallFreeTime } from "@moldau/e2e-support";
 import { batchesOf, crc32c, Layout, readRecords } from "@moldau/record-batch";
 import { startCluster, type TestCluster, type TopicToCreate } from "@moldau/testkit";
 import { ACCEPT, RawShareMember, REJECT, RELEASE, RENEW } from "./testing/raw-share-member";
+
+useStallFreeTime();
 
 jest.setTimeout(60_000);
 
@@ -106,8 +108,7 @@ it.concurrent("a slow record does not stop the partition, and its lock expires",
   expect(await describeQueue("slow")).toMatchObject({ startOffset: 0, lag: 1, running: 1, waiting: 0 });
   await admin.alterConfigs({ type: "group", name: "slow" }, { "share.record.lock.duration.ms": "1000" });
   const expired = fast.take(1);
-  // Both brokers have the new setting once they have replicated a record of a later topic.
-  await queue("after-slow", jobs(1));
+  await cluster.settled();
   expect(await slow.acknowledge([0, 0, RENEW])).toBe(KafkaError.NONE);
   expect(await expired).toBe("0-0#2");
 });

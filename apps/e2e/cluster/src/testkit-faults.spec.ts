@@ -1,4 +1,4 @@
-import { eventually, quietPeriod, until } from "@moldau/e2e-support";
+import { eventually, quietPeriod, until, useStallFreeTime } from "@moldau/e2e-support";
 import { splitAddress } from "@moldau/base";
 import {
   createAdmin,
@@ -12,6 +12,8 @@ import { ApiKey, type FindCoordinatorResponse, type StreamsGroupHeartbeatRespons
 import { startCluster, type TestCluster } from "@moldau/testkit";
 import { Kafka, logLevel } from "kafkajs";
 import { RawConnection } from "./testing/raw-connection";
+
+useStallFreeTime();
 
 let cluster: TestCluster;
 beforeAll(async () => {
@@ -238,7 +240,7 @@ it("rejects the options that a test without types has misspelled, before they ha
     ["cutConnections", ["billing"], "needs an object with the options clientId"],
     ["expireMember", ["g", { clientID: "x" }], "did you mean clientId?"],
     ["waitForRecords", ["a"], "needs the number of records"],
-    ["waitForGroup", ["g", { timeout: 5 }], "did you mean timeoutMs?"],
+    ["waitForGroup", ["g", { timeout: 50_000 }], "did you mean timeoutMs?"],
     ["createTopics", [["a"]], "takes topics by name"],
     ["createTopics", [{ a: {}, b: { numPartitions: 3 } }], "the topic b has no option numPartitions"],
     ["createTopics", [{ a: { records: [{ id: 1 }] } }], "record 0 of a has no value"],

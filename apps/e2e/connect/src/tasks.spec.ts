@@ -7,9 +7,11 @@ import { join } from "node:path";
 import { json } from "node:stream/consumers";
 import type { Properties } from "@moldau/connect";
 import type { TaskRuntime } from "@moldau/connect-tasks";
-import { eventually, freePort } from "@moldau/e2e-support";
+import { eventually, freePort, useStallFreeTime } from "@moldau/e2e-support";
 import { createTestTelemetry, ServiceTracing, startTracing } from "@moldau/telemetry";
 import { Fixture, headersOf, range } from "./tasks-support/fixture";
+
+useStallFreeTime();
 
 jest.setTimeout(90_000);
 const fixture = new Fixture();
@@ -228,15 +230,15 @@ describe("a sink", () => {
   test.concurrent("that never waits for I/O stays in its group for longer than its session", async () => {
     const properties = sink("busy", {
       "block.ms": "50",
-      "consumer.override.session.timeout.ms": "6000",
+      "consumer.override.session.timeout.ms": "10000",
       "consumer.override.heartbeat.interval.ms": "500",
     });
-    await fixture.send("busy", range(160));
+    await fixture.send("busy", range(240));
     const { task } = fixture.start(fixture.runtime({ "offset.flush.interval.ms": "60000" }), properties);
-    await eventually(() => expect(fixture.lines(properties.file!)).toContain(159), { timeoutMs: 60_000 });
+    await eventually(() => expect(fixture.lines(properties.file!)).toContain(239), { timeoutMs: 60_000 });
     await task.stop();
-    expect(await committed("busy")).toBe(160);
-    expect(fixture.lines(properties.file!)).toEqual(range(160));
+    expect(await committed("busy")).toBe(240);
+    expect(fixture.lines(properties.file!)).toEqual(range(240));
   });
 
   test.concurrent("writes a file before retention can delete its records", async () => {

@@ -1,9 +1,11 @@
 import { KafkaError } from "@moldau/base";
 import type { MirroredGroupState } from "@moldau/extensions";
 import { type ConsumerOptions, createAdmin, createConsumer, createProducer, createShareConsumer } from "@moldau/client";
-import { eventually, quietPeriod, until } from "@moldau/e2e-support";
+import { eventually, quietPeriod, until, useStallFreeTime } from "@moldau/e2e-support";
 import { Kafka, logLevel } from "kafkajs";
 import { Site, startTwoClusters } from "./two-clusters";
+
+useStallFreeTime();
 
 jest.setTimeout(90_000);
 
@@ -95,7 +97,7 @@ test("caps an offset at the records that are here, and moves the group only when
   await commit(source, "lags", 2);
   await untilState("lags", "following");
   await target.admin.mirror({ action: "pause", name: "lags" });
-  await quietPeriod(500);
+  await target.cluster.settled();
   await append("lags", 5);
   await commit(source, "lags", 8);
   // Only the request itself copies offsets while the mirror is paused.
@@ -116,7 +118,7 @@ test("moves a streams application only when its changelog has arrived", async ()
   await commit(source, "app", 4);
   await untilState("app", "following");
   await target.admin.mirror({ action: "pause", name: "app" });
-  await quietPeriod(500);
+  await target.cluster.settled();
   await append("app-counts-changelog", 1);
   const consumer = consume(target, "app");
   await quietPeriod(500);
@@ -204,14 +206,16 @@ test("lets a consumer wait for longer than its timeout for coordinators", async 
   expect(second.offsets).toEqual([5]);
 });
 
-test("holds a group that the periodic copy has not found yet", async () => {
+test("holds a group that the periodic copy has not found yet, also if the source responds slowly", async () => {
   await startMirror("unseen");
   await target.admin.mirror({ action: "pause", name: "unseen" });
-  await quietPeriod(300);
+  await target.cluster.settled();
   await commit(source, "unseen", 3);
+  const slowness = await source.cluster.delayRequests({ api: "OffsetFetch", delayMs: 1_500 });
   const consumer = consume(target, "unseen");
   await until(() => consumer.offsets.length > 0);
   await consumer.stop();
+  expect(slowness.hits()).toBe(1);
   expect(consumer.offsets).toEqual([3, 4]);
 });
 
@@ -238,7 +242,7 @@ test("holds the groups that the source begins to use while the controller is dow
     expect(await joinStreamsGroup(source)).toBe(KafkaError.NONE);
     const warnings: string[] = [];
     const onWarning = (message: string) => void warnings.push(message);
-    await using worker = createShareConsumer({ ...here.cluster.client, groupId, timeoutMs: 4_000, onWarning });
+    await using worker = createShareConsumer({ ...here.cluster.client, groupId, timeoutMs: 10_000, onWarning });
     // The second member of each group joins while the first one's group is being looked up.
     const others = [...startAt(here), ...startAt(here)];
     const [streamsError] = await Promise.all([joinStreamsGroup(here), worker.subscribe(["unrecorded"])]);

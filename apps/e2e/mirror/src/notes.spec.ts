@@ -9,9 +9,11 @@ import {
   createShareConsumer,
   createTransactionalProducer,
 } from "@moldau/client";
-import { eventually, remedied, until } from "@moldau/e2e-support";
+import { eventually, remedied, until, useStallFreeTime } from "@moldau/e2e-support";
 import type { MirrorOptions, MirrorSource, NewMirror } from "@moldau/extensions";
 import { Site, startTwoClusters } from "./two-clusters";
+
+useStallFreeTime();
 
 jest.setTimeout(120_000);
 

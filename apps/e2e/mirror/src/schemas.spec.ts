@@ -1,9 +1,11 @@
 // The target has a leader and a follower of the registry, with authentication. They run before the mirror exists.
 import type { NewMirror } from "@moldau/extensions";
 import { type Admin, createAdmin, createProducer } from "@moldau/client";
-import { type Ask, callerOf, eventually, until } from "@moldau/e2e-support";
+import { type Ask, callerOf, eventually, until, useStallFreeTime } from "@moldau/e2e-support";
 import { type RunningRegistry, startRegistry } from "@moldau/schema-registry";
 import { startCluster, type TestCluster } from "@moldau/testkit";
+
+useStallFreeTime();
 
 let source: TestCluster, target: TestCluster;
 let admin: Admin;

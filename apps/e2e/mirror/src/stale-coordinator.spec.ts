@@ -1,8 +1,10 @@
 // Nodes receive metadata independently, for example when they reconnect to a controller that has restarted.
 import { KafkaError } from "@moldau/base";
 import { createAdmin, createConsumer } from "@moldau/client";
-import { until } from "@moldau/e2e-support";
+import { until, useStallFreeTime } from "@moldau/e2e-support";
 import { type Site, startTwoClusters } from "./two-clusters";
+
+useStallFreeTime();
 
 interface Observer {
   readonly image: unknown;

@@ -3,7 +3,9 @@ import { listen, tlsSettingsOf } from "@moldau/services-kit";
 import { type RegistryOptions, type RunningRegistry, startRegistry } from "@moldau/schema-registry";
 import { createAuthority, issueCertificate } from "@moldau/tls";
 import { startCluster, type TestCluster } from "@moldau/testkit";
-import { callerOf, eventually } from "@moldau/e2e-support";
+import { callerOf, eventually, useStallFreeTime } from "@moldau/e2e-support";
+
+useStallFreeTime();
 
 // A leader and a follower with HTTPS, for a cluster with authentication and ACLs. All requests go to the follower.
 

@@ -4,8 +4,10 @@ import { createInterface } from "node:readline";
 import { type Admin, createAdmin, createConsumer, type IncomingRecord } from "@moldau/client";
 import { type RunningRestProxy, type StartOptions, startRestProxy } from "@moldau/rest-proxy";
 import { startCluster, type TestCluster } from "@moldau/testkit";
-import { type Ask, callerOf, eventually, roundRobin } from "@moldau/e2e-support";
+import { type Ask, callerOf, eventually, roundRobin, useStallFreeTime } from "@moldau/e2e-support";
 import { describedApi } from "./testing/described-api";
+
+useStallFreeTime();
 
 // Two REST proxies behind a load balancer, so that every second request for a consumer instance is forwarded.
 

@@ -9,7 +9,7 @@ let cluster: TestCluster;
 let admin: Admin;
 let port: number;
 
-beforeAll(async () => {
+beforeEach(async () => {
   port = await freePort();
   cluster = await startCluster({
     config: {
@@ -25,7 +25,7 @@ beforeAll(async () => {
   admin = createAdmin({ bootstrap: cluster.bootstrap });
   for (const name of ["orders", "bills"]) await admin.createTopic({ name });
 });
-afterAll(async () => {
+afterEach(async () => {
   await admin.close();
   await cluster.stop();
 });
@@ -181,14 +181,14 @@ describe("the Read permission on another team's group", () => {
   const nothing = { groups: [], inputs: [], outputs: [], stateTopics: [] };
   let bob: Admin;
   const seen = async () => JSON.stringify(await bob.describeWorkloads());
-  beforeAll(async () => {
+  beforeEach(async () => {
     await grant({ ...right("bob", "read", "group", "hr-"), patternType: "prefixed" });
     bob = createAdmin({
       bootstrap: [`127.0.0.1:${port}`],
       sasl: { mechanism: "PLAIN", username: "bob", password: "b" },
     });
   });
-  afterAll(() => bob.close());
+  afterEach(() => bob.close());
 
   it.each([
     ["hr-declared", { ...nothing, inputs: ["hr-in"], outputs: ["hr-out"] }],

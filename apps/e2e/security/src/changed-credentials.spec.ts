@@ -4,7 +4,9 @@ import { text } from "node:stream/consumers";
 import { type Admin, createAdmin, examineConnections, type ScramMechanism } from "@moldau/client";
 import { startRestProxy } from "@moldau/rest-proxy";
 import { startCluster, type TestCluster } from "@moldau/testkit";
-import { callerOf, eventually } from "@moldau/e2e-support";
+import { callerOf, eventually, useStallFreeTime } from "@moldau/e2e-support";
+
+useStallFreeTime();
 
 // A password that was changed or removed stops working for PLAIN and for HTTP, also in work that began before.
 

@@ -1,7 +1,9 @@
 import { type Admin, type ClientOptions, createAdmin, createConsumer, createProducer } from "@moldau/client";
-import { until } from "@moldau/e2e-support";
+import { until, useStallFreeTime } from "@moldau/e2e-support";
 import { createAuthority, issueCertificate } from "@moldau/tls";
 import { startCluster, type TestCluster } from "@moldau/testkit";
+
+useStallFreeTime();
 
 // The project's own client with all logins, over TLS; gateways in the brokers' processes, and apart.
 

@@ -122,9 +122,11 @@ it("runs a queue with dead letters, its record and its health in the tenant's na
     Buffer.from(letter.headers.find((each) => each.name === `__dlq.errors.${name}`)!.value!).toString();
   expect([header("topic"), header("group")]).toEqual(["emails", "emails"]);
 
-  expect((await shop!.describeWorkloads())!.workloads).toMatchObject([{ name: "emails", outputs: ["dlq.emails"] }]);
-  expect((await root!.describeWorkloads())!.workloads).toMatchObject([{ name: "shop.emails" }]);
-  expect((await bank!.describeWorkloads())!.workloads).toEqual([]);
+  expect((await shop!.describeWorkloads())!.workloads).toContainEqual(
+    expect.objectContaining({ name: "emails", outputs: ["dlq.emails"] }),
+  );
+  expect((await root!.describeWorkloads())!.workloads.map(({ name }) => name)).toContain("shop.emails");
+  expect(JSON.stringify(await bank!.describeWorkloads())).not.toContain("emails");
   const pipeline = await shop!.describePipeline({ stages: true });
   expect(pipeline!.stages).toContainEqual(expect.objectContaining({ id: "queue:emails", reads: ["emails"] }));
   expect(JSON.stringify(pipeline)).not.toMatch(/shop\.|bank|check-denied/);

@@ -1,4 +1,7 @@
+import { useStallFreeTime } from "@moldau/e2e-support";
 import { Fixture, SqlCaller } from "./testing/fixture";
+
+useStallFreeTime();
 
 // The queries that an analyst types first, on a JSON topic without a declaration. Each has PostgreSQL's result, or names the remedy.
 

@@ -26,7 +26,7 @@ beforeAll(async () => {
   const functionsDir = join(fixture.folder, "functions");
   mkdirSync(functionsDir);
   writeFileSync(join(functionsDir, "hoard.ts"), HOARD);
-  const timing = { sessionTimeoutMs: 1_500, heartbeatIntervalMs: 50 };
+  const timing = { sessionTimeoutMs: 10_000, heartbeatIntervalMs: 50 };
   const listener = { host: "127.0.0.1", port: 0 };
   server = await startIsolatedSqlServer(
     { client: fixture.client, ...listener, ...timing, stateDir: join(fixture.folder, "state"), functionsDir },

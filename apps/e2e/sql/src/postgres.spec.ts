@@ -1,9 +1,11 @@
 import { once } from "node:events";
 import { connect } from "node:net";
 import { buffer } from "node:stream/consumers";
-import { eventually } from "@moldau/e2e-support";
+import { eventually, useStallFreeTime } from "@moldau/e2e-support";
 import { Client, type ClientConfig } from "pg";
 import { Fixture, SqlCaller } from "./testing/fixture";
+
+useStallFreeTime();
 
 // PostgreSQL's protocol with node-postgres. secured.spec.ts covers TLS and ACLs, and a suite compares further clients with PostgreSQL.
 

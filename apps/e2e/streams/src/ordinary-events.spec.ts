@@ -1,6 +1,8 @@
-import { openIncidents, remedied } from "@moldau/e2e-support";
+import { openIncidents, remedied, useStallFreeTime } from "@moldau/e2e-support";
 import { type Serde, TimeWindows } from "@moldau/streams";
 import { eventually, Fixture, text, topologyOf } from "./testing/fixture";
+
+useStallFreeTime();
 
 const fixture = new Fixture();
 const DAY_MS = 86_400_000;

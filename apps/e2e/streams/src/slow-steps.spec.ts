@@ -1,9 +1,11 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { simulateDelay, until } from "@moldau/e2e-support";
-import { StreamsBuilder, type Topology } from "@moldau/streams";
 import { performance } from "node:perf_hooks";
+import { simulateDelay, until, useStallFreeTime } from "@moldau/e2e-support";
+import { StreamsBuilder, type Topology } from "@moldau/streams";
 import { eventually, Fixture, text } from "./testing/fixture";
+
+useStallFreeTime();
 
 jest.setTimeout(60_000);
 const fixture = new Fixture();
@@ -17,34 +19,16 @@ function calling(app: string, call: (value: string) => Promise<string>): Topolog
 test("calls for one key that together exceed the transaction timeout are spread over several transactions", async () => {
   await fixture.createTopics(1, "hot.in", "hot.out");
   const values = Array.from({ length: 40 }, (_, i) => String(i));
-  let elapsedMs = 0;
-  const topology = calling("hot", async (value) => {
-    const endMs = elapsedMs + 25;
-    await until("the call has taken its time", () => elapsedMs >= endMs);
-    return value;
-  });
+  const topology = calling("hot", (value) => simulateDelay(25, value));
   await fixture.producer.send(values.map((value) => ({ topic: "hot.in", key: "one", value })));
   const records = await fixture.follow("hot.out");
-  // The clocks of the application and the cluster advance with each round trip to the cluster, so a stall takes no time.
-  const clocks = [performance, Date].map((clock: { now(): number }) => {
-    const startMs = clock.now();
-    return jest.spyOn(clock, "now").mockImplementation(() => startMs + elapsedMs);
-  });
   // The runtime would take a stall for blocking work, and extend the timeout.
   const load = jest.spyOn(performance, "eventLoopUtilization").mockReturnValue({ idle: 0, active: 0, utilization: 0 });
-  const advance = async () => {
-    await fixture.endOf("hot.out");
-    elapsedMs += 5;
-    return (await records()).length >= values.length;
-  };
   try {
-    await Promise.all([
-      fixture.start("hot", topology, { transactionTimeoutMs: 600 }),
-      until("all results are committed", advance, { intervalMs: 5, timeoutMs: 20_000 }),
-    ]);
+    await fixture.start("hot", topology, { transactionTimeoutMs: 600 });
+    await until("all results are committed", async () => (await records()).length >= values.length);
   } finally {
-    for (const clock of [...clocks, load]) clock.mockRestore();
-    elapsedMs = Infinity;
+    load.mockRestore();
   }
   const results = await records();
   expect(results.map(({ value }) => String(value))).toEqual(values);

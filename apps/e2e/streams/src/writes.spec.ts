@@ -1,15 +1,22 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { createProducer, createTransactionalProducer, typedProducer } from "@moldau/client";
-import { remedied } from "@moldau/e2e-support";
+import { remedied, useStallFreeTime } from "@moldau/e2e-support";
 import { eventually, Fixture, text, topologyOf } from "./testing/fixture";
+
+const time = useStallFreeTime();
 
 const fixture = new Fixture();
 const guarantees = ["exactly_once_v2", "at_least_once"] as const;
 const small = { "max.message.bytes": "2000" };
 
 /** Synchronous work. */
-const block = (ms: number): void => void Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);
+
+/** The runtime measures the real time for which its thread is blocked, and the cluster must see that time pass. */
+function block(durationMs: number): void {
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, durationMs);
+  time.skip(durationMs);
+}
 
 test("at least once: a deletion whose result is rejected is forwarded after the restart", async () => {
   await fixture.createTopics(1, "rejected.in");

@@ -2,7 +2,10 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo, Socket } from "node:net";
 import { text } from "node:stream/consumers";
+import { useStallFreeTime } from "@moldau/e2e-support";
 import { HttpClient } from "./http-client";
+
+useStallFreeTime();
 
 const server = createServer(({ url, headers, socket }, response) => {
   if (url === "/endless") response.write("first");

@@ -1,5 +1,7 @@
-import { quietPeriod, until } from "@moldau/e2e-support";
+import { quietPeriod, until, useStallFreeTime } from "@moldau/e2e-support";
 import { Client, nextSweep, serve } from "./testing/serve";
+
+useStallFreeTime();
 
 describe("connection limits", () => {
   it("apply to all connections and to each address; a closed one makes room", async () => {

@@ -1,9 +1,11 @@
 import { writeSync } from "node:fs";
 import type { Piece } from "@moldau/base";
-import { quietPeriod, simulateDelay, until } from "@moldau/e2e-support";
+import { quietPeriod, simulateDelay, until, useStallFreeTime } from "@moldau/e2e-support";
 import { KernelPipes, PipeRange } from "./parcels/kernel-pipes";
 import { bytesOf, CONTENT, onLinux, range, truncateFile } from "./testing/answer-file";
 import { Client, serve } from "./testing/serve";
+
+useStallFreeTime();
 
 describe("answers with pieces of files", () => {
   onLinux("are sent in the order of the requests, mixed with others, and their lent memory is given back", async () => {

@@ -9,13 +9,15 @@ import {
 import { once } from "node:events";
 import { connect, type LookupFunction } from "node:net";
 import { Worker } from "node:worker_threads";
-import { simulateDelay, until } from "@moldau/e2e-support";
+import { simulateDelay, until, useStallFreeTime } from "@moldau/e2e-support";
 import { createPeers, type OwnedPeers, type PeersOptions } from "./peers";
 import { createServiceRegistry, type LocalServices } from "./registry";
 import { startRpcServer, type RpcServerOptions } from "./server";
 import type { CallContext, RpcAddress } from "./service";
 import { type Relay, type RelayOptions, startRelay } from "./testing/relay";
 import { broker, context, controller } from "./testing/services";
+
+useStallFreeTime();
 
 const closing: (() => unknown)[] = [];
 afterEach(async () => {

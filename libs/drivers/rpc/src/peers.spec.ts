@@ -10,13 +10,15 @@ import {
 } from "@moldau/contracts";
 import { spawn } from "node:child_process";
 import { connect, createServer, type AddressInfo, type Socket } from "node:net";
-import { eventually, freePort, quietPeriod, until } from "@moldau/e2e-support";
+import { eventually, freePort, quietPeriod, until, useStallFreeTime } from "@moldau/e2e-support";
 import { withSerialization } from "@moldau/serialized-peers";
 import { createServiceRegistry } from "./registry";
 import { type RpcServer } from "./server";
 import { PeerUnavailable, RemoteError, type CallContext } from "./service";
 import { append, offsetReply, peersTo, serve } from "./testing/served-peers";
 import { broker, context, controller, deferred } from "./testing/services";
+
+useStallFreeTime();
 
 describe("a node in this process", () => {
   it("is called directly", () => {

@@ -68,11 +68,11 @@ it.concurrent("retries only what OTLP calls retryable, and counts the spans that
 it.concurrent("delays the next batch by a Retry-After that exceeds the timeout, and reads protobuf responses", async () => {
   // partial_success { rejected_spans: 1, error_message: "no" }
   const partial = Uint8Array.of(0x0a, 6, 0x08, 1, 0x12, 2, 0x6e, 0x6f);
-  const { arrivalsMs, outcomes, logged } = await exportWith(2, [{ status: 429, retryAfter: "2" }, { body: partial }], {
-    OTEL_EXPORTER_OTLP_TIMEOUT: "1900",
+  const { arrivalsMs, outcomes, logged } = await exportWith(2, [{ status: 429, retryAfter: "11" }, { body: partial }], {
+    OTEL_EXPORTER_OTLP_TIMEOUT: "10000",
     OTEL_EXPORTER_OTLP_PROTOCOL: "http/protobuf",
   });
   expect(outcomes).toEqual({ sent: 1, failed: 3 });
-  expect(arrivalsMs[1]! - arrivalsMs[0]!).toBeGreaterThanOrEqual(2_000);
+  expect(arrivalsMs[1]! - arrivalsMs[0]!).toBeGreaterThanOrEqual(11_000);
   expect(logged).toMatchObject([{ reason: expect.stringContaining("HTTP 429") as string }, { reason: "no" }]);
 });

@@ -1,4 +1,4 @@
-import { type Clock, timerMs } from "@moldau/base";
+import type { Clock, Timer } from "@moldau/base";
 
 const SLOT_MS = 10;
 const SLOTS = 512;
@@ -32,7 +32,7 @@ export class TimerWheel {
   readonly #slots: Entry[][] = Array.from({ length: SLOTS }, () => []);
   #tick: number;
   #entries = 0;
-  #sleep: NodeJS.Timeout | undefined;
+  #sleep: Timer | undefined;
   /** When `#sleep` ends. */
   #wakeTick = Infinity;
 
@@ -71,13 +71,12 @@ export class TimerWheel {
   }
 
   #sleepUntil(tick: number): void {
-    clearTimeout(this.#sleep);
+    this.#sleep?.cancel();
     this.#wakeTick = tick;
     this.#sleep = undefined;
     if (tick === Infinity) return;
     const inMs = tick * SLOT_MS - this.#clock.monotonicMs();
-    this.#sleep = setTimeout(() => this.#advance(), timerMs(Math.max(1, Math.ceil(inMs))));
-    this.#sleep.unref();
+    this.#sleep = this.#clock.after(Math.max(1, Math.ceil(inMs)), () => this.#advance()).unref();
   }
 
   /** The tick of the next slot with entries; these may be due a revolution later. */

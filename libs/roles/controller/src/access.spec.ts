@@ -39,7 +39,7 @@ afterAll(async () => {
 });
 
 function newTopics(...names: string[]) {
-  return { topics: names.map((name) => ({ name, numPartitions: 1, replicationFactor: 1 })), timeoutMs: 1000 };
+  return { topics: names.map((name) => ({ name, numPartitions: 1, replicationFactor: 1 })), timeoutMs: 30_000 };
 }
 
 async function allow(principal: string, operation: Operation, resourceType: Type, resourceName: string): Promise<void> {

@@ -100,7 +100,7 @@ it("a cluster of an earlier release gets users when its upgrade is finished", as
   expect(await setPassword(node, "alice")).toBe(KafkaError.UNSUPPORTED_VERSION);
   const update = async (maxVersionLevel: number, upgradeType: number) => {
     const featureUpdates = [{ feature: SECURITY_FEATURE, maxVersionLevel, upgradeType }];
-    const request = { featureUpdates, validateOnly: false, timeoutMs: 1000 };
+    const request = { featureUpdates, validateOnly: false, timeoutMs: 30_000 };
     return (await ask<UpdateFeaturesResponse>(node, ApiKey.UpdateFeatures, 2, request)).response;
   };
   expect((await update(1, 1)).errorCode).toBe(KafkaError.NONE);

@@ -1,8 +1,8 @@
 import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join as path } from "node:path";
-import { KafkaError, ZERO_UUID } from "@moldau/base";
-import { until } from "@moldau/e2e-support";
+import { type Clock, KafkaError, ZERO_UUID } from "@moldau/base";
+import { until, VirtualClock } from "@moldau/e2e-support";
 import type {
   AlterClientQuotasResponse,
   CreatePartitionsResponse,
@@ -16,7 +16,7 @@ import type {
 } from "@moldau/protocol";
 import { ApiKey } from "@moldau/protocol";
 import { noContext } from "@moldau/rpc";
-import { ask, beat, Follower, join, kafkaCall, RoleCluster } from "./testing/role-cluster";
+import { advanceUntil, ask, beat, Follower, join, kafkaCall, RoleCluster } from "./testing/role-cluster";
 
 let directory: string;
 let clusters: RoleCluster[];
@@ -33,8 +33,8 @@ afterEach(async () => {
   await rm(directory, { recursive: true, maxRetries: 5 });
 });
 
-function clusterOf(ids: number[], config: Record<string, string> = {}): RoleCluster {
-  const cluster = new RoleCluster(ids, directory, config);
+function clusterOf(ids: number[], config: Record<string, string> = {}, clock?: Clock): RoleCluster {
+  const cluster = new RoleCluster(ids, directory, config, clock);
   clusters.push(cluster);
   return cluster;
 }
@@ -47,7 +47,7 @@ function follow(node: { service: ConstructorParameters<typeof Follower>[0] }, fr
 
 const topic = (name: string, numPartitions = 1, replicationFactor = 1) => ({
   topics: [{ name, numPartitions, replicationFactor }],
-  timeoutMs: 1000,
+  timeoutMs: 30_000,
 });
 
 describe("one controller", () => {
@@ -66,15 +66,19 @@ describe("one controller", () => {
   });
 
   it("rejects the late registration of a killed broker, also after its successor's session has expired", async () => {
-    const cluster = clusterOf([201], { "broker.session.timeout.ms": "300", "broker.heartbeat.interval.ms": "100" });
-    const passTimeUntil = cluster.stopClock();
+    const clock = new VirtualClock();
+    const cluster = clusterOf(
+      [201],
+      { "broker.session.timeout.ms": "300", "broker.heartbeat.interval.ms": "100" },
+      clock,
+    );
     await cluster.start(201);
     const node = await cluster.active();
     const follower = follow(node);
     const killed = "K".padEnd(22, "A");
     await join(node, 1, ["broker"], { previousIncarnationIds: [killed] });
     await until("it is active", () => follower.image.brokers.get(1)?.fenced === false);
-    await passTimeUntil("it is fenced", () => follower.image.brokers.get(1)?.fenced);
+    await advanceUntil(clock, "it is fenced", () => follower.image.brokers.get(1)?.fenced);
     const register = async (incarnationId: string) => (await join(node, 1, ["broker"], { incarnationId })).errorCode;
     expect(await register(killed)).toBe(KafkaError.DUPLICATE_BROKER_REGISTRATION);
     expect(await register("N".padEnd(22, "A"))).toBe(KafkaError.NONE);
@@ -112,10 +116,10 @@ describe("one controller", () => {
     const older = (await create(5, "c", 1)).response;
     expect(older.topics[0]!.errorCode).toBe(0);
     expect(older.throttleTimeMs).toBeGreaterThan(second.throttleTimeMs + 60_000);
-    const deletion = { topicNames: ["a"], timeoutMs: 1000 };
+    const deletion = { topicNames: ["a"], timeoutMs: 30_000 };
     const refused = (await ask<DeleteTopicsResponse>(node, ApiKey.DeleteTopics, 5, deletion)).response;
     expect(refused.responses[0]!.errorCode).toBe(KafkaError.THROTTLING_QUOTA_EXCEEDED);
-    const growth = { topics: [{ name: "a", count: 4, assignments: null }], timeoutMs: 1000, validateOnly: false };
+    const growth = { topics: [{ name: "a", count: 4, assignments: null }], timeoutMs: 30_000, validateOnly: false };
     const grown = (await ask<CreatePartitionsResponse>(node, ApiKey.CreatePartitions, 3, growth)).response;
     expect(grown.results[0]!.errorCode).toBe(KafkaError.THROTTLING_QUOTA_EXCEEDED);
     const deleted = (await ask<DeleteTopicsResponse>(node, ApiKey.DeleteTopics, 4, deletion)).response;
@@ -141,7 +145,7 @@ describe("one controller", () => {
         },
         { name: "b", numPartitions: 1, replicationFactor: 3 },
       ],
-      timeoutMs: 1000,
+      timeoutMs: 30_000,
     });
     expect(response.topics.map((each) => [each.name, each.errorCode, each.numPartitions])).toEqual([
       ["__consumer_offsets", 0, 4],
@@ -271,15 +275,15 @@ describe("one controller", () => {
   });
 
   it("fences a node without heartbeats, and unfences it with the next one", async () => {
-    const cluster = clusterOf([201], { "broker.session.timeout.ms": "300" });
-    const passTimeUntil = cluster.stopClock();
+    const clock = new VirtualClock();
+    const cluster = clusterOf([201], { "broker.session.timeout.ms": "300" }, clock);
     await cluster.start(201);
     const node = await cluster.active();
     const follower = follow(node);
     const { nodeEpoch } = await join(node, 1);
     await until("the node", () => follower.image.brokers.get(1)?.fenced === false);
     await ask(node, ApiKey.CreateTopics, 7, topic("a"));
-    await passTimeUntil("fencing", () => follower.image.brokers.get(1)?.fenced === true);
+    await advanceUntil(clock, "fencing", () => follower.image.brokers.get(1)?.fenced === true);
     expect(follower.image.topicsByName.get("a")!.partitions[0]!.leader).toBe(-1);
     expect(await node.telemetry.metrics.render()).toMatch(
       /^kafka_controller_kafkacontroller_offlinepartitionscount 1$/m,
@@ -375,7 +379,7 @@ describe("three controllers", () => {
     const watching = follow(active);
     const raise = async (maxVersionLevel: number) => {
       const request = {
-        timeoutMs: 1000,
+        timeoutMs: 30_000,
         featureUpdates: [{ feature: "kraft.version", maxVersionLevel, upgradeType: maxVersionLevel === 0 ? 3 : 1 }],
       };
       const { response } = await ask<UpdateFeaturesResponse>(active, ApiKey.UpdateFeatures, 1, request);
@@ -428,7 +432,7 @@ describe("three controllers", () => {
     expect(await beat(second, 1, nodeEpoch)).toMatchObject({ errorCode: 0, isFenced: false });
     const { response } = await ask<CreateTopicsResponse>(second, ApiKey.CreateTopics, 7, {
       topics: ["kept", "lost"].map((name) => ({ name, numPartitions: 1, replicationFactor: 1 })),
-      timeoutMs: 1000,
+      timeoutMs: 30_000,
     });
     expect(response.topics.map((each) => each.errorCode)).toEqual([KafkaError.TOPIC_ALREADY_EXISTS, 0]);
   });

@@ -54,7 +54,7 @@ const topic = (name: string, numPartitions: number) => ({
 
 /** Sends a request, which must succeed. */
 async function done(apiKey: number, version: number, request: object): Promise<void> {
-  const { response } = await ask<object>(node, apiKey, version, { timeoutMs: 1, validateOnly: false, ...request });
+  const { response } = await ask<object>(node, apiKey, version, { timeoutMs: 30_000, validateOnly: false, ...request });
   const codes = JSON.stringify(response).match(/"errorCode":-?\d+/g);
   expect(new Set(codes)).toEqual(new Set(['"errorCode":0']));
 }
@@ -107,7 +107,7 @@ const requests: [string, (round: number) => Promise<unknown>][] = [
   ],
   [
     "all preferred leaders are elected",
-    () => ask(node, ApiKey.ElectLeaders, 2, { electionType: 0, topicPartitions: null, timeoutMs: 1 }),
+    () => ask(node, ApiKey.ElectLeaders, 2, { electionType: 0, topicPartitions: null, timeoutMs: 30_000 }),
   ],
   ["a new watcher gets a snapshot", snapshotForANewWatcher],
   [
@@ -128,7 +128,7 @@ it("refuses too many partitions before it places their replicas", async () => {
   const topics = Array.from({ length: 2_000 }, (_, i) => topic(`excess-${i}`, 10_000));
   const { totalMs: oneMs } = await turnsOf(() => done(ApiKey.CreateTopics, 4, { topics: [topic("allowed", 9_000)] }));
   const { totalMs } = await turnsOf(async () => {
-    const request = { topics, timeoutMs: 1, validateOnly: false };
+    const request = { topics, timeoutMs: 30_000, validateOnly: false };
     const { response } = await ask<{ topics: { errorCode: number }[] }>(node, ApiKey.CreateTopics, 4, request);
     expect(new Set(response.topics.map(({ errorCode }) => errorCode))).toEqual(new Set([KafkaError.POLICY_VIOLATION]));
   });
@@ -140,7 +140,7 @@ it("shortens error messages that contain the longest possible strings", async ()
   const long = "n".repeat(32_767);
   const configs = [{ name: "retention.ms", value: long }];
   const topics = [topic(long, 1), { ...topic("long", 1), configs }];
-  const request = { topics, timeoutMs: 1, validateOnly: false };
+  const request = { topics, timeoutMs: 30_000, validateOnly: false };
   const { response } = await ask<{ topics: { errorCode: number }[] }>(node, ApiKey.CreateTopics, 4, request);
   const { INVALID_TOPIC_EXCEPTION, INVALID_CONFIG } = KafkaError;
   expect(response.topics.map(({ errorCode }) => errorCode)).toEqual([INVALID_TOPIC_EXCEPTION, INVALID_CONFIG]);
@@ -150,7 +150,7 @@ it("refuses what is too long for one entry of the metadata log, and creates the 
   const value = Array.from({ length: 2_000 }, (_, i) => `${i}:1`).join();
   const configs = [{ name: "leader.replication.throttled.replicas", value }];
   const topics = Array.from({ length: 600 }, (_, i) => ({ ...topic(`throttled-${i}`, 1), configs }));
-  const request = { topics, timeoutMs: 1, validateOnly: false };
+  const request = { topics, timeoutMs: 30_000, validateOnly: false };
   const { response } = await ask<{ topics: { errorCode: number }[] }>(node, ApiKey.CreateTopics, 4, request);
   const codes = response.topics.map(({ errorCode }) => errorCode);
   expect(new Set(codes.slice(0, 50))).toEqual(new Set([KafkaError.NONE]));

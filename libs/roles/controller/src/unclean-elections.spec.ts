@@ -1,16 +1,16 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join as path } from "node:path";
-import { until } from "@moldau/e2e-support";
+import { until, VirtualClock } from "@moldau/e2e-support";
 import { ApiKey } from "@moldau/protocol";
 import { noContext } from "@moldau/rpc";
-import { ask, beat, Follower, join, RoleCluster } from "./testing/role-cluster";
+import { advanceUntil, ask, beat, Follower, join, RoleCluster } from "./testing/role-cluster";
 
 it("counts an election as unclean only if its leader may lack records", async () => {
   const directory = await mkdtemp(path(tmpdir(), "moldau-controller-"));
   const config = { "broker.session.timeout.ms": "300", "unclean.leader.election.enable": "true" };
-  const cluster = new RoleCluster([201], directory, config);
-  const passTimeUntil = cluster.stopClock();
+  const clock = new VirtualClock();
+  const cluster = new RoleCluster([201], directory, config, clock);
   await cluster.start(201);
   const node = await cluster.active();
   const follower = new Follower(node.service);
@@ -29,27 +29,27 @@ it("counts an election as unclean only if its leader may lack records", async ()
       return isFenced(1) === false && isFenced(2) === false;
     });
     const topic = { name: "a", numPartitions: 1, replicationFactor: 2 };
-    await ask(node, ApiKey.CreateTopics, 7, { topics: [topic], timeoutMs: 1000 });
+    await ask(node, ApiKey.CreateTopics, 7, { topics: [topic], timeoutMs: 30_000 });
     const first = await until("the topic", () => partition()?.leader);
     const second = 3 - first;
 
-    await passTimeUntil("the end of the follower", async () => {
+    await advanceUntil(clock, "the end of the follower", async () => {
       await beatOf(first);
       return isFenced(second);
     });
-    await passTimeUntil("the end of the leader", () => partition()?.leader === -1);
+    await advanceUntil(clock, "the end of the leader", () => partition()?.leader === -1);
     await beatOf(first);
     await until("the same leader", () => partition()?.leader === first);
     expect(await unclean()).toBe("0");
 
-    await passTimeUntil("the end of the leader", () => partition()?.leader === -1);
+    await advanceUntil(clock, "the end of the leader", () => partition()?.leader === -1);
     await beatOf(second);
     await until("the other leader", () => partition()?.leader === second);
     expect(await unclean()).toBe("1");
 
     await beatOf(first);
     const topics = [{ name: "a", partitions: [{ partitionIndex: 0, replicas: [first] }] }];
-    await ask(node, ApiKey.AlterPartitionReassignments, 0, { topics, timeoutMs: 1000 });
+    await ask(node, ApiKey.AlterPartitionReassignments, 0, { topics, timeoutMs: 30_000 });
     await until("the move", () => partition()?.removing.length === 1);
     const newIsr = [first, second].map((brokerId) => ({ brokerId, brokerEpoch: -1 }));
     const topicId = follower.image.topicsByName.get("a")!.id;

@@ -93,7 +93,7 @@ const cases: Case[] = [
   ["LeaveGroup", 13, 5, { groupId: "g", members: [{ memberId: "m" }] }, { "READ GROUP g": 30 }],
   ["SyncGroup", 14, 5, { groupId: "g", memberId: "m", protocolType: "t", protocolName: "p" }, { "READ GROUP g": 30 }],
   ["DescribeGroups", 15, 6, { groups: ["g"] }, { "DESCRIBE GROUP g": 30 }],
-  ["InitProducerId", 22, 4, { transactionalId: "x", transactionTimeoutMs: 1 }, { "WRITE TRANSACTIONAL_ID x": 53 }],
+  ["InitProducerId", 22, 4, { transactionalId: "x", transactionTimeoutMs: 60_000 }, { "WRITE TRANSACTIONAL_ID x": 53 }],
   [
     "AddPartitionsToTxn",
     24,

@@ -1,10 +1,12 @@
 import { KafkaError } from "@moldau/base";
-import { quietPeriod, until } from "@moldau/e2e-support";
+import { quietPeriod, until, useStallFreeTime } from "@moldau/e2e-support";
 import { record } from "@moldau/metadata";
 import { type Reader, Writer } from "@moldau/protocol";
 import { buildBatch } from "@moldau/record-batch";
 import { FakeCluster, ORDERS_ID } from "./testing/fake-cluster";
 import { apis, commit, fetched, joinAlone } from "./testing/group-client";
+
+useStallFreeTime();
 
 const { NONE, NOT_COORDINATOR, COORDINATOR_NOT_AVAILABLE, COORDINATOR_LOAD_IN_PROGRESS } = KafkaError;
 
@@ -199,7 +201,7 @@ describe("the coordinator role", () => {
     });
 
     it("reads the log again if no leader accepts it in time after such a move", async () => {
-      const one = await cluster.startCoordinator(1);
+      const one = await cluster.startCoordinator(1, { "offsets.commit.timeout.ms": "300" });
       cluster.assignAll(1, 1);
       await one.ready();
       cluster.shardOf("g").faults = ["leader moves", ...Array.from({ length: 20 }, () => "unreachable" as const)];
@@ -209,7 +211,7 @@ describe("the coordinator role", () => {
     });
 
     it("rolls it back if no leader accepts it in time", async () => {
-      const one = await cluster.startCoordinator(1);
+      const one = await cluster.startCoordinator(1, { "offsets.commit.timeout.ms": "300" });
       cluster.assignAll(1, 1);
       await one.ready();
       expect(await commit(one, "g", 5)).toBe(NONE);
@@ -296,7 +298,7 @@ describe("the coordinator role", () => {
       const long = "~".repeat(20_000);
       const member = {
         sessionTimeoutMs: 10_000,
-        rebalanceTimeoutMs: 10,
+        rebalanceTimeoutMs: 60_000,
         protocolType: "t",
         protocols: [{ name: "p" }],
       };

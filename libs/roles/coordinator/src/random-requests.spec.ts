@@ -1,8 +1,10 @@
 import { SeededRandom } from "@moldau/base";
-import { quietPeriod, simulateDelay } from "@moldau/e2e-support";
+import { quietPeriod, simulateDelay, useStallFreeTime } from "@moldau/e2e-support";
 import { record } from "@moldau/metadata";
 import { ApiKey, apis, type Reader, type Writer } from "@moldau/protocol";
 import { FakeCluster, ORDERS_ID } from "./testing/fake-cluster";
+
+useStallFreeTime();
 
 /** Random requests, valid or not, about a few groups and members. */
 class RandomClients {

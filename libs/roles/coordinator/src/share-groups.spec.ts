@@ -1,6 +1,6 @@
 // Share groups on one coordinator, with their state on another.
 import { KafkaError } from "@moldau/base";
-import { until } from "@moldau/e2e-support";
+import { until, useStallFreeTime } from "@moldau/e2e-support";
 import { record } from "@moldau/metadata";
 import {
   type AlterShareGroupOffsetsResponse,
@@ -16,6 +16,8 @@ import {
 } from "@moldau/protocol";
 import { recordsOf } from "@moldau/record-batch";
 import { FakeCluster, type FakeCoordinator, ORDERS_ID, partitionRecord } from "./testing/fake-cluster";
+
+useStallFreeTime();
 
 const groupId = "jobs";
 let cluster: FakeCluster;

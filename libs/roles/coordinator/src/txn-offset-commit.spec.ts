@@ -84,7 +84,7 @@ describe("TxnOffsetCommit", () => {
   const shard = shardOf("g", 3);
   const end = (commit: boolean) =>
     one.writeMarkers({
-      timeoutMs: 1_000,
+      timeoutMs: 30_000,
       markers: [
         {
           producerId: 7,

@@ -49,7 +49,7 @@ const transactional = Buffer.alloc(61);
 transactional[22] = 1 << 4;
 const produce = (records: Buffer, transactionalId: string | null = null) => ({
   acks: -1,
-  timeoutMs: 10,
+  timeoutMs: 30_000,
   transactionalId,
   topicData: [{ name: "t", topicId, partitionData: [{ index: 0, records }] }],
 });
@@ -85,7 +85,7 @@ const cases: Case[] = [
   ["Metadata by topic id", 3, 12, { topics: [{ name: null, topicId }] }, 29, ["DESCRIBE TOPIC t"]],
   ["FindCoordinator of a group", 10, 4, { keyType: 0, coordinatorKeys: ["g"] }, 30, ["DESCRIBE GROUP g"]],
   ["FindCoordinator of a transactional id", 10, 3, { keyType: 1, key: "x" }, 53, ["DESCRIBE TRANSACTIONAL_ID x"]],
-  ["DeleteRecords", 21, 2, { topics: partitionsOf("t"), timeoutMs: 10 }, 29, ["DELETE TOPIC t"]],
+  ["DeleteRecords", 21, 2, { topics: partitionsOf("t"), timeoutMs: 30_000 }, 29, ["DELETE TOPIC t"]],
   ["InitProducerId", 22, 4, { transactionalId: null }, 31, ["IDEMPOTENT_WRITE CLUSTER", "WRITE TOPIC other"]],
   [
     "OffsetForLeaderEpoch",

@@ -91,7 +91,7 @@ describe("DeleteRecords", () => {
     const answer = await send(
       ApiKey.DeleteRecords,
       2,
-      (writer) => writeDeleteRecordsRequest(writer, { topics: [{ name: "t", partitions }], timeoutMs: 9 }, 2),
+      (writer) => writeDeleteRecordsRequest(writer, { topics: [{ name: "t", partitions }], timeoutMs: 30_000 }, 2),
       undefined,
       targetNode,
     );

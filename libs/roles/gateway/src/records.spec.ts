@@ -223,7 +223,7 @@ describe("produce", () => {
     });
     const topicData = [{ name: "t", topicId, partitionData: [{ index: 0, records: batch }] }];
     const sent = await send(ApiKey.Produce, 9, (writer) =>
-      writeProduceRequest(writer, { transactionalId, acks: -1, timeoutMs: 1000, topicData }, 9),
+      writeProduceRequest(writer, { transactionalId, acks: -1, timeoutMs: 30_000, topicData }, 9),
     );
     expect(read(sent, true, readProduceResponse, 9).responses[0]!.partitionResponses[0]!.errorCode).toBe(expected);
   });

@@ -54,7 +54,7 @@ it("reports options without effect, accepts null, and rejects invalid numbers", 
   const warnings: string[] = [];
   const logCreator = () => (entry: ours.LogEntry) => void warnings.push(entry.log.message);
   const kafka = new ours.Kafka({ brokers: [], logCreator, enforceRequestTimeout: false });
-  kafka.consumer({ groupId: "g", sessionTimeoutMs: 1, maxBytes: null } as never);
+  kafka.consumer({ groupId: "g", sessionTimeoutMs: 45_000, maxBytes: null } as never);
   expect(warnings).toEqual([
     expect.stringContaining("enforceRequestTimeout has no effect"),
     expect.stringContaining("did you mean sessionTimeout?"),

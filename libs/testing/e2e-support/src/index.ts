@@ -2,6 +2,7 @@ export * from "./http-caller";
 export { quietPeriod, simulateDelay } from "./pauses";
 export { freePort, freePorts } from "./ports";
 export { openIncidents, remedied } from "./remedied";
+export { useStallFreeTime } from "./stall-free-time";
 export { leavesTurns, turnsOf } from "./turns";
 export { VirtualClock } from "./virtual-clock";
 export { defaultTimeoutMs, eventually, holdsWithin, until } from "./waiting";

@@ -1,13 +1,7 @@
 import { setImmediate as nextIteration } from "node:timers/promises";
+import { TimerQueue } from "./timer-queue";
 import type { Clock, Timer } from "@moldau/base";
 import { until } from "./waiting";
-
-interface PendingTimer {
-  readonly delayMs: number;
-  readonly repeats: boolean;
-  readonly work: () => void;
-  dueMs: number;
-}
 
 /** 2026-01-01. */
 const WALL_START_MS = Date.UTC(2026, 0, 1);
@@ -18,19 +12,18 @@ const WALL_START_MS = Date.UTC(2026, 0, 1);
  */
 export class VirtualClock implements Clock {
   #elapsedMs = 0;
-  /** In the order of their creation, which decides among timers that are due at the same time. */
-  readonly #pending = new Set<PendingTimer>();
+  readonly #queue = new TimerQueue(() => this.#elapsedMs);
 
   constructor(private readonly wallStartMs = WALL_START_MS) {}
 
   readonly nowMs = (): number => this.wallStartMs + Math.floor(this.#elapsedMs);
   readonly monotonicMs = (): number => this.#elapsedMs;
-  readonly after = (delayMs: number, work: () => void): Timer => this.#set(delayMs, work, false);
-  readonly every = (periodMs: number, work: () => void): Timer => this.#set(periodMs, work, true);
+  readonly after = (delayMs: number, work: () => void): Timer => this.#queue.add(delayMs, work, "once");
+  readonly every = (periodMs: number, work: () => void): Timer => this.#queue.add(periodMs, work, "repeatedly");
 
   /** The number of timers that have neither fired nor been cancelled. */
   get timerCount(): number {
-    return this.#pending.size;
+    return this.#queue.pending.length;
   }
 
   /**
@@ -40,11 +33,9 @@ export class VirtualClock implements Clock {
   async advance(durationMs: number): Promise<void> {
     const endMs = this.#elapsedMs + durationMs;
     await nextIteration();
-    for (let timer = this.#earliest(); timer !== undefined && timer.dueMs <= endMs; timer = this.#earliest()) {
-      this.#elapsedMs = Math.max(this.#elapsedMs, timer.dueMs);
-      if (timer.repeats) timer.dueMs += timer.delayMs;
-      else this.#pending.delete(timer);
-      timer.work();
+    while (this.#queue.nextDueMs <= endMs) {
+      this.#elapsedMs = Math.max(this.#elapsedMs, this.#queue.nextDueMs);
+      this.#queue.fireNext();
       await nextIteration();
     }
     this.#elapsedMs = Math.max(this.#elapsedMs, endMs);
@@ -52,9 +43,11 @@ export class VirtualClock implements Clock {
 
   /** Waits until the code under test has set a timer of this length, which it may do only after some I/O, and advances to its end. */
   async expire(delayMs: number): Promise<void> {
+    const { pending } = this.#queue;
     const timer = await until(
-      () => `a timer of ${delayMs} ms is set; the pending ones have ${this.#delays().join(", ") || "no"} ms`,
-      () => [...this.#pending].find((each) => each.delayMs === delayMs),
+      () =>
+        `a timer of ${delayMs} ms is set; the pending ones have ${pending.map((each) => each.delayMs).join(", ") || "no"} ms`,
+      () => pending.find((each) => each.delayMs === delayMs),
     );
     await this.advance(timer.dueMs - this.#elapsedMs);
   }
@@ -65,29 +58,10 @@ export class VirtualClock implements Clock {
     const end = () => void (hasEnded = true);
     work.then(end, end);
     for (await nextIteration(); !hasEnded;) {
-      const timer = this.#earliest();
-      if (timer === undefined) throw new Error("the work waits for something other than a timer of the virtual clock");
-      await this.advance(timer.dueMs - this.#elapsedMs);
+      if (this.timerCount === 0)
+        throw new Error("the work waits for something other than a timer of the virtual clock");
+      await this.advance(this.#queue.nextDueMs - this.#elapsedMs);
     }
     return work;
-  }
-
-  #set(wantedMs: number, work: () => void, repeats: boolean): Timer {
-    // As in Node, a timer takes at least a millisecond, so that one that sets itself again lets the time move.
-    const delayMs = Math.max(1, wantedMs);
-    const pending: PendingTimer = { delayMs, repeats, work, dueMs: this.#elapsedMs + delayMs };
-    this.#pending.add(pending);
-    const timer: Timer = { cancel: () => void this.#pending.delete(pending), unref: () => timer };
-    return timer;
-  }
-
-  #earliest(): PendingTimer | undefined {
-    let earliest: PendingTimer | undefined;
-    for (const timer of this.#pending) if (earliest === undefined || timer.dueMs < earliest.dueMs) earliest = timer;
-    return earliest;
-  }
-
-  #delays(): number[] {
-    return [...this.#pending].map(({ delayMs }) => delayMs);
   }
 }

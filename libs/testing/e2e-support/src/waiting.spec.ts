@@ -7,8 +7,8 @@ test("a wait returns the first result that meets its condition", async () => {
 });
 
 test("a wait that times out reports its cause", async () => {
-  await expect(until("it rains", () => false, { timeoutMs: 5 })).rejects.toThrow("waiting until it rains");
-  await expect(eventually(() => Promise.reject(new Error("dry")), { timeoutMs: 5 })).rejects.toThrow("dry");
+  await expect(until("it rains", () => false, { timeoutMs: 0 })).rejects.toThrow("waiting until it rains");
+  await expect(eventually(() => Promise.reject(new Error("dry")), { timeoutMs: 0 })).rejects.toThrow("dry");
 });
 
 test("a wait ends before the timeout of its test, and quotes an unnamed condition", async () => {

@@ -15,9 +15,9 @@ it("accepts the keys of each group protocol", () => {
 });
 
 it("rejects keys of the other protocol with Kafka's error texts", () => {
-  expect(() => of({ "group.protocol": "consumer", "session.timeout.ms": "1", "heartbeat.interval.ms": "1" })).toThrow(
-    "heartbeat.interval.ms, session.timeout.ms cannot be set when group.protocol=CONSUMER",
-  );
+  expect(() =>
+    of({ "group.protocol": "consumer", "session.timeout.ms": "45000", "heartbeat.interval.ms": "1" }),
+  ).toThrow("heartbeat.interval.ms, session.timeout.ms cannot be set when group.protocol=CONSUMER");
   expect(() => of({ "group.remote.assignor": "range" })).toThrow(
     "group.remote.assignor cannot be set when group.protocol=CLASSIC",
   );

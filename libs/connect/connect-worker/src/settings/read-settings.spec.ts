@@ -27,7 +27,7 @@ it("reads the variables of Debezium's image", async () => {
 });
 
 it.each([
-  ["sesion.timeout.ms=1", "did you mean session.timeout.ms?"],
+  ["sesion.timeout.ms=45000", "did you mean session.timeout.ms?"],
   ["listeners=http://0.0.0.0:8083", "anyone who can reach the REST API"],
   [
     "config.providers=e\nconfig.providers.e.class=org.apache.kafka.common.config.provider.EnvVarConfigProvider",

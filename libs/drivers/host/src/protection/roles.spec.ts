@@ -1,5 +1,6 @@
 import { connect } from "node:net";
 import * as contracts from "@moldau/contracts";
+import { useStallFreeTime } from "@moldau/e2e-support";
 import {
   type ClusterTls,
   createPeers,
@@ -17,6 +18,8 @@ import {
 } from "@moldau/rpc";
 import { type CertificateAndKey, createAuthority } from "@moldau/tls";
 import { clusterTls } from "../testing/certificates";
+
+useStallFreeTime();
 
 // Every method of every service, over real connections, with each kind of certificate.
 

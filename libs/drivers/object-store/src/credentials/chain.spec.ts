@@ -55,7 +55,7 @@ async function scene(files: Record<string, string | Buffer> = {}) {
     HOME,
     AWS_ENDPOINT_URL: services.url,
     AWS_EC2_METADATA_SERVICE_ENDPOINT: services.url,
-    AWS_METADATA_SERVICE_TIMEOUT: "20",
+    AWS_METADATA_SERVICE_TIMEOUT: "86400",
   };
   const open = (env: Record<string, string> = {}, credentials?: string) =>
     s3.open({ env: { ...base, ...env }, credentials });

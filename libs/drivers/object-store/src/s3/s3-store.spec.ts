@@ -1,4 +1,5 @@
 import { randomBytes } from "node:crypto";
+import { useStallFreeTime } from "@moldau/e2e-support";
 import { signed } from "../aws/signing";
 import { enforcesConditions } from "../conditions";
 import { collect, keysOf, streamOf } from "../testing/contract";
@@ -6,6 +7,8 @@ import { type Fault, s3Error, startMockS3 } from "../testing/mock-s3";
 import { closeMockServers } from "../testing/mock-server";
 import { resolveAllToLoopback } from "../testing/scratch";
 import type { S3Options } from "./s3-options";
+
+useStallFreeTime();
 
 resolveAllToLoopback();
 afterEach(closeMockServers);

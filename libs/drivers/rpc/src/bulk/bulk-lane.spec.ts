@@ -19,7 +19,7 @@ import {
   newReadResult,
   ReadRequest,
 } from "@moldau/contracts";
-import { simulateDelay, until } from "@moldau/e2e-support";
+import { simulateDelay, until, useStallFreeTime } from "@moldau/e2e-support";
 import { asSerialized, pipePath } from "../method";
 import { createPeers } from "../peers";
 import { kernelPipes } from "../pipe/message-memory";
@@ -30,6 +30,8 @@ import type { CallContext } from "../service";
 import { broker, context } from "../testing/services";
 import type { WireOptions } from "../wire-options";
 import { BULK_MARK, newTicket, TICKET_KEY, writePreface } from "./preface";
+
+useStallFreeTime();
 
 const host = "127.0.0.1";
 const nothing = new Uint8Array();

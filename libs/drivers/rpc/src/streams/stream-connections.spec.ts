@@ -1,9 +1,11 @@
-import { until } from "@moldau/e2e-support";
+import { until, useStallFreeTime } from "@moldau/e2e-support";
 import { createPeers } from "../peers";
 import { createServiceRegistry } from "../registry";
 import { startRpcServer } from "../server";
 import { startRelay } from "../testing/relay";
 import type { StreamReceiver } from "./stream";
+
+useStallFreeTime();
 
 const host = "127.0.0.1";
 const closing: (() => unknown)[] = [];

@@ -76,7 +76,7 @@ function unused(): Promise<never> {
 }
 
 export function context(part: Partial<CallContext> = {}): CallContext {
-  return { traceparent: "", deadlineMs: 5000, callerNodeId: -1, ...part };
+  return { traceparent: "", deadlineMs: 30_000, callerNodeId: -1, ...part };
 }
 
 /** A promise that is settled from outside. */

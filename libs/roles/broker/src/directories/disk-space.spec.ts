@@ -1,7 +1,9 @@
 import { KafkaError } from "@moldau/base";
-import { eventually } from "@moldau/e2e-support";
+import { eventually, useStallFreeTime } from "@moldau/e2e-support";
 import { buildBatch } from "@moldau/record-batch";
 import { appendOf, noContext, readOf, TestCluster } from "../testing/test-cluster";
+
+useStallFreeTime();
 
 const MB = 1024 * 1024;
 const batch = () =>

@@ -1,9 +1,11 @@
 import { KafkaError, type Uuid } from "@moldau/base";
 import type { FindTransactionsReply, FindTransactionsRequest } from "@moldau/contracts";
-import { eventually, until } from "@moldau/e2e-support";
+import { eventually, until, useStallFreeTime } from "@moldau/e2e-support";
 import { record } from "@moldau/metadata";
 import { TestCluster } from "../testing/test-cluster";
 import { appendTo, consumeCommitted, endTransaction, transactionalBatch } from "../testing/transactional";
+
+useStallFreeTime();
 
 const COORDINATOR = 50;
 const UNKNOWN = { errorCode: KafkaError.NONE, transactions: [] };

@@ -1,7 +1,9 @@
-import { eventually, quietPeriod } from "@moldau/e2e-support";
+import { eventually, quietPeriod, useStallFreeTime } from "@moldau/e2e-support";
 import { ownMoveRecord, partitionKey, record } from "@moldau/metadata";
 import { buildBatch } from "@moldau/record-batch";
 import { appendOf, noContext, TestCluster } from "../testing/test-cluster";
+
+useStallFreeTime();
 
 const TOPIC = 2;
 const BROKER = 4;

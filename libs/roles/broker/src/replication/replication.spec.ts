@@ -1,9 +1,11 @@
 import { rmSync, writeFileSync } from "node:fs";
 import { KafkaError } from "@moldau/base";
-import { eventually, quietPeriod, simulateDelay } from "@moldau/e2e-support";
+import { eventually, quietPeriod, simulateDelay, useStallFreeTime } from "@moldau/e2e-support";
 import { record } from "@moldau/metadata";
 import { appendOf, noContext, TestCluster } from "../testing/test-cluster";
 import { batch, requestsTo } from "../testing/text-records";
+
+useStallFreeTime();
 
 let cluster: TestCluster;
 beforeEach(() => {
@@ -111,7 +113,7 @@ describe("three brokers", () => {
     const topic = cluster.createTopic("orders", 1, [1, 2, 3]);
     for (const value of ["a", "b", "c"]) await append(1, topic, batch([value]));
     const partitions = [{ topicId: topic, partition: 0, offset: 2 }];
-    const reply = await cluster.broker(1).deleteRecords({ timeoutMs: 5_000, partitions }, noContext);
+    const reply = await cluster.broker(1).deleteRecords({ timeoutMs: 30_000, partitions }, noContext);
     expect(reply.partitions[0]).toMatchObject({ errorCode: 0, lowWatermark: 2 });
     cluster.elect(topic, 0, 3);
     await eventually(async () => expect(await read(3, topic, { fetchOffset: 1 })).toBe("OFFSET_OUT_OF_RANGE"));
@@ -126,7 +128,7 @@ describe("three brokers", () => {
     await append(1, topic, batch(["a", "b", "c"]));
     for (const value of later) await append(1, topic, batch([value]));
     const partitions = [{ topicId: topic, partition: 0, offset: 1 }];
-    await cluster.broker(1).deleteRecords({ timeoutMs: 5_000, partitions }, noContext);
+    await cluster.broker(1).deleteRecords({ timeoutMs: 30_000, partitions }, noContext);
     cluster.apply([record("PartitionChangeRecord", { topicId: topic, partitionId: 0, replicas: [1, 2] })]);
     await eventually(() => expect(cluster.image.partition(topic, 0)!.isr).toHaveLength(2));
     cluster.elect(topic, 0, 2);

@@ -1,11 +1,13 @@
 import { KafkaError, kafkaErrorName, type Uuid } from "@moldau/base";
 import type { VerifyTransactionRequest } from "@moldau/contracts";
 import { LoopTurn } from "@moldau/host";
-import { eventually } from "@moldau/e2e-support";
+import { eventually, useStallFreeTime } from "@moldau/e2e-support";
 import { record } from "@moldau/metadata";
 import { appendOf, noContext, TestCluster } from "../testing/test-cluster";
 import { appendTo, consumeCommitted, endTransaction, transactionalBatch } from "../testing/transactional";
 import { errorForProducer } from "./transaction-verification";
+
+useStallFreeTime();
 
 const COORDINATOR = 50;
 const transactionalId = "billing";

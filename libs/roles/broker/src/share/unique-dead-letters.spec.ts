@@ -1,9 +1,11 @@
 import { kafkaErrorName, type NodeId, type Uuid } from "@moldau/base";
-import { eventually } from "@moldau/e2e-support";
+import { eventually, useStallFreeTime } from "@moldau/e2e-support";
 import { buildBatch, type RecordDraft } from "@moldau/record-batch";
 import { appendOf, noContext, TestCluster } from "../testing/test-cluster";
 import { requestsTo } from "../testing/text-records";
 import { HEADER_PREFIX } from "./unique-dead-letters";
+
+useStallFreeTime();
 
 const FAILURE = { "failure.id": "0-1000", group: "workers", "topic.id": "jobs", partition: "0", offset: "7" };
 

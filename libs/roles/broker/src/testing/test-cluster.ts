@@ -489,7 +489,7 @@ export function appendOf(
   records: Uint8Array,
   options: Partial<AppendRequest> & Partial<AppendPartition> = {},
 ): AppendRequest {
-  const { acks = -1, timeoutMs = 5_000, transactionalId = "", produceVersion = 9, internal = false } = options;
+  const { acks = -1, timeoutMs = 30_000, transactionalId = "", produceVersion = 9, internal = false } = options;
   const { partition = 0, leaderEpoch = -1, ownerEpoch = -1, claimOffset = -1 } = options;
   const partitions = [{ topicId, partition, leaderEpoch, ownerEpoch, claimOffset, records }];
   return { acks, timeoutMs, transactionalId, produceVersion, internal, partitions };

@@ -76,7 +76,7 @@ export class TieredCluster extends TestCluster {
   /** The offset, or the error's name. */
   async offset(nodeId: NodeId, topicId: Uuid, timestamp: number): Promise<number | string> {
     const partitions = [{ topicId, partition: 0, currentLeaderEpoch: -1, timestamp }];
-    const request = { replicaId: -1, isolationLevel: 0, partitions, timeoutMs: 5_000 };
+    const request = { replicaId: -1, isolationLevel: 0, partitions, timeoutMs: 30_000 };
     const { errorCode, offset } = (await this.broker(nodeId).listOffsets(request, noContext)).partitions[0]!;
     return errorCode === 0 ? offset : kafkaErrorName(errorCode);
   }

@@ -55,7 +55,7 @@ export async function endTransaction(
     partitions: [{ topicId, partition: 0 }],
     ...marker,
   };
-  const reply = await cluster.broker(nodeId).writeMarkers({ markers: [whole], timeoutMs: 2_000 }, noContext);
+  const reply = await cluster.broker(nodeId).writeMarkers({ markers: [whole], timeoutMs: 30_000 }, noContext);
   return kafkaErrorName(reply.markers[0]!.partitions[0]!.errorCode);
 }
 

@@ -86,7 +86,7 @@ describe("a tiered partition", () => {
     await cluster.produce(1, topicId, 23, 28);
     await cluster.untilLocalStart(1, topicId, 25);
     const partitions = [{ topicId, partition: 0, offset: 15 }];
-    await cluster.broker(1).deleteRecords({ timeoutMs: 5_000, partitions }, noContext);
+    await cluster.broker(1).deleteRecords({ timeoutMs: 30_000, partitions }, noContext);
     await eventually(async () => expect(await problemOf(topicId)).toBeUndefined());
     expect(await consume(1, topicId, 15)).toEqual(values(15, 28));
   });

@@ -35,7 +35,7 @@ async function appendUnreplicated(nodeId: number, topicId: Uuid, count: number):
 }
 
 async function deleteRecords(topicId: Uuid, offset: number) {
-  const request = { timeoutMs: 5_000, partitions: [{ topicId, partition: 0, offset }] };
+  const request = { timeoutMs: 30_000, partitions: [{ topicId, partition: 0, offset }] };
   return (await cluster.broker(1).deleteRecords(request, noContext)).partitions[0]!;
 }
 

@@ -68,7 +68,7 @@ describe("an outdated copy of the bucket", () => {
     expect(await consume(topicId, 20)).toEqual(values(20, 23));
   });
 
-  const request = (topicId: Uuid) => ({ timeoutMs: 5_000, partitions: [{ topicId, partition: 0, offset: 20 }] });
+  const request = (topicId: Uuid) => ({ timeoutMs: 30_000, partitions: [{ topicId, partition: 0, offset: 20 }] });
   it.each<[string, (topicId: Uuid) => unknown]>([
     ["DeleteRecords", (topicId) => cluster.broker(1).deleteRecords(request(topicId), noContext)],
     ["retention", () => cluster.configure("t", "retention.bytes", "100")],

@@ -8,7 +8,7 @@ import { handleCall } from "./handle-call";
 
 it("lets callers ask again if the quorum accepts no changes at the moment", async () => {
   const writer = new Writer();
-  writeDeleteTopicsRequest(writer, { topicNames: ["t"], timeoutMs: 1 }, 5);
+  writeDeleteTopicsRequest(writer, { topicNames: ["t"], timeoutMs: 30_000 }, 5);
   const call = kafkaCall(ApiKey.DeleteTopics, 5, writer.toBytes());
   const answer = (error: Error) => {
     const queue = { decide: () => Promise.reject(error) };

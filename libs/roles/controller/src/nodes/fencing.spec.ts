@@ -1,11 +1,12 @@
 import { type ControlSettings, NodeSessions } from "@moldau/control";
-import { systemClock } from "@moldau/timers";
+import { VirtualClock } from "@moldau/e2e-support";
 import { ControllerQueue } from "../metadata/controller-queue";
 import { Fencing } from "./fencing";
 import { MetadataLog } from "../metadata/metadata-log";
 import { FakeQuorum, registration } from "../testing/fake-quorum";
 
 const sessionTimeoutMs = 9_000;
+let clock: VirtualClock;
 let quorum: FakeQuorum;
 let metadata: MetadataLog;
 let sessions: NodeSessions;
@@ -13,10 +14,10 @@ let fencing: Fencing;
 let logged: string[];
 /** Difference between the controller's clock and its timers, as after a pause of the process. */
 let aheadMs: number;
-const nowMs = () => performance.now() + aheadMs;
+const nowMs = () => clock.monotonicMs() + aheadMs;
 
 beforeEach(() => {
-  jest.useFakeTimers();
+  clock = new VirtualClock();
   aheadMs = 0;
   logged = [];
   quorum = new FakeQuorum();
@@ -29,12 +30,12 @@ beforeEach(() => {
   >;
   const note = (_: unknown, message: string) => void logged.push(message);
   fencing = new Fencing({
-    queue: new ControllerQueue({ quorum, metadata, clock: { ...systemClock, nowMs: () => 0 } }),
+    queue: new ControllerQueue({ quorum, metadata, clock }),
     image: () => metadata.image,
     isActive: () => quorum.isActive,
     sessions,
     settings,
-    clock: { monotonicMs: nowMs },
+    clock: { after: clock.after, every: clock.every, monotonicMs: nowMs },
     log: { warn: note, error: note } as never,
   });
   for (const nodeId of [1, 2]) {
@@ -42,16 +43,13 @@ beforeEach(() => {
     sessions.touch(nodeId, epoch, nowMs());
   }
 });
-afterEach(() => {
-  fencing.stop();
-  jest.useRealTimers();
-});
+afterEach(() => fencing.stop());
 
 const fenced = () => [...metadata.image.brokers.values()].filter((node) => node.fenced).map((node) => node.nodeId);
 async function pass(ms: number): Promise<void> {
-  await jest.advanceTimersByTimeAsync(ms);
+  await clock.advance(ms);
   quorum.commit();
-  await jest.advanceTimersByTimeAsync(0);
+  await clock.advance(0);
 }
 
 it("fences a node when its session has ended, but not nodes that send heartbeats", async () => {
@@ -65,15 +63,15 @@ it("fences a node when its session has ended, but not nodes that send heartbeats
   expect(fenced()).toEqual([1]);
   await pass(9_000);
   expect(fenced()).toEqual([1, 2]);
-  expect(jest.getTimerCount()).toBe(0);
+  expect(clock.timerCount).toBe(0);
 });
 
 it("has one timer and does not poll", async () => {
   fencing.watch();
   fencing.watch();
-  expect(jest.getTimerCount()).toBe(1);
+  expect(clock.timerCount).toBe(1);
   await pass(8_000);
-  expect(jest.getTimerCount()).toBe(1);
+  expect(clock.timerCount).toBe(1);
   expect(logged).toEqual([]);
 });
 
@@ -95,7 +93,7 @@ it.each([
   sessions.touch(2, metadata.image.brokers.get(2)!.epoch, nowMs());
   fencing.watch();
   // The quorum does not commit meanwhile.
-  await jest.advanceTimersByTimeAsync(8_950);
+  await clock.advance(8_950);
   aheadMs = pauseMs;
   await pass(4_000);
   await pass(10);
@@ -106,7 +104,7 @@ it.each([
 it("does nothing while another controller is active, and repeats failed attempts", async () => {
   quorum.isActive = false;
   fencing.watch();
-  expect(jest.getTimerCount()).toBe(0);
+  expect(clock.timerCount).toBe(0);
   quorum.isActive = true;
   fencing.watch();
   quorum.refusals = 2;

@@ -1,4 +1,4 @@
-import { type Clock, type NodeId, type Steps, timerMs } from "@moldau/base";
+import { type Clock, type NodeId, type Steps, type Timer, timerMs } from "@moldau/base";
 import {
   type ControlSettings,
   type Decision,
@@ -18,7 +18,7 @@ export interface FencingOptions {
   sessions: NodeSessions;
   rollCall?: Pick<RollCall, "after">;
   settings: Pick<ControlSettings, "topicDefaults" | "sessionTimeoutMs">;
-  clock: Pick<Clock, "monotonicMs">;
+  clock: Omit<Clock, "nowMs">;
   log: Pick<Logger, "warn" | "error">;
   /** Called after this process was paused, when all sessions have started again. */
   onStall?(): void;
@@ -39,7 +39,7 @@ const STALL_SHARE = 0.25;
  * which a session can end. Heartbeats do not change the timer: when it fires, the sessions are checked again.
  */
 export class Fencing {
-  private timer: NodeJS.Timeout | undefined;
+  private timer: Timer | undefined;
   private dueMs = 0;
   /** When the timer should fire. That is after `dueMs` if a session has ended while others were being fenced. */
   private firesMs = 0;
@@ -71,12 +71,11 @@ export class Fencing {
     this.dueMs = dueMs;
     this.firesMs = Math.max(dueMs, nowMs);
     // Timers may fire slightly early. Then the sessions are checked once more.
-    this.timer = setTimeout(() => void this.check(), timerMs(Math.max(1, Math.ceil(dueMs - nowMs))));
-    this.timer.unref();
+    this.timer = this.options.clock.after(Math.max(1, Math.ceil(dueMs - nowMs)), () => void this.check()).unref();
   }
 
   private clear(): void {
-    clearTimeout(this.timer);
+    this.timer?.cancel();
     this.timer = undefined;
   }
 
@@ -121,9 +120,9 @@ export class Fencing {
       lateMs = Math.max(lateMs, nowMs - lastMs - intervalMs);
       lastMs = nowMs;
     };
-    const timer = setInterval(tick, intervalMs).unref();
+    const timer = clock.every(intervalMs, tick).unref();
     return () => {
-      clearInterval(timer);
+      timer.cancel();
       tick();
       return lateMs;
     };

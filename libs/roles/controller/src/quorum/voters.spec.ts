@@ -2,10 +2,12 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { KafkaError, ZERO_UUID } from "@moldau/base";
-import { until } from "@moldau/e2e-support";
+import { until, useStallFreeTime } from "@moldau/e2e-support";
 import type { Quorum } from "./quorum";
 import { bytes, FakeCluster, type FakeNode, text } from "./testing/fake-cluster";
 import { VoterChanges } from "./voter-changes";
+
+useStallFreeTime();
 
 let directory: string;
 let cluster: FakeCluster;
@@ -25,7 +27,7 @@ const voterOf = ({ quorum }: FakeNode) => ({
   directoryId: quorum.directoryId,
   endpoints: [{ name: "RPC", host: "127.0.0.1", port: 10_000 + quorum.nodeId }],
   ackWhenCommitted: true,
-  timeoutMs: 5000,
+  timeoutMs: 30_000,
 });
 const idsOf = (quorum: Quorum): number[] => quorum.describe().voters.map(({ id }) => id);
 const active = () => until("an active controller", () => cluster.active());

@@ -1,5 +1,5 @@
-import { randomUuid } from "@moldau/base";
-import { until } from "@moldau/e2e-support";
+import { type Clock, randomUuid } from "@moldau/base";
+import { until, type VirtualClock } from "@moldau/e2e-support";
 import { createTestTelemetry, type OwnedTelemetry } from "@moldau/telemetry";
 import { DynamicConfig, loadConfig } from "@moldau/config";
 import {
@@ -25,7 +25,6 @@ import {
 } from "@moldau/metadata";
 import { apis, Reader, Writer } from "@moldau/protocol";
 import { createServiceRegistry, type LocalServices, noContext, PeerUnavailable, type Service } from "@moldau/rpc";
-import { systemClock } from "@moldau/timers";
 import { controllerRole } from "../controller-role";
 
 export interface ControllerNode {
@@ -42,7 +41,6 @@ export interface ControllerNode {
 export class RoleCluster {
   readonly audited: AuditEvent[] = [];
   readonly nodes = new Map<number, ControllerNode>();
-  private clock = systemEnvironment.clock;
   private readonly registries = new Map<number, LocalServices>();
   private readonly cut = new Set<number>();
 
@@ -50,20 +48,8 @@ export class RoleCluster {
     private readonly ids: readonly number[],
     private readonly directory: string,
     private readonly config: Readonly<Record<string, string>> = {},
+    private readonly clock: Clock = systemEnvironment.clock,
   ) {}
-
-  /**
-   * Stops the clock of the controllers that start afterwards, so that no session expires because the machine is busy. Returns a
-   * wait during which their time passes, in steps too small to count as a pause of the process.
-   */
-  stopClock(): (what: string, condition: () => unknown) => Promise<void> {
-    let monotonicMs = 0;
-    this.clock = { ...systemClock, monotonicMs: () => monotonicMs };
-    return async (what, condition) => {
-      const look = async () => (await condition()) || void (monotonicMs += 10);
-      await until(what, look, { intervalMs: 20 });
-    };
-  }
 
   async start(nodeId: number, config: Readonly<Record<string, string>> = {}): Promise<ControllerNode> {
     const services = createServiceRegistry();
@@ -259,4 +245,9 @@ export function beat(node: Pick<ControllerNode, "service">, nodeId: number, node
     { nodeId, nodeEpoch, metadataOffset: nodeEpoch, wantFence: false, wantShutDown: false, offlineLogDirs: [] },
     noContext,
   );
+}
+
+/** Advances the clock by 10 ms before each check of the condition. */
+export function advanceUntil(clock: VirtualClock, what: string, condition: () => unknown): Promise<unknown> {
+  return until(what, async () => (await condition()) || void (await clock.advance(10)), { intervalMs: 1 });
 }

@@ -199,7 +199,7 @@ export class FakeCluster {
       "node.id": String(nodeId),
       "controller.quorum.voters": "201@127.0.0.1:1",
       "group.initial.rebalance.delay.ms": "0",
-      "offsets.commit.timeout.ms": "300",
+      "offsets.commit.timeout.ms": "30000",
       ...options,
     };
     const incarnationId = randomUuid(systemEnvironment.random);

@@ -29,7 +29,12 @@ function connect({ addressed = undefined as number | undefined, transactionalId 
       index: 0,
       records: typeof each === "number" ? batchAt(each) : each,
     }));
-    const request = { transactionalId, acks: -1, timeoutMs: 1, topicData: [{ name: "t", topicId, partitionData }] };
+    const request = {
+      transactionalId,
+      acks: -1,
+      timeoutMs: 30_000,
+      topicData: [{ name: "t", topicId, partitionData }],
+    };
     const answer = await send(
       ApiKey.Produce,
       12,

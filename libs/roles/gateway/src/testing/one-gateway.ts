@@ -212,7 +212,7 @@ export const produceTo =
       writer,
       {
         acks,
-        timeoutMs: 1000,
+        timeoutMs: 30_000,
         topicData: [{ name: "t", topicId, partitionData: partitions.map((index) => ({ index, records })) }],
       },
       version,

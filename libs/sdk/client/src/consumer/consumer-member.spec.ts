@@ -129,7 +129,7 @@ it("after its steps, owns no partition outside the last assignment, and reports 
   );
   fc.assert(
     fc.property(fc.array(event), (events) => {
-      const member = new ConsumerMember({ groupId: "g", memberId: "m", rebalanceTimeoutMs: 1 });
+      const member = new ConsumerMember({ groupId: "g", memberId: "m", rebalanceTimeoutMs: 60_000 });
       member.subscribe({ topics: ["t"] });
       // What the coordinator knows: only heartbeats that were answered count.
       let told = "";

@@ -1,6 +1,6 @@
 // Workers and share consumers against a scripted node. The tests move the clock instead of blocking the event loop.
 import { KafkaError } from "@moldau/base";
-import { until } from "@moldau/e2e-support";
+import { until, useStallFreeTime } from "@moldau/e2e-support";
 import {
   readFindCoordinatorRequest,
   readMetadataRequest,
@@ -20,6 +20,8 @@ import { type ScriptedNode, serve, startScriptedNode } from "../testing/scripted
 import { createShareConsumer } from "./create-share-consumer";
 import { createWorker } from "./create-worker";
 import { shareCalls } from "./share-calls";
+
+useStallFreeTime();
 
 const host = "127.0.0.1";
 const topicId = "AAAAAAAAAAAAAAAAAAAAAQ";

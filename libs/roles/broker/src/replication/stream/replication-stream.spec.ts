@@ -145,7 +145,7 @@ it.each([
 it("tells the follower of an idle partition about a new log start offset", async () => {
   const topic = await streamedTopic();
   for (let i = 0; i < 3; i++) await produce(topic);
-  const request = { timeoutMs: 5_000, partitions: [{ topicId: topic, partition: 0, offset: 2 }] };
+  const request = { timeoutMs: 30_000, partitions: [{ topicId: topic, partition: 0, offset: 2 }] };
   const { partitions } = await cluster.broker(1).deleteRecords(request, noContext);
   expect(partitions).toMatchObject([{ errorCode: KafkaError.NONE, lowWatermark: 2 }]);
   expect((await atFollower(topic, 2)).logStartOffset).toBe(2);

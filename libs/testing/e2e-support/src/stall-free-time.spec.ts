@@ -1,0 +1,57 @@
+import { readFile } from "node:fs/promises";
+import { performance as real } from "node:perf_hooks";
+import { simulateDelay } from "./pauses";
+import { useStallFreeTime } from "./stall-free-time";
+
+const time = useStallFreeTime();
+
+const block = (durationMs: number) => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, durationMs);
+
+test("a limit does not expire while the process is blocked", async () => {
+  const expire = jest.fn();
+  const limit = setTimeout(expire, 50);
+  const [startMs, wallMs] = [performance.now(), new Date().getTime()];
+  block(100);
+  await simulateDelay(1);
+  clearTimeout(limit);
+  expect(expire).not.toHaveBeenCalled();
+  expect(Math.max(performance.now() - startMs, Date.now() - wallMs)).toBeLessThan(50);
+});
+
+test("time stands still while file calls are pending", async () => {
+  let isReading = true;
+  const read = async () => {
+    while (isReading) await readFile(__filename);
+  };
+  const reading = Promise.all([read(), read()]);
+  const [startMs, realStartMs] = [performance.now(), real.now()];
+  for (let passedMs = 0; passedMs < 100; passedMs = real.now() - realStartMs) await readFile(__filename);
+  expect(performance.now() - startMs).toBeLessThan(50);
+  isReading = false;
+  await reading;
+});
+
+test("a loop that watches the clock ends", () => {
+  const endMs = performance.now() + 20;
+  let readings = 0;
+  for (let nowMs = 0; nowMs < endMs; readings++) nowMs = performance.now();
+  expect(readings).toBeGreaterThan(1);
+});
+
+test("timers fire in their order, and not before their time", async () => {
+  const fired: string[] = [];
+  const startMs = performance.now();
+  for (const name of ["a", "b", "c"]) setTimeout(() => fired.push(name), 10);
+  await simulateDelay(10);
+  expect(fired).toEqual(["a", "b", "c"]);
+  expect(performance.now() - startMs).toBeGreaterThanOrEqual(10);
+});
+
+test("skipped time passes at once, and fires an interval only once", async () => {
+  const work = jest.fn();
+  const interval = setInterval(work, 60_000);
+  time.skip(3_600_000);
+  await simulateDelay(1);
+  clearInterval(interval);
+  expect(work).toHaveBeenCalledTimes(1);
+});
