@@ -140,6 +140,8 @@ async function startShared(shape: { hasStoppedBroker: boolean }) {
   await cluster.admin.must(ApiKey.CreateDelegationToken, { renewers });
   const subscription = { resourceType: 16, resourceName: SECRET, configs: [{ name: "interval.ms", value: "9000" }] };
   await cluster.admin.must(ApiKey.IncrementalAlterConfigs, { resources: [subscription] });
+  const policy = { name: SECRET, tenant: "bank", warnOnly: true, partitions: { min: 2 } };
+  await cluster.admin.call("policies", { action: "set", policy });
   if (shape.hasStoppedBroker) await startReassignment(cluster.admin, other.classic.name);
   const state = await stateOutside(cluster.admin);
   return { cluster, other, ofCluster, state, unusedNames: [...TENANT_NAMES], ...shape };

@@ -178,7 +178,12 @@ const calls: { [Name in CallName]?: (aim: Aim) => CallRequest<Name>[] } = {
   policyWarnings: () => [true],
   ignorePolicies: () => [true],
   adjustableConfigs: () => [["retention.ms"]],
-  policies: () => [{ action: "delete", name: "none" }],
+  policies: () => [
+    { action: "own" },
+    { action: "describe" },
+    { action: "violations" },
+    { action: "delete", name: "none" },
+  ],
   consumerGroup: ({ name }) => [name],
   inspection: () => [true],
   nodes: () => [true],

@@ -75,6 +75,22 @@ async function listReassignments({ session, admin, prefix, other, probe }: Scene
   await probe("named reassignments", { topics });
 }
 
+/** Only an empty group's offsets can be changed. */
+async function alterShareOffsets({ own, probe }: Scene): Promise<void> {
+  const topics = [{ topicName: own.share.name, partitions: [{ partitionIndex: 0, startOffset: 0 }] }];
+  await probe("an empty group", { groupId: NAME, topics });
+}
+
+/** The request with the later epoch succeeds when it is repeated with quotations. */
+async function acknowledge({ session, own, probe }: Scene): Promise<void> {
+  const member = { groupId: NAME, memberId: own.share.memberId };
+  await session.must(ApiKey.ShareFetch, member);
+  const acknowledgementBatches = [{ firstOffset: 0, lastOffset: 0, acknowledgeTypes: [1] }];
+  const topics = [{ topicId: own.share.topicId, partitions: [{ partitionIndex: 0, acknowledgementBatches }] }];
+  for (const shareSessionEpoch of [2, 1])
+    await probe(`the epoch ${shareSessionEpoch}`, { shareSessionEpoch, topics, ...member });
+}
+
 /** Only an empty group's offsets can be deleted. */
 async function deleteShareOffsets({ session, other, probe }: Scene): Promise<void> {
   await createTopic(session, NAME);
@@ -161,6 +177,8 @@ const ofApis = new Map<number, Scenario>([
   [ApiKey.Produce, produce],
   [ApiKey.Fetch, fetch],
   [ApiKey.ListPartitionReassignments, listReassignments],
+  [ApiKey.AlterShareGroupOffsets, alterShareOffsets],
+  [ApiKey.ShareAcknowledge, acknowledge],
   [ApiKey.DeleteShareGroupOffsets, deleteShareOffsets],
   [ApiKey.StreamsGroupHeartbeat, streamsHeartbeat],
   [ApiKey.TxnOffsetCommit, commitInTransaction],

@@ -1,7 +1,7 @@
 // A user's connection to a cluster in this process, which sends any version of any API.
 import { KafkaError } from "@moldau/base";
 import { until } from "@moldau/e2e-support";
-import type { CallName, CallRequest } from "@moldau/extensions";
+import { type CallName, type CallRequest, extensionCalls } from "@moldau/extensions";
 import { ApiKey, apis, callTag, Reader, readResponseHeader } from "@moldau/protocol";
 import { startCluster, type TestCluster } from "@moldau/testkit";
 import { temporaryFolder } from "../../support/suites";
@@ -68,7 +68,8 @@ export class Session {
   }
 
   call<Name extends CallName>(name: Name, request: CallRequest<Name>): Promise<Answer> {
-    return this.must(ApiKey.DescribeCluster, { unknownTags: [callTag(name, request)] });
+    const carrier = ApiKey[extensionCalls[name].carriers[0] as keyof typeof ApiKey];
+    return this.must(carrier, { unknownTags: [callTag(name, request)] });
   }
 
   close(): void {
