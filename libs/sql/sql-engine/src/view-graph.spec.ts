@@ -71,6 +71,7 @@ const VIEWS = [
   "SELECT maker, STRING_AGG(note, '+'), ARRAY_AGG(DISTINCT price) AS prices FROM items GROUP BY maker",
   "SELECT tag FROM items, UNNEST(tags) tag UNION ALL SELECT city FROM makers UNION ALL VALUES ('a')",
   "SELECT id, city FROM makers m WHERE NOT EXISTS (SELECT * FROM items WHERE maker = m.id AND weight > 0)",
+  "SELECT m.id, i.id AS item, note FROM makers m JOIN items i ON maker = size WHERE price > 0",
   "SELECT COUNT(*) AS n FROM V2 JOIN makers USING (city)",
 ];
 
@@ -156,6 +157,17 @@ it("keeps many rows of one key in order", async () => {
     await bench.send("makers", 1, "u", { city });
     expect(await bench.shared("V")).toEqual([`["${city}",${Math.max(...prices.values())}.00,${prices.size}]`]);
   }
+});
+
+it("does not read the rows that a side of a join has filtered out", async () => {
+  const bench = await newBench();
+  await bench.create("V", "SELECT m.id, i.id AS item, city FROM makers m JOIN items i ON maker = size WHERE price > 0");
+  for (let id = 0; id < 100; id++) await bench.send("items", id, "c", { maker: 1, price: id === 7 ? 1 : 0 });
+  await bench.shared("V");
+  const get = jest.spyOn(bench.graphs[1]!.store!, "get");
+  await bench.send("makers", 1, "c", { city: "Brno", size: 1 });
+  expect(await bench.shared("V")).toEqual(['[1,7,"Brno"]']);
+  expect(get.mock.calls.length).toBeLessThan(10);
 });
 
 it("takes the time from the commit", async () => {

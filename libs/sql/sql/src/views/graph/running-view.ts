@@ -17,7 +17,7 @@ import type { GraphState, Holdings } from "./graph-state";
 import { PendingResults } from "./pending-results";
 import { RunningOperator } from "./running-operator";
 import { type SharedSide, sharedSidesOf } from "./shared-sides";
-import type { SharedTable, TableReader } from "./shared-table";
+import type { Admits, Lookup, SharedTable, TableReader } from "./shared-table";
 import type { TableUser } from "./table-reports";
 
 type Status = { readonly is: "new" | "built" } | { readonly is: "failed"; readonly error: unknown };
@@ -175,17 +175,21 @@ export class RunningView implements GraphView {
     const { user, readers, replayed } = this.inputs.get(this.tableOf(node))!;
     const positions = this.positionsOf(node);
     const pick = picker(positions);
-    const guarded: Emit = (row, weight) => {
+    const reader = { user, positions, emit: this.guarded((row, weight) => emit(pick(row), weight)) };
+    readers.push(reader);
+    if (isReplayed) replayed.push(reader);
+  }
+
+  /** A table calls into all of its views, so an error must end here. */
+  private guarded(emit: Emit): Emit {
+    return (row, weight) => {
       if (this.status.is === "failed") return;
       try {
-        emit(pick(row), weight);
+        emit(row, weight);
       } catch (error) {
         this.fail(error);
       }
     };
-    const reader = { user, positions, emit: guarded };
-    readers.push(reader);
-    if (isReplayed) replayed.push(reader);
   }
 
   private connectJoin(node: NodeOf<"join">, emit: Emit): void {
@@ -211,11 +215,12 @@ export class RunningView implements GraphView {
 
   /** The rows of a shared side. The table has each change before the join does, so adding one does nothing. */
   private bagOf(side: ViewNode, { table, positions }: SharedSide): Bag {
-    let lookUp: (key: Row, visit: (row: Row) => void) => void;
+    let lookUp: Lookup;
     let visitor: Visit;
     const { user } = this.inputs.get(table)!;
+    const admits = nodesOf(side).some(({ kind }) => kind === "filter") ? this.filterOf(side) : undefined;
     this.lookups.push(function* () {
-      lookUp = yield* table.lookupOf(positions, user);
+      lookUp = yield* table.lookupOf(positions, user, admits);
     });
     const compute = this.rowsOfTable(side, (row, count) => void visitor({ row, count, partners: 0 }));
     const found = (row: Row) => compute(row, 1);
@@ -227,6 +232,16 @@ export class RunningView implements GraphView {
       },
       setPartners: () => assert(false, "a shared side is not an outer one"),
       textOf: () => assert(false, "a join needs no texts") as never,
+    };
+  }
+
+  private filterOf(side: ViewNode): Admits {
+    let hasPassed = false;
+    const compute = this.guarded(this.rowsOfTable(side, () => void (hasPassed = true)));
+    return (row) => {
+      hasPassed = false;
+      compute(row, 1);
+      return hasPassed;
     };
   }
 

@@ -35,7 +35,11 @@ type RowEvent = Extract<TableEvent, { kind: "put" | "delete" }>;
 
 const keyedRowOf = (event: RowEvent) => (event.kind === "put" ? event.row : event.key);
 
+/** Whether a row belongs into an index. It does not throw. */
+export type Admits = (row: Row) => boolean;
+
 interface SharedIndex {
+  readonly admits: Admits | undefined;
   readonly rows: RowIndex;
   readonly area: StateArea;
   readonly users: Set<TableUser>;
@@ -52,7 +56,7 @@ export class SharedTable implements GraphTable {
   /** The names of the invalid columns of a row. Views that use one of them do not see the row. */
   private readonly invalid: Cells;
   private invalidCount = 0;
-  private readonly indexes = new Map<string, SharedIndex>();
+  private readonly indexes = new Map<string | Admits, SharedIndex>();
   private readonly reports: TableReports;
   private readers: readonly TableReader[] = [];
   private waiting: HashTable<RowEvent>;
@@ -188,9 +192,14 @@ export class SharedTable implements GraphTable {
     return positions.length === keyLength && new Set(positions.filter((each) => each < keyLength)).size === keyLength;
   }
 
-  /** Finds the rows that have a key's values at the positions. It builds an index unless there is one. */
-  *lookupOf(positions: readonly number[], user: TableUser): Generator<void, Lookup> {
-    const find = this.isKey(positions) ? this.lookupByKey(positions) : yield* this.lookupByIndex(positions, user);
+  /**
+   * Finds the rows that have a key's values at the positions. It builds an index unless there is one. With `admits`, that index has only
+   * the rows that the view wants, because a key can have any number of others.
+   */
+  *lookupOf(positions: readonly number[], user: TableUser, admits: Admits | undefined): Generator<void, Lookup> {
+    const find = this.isKey(positions)
+      ? this.lookupByKey(positions)
+      : yield* this.lookupByIndex(positions, user, admits);
     return (key, visit) => {
       if (this.invalidCount === 0) return find(key, visit);
       find(key, (row) => void (usesAny(user, this.invalidIn(row) ?? []) || visit(row)));
@@ -205,16 +214,20 @@ export class SharedTable implements GraphTable {
     };
   }
 
-  private *lookupByIndex(positions: readonly number[], user: TableUser): Generator<void, Lookup> {
-    const id = positions.join();
+  private *lookupByIndex(
+    positions: readonly number[],
+    user: TableUser,
+    admits: Admits | undefined,
+  ): Generator<void, Lookup> {
+    const id = admits ?? positions.join();
     if (!this.indexes.has(id)) {
       const area = this.holdings.open();
       const rows = this.rows.index(positions, area);
       for (const page of this.rows.pages()) {
-        for (const row of page) rows.replace(undefined, row);
+        for (const row of page) if (admits?.(row) ?? true) rows.replace(undefined, row);
         yield;
       }
-      this.indexes.set(id, { rows, area, users: new Set() });
+      this.indexes.set(id, { admits, rows, area, users: new Set() });
     }
     const { rows, users } = this.indexes.get(id)!;
     users.add(user);
@@ -267,7 +280,12 @@ export class SharedTable implements GraphTable {
   }
 
   private replaceInIndexes(before: Row | undefined, after: Row | undefined): void {
-    if (this.indexes.size > 0) for (const { rows } of this.indexes.values()) rows.replace(before, after);
+    if (this.indexes.size === 0) return;
+    for (const { rows, admits } of this.indexes.values()) {
+      if (admits)
+        rows.replace(before && admits(before) ? before : undefined, after && admits(after) ? after : undefined);
+      else rows.replace(before, after);
+    }
   }
 
   private invalidIn(row: Row): readonly string[] | undefined {

@@ -118,15 +118,23 @@ class MemoryIndex implements RowIndex {
     const key = this.keyOf(row);
     if (!key) return;
     const slot = buckets.find(hashOfRow(heap.seed, key), key);
+    // The filter of an index can have an operator's function, which may admit a row now that it has rejected before.
+    if (slot === NO_SLOT) return;
     let bucket = buckets.items[slot]!;
-    heap.bytes -= REFERENCE_BYTES;
-    if ((Array.isArray(bucket) ? bucket.length : bucket.size) === 1) {
-      heap.bytes -= BUCKET_BYTES;
-      return buckets.remove(slot);
-    }
     if (Array.isArray(bucket) && bucket.length > SEARCHED_MAX) bucket = buckets.items[slot] = new Set(bucket);
-    if (!Array.isArray(bucket)) return void bucket.delete(row);
-    bucket[bucket.indexOf(row)] = bucket[bucket.length - 1]!;
-    bucket.pop();
+    if (!removeFrom(bucket, row)) return;
+    heap.bytes -= REFERENCE_BYTES;
+    if ((Array.isArray(bucket) ? bucket.length : bucket.size) > 0) return;
+    heap.bytes -= BUCKET_BYTES;
+    buckets.remove(slot);
   }
+}
+
+function removeFrom(bucket: Bucket, row: Row): boolean {
+  if (!Array.isArray(bucket)) return bucket.delete(row);
+  const place = bucket.indexOf(row);
+  if (place < 0) return false;
+  bucket[place] = bucket[bucket.length - 1]!;
+  bucket.pop();
+  return true;
 }
