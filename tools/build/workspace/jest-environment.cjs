@@ -1,4 +1,4 @@
-// Jest's environment for Node, which also tells the waits of e2e-support when their test times out.
+// Jest's environment for Node, which also tells e2e-support when a test times out, and whether all tests of a file run.
 const { TestEnvironment } = require("jest-environment-node");
 require("./no-cloud-credentials.cjs");
 
@@ -11,7 +11,8 @@ module.exports = class Environment extends TestEnvironment {
     this.global.Error.stackTraceLimit = STACK_FRAMES;
   }
 
-  handleTestEvent({ name, hook, test, error }, { testTimeout }) {
+  handleTestEvent({ name, hook, test, error }, { testTimeout, testNamePattern, hasFocusedTests }) {
+    if (name === "run_start") this.global.runsAllTests = !testNamePattern && !hasFocusedTests;
     // A pending file call or socket distinguishes a slow machine from a promise that nothing will settle.
     if (typeof error === "string" && error.startsWith("Exceeded timeout"))
       test?.errors.unshift(`Active resources of the process: ${process.getActiveResourcesInfo().join(", ")}`);

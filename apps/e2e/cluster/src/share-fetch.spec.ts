@@ -236,6 +236,8 @@ it("a gateway that stops keeps its addresses and waits for the jobs of its clien
   using next = await member();
   await until(async () => (await describeQueue("stopping")).running === 0);
   expect(await next.take(1)).toBe(`${last + 1}-${last + 1}#2`);
+  await cluster.startNode(stopping.nodeId);
+  await cluster.settled();
 });
 
 it("a connection that is rotated stays open until its records are acknowledged", async () => {

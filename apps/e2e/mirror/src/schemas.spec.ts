@@ -1,7 +1,7 @@
 // The target has a leader and a follower of the registry, with authentication. They run before the mirror exists.
 import type { NewMirror } from "@moldau/extensions";
 import { type Admin, createAdmin, createProducer } from "@moldau/client";
-import { type Ask, callerOf, eventually, until, useStallFreeTime } from "@moldau/e2e-support";
+import { type Ask, callerOf, eventually, story, until, useStallFreeTime } from "@moldau/e2e-support";
 import { type RunningRegistry, startRegistry } from "@moldau/schema-registry";
 import { startCluster, type TestCluster } from "@moldau/testkit";
 
@@ -51,7 +51,9 @@ async function schemaNotes(more?: Partial<NewMirror>) {
   return preview!.notes.filter(({ kind }) => kind === "schema").map(({ level, message }) => `${level}: ${message}`);
 }
 
-it("does not replace a topic that has schemas", async () => {
+const step = story("the schemas of a mirror, from its creation to a failback");
+
+step("does not replace a topic that has schemas", async () => {
   await there("PUT /mode", { mode: "IMPORT" });
   await there("POST /subjects/orders-value/versions", { schema: '"int"', id: 41, version: 1 });
   await there("PUT /mode", { mode: "READWRITE" });
@@ -65,7 +67,7 @@ it("does not replace a topic that has schemas", async () => {
   expect(await schemaNotes()).toEqual([expect.stringMatching(/^info: .* has no schemas, and is replaced/)]);
 });
 
-it("serves the source's schemas with their ids, and forgets its own settings", async () => {
+step("serves the source's schemas with their ids, and forgets its own settings", async () => {
   await admin.mirror({ action: "create", ...mirror });
   await expectSchemas({ 41: "int" });
   expect((await register(there, "payments-value", "long")).body).toMatchObject({ id: 42 });
@@ -73,7 +75,7 @@ it("serves the source's schemas with their ids, and forgets its own settings", a
   for (const node of nodes) expect((await node("GET /config")).body).toEqual((await there("GET /config")).body);
 });
 
-it("lets serializers register a known schema, and explains why it rejects a change", async () => {
+step("lets serializers register a known schema, and explains why it rejects a change", async () => {
   for (const node of nodes) {
     expect((await register(node, "orders-value", "int")).body).toMatchObject({ id: 41 });
     for (const { status, text } of [await register(node, "new", "string"), await node("DELETE /subjects/orders-value")])
@@ -81,7 +83,7 @@ it("lets serializers register a known schema, and explains why it rejects a chan
   }
 });
 
-it("starts empty when the mirror is deleted with its topics, and follows another mirror", async () => {
+step("starts empty when the mirror is deleted with its topics, and follows another mirror", async () => {
   await admin.mirror({ action: "delete", name: "old", deletesTopics: true });
   await expectSchemas({});
   await eventually(async () => expect((await register(nodes[1]!, "own", "bytes")).body).toMatchObject({ id: 1 }));
@@ -91,7 +93,7 @@ it("starts empty when the mirror is deleted with its topics, and follows another
   await expectSchemas({ 41: "int", 42: "long" });
 });
 
-it("validates records with the copied schemas after the promotion, and continues with the next id", async () => {
+step("validates records with the copied schemas after the promotion, and continues with the next id", async () => {
   await admin.mirror({ action: "promote", name: "old", quietMs: 0 });
   await until(async () => (await admin.mirror({ action: "describe" })).mirrors[0]!.phase === "promoted");
   await eventually(async () => expect((await register(nodes[1]!, "new", "string")).body).toMatchObject({ id: 43 }));
@@ -103,7 +105,7 @@ it("validates records with the copied schemas after the promotion, and continues
   await expect(send(1)).rejects.toThrow(/schema/);
 });
 
-it("lets a failback replace the former source's schemas only if this cluster has taken them over", async () => {
+step("lets a failback replace the former source's schemas only if this cluster has taken them over", async () => {
   await using former = createAdmin(source.client);
   const { mechanism, username, password } = target.client.sasl!;
   const properties = {

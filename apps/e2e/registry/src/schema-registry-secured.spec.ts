@@ -75,6 +75,7 @@ beforeAll(async () => {
   await as("admin")("POST /subjects/salaries-value/versions", { schema: '"long"' });
   await as("admin")("POST /subjects/:.hr:orders-key/versions", { schema: '"bytes"' });
   await as("admin")("PUT /config/orders", { alias: "salaries-value" });
+  await as("admin")("POST /subjects/orders-value/versions", { schema: '"int"' });
 });
 
 afterAll(async () => {

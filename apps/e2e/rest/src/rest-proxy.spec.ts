@@ -4,7 +4,7 @@ import { createInterface } from "node:readline";
 import { type Admin, createAdmin, createConsumer, type IncomingRecord } from "@moldau/client";
 import { type RunningRestProxy, type StartOptions, startRestProxy } from "@moldau/rest-proxy";
 import { startCluster, type TestCluster } from "@moldau/testkit";
-import { type Ask, callerOf, eventually, roundRobin, useStallFreeTime } from "@moldau/e2e-support";
+import { afterAllTests, type Ask, callerOf, eventually, roundRobin, useStallFreeTime } from "@moldau/e2e-support";
 import { describedApi } from "./testing/described-api";
 
 useStallFreeTime();
@@ -431,6 +431,5 @@ it.each([
   expect(await rejection("POST /consumers/invalid", settings)).toMatch(expected);
 });
 
-it("has returned a described response for every operation of its OpenAPI description", () => {
-  expect([...unused]).toEqual([]);
-});
+// Every operation of the OpenAPI description has returned a described response.
+afterAllTests(() => expect([...unused]).toEqual([]));

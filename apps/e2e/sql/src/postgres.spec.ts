@@ -221,4 +221,5 @@ it("sends a notice for a view that is out of date, and tells a prepared statemen
   });
   await sql.run("DROP VIEW shares; CREATE VIEW shares WITH (kafka_topic='other') AS SELECT id, name FROM customers;");
   await expect(client.query(prepared)).rejects.toMatchObject({ code: "0A000", routine: "RevalidateCachedQuery" });
+  await sql.run("DROP VIEW shares;");
 });

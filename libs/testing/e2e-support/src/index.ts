@@ -1,4 +1,5 @@
 export * from "./http-caller";
+export { afterAllTests, story } from "./order";
 export { quietPeriod, simulateDelay } from "./pauses";
 export { freePort, freePorts } from "./ports";
 export { openIncidents, remedied } from "./remedied";
