@@ -49,7 +49,7 @@ const isExpectation = (node) => isCallOf(["expect"])(node) && node.callee.type =
 /** Whether the code with this node waits for anything. Otherwise, no timer can fire while it runs. */
 function waits(ancestors, { sourceCode }) {
   const scope = ancestors.find(isTest) ?? sourceCode.ast;
-  return /\b(await|async|resolves|rejects|then)\b/.test(sourceCode.getText(scope));
+  return sourceCode.getTokens(scope).some(({ value }) => ["await", "then", "resolves", "rejects"].includes(value));
 }
 
 /** Whether the test with this node, or code that all tests of the file share, controls the time. */
