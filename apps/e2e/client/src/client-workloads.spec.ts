@@ -56,7 +56,9 @@ itInMoldau("shows an incident to health and to all readers downstream until it i
   const reporter = createWorkloadReporter({ client: cluster.client, workload: { kind: "streams", name: "sums" } });
   reporter.declare({ groups: ["sums"], inputs: [], outputs: ["totals"], stateTopics: [] });
   reporter.openIncident({ key: "overflow", message: "A sum is wrong.", repair: "Reset it." });
+  expect(reporter.isBehind).toBe(true);
   await reporter.flush();
+  expect(reporter.isBehind).toBe(false);
   await expectProblems("sums: A sum is wrong. Reset it.");
   const declaration = { groups: ["ranks"], inputs: ["totals", "top"], outputs: ["top"], stateTopics: [] };
   await admin.changeWorkload({ action: "declare", workload: { kind: "streams", name: "ranks" }, declaration });

@@ -31,6 +31,8 @@ class Reporter implements WorkloadReporter {
   private closing: Promise<void> | undefined;
   /** The cluster has not stored the last change, so only the timer tries again. */
   private isBackingOff = false;
+  /** Another attempt would fail as the last one has. */
+  private isRejected = false;
   private lastProblem = "";
 
   constructor(private readonly options: WorkloadReporterOptions) {}
@@ -74,6 +76,10 @@ class Reporter implements WorkloadReporter {
 
   async flush(): Promise<void> {
     if (this.hasUnsentIncidents && !this.isBackingOff) await this.sentWithin(REQUEST_MS);
+  }
+
+  get isBehind(): boolean {
+    return this.hasUnsentIncidents && !this.isRejected;
   }
 
   close({ isClean }: { isClean: boolean }): Promise<void> {
@@ -133,10 +139,12 @@ class Reporter implements WorkloadReporter {
     const { client, onProblem } = this.options;
     try {
       this.cluster ??= connect(client);
-      return await changeWorkload(this.cluster, change);
+      this.isRejected = !(await changeWorkload(this.cluster, change));
+      return !this.isRejected;
     } catch (error) {
       const { message } = error as Error;
       const mayPass = this.closing !== undefined || (error instanceof KafkaClientError && error.retriable);
+      this.isRejected = !mayPass;
       if (!mayPass && message !== this.lastProblem)
         onProblem?.(`health checks do not cover this workload: ${(this.lastProblem = message)}`);
       return false;

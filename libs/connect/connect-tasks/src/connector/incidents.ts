@@ -21,3 +21,12 @@ export function storeIncidents({ name, common, scope }: Connector, log: Log = sc
   };
   return reporter;
 }
+
+/**
+ * Waits for an incident that nothing would open again. A cluster that stores none leaves only the warning in the log.
+ * @throws if the cluster cannot be reached
+ */
+export async function ensureStored(reporter: WorkloadReporter, subject: string): Promise<void> {
+  await reporter.flush();
+  if (reporter.isBehind) throw new Error(`The cluster has not stored the incident for ${subject}.`);
+}

@@ -17,7 +17,7 @@ import { incident, incidentKeyOf } from "@moldau/problems";
 import type { Verification } from "../api";
 import { type Connector, openConnector, readsTopic } from "../connector/connector";
 import { messageOf, sentence } from "../connector/failures";
-import { storeIncidents } from "../connector/incidents";
+import { ensureStored, storeIncidents } from "../connector/incidents";
 import { partitionsOf, rangesOf } from "../connector/topics";
 import { openTable } from "../jobs/snapshot";
 import type { InputOf } from "../messages";
@@ -111,7 +111,8 @@ class SchemaJob {
     const example = await this.exampleOf(name);
     const state = example && this.options.repair.schemas ? await this.schemas.inspect(example) : "followed";
     // The sink saves rows before it records a definition, so this order misses none.
-    if (example && this.options.repair.schemas) await this.reportSaved(name, example);
+    if (example && this.options.repair.schemas && !(await this.reportSaved(name, example)))
+      throw new Error("Its table is being swapped.");
     if (state !== "followed") return { example: example!, isNew: state === "new" };
     if (this.options.reported.has(name)) this.resolve(name);
     return undefined;
@@ -193,14 +194,14 @@ class SchemaJob {
     }
   }
 
-  private async reportSaved(subject: string, known?: SinkRecord): Promise<void> {
+  private async reportSaved(subject: string, known?: SinkRecord): Promise<boolean> {
     const example = known ?? (await this.exampleOf(subject));
-    if (example === undefined) return;
-    await this.schemas.reportSaved(example, async (saved) => {
+    if (example === undefined) return true;
+    return this.schemas.reportSaved(example, async (saved) => {
       if ("place" in saved)
         reportIncident(this.log, incident("removed-rows", { subject, ...saved, isMigration: true }));
       else reportIncident(this.log, incident("unconverted-rows", { subject, ...saved }));
-      await this.flush();
+      await ensureStored(this.incidents, `the rows of ${subject} in ${"place" in saved ? saved.place : saved.table}`);
     });
   }
 

@@ -10,7 +10,7 @@ import { incident, incidentKeyOf } from "@moldau/problems";
 import type { TableOutcome, Verification } from "../api";
 import { type Connector, openConnector } from "../connector/connector";
 import { failureOf, messageOf, sentence } from "../connector/failures";
-import { storeIncidents } from "../connector/incidents";
+import { ensureStored, storeIncidents } from "../connector/incidents";
 import type { InputOf } from "../messages";
 import { despiteMigration } from "../schema/during-migration";
 import { writingClusterOf } from "../sink/writing-cluster";
@@ -109,7 +109,7 @@ class Verifier {
     const onSaving = async (place: string): Promise<void> => {
       if (!hasSaved) reportIncident(log, incident("removed-rows", { subject: table, place }));
       hasSaved = true;
-      await incidents.flush();
+      await ensureStored(incidents, `the extra rows of ${table}, so they stay for now`);
     };
     try {
       const options = {

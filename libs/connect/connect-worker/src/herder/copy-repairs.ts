@@ -29,7 +29,7 @@ export class CopyRepairs {
   /** The reviews, by sink. */
   private readonly reviews = new Map<string, Review>();
   private readonly reconciler: Reconciler;
-  private readonly schemas: CopySchemas;
+  readonly schemas: CopySchemas;
   private running: { readonly copy: Copy; readonly cancel: AbortController } | undefined;
   private isStopped = false;
 

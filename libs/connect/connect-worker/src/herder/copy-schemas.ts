@@ -29,6 +29,8 @@ interface Watch {
   readonly copy: Copy;
   /** The attempts, by table. */
   readonly attempts: Map<string, Attempt>;
+  /** The tables that are due whatever the last attempt has found. */
+  readonly requested: Set<string>;
   reported: SchemaRequest["reported"];
   running: AbortController | undefined;
 }
@@ -50,6 +52,11 @@ export class CopySchemas {
 
   update(): void {
     this.reconciler.wake();
+  }
+
+  /** A resync that has failed may have saved rows without storing their incident. */
+  review({ sink, table }: Record<"sink" | "table", string>): void {
+    this.watches.get(sink)?.requested.add(table);
   }
 
   stop(): void {
@@ -82,7 +89,13 @@ export class CopySchemas {
     }
     for (const [name, copy] of copies)
       if (!this.watches.has(name))
-        this.watches.set(name, { copy, attempts: new Map(), reported: new Map(), running: undefined });
+        this.watches.set(name, {
+          copy,
+          attempts: new Map(),
+          requested: new Set(),
+          reported: new Map(),
+          running: undefined,
+        });
   }
 
   private async readIncidents(): Promise<void> {
@@ -100,10 +113,12 @@ export class CopySchemas {
   }
 
   /** While the capture compares or repairs a table, its topic still has rows in the former types. */
-  private dueTables({ copy, attempts, reported }: Watch): TableStatus[] {
+  private dueTables({ copy, attempts, requested, reported }: Watch): TableStatus[] {
     const tables = this.services.store.statuses.tables.get(copy.source.name)?.tables ?? [];
     const names = new Set(tables.map(({ name }) => name));
     for (const name of attempts.keys()) if (!names.has(name)) attempts.delete(name);
+    for (const name of requested) attempts.delete(name);
+    requested.clear();
     const isSnapshotting = tables.some(({ state }) => state === "SNAPSHOTTING");
     return tables.filter(({ name, state, revision }) => {
       if ((state !== "IN_SYNC" && state !== "STALE") || (isSnapshotting && !reported.has(name))) return false;

@@ -35,7 +35,7 @@ export class Herder implements Services {
   /** Rejects when the worker cannot continue. */
   readonly failed: Promise<never>;
   readonly supervisors: Map<string, ConnectorSupervisor> = new Map();
-  private readonly repairs = new CopyRepairs(this);
+  readonly repairs = new CopyRepairs(this);
   private fail!: (error: Error) => void;
   private started: Promise<void> | undefined;
   private stopped: Promise<void> | undefined;

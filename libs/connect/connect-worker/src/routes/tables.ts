@@ -116,7 +116,10 @@ async function startVerification(
       : runtime.verifyTables(source, { ...request, ...subject }).then((results) => ({ tables: results }));
   outcome.then(
     (result) => (run.view = { state: "COMPLETE", ...result }),
-    ({ message }: Error) => (run.view = { state: "FAILED", message }),
+    ({ message }: Error) => {
+      run.view = { state: "FAILED", message };
+      if (job === "resync" && "table" in subject) call.herder.repairs.schemas.review({ ...subject, sink: sinkName! });
+    },
   );
   return { id, ...run.view };
 }

@@ -12,8 +12,11 @@ export interface CopySchemas {
   }>;
   /** The sink may leave out the table's writes until the swap. @throws ConfigError if the table cannot be rebuilt */
   rebuild(example: SinkRecord, options: { readonly isRequested: boolean }): Promise<TableRebuild>;
-  /** Calls `report` for the rows of applications that migrations have saved, also after a crash, until it has succeeded. */
-  reportSaved(example: SinkRecord, report: (saved: SavedRows) => Promise<void>): Promise<void>;
+  /**
+   * Calls `report` for the rows of applications that migrations have saved, also after a crash, until it has succeeded.
+   * False if it must be called again, because another session is swapping the table.
+   */
+  reportSaved(example: SinkRecord, report: (saved: SavedRows) => Promise<void>): Promise<boolean>;
   /** After a rebuild that cannot succeed, lets the sink write to the table as it is. */
   resume(source: string): Promise<void>;
   /** `version` changes with each step of a migration that can change the table's rows. */

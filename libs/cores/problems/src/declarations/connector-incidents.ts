@@ -68,7 +68,7 @@ export const CONNECTOR_INCIDENTS = {
   },
   "withdrawn-tables": {
     ...POSTGRESQL,
-    page: "connect/captures.md#a-table-that-loses-its-key",
+    page: "connect/copies-reference.md#a-table-that-loses-its-key",
     ifChanged: true,
     text: verbatim,
     cause: "A captured table has lost its replica identity, so its topic and its copies no longer change.",
@@ -256,7 +256,7 @@ export const CONNECTOR_INCIDENTS = {
   "unconverted-rows": {
     ...COPY_SCHEMA,
     text: ({ subject, rows, table }: Subject & { rows: number; table: string }) =>
-      `The copy of ${subject} was rebuilt, and may lack or have rounded ${rows} rows. Their former values are saved in the target's table ${table}.`,
+      `The copy of ${subject} was rebuilt, and may lack or have rounded ${rows} of your rows. Their former values are saved in the target's table ${table}.`,
     cause: "A copy had rows of another writer, and the new type of a column cannot hold their values exactly.",
     ...repairedBy(
       "Insert the rows that you need again, drop the table with the saved rows, and acknowledge the incident.",

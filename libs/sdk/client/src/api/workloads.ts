@@ -33,6 +33,8 @@ export interface WorkloadReporter {
   resolveIncident(key: string): void;
   /** Waits a few seconds at most for unsent incidents. Call it before a commit that would hide their cause. */
   flush(): Promise<void>;
+  /** Whether an incident has yet to reach the cluster. It is false if the cluster rejects incidents, or cannot store any. */
+  readonly isBehind: boolean;
   /** After a clean stop, health checks do not expect the workload to run. */
   close(options: { isClean: boolean }): Promise<void>;
 }

@@ -140,7 +140,7 @@ export function copySchemas(
 
     async reportSaved(record, report) {
       const opened = open(record);
-      if (opened) await reportSaved(opened.table, { notes, source: opened.source }, report);
+      return !opened || reportSaved(opened.table, { notes, source: opened.source }, report);
     },
 
     resume: (source) => update(source, ({ phase }) => (phase === "suspended" ? { phase: "outdated" } : {})),

@@ -79,14 +79,15 @@ export function noteSavedTable(notes: Notes, source: string, name: TableName): P
 }
 
 export async function reportSaved(
-  { database, quoted }: TargetTable,
+  table: TargetTable,
   { notes, source }: { notes: Notes; source: string },
   report: (saved: SavedRows) => Promise<void>,
-): Promise<void> {
-  if (Object.keys(await notes.readNote(source)).length === 0) return;
-  // A rebuild in another session has yet to fill its table, and reports it afterwards.
-  const lock = rebuildLockOf(database, quoted);
-  if (!(await lock.take({ waits: false }))) return;
+): Promise<boolean> {
+  const { database } = table;
+  if (Object.keys(await notes.readNote(source)).length === 0) return true;
+  // A rebuild in another session has yet to fill its table.
+  const lock = rebuildLockOf(database, table.quoted);
+  if (!(await lock.take({ waits: false }))) return false;
   try {
     await notes.inTurn(source, async () => {
       const { hasRemovedRows, tables = [] } = await notes.readNote(source);
@@ -98,6 +99,7 @@ export async function reportSaved(
       }
       await notes.writeNote(source, {});
     });
+    return true;
   } finally {
     await lock.release();
   }
