@@ -56,7 +56,7 @@ export const mysqlConfig = {
     type: "boolean",
     default: false,
     documentation:
-      "Whether the first snapshot of a capture is incremental, so that no migration waits for it. " +
+      "Whether the first snapshot of a capture is incremental, so that changes arrive meanwhile, and a locked table holds up no other. " +
       "Its events then have the `source.snapshot` `incremental`, and none is marked as the first or the last.",
   },
   "snapshot.lock.timeout.ms": {

@@ -10,6 +10,7 @@ const keys = {
   by_number: "PRIMARY KEY (k)",
   by_text: "PRIMARY KEY (name, k)",
   by_time: "PRIMARY KEY (made, tag, price, k)",
+  by_kind: "PRIMARY KEY (kind, flag, weight, k)",
   keyless: "INDEX (k)",
 };
 const TABLES = Object.keys(keys);
@@ -36,7 +37,8 @@ export class Workload {
 
   async create(): Promise<void> {
     const columns = `k INT NOT NULL, name VARCHAR(20) NOT NULL, version INT NOT NULL,
-      made DATETIME(3) NOT NULL DEFAULT '2020-01-01', tag VARBINARY(4) NOT NULL DEFAULT '', price DECIMAL(6,2) NOT NULL DEFAULT 0`;
+      made DATETIME(3) NOT NULL DEFAULT '2020-01-01', tag VARBINARY(4) NOT NULL DEFAULT '', price DECIMAL(6,2) NOT NULL DEFAULT 0,
+      kind ENUM('z', 'a', 'm') NOT NULL DEFAULT 'a', flag BIT(9) NOT NULL DEFAULT 0, weight FLOAT NOT NULL DEFAULT 0`;
     const rows = Array.from({ length: this.rowsPerTable }, (_, index) => rowOf(2 * index));
     const statements = Object.entries(keys).flatMap(([table, key]) => [
       `CREATE TABLE ${table} (${columns}, ${key})`,
@@ -45,6 +47,7 @@ export class Workload {
     await createDatabase(this.server, this.database, [
       ...statements,
       "UPDATE by_time SET made = made + INTERVAL k % 7 * 1000 MICROSECOND, tag = UNHEX(HEX(k % 5 * 60)), price = k % 11 - 5.5",
+      "UPDATE by_kind SET kind = 1 + k % 3, flag = k % 7 * 50, weight = (k % 11 - 5) / 10",
       "CREATE TABLE the_end (k INT PRIMARY KEY)",
     ]);
   }

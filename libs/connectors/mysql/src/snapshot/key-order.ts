@@ -1,4 +1,5 @@
 // The order in which a snapshot reads the rows of a table, and keys as text in offsets and as literals in SQL.
+import { crc32 } from "node:zlib";
 import { ConfigError, type Struct } from "@moldau/connect";
 import { type Instant, isoTimestamp } from "@moldau/connectors-change-capture";
 import { formatMicros } from "@moldau/rows";
@@ -15,17 +16,19 @@ import { formatDate, formatDateTime } from "../columns/format-times";
 import { quoteBytes, quoteName, quoteText } from "../server/sql";
 
 interface KeyType {
-  format(value: RawValue): string;
+  format(this: void, value: RawValue, column: ColumnDefinition): string;
   /** It compares with other literals as the column's values do. */
   literal(text: string, column: ColumnDefinition): string;
 }
 
+function numberOf(text: string, form: RegExp): string {
+  if (form.test(text)) return text;
+  throw new ConfigError("The offset's snapshot_key has text in place of a number. Correct or delete the offset.");
+}
+
 const number: KeyType = {
   format: (value) => String(value as number | bigint | string),
-  literal(text) {
-    if (/^-?\d+(\.\d+)?$/.test(text)) return text;
-    throw new ConfigError("The offset's snapshot_key has text in place of a number. Correct or delete the offset.");
-  },
+  literal: (text) => numberOf(text, /^-?\d+(\.\d+)?$/),
 };
 const cast = (type: string) => (text: string) => `CAST(${quoteText(text)} AS ${type})`;
 
@@ -33,6 +36,14 @@ const keyTypes: Partial<Record<Kind, KeyType>> = {
   integer: number,
   year: number,
   decimal: number,
+  // With an exponent, the server reads a double, and a FLOAT is selected with all digits of the double that equals it.
+  float: {
+    format: number.format,
+    literal: (text) => numberOf(text, /^-?\d+(\.\d+)?(e[+-]\d+)?$/).replace(/^[^e]*$/, "$&e0"),
+  },
+  bit: { ...number, format: (value) => String(BigInt(`0x0${(value as Buffer).toString("hex")}`)) },
+  // The members sort by their numbers, and 0 is the empty text that replaces an invalid value.
+  enum: { ...number, format: (value, { members }) => String(members!.indexOf(value as string) + 1) },
   text: {
     format: (value) => value as string,
     literal: (text, { charset = "", collation = "" }) =>
@@ -55,6 +66,25 @@ const keyTypes: Partial<Record<Kind, KeyType>> = {
   time: { format: (value) => formatMicros(value as number), literal: cast("TIME(6)") },
 };
 
+/** An empty member looks like an invalid value, and the catalog shows `?` for a character of four bytes. */
+function marksPlace(column: ColumnDefinition): boolean {
+  const hasUnclearMember = column.members?.some((member) => member === "" || member.includes("?"));
+  return keyTypes[kindOf(column)] !== undefined && !hasUnclearMember;
+}
+
+function orderOf(column: ColumnDefinition): string {
+  if (kindOf(column) === "enum") return `enum ${crc32(JSON.stringify(column.members))}`;
+  return column.collation ?? kindOf(column);
+}
+
+/** The server uses the index of an ENUM only to find equal values. */
+function isGreater(column: ColumnDefinition, literal: string): string {
+  const name = quoteName(column.name);
+  if (kindOf(column) !== "enum") return `${name} > ${literal}`;
+  const later = column.members!.map((_, index) => index + 1).slice(Number(literal));
+  return later.length > 0 ? `${name} IN (${later.join(", ")})` : "FALSE";
+}
+
 function keyTextOf(column: ColumnDefinition, value: Struct[string]): string | undefined {
   const kind = kindOf(column);
   if (kind === "text" && typeof value === "string") return value;
@@ -64,11 +94,11 @@ function keyTextOf(column: ColumnDefinition, value: Struct[string]): string | un
 }
 
 export class KeyOrder {
-  /** Undefined if the table has no primary key, or one with a type that cannot mark a place in it, such as ENUM. */
+  /** Undefined if the table has no primary key, or one with a type that cannot mark a place in it, such as SET. */
   static of(table: TableDefinition): KeyOrder | undefined {
     const indexes = table.primaryKey.map((name) => table.columns.findIndex((column) => column.name === name));
     const columns = indexes.map((index) => table.columns[index]!);
-    const isUsable = columns.length > 0 && columns.every((column) => keyTypes[kindOf(column)] !== undefined);
+    const isUsable = columns.length > 0 && columns.every(marksPlace);
     return isUsable ? new KeyOrder(columns, indexes) : undefined;
   }
 
@@ -79,11 +109,12 @@ export class KeyOrder {
 
   /** It changes when the order of rows does. */
   get description(): string {
-    return this.columns.map((column) => `${column.name} ${column.collation ?? kindOf(column)}`).join(", ");
+    return this.columns.map((column) => `${column.name} ${orderOf(column)}`).join(", ");
   }
 
-  get columnList(): string {
-    return this.columns.map(({ name }) => quoteName(name)).join(", ");
+  /** The conditions for checksums compare keys as text or bytes, which sort differently for these types. */
+  get allowsChecksums(): boolean {
+    return this.columns.every((column) => kindOf(column) !== "enum" && kindOf(column) !== "bit");
   }
 
   /** The same order for the rows of another definition of the table. Undefined if that lacks a column of the key. */
@@ -96,17 +127,17 @@ export class KeyOrder {
   }
 
   keyOf(row: RawRow): string[] {
-    return this.columns.map((column, at) => keyTypes[kindOf(column)]!.format(row[this.indexes[at]!]!));
+    return this.columns.map((column, at) => keyTypes[kindOf(column)]!.format(row[this.indexes[at]!]!, column));
   }
 
   /** The condition for the rows after a key. A comparison of row constructors would not use the index in MariaDB. */
   after(key: readonly string[]): string {
     const literals = this.literals(key);
-    const comparison = (operator: string, at: number) =>
-      `${quoteName(this.columns[at]!.name)} ${operator} ${literals[at]}`;
-    const alternatives = literals.map((_, last) =>
-      literals.slice(0, last + 1).map((_, at) => comparison(at < last ? "=" : ">", at)),
-    );
+    const equalities = this.columns.map(({ name }, at) => `${quoteName(name)} = ${literals[at]}`);
+    const alternatives = this.columns.map((column, at) => [
+      ...equalities.slice(0, at),
+      isGreater(column, literals[at]!),
+    ]);
     return alternatives.map((parts) => `(${parts.join(" AND ")})`).join(" OR ");
   }
 
@@ -115,7 +146,7 @@ export class KeyOrder {
     const texts = keys.map((key) => this.columns.map((column) => keyTextOf(column, key[column.name])));
     if (keys.length === 0 || texts.some((key) => key.includes(undefined))) return undefined;
     const rows = texts.map((key) => this.literals(key as string[]));
-    if (this.columns.length === 1) return `${this.columnList} IN (${rows.join(", ")})`;
+    if (this.columns.length === 1) return `${quoteName(this.columns[0]!.name)} IN (${rows.join(", ")})`;
     const pairsOf = (row: string[]) => row.map((literal, at) => `${quoteName(this.columns[at]!.name)} = ${literal}`);
     return rows.map((row) => `(${pairsOf(row).join(" AND ")})`).join(" OR ");
   }

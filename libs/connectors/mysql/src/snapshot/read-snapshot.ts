@@ -3,8 +3,8 @@
 // A read view does not survive a restart. To continue, the task opens a new one, brings the rows that it has already read to
 // the new view's position with the binlog, and then reads the remaining rows from that view.
 //
-// A transaction keeps the metadata lock of each table that it has read, so a migration, and every write that queues behind it,
-// would wait for its end. With `snapshot.initial.incremental`, a capture reads here only what an incremental snapshot cannot read.
+// A capture lets migrations pass, and continues in the same way when it has given way to one, or meets a table that one has changed.
+// With `snapshot.initial.incremental`, it reads here only what an incremental snapshot cannot read.
 import { ConfigError, type SourceItem } from "@moldau/connect";
 import { qualifiedName, type TableId } from "@moldau/connectors-change-capture";
 import { dumpTransactions } from "../binlog/dump";
@@ -16,24 +16,34 @@ import type { SchemaHistory } from "../history/schema-history";
 import { compareTables, type ListedTable } from "../server/catalog";
 import { connect } from "../server/connect";
 import type { Connection } from "../server/connection";
-import { Errno, hasErrno } from "../server/packets";
-import { quoteTable } from "../server/sql";
+import { Errno, hasErrno, isRejection } from "../server/packets";
+import { chunkedRows, MigratedError } from "./chunked-rows";
 import { KeyOrder } from "./key-order";
 import { ReadRowsFilter } from "./read-rows-filter";
 import { openReadView, type ReadView } from "./read-view";
 import { reportRepeatedChanges } from "./repeated-changes";
 import { snapshotProvenance, SnapshotRecords } from "./snapshot-records";
+import { lockTable, openTableLocks, type TableLocks } from "./table-locks";
 import { selectStatement, tableRows } from "./table-rows";
 
 const BATCH_RECORDS = 500;
 
 /** `interrupted` is the offset of an unfinished snapshot. Returns the position from which the binlog continues. */
 export async function* readSnapshot(task: Task, interrupted?: Offset): AsyncGenerator<SourceItem[], Offset> {
+  let offset = yield* readInOneView(task, interrupted);
+  while (offset.snapshot) offset = yield* readInOneView(task, offset);
+  return offset;
+}
+
+/** Returns the offset of its last checkpoint. */
+async function* readInOneView(task: Task, interrupted: Offset | undefined): AsyncGenerator<SourceItem[], Offset> {
   const { context, settings, catalog, selection } = task;
   const connection = await connect(context);
+  let locks: TableLocks | undefined;
   try {
     const listTables = async () => (await catalog.tables()).filter((id) => selection.hasTable(id));
     const view = await openReadView(connection, { context, settings, listTables });
+    locks = context.tableTopics && (await openTableLocks(task, connection));
     const history = await openHistory(task, interrupted ?? view.position);
     const progress = interrupted?.snapshot ?? NOTHING_READ;
     const continuedOrder = await orderToContinue(task, progress);
@@ -61,7 +71,16 @@ export async function* readSnapshot(task: Task, interrupted?: Offset): AsyncGene
         context.log.warn(`${qualifiedName(id)} uses ${id.engine}. Changes during its snapshot can appear twice.`);
       }
       const after = compareTables(id, progress.table) === 0 && continuedOrder ? progress.key?.values : undefined;
-      yield* readTable(task, { connection, id, after, records });
+      try {
+        yield* readTable(task, { connection, locks, id, after, records });
+        await locks?.release();
+      } catch (error) {
+        if (!locks || !(locks.hasGivenWay || (await isMigrated(task, id, error)))) throw error;
+        context.log.info(`The snapshot has given way to a migration while it was reading ${qualifiedName(id)}.`);
+        const { items, offset } = records.interrupt();
+        yield items;
+        return offset;
+      }
       if (id.engine !== "InnoDB") await reportRepeatedChanges(task, id, view.position);
       selection.capture.states.noteRead(id, "all");
     }
@@ -69,8 +88,14 @@ export async function* readSnapshot(task: Task, interrupted?: Offset): AsyncGene
     context.log.info("The snapshot is complete.");
     return position;
   } finally {
+    locks?.close();
     connection.close();
   }
+}
+
+async function isMigrated({ catalog }: Task, id: TableId, error: unknown): Promise<boolean> {
+  if (error instanceof MigratedError || hasErrno(error, Errno.tableDefinitionChanged)) return true;
+  return isRejection(error) && (await catalog.table(id)) === undefined;
 }
 
 /** It is not the default, because consumers may wait for the event that is marked as the last of the snapshot. */
@@ -80,12 +105,6 @@ function choosesIncremental({ context }: Task): boolean {
     if (isWanted && !context.isDryRun)
       context.log.warn("snapshot.initial.incremental has no effect, because this is not a capture.");
     return false;
-  }
-  if (!isWanted) {
-    context.log.warn(
-      "A migration of a table that the first snapshot has read waits for the snapshot's end. " +
-        "Set snapshot.initial.incremental=true to prevent that.",
-    );
   }
   return isWanted;
 }
@@ -154,21 +173,36 @@ function catchUp(
 }
 
 async function* readTable(
-  { catalog, selection }: Task,
-  options: { connection: Connection; id: TableId; after: readonly string[] | undefined; records: SnapshotRecords },
+  { context, catalog, selection }: Task,
+  options: {
+    connection: Connection;
+    /** Only a capture has it. */
+    locks: TableLocks | undefined;
+    id: TableId;
+    after: readonly string[] | undefined;
+    records: SnapshotRecords;
+  },
 ): AsyncGenerator<SourceItem[]> {
-  const { connection, id, after, records } = options;
+  const { connection, locks, id, after, records } = options;
   try {
-    // The transaction keeps the metadata lock of this statement, so the definition cannot change afterwards.
-    await connection.query(`SELECT 1 FROM ${quoteTable(id)} LIMIT 0`);
+    if (locks && !(await catalog.holdTable(id)))
+      context.log.warn(
+        `The snapshot waits for ${qualifiedName(id)}, which is locked. With snapshot.initial.incremental=true, the other tables would go on.`,
+      );
+    await lockTable(connection, id);
     const definition = await catalog.table(id);
     if (definition === undefined) throw new Error(`${qualifiedName(id)} was dropped during the snapshot.`);
     const table = selection.table(definition, "snapshot");
-    if (table.events.isSkipped) return;
     const override = selection.capture.snapshotOverride(id);
     const order = override === undefined ? KeyOrder.of(definition) : undefined;
+    locks?.noteLocked(id, { canContinue: order !== undefined });
+    if (table.events.isSkipped) return;
     const from = { table, order, isContinued: after !== undefined };
-    for await (const rows of tableRows(connection, definition, override ?? selectStatement(table, order, after))) {
+    const batches =
+      locks && order
+        ? chunkedRows(table, { connection, catalog, locks, order, after })
+        : tableRows(connection, definition, override ?? selectStatement(table, order, after));
+    for await (const rows of batches) {
       for (const row of rows) {
         records.add(from, row);
         if (records.length >= BATCH_RECORDS) yield records.take();

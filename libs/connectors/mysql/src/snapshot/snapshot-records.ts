@@ -40,6 +40,7 @@ export class SnapshotRecords {
   private lastRow: RawRow | undefined;
   /** The rows of one batch share it. */
   private source: Struct | undefined;
+  private progress: SnapshotProgress | undefined;
 
   constructor(
     private readonly options: {
@@ -89,6 +90,16 @@ export class SnapshotRecords {
     return this.out.splice(0);
   }
 
+  /** The last batch in this read view, and the offset from which another one continues. That one reads the held row again. */
+  interrupt(): { readonly items: SourceItem[]; readonly offset: Offset } {
+    // A table without an order has been read completely, and would have to start again.
+    if (this.current && !this.current.order) {
+      this.release("last_in_data_collection");
+      this.checkpoint({ table: this.current.table.definition });
+    }
+    return { items: this.take(), offset: { ...this.options.position, snapshot: this.progress } };
+  }
+
   checkpoint(snapshot: SnapshotProgress | undefined, { isBarrier = false } = {}): void {
     const { selection, position } = this.options;
     const sourceOffset = formatOffset({ ...position, snapshot });
@@ -99,6 +110,7 @@ export class SnapshotRecords {
       isBarrier,
     });
     this.lastRow = undefined;
+    this.progress = snapshot;
   }
 
   private release(marker: SnapshotMarker): void {

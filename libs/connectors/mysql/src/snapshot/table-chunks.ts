@@ -22,11 +22,12 @@ import { connect } from "../server/connect";
 import { Errno, hasErrno, isRejection } from "../server/packets";
 import { binlogStatus, filePositionOfReadView } from "../server/positions";
 import { readSettings } from "../server/server-settings";
-import { briefly, quoteTable } from "../server/sql";
+import { briefly } from "../server/sql";
 import { KeyOrder } from "./key-order";
 import { snapshotProvenance } from "./snapshot-records";
 import { summedTable } from "./summed-table";
-import { selectStatement, tableRows } from "./table-rows";
+import { lockTable } from "./table-locks";
+import { bytesOf, selectStatement, tableRows } from "./table-rows";
 
 interface ChunkOptions extends Pick<Task, "selection" | "settings" | "connection" | "catalog"> {
   readonly context: ConnectorContext & Partial<Pick<ReadContext, "reject">>;
@@ -89,7 +90,7 @@ export class TableChunks implements ChunkSource<BinlogPosition> {
     await connection.query(`START TRANSACTION READ ONLY${delivered ? ", WITH CONSISTENT SNAPSHOT" : ""}`);
     try {
       if (delivered && comparePositions(await filePositionOfReadView(connection), delivered) < 0) return undefined;
-      if (!isInStream) await connection.query(`SELECT 1 FROM ${quoteTable(request.table)} LIMIT 0`);
+      if (!isInStream) await lockTable(connection, request.table);
       else if (!(await catalog.holdTable(request.table))) return undefined;
       return await this.readInTransaction(request, locking);
     } catch (cause) {
@@ -123,7 +124,7 @@ export class TableChunks implements ChunkSource<BinlogPosition> {
       for (const row of batch) {
         if (bytes > CHUNK_BYTES_MAX) break;
         rows.push(row);
-        for (const value of row) bytes += typeof value === "string" || Buffer.isBuffer(value) ? value.length : 8;
+        bytes += bytesOf(row);
       }
     }
     await connection.query("COMMIT");
@@ -142,8 +143,10 @@ export class TableChunks implements ChunkSource<BinlogPosition> {
       events: table.events,
       source,
       records,
-      summed: () =>
-        summedTable(definition, { connection, flavor: this.options.settings.flavor, signal: context.signal }),
+      ...(order.allowsChecksums && {
+        summed: () =>
+          summedTable(definition, { connection, flavor: this.options.settings.flavor, signal: context.signal }),
+      }),
       next: last && { order: order.description, values: order.keyOf(last) },
     };
   }

@@ -24,7 +24,9 @@ export function selectStatement(
   });
   const conditions = [after && order?.after(after), filter].flatMap((each) => (each ? `(${each})` : []));
   const where = conditions.length > 0 ? ` WHERE ${conditions.join(" AND ")}` : "";
-  const orderBy = order ? ` ORDER BY ${order.columnList}` : "";
+  // The name alone would mean the expression for a float, for which the server would sort the table.
+  const keys = order?.columns.map(({ name }) => `${quoteTable(definition)}.${quoteName(name)}`);
+  const orderBy = keys ? ` ORDER BY ${keys.join(", ")}` : "";
   return `SELECT ${columns.join(", ") || "NULL"} FROM ${quoteTable(definition)}${where}${orderBy}`;
 }
 
@@ -58,6 +60,12 @@ export async function* tableRows(
     }
     yield rows;
   }
+}
+
+export function bytesOf(row: RawRow): number {
+  let bytes = 0;
+  for (const value of row) bytes += typeof value === "string" || Buffer.isBuffer(value) ? value.length : 8;
+  return bytes;
 }
 
 /** The catalog, the database and two names of the table come first. */
