@@ -115,6 +115,9 @@ class Mysql implements Database {
   literal(cell: Cell, { scale, kind }: ColumnType): string {
     if (cell === null) return "NULL";
     if (typeof cell !== "string") return `X'${Buffer.from(cell).toString("hex")}'`;
+    // The server compares a FLOAT as the double that equals it, so the shortest digits would not find its row.
+    const float = kind === "float32" && cell.trim() !== "" ? Math.fround(Number(cell)) : NaN;
+    if (Number.isFinite(float)) return `'${float}'`;
     // The server compares a number with a string as doubles, which cannot tell large keys apart.
     return (scale !== undefined || kind === "bits") && NUMBER.test(cell) ? cell : mysql.escape(cell);
   }

@@ -66,6 +66,14 @@ export const sinkKeys = {
     documentation:
       "With `source.connector`, drops the columns that the source drops. From MySQL to MySQL, columns also get the source's types, which its `column.propagate.source.type` must name.",
   },
+  "swap.blocking.timeout.ms": {
+    type: "int",
+    default: 10_000,
+    min: 0,
+    importance: "low",
+    documentation:
+      "How long other sessions of PostgreSQL may wait for the swap of a rebuilt table, before it is canceled and tried again later.",
+  },
   "rounding.enabled": {
     type: "boolean",
     default: false,

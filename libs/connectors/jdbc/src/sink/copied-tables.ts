@@ -7,7 +7,7 @@
 import { randomUUID } from "node:crypto";
 import { type Context, errorKindOf, type WritingCluster } from "@moldau/connect";
 import { COPIES_TABLE } from "@moldau/connectors-kit";
-import { type ColumnType, type Database, quoteTable } from "../database/database";
+import { type ColumnType, type Database, displayName, quoteTable } from "../database/database";
 import type { TargetTable } from "./target-table";
 
 const TEXT: ColumnType = { kind: "string" };
@@ -164,8 +164,8 @@ export class CopiedTables {
     return `WHERE connector = ${this.text(this.own.connectorName)} AND source_table = ${this.text(source)}`;
   }
 
-  private nameOf({ name: { namespace = this.own.namespace, name } }: TargetTable): string {
-    return quoteTable(this.database, { namespace, name });
+  private nameOf({ name: { namespace = this.own.namespace, name }, hasValidName }: TargetTable): string {
+    return hasValidName ? quoteTable(this.database, { namespace, name }) : displayName({ namespace, name });
   }
 
   private text(value: string): string {

@@ -39,7 +39,6 @@ export function evolves(settings: SinkSettings): boolean {
 }
 
 export class TargetTable {
-  readonly quoted: string;
   readonly name: TableName;
   readonly zone: Zone;
   readonly evolves: boolean;
@@ -52,6 +51,7 @@ export class TargetTable {
   private readonly rounding = new Set<string>();
   /** The generated fields for which the table cannot get a column. */
   private readonly omitted = new Set<string>();
+  private quotedName: string | undefined;
   private columns: Column[] = [];
   private readonly columnsByField = new Map<string, TargetColumn>();
 
@@ -68,12 +68,25 @@ export class TargetTable {
       throw new ConfigError(`${formattedName} is not of the form TABLE or SCHEMA.TABLE. ${remedy}`);
     }
     this.name = { name: parts.at(-1)!, namespace: parts.at(-2) };
-    this.quoted = quoteTable(database, this.name);
     this.zone = zoneOf(settings["db.timezone"]);
     this.evolves = evolves(settings);
     this.followsSource = this.evolves && settings["constraint.handling.mode"] === "source";
     if (settings["source.types.enabled"] && database.dialect === "postgresql")
       this.sourceTypes = new SourceTypes(database, this.name, log);
+  }
+
+  /** @throws DataError if the database allows no such name */
+  get quoted(): string {
+    return (this.quotedName ??= quoteTable(this.database, this.name));
+  }
+
+  /** A table whose name is invalid never exists, and its rows are rejected like any that the target cannot hold. */
+  get hasValidName(): boolean {
+    try {
+      return this.quoted !== "";
+    } catch {
+      return false;
+    }
   }
 
   get exists(): boolean {
@@ -175,7 +188,7 @@ export class TargetTable {
   }
 
   async describe(): Promise<void> {
-    this.columns = await this.database.describe(this.name);
+    this.columns = this.hasValidName ? await this.database.describe(this.name) : [];
     this.ties = this.exists ? await this.database.ties(this.name) : NO_TIES;
     this.columnsByField.clear();
   }

@@ -22,6 +22,8 @@ it.each<[ColumnKind, equal: string, different: string, Schema, Value]>([
   ["timestamp", "1970-01-01 01:00:00", "1970-01-01 00:00:00", Schemas.timestamp(), 0],
   ["float64", "9007199254740993", "9.007199254740992e+15", Schemas.int64(), 2n ** 53n + 1n],
   ["float64", "0.30000000000000004", "0.3", Schemas.float64(), 0.1 + 0.2],
+  ["float64", "-0", "0", Schemas.float64(), -0],
+  ["float32", "0", "-0", Schemas.float32(), 0],
   ["json", '[ "1970-01-02" ]', "[1]", Schemas.array(Schemas.date()), [1]],
 ])("in a column of the kind %s, %s is the source's value, and %s is not", (kind, equal, different, schema, value) => {
   const { ofValue, ofCell } = comparerOf(schema, { kind }, { zone: zoneOf("Europe/Prague"), dialect: "postgresql" });

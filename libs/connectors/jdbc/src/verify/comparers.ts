@@ -58,9 +58,13 @@ export function comparerOf(
       const read = (number: number): number => (kind === "float32" ? shortestFloat(Math.fround(number)) : number);
       // In a source, FLOAT(M,D) becomes the double that equals the float. A copy of that type holds exactly that float.
       const isFloat = (number: number): boolean => column.digits !== undefined && Math.fround(number) === number;
+      // Only the floats of PostgreSQL get the sign of a zero from the sink.
+      const hasSignedZero = database.dialect === "postgresql" && kind.startsWith("float");
+      const spell = (number: number, convert: (number: number) => number): string =>
+        hasSignedZero && Object.is(number, -0) ? "-0" : String(round(convert(number)));
       return {
-        ofValue: (value) => String(round(isFloat(Number(value)) ? read(Number(value)) : Number(value))),
-        ofCell: (cell) => String(round(read(Number(textOf(cell))))),
+        ofValue: (value) => spell(Number(value), (number) => (isFloat(number) ? read(number) : number)),
+        ofCell: (cell) => spell(Number(textOf(cell)), read),
       };
     }
     case "array":

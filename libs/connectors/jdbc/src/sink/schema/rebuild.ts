@@ -1,7 +1,7 @@
 // Builds a table beside that of a copy, and swaps the two.
 import { ConfigError, type SinkContext, type SinkRecord, type TableRebuild } from "@moldau/connect";
 import { REBUILD_PREFIX } from "@moldau/connectors-kit";
-import type { ConnectionContext } from "../../database/connect";
+import { connect, type ConnectionContext } from "../../database/connect";
 import { displayName, quoteTable, type TableName } from "../../database/database";
 import { type Change, changeOf } from "../changes";
 import type { SinkSettings } from "../config";
@@ -86,7 +86,11 @@ export async function beginRebuild(options: RebuildOptions): Promise<TableRebuil
         }
       };
       const key = example.keys.map(({ name }) => table.columnOf(name)!.name);
-      await options.aroundSwap(() => swap({ target, table, staged, key, names, catchUp }), savedName);
+      const limit = {
+        timeoutMs: settings["swap.blocking.timeout.ms"],
+        connect: () => connect(context, { writes: true }),
+      };
+      await options.aroundSwap(() => swap({ target, table, staged, key, names, limit, catchUp }), savedName);
       await table.describe();
       // MySQL's swap has no lock, and the sink leaves out the deletes of keys that the former type cannot hold.
       const mayMissDeletes = database.dialect === "mysql" || options.retypes.some(({ column }) => key.includes(column));

@@ -71,7 +71,7 @@ export class SchemaFollower {
    * False if the sink must leave out the deletes, because it cannot save the values in the table's own columns.
    */
   async admitsDeletes(table: TargetTable, changes: readonly Change[]): Promise<boolean> {
-    const last = this.deletes.get(table.quoted);
+    const last = this.deletes.get(displayName(table.name));
     const deletion = changes.findLast(({ kind, event, valueSchema }) => kind === "delete" && event && valueSchema);
     if (deletion === undefined) return last?.isAdmitted ?? true;
     const signature = signatureOf(deletion.valueSchema!);
@@ -79,7 +79,7 @@ export class SchemaFollower {
     const isAdmitted = await this.records.inTurn(sourceTableOf(deletion)!, () =>
       this.saveBefore(table, exampleOfDelete(deletion)),
     );
-    this.deletes.set(table.quoted, { signature, isAdmitted });
+    this.deletes.set(displayName(table.name), { signature, isAdmitted });
     return isAdmitted;
   }
 

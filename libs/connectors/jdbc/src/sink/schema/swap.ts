@@ -9,6 +9,7 @@ import type { TargetColumn, TargetTable } from "../target-table";
 import { alterColumns, converted, withShortLockWaits } from "./alteration";
 import { canonical, keepsValues, type Retype } from "./column-types";
 import { withoutViews } from "./dependent-views";
+import { type BlockingLimit, givingWay, withoutReadLocks } from "./other-sessions";
 import { checkSwap } from "./swap-obstacles";
 
 export interface SwapOptions {
@@ -20,45 +21,47 @@ export interface SwapOptions {
   readonly key: readonly string[];
   /** Quoted names that are free: for the former rows, for the new table in MySQL, and for rows that the new types cannot hold. */
   readonly names: Readonly<Record<"former" | "next" | "saved", string>>;
+  readonly limit: BlockingLimit;
   /** Brings both tables up to date. In PostgreSQL, the table is locked by then. */
   catchUp(this: void): Promise<void>;
 }
 
 /** It leaves the table `names.saved` only if the new types reject or change rows that the source does not have. */
 export async function swap(options: SwapOptions): Promise<void> {
-  return options.table.database.dialect === "mysql" ? swapByName(options) : swapRows(options);
+  const { database } = options.table;
+  if (database.dialect === "mysql") return withoutReadLocks(database, () => swapByName(options));
+  await withShortLockWaits(database, () => givingWay(database, options.limit, () => swapRows(options)));
 }
 
+/** Call it in a transaction. */
 async function swapRows(options: SwapOptions): Promise<void> {
   const { target, table, names } = options;
   const { database } = table;
-  await withShortLockWaits(database, async () => {
-    // Readers see the former rows until the commit, unless a type changes.
-    await database.execute(`LOCK TABLE ${table.quoted} IN EXCLUSIVE MODE`);
-    const { hasActions } = await checkSwap(target, table);
-    if (hasActions) await database.execute("SET LOCAL session_replication_role = replica");
-    await options.catchUp();
-    const layout = await layoutOf(options);
-    await database.execute(`CREATE UNLOGGED TABLE ${names.former} AS SELECT * ${keptRows(table, layout)}`);
-    await database.execute(`DELETE FROM ${table.quoted}`);
-    await withoutViews(
-      table,
-      layout.retypes.map(({ column }) => column),
-      async () => {
-        await alterColumns(table, layout.retypes);
-        const places = { into: table.quoted, former: names.former };
-        await fill(options, layout, places);
-        await database.execute("SAVEPOINT extra_rows");
-        if (!(await carryOver(table, layout, places))) await database.execute("ROLLBACK TO SAVEPOINT extra_rows");
-        const lost = `FROM ${names.former} f WHERE ${layout.isExtra}
+  // Readers see the former rows until the commit, unless a type changes.
+  await database.execute(`LOCK TABLE ${table.quoted} IN EXCLUSIVE MODE`);
+  const { hasActions } = await checkSwap(target, table);
+  if (hasActions) await database.execute("SET LOCAL session_replication_role = replica");
+  await options.catchUp();
+  const layout = await layoutOf(options);
+  await database.execute(`CREATE UNLOGGED TABLE ${names.former} AS SELECT * ${keptRows(table, layout)}`);
+  await database.execute(`DELETE FROM ${table.quoted}`);
+  await withoutViews(
+    table,
+    layout.retypes.map(({ column }) => column),
+    async () => {
+      await alterColumns(table, layout.retypes);
+      const places = { into: table.quoted, former: names.former };
+      await fill(options, layout, places);
+      await database.execute("SAVEPOINT extra_rows");
+      if (!(await carryOver(table, layout, places))) await database.execute("ROLLBACK TO SAVEPOINT extra_rows");
+      const lost = `FROM ${names.former} f WHERE ${layout.isExtra}
           AND NOT EXISTS (SELECT 1 FROM ${table.quoted} s WHERE ${layout.isSameRow} AND ${layout.isExact})`;
-        if ((await database.execute(`SELECT 1 ${lost} LIMIT 1`)) > 0)
-          await database.execute(`CREATE TABLE ${names.saved} AS SELECT * ${lost}`);
-      },
-    );
-    await database.execute(`DROP TABLE ${names.former}`);
-    await target.fence?.check();
-  });
+      if ((await database.execute(`SELECT 1 ${lost} LIMIT 1`)) > 0)
+        await database.execute(`CREATE TABLE ${names.saved} AS SELECT * ${lost}`);
+    },
+  );
+  await database.execute(`DROP TABLE ${names.former}`);
+  await target.fence?.check();
 }
 
 async function swapByName(options: SwapOptions): Promise<void> {
