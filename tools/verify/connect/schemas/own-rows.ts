@@ -27,6 +27,9 @@ export function ownRowTests(site: Site): void {
       { id: 1, f: "-0" },
     ]);
     assert.deepEqual(await to.select("SELECT row_data FROM moldau_removed_rows"), [{ row_data: { id: -1, f: 7 } }]);
+    await to.query("UPDATE p SET f = 0");
+    const verify = ["connect", "verify", "own-source", "public.p", "--sink", "own-sink", "--url", site.url];
+    assert.match(await moldau(1, ...verify), /1 different/);
     await to.query(`CREATE TRIGGER audit BEFORE UPDATE ON p1 FOR EACH ROW EXECUTE FUNCTION suppress_redundant_updates_trigger();
       ALTER TABLE p1 ENABLE ALWAYS TRIGGER audit`);
     assert.match(await resync(1, "own", "public.p"), /would set off the trigger audit/);

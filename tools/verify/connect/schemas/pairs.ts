@@ -35,6 +35,6 @@ export async function checkPairs(
   }
   const hasSourceTypes = family === to.family && (family === "postgresql" || words.includes("--exact-schema"));
   const expected = hasSourceTypes ? await from.contents() : await contentsOfNewCopy(site, from, servers.target);
-  await untilFollowed(site, { name, expected, copy: to });
+  await untilFollowed(site, { name, expected, copy: to }, { ignoresPadding: family !== to.family });
   await remove(site, name);
 }

@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import { eventually } from "@moldau/e2e-support";
 import { MysqlServer } from "../../../support/connect/mysql-server";
 import type { PostgresServer } from "../../../support/connect/postgres-server";
-import { database, type Site } from "../copy/site";
-import { type Contents, differencesOf, readContents } from "../model/types/contents";
+import { database, type Site, WAIT } from "../copy/site";
+import { type Contents, differencesOf, readContents, type Tolerance } from "../model/types/contents";
 import type { Family } from "../model/types/type-pairs";
 
 export type Server = PostgresServer | MysqlServer;
@@ -25,11 +25,20 @@ export async function place(server: Server, name: string) {
   return { ...created, name, family, url, contents };
 }
 
+export const untilEqual = (from: Place, to: Place, sql: string) =>
+  eventually(async () => assert.deepEqual(await to.select(sql), await from.select(sql)), WAIT);
+
+/** For MySQL's FROM clause: up to 10,000 numbers from 1 on, in the column `n`. */
+export function rowsOf(count: number): string {
+  const digits = `(SELECT 0 d${" UNION ALL SELECT 0".repeat(9)})`;
+  return `(SELECT row_number() OVER () n FROM ${digits} a, ${digits} b, ${digits} c, ${digits} d LIMIT ${count}) numbers`;
+}
+
 /** It only watches: the copy must get there by itself, and then have no incident. */
 export async function untilFollowed(
   site: Site,
   { name, expected, copy }: { name: string; expected: Contents; copy: Place },
-  options: { keepsDropped?: boolean } = {},
+  options: Tolerance = {},
 ): Promise<void> {
   let shown = "";
   await eventually(async () => {

@@ -3,10 +3,8 @@ import assert from "node:assert/strict";
 import { createAdmin } from "@moldau/client";
 import { eventually, openIncidents, remedied, until } from "@moldau/e2e-support";
 import { moldau, type Site, WAIT } from "../copy/site";
-import { type Place, place, remove } from "./places";
-
-const untilEqual = (from: Place, to: Place, sql: string) =>
-  eventually(async () => assert.deepEqual(await to.select(sql), await from.select(sql)), WAIT);
+import { differencesOf } from "../model/types/contents";
+import { type Place, place, remove, rowsOf, untilEqual } from "./places";
 
 /** Inserts, updates and deletes until the result is called. */
 function keepWriting(from: Place, valueOf: (id: number) => string): () => Promise<void> {
@@ -118,6 +116,72 @@ export function rebuildTests(site: Site): void {
     assert.match(await resync(1, "moved", "public.t"), /would lack the trigger stamp/);
     await remove(site, "moved");
   });
+
+  test("tables with the longest names are rebuilt, and one whose name is too long stops no other", async () => {
+    const [longest, tooLong] = ["n".repeat(63), "é".repeat(64)];
+    const from = await place(site.mariadb, "long_names");
+    for (const table of [longest, tooLong])
+      await from.query(`CREATE TABLE ${table} (id int PRIMARY KEY, v int); INSERT INTO ${table} VALUES (1, 20260102)`);
+    const [postgres, mariadb] = [await place(site.postgres, "long_copy"), await place(site.mariadb, "long_copy")];
+    await site.copy(0, from.url, mariadb.url, "--name", "longest");
+    assert.match(await site.copy(1, from.url, postgres.url, "--name", "too-long"), /1 to 63 bytes.*Equal: 1 of 2/s);
+    for (const table of [longest, tooLong])
+      await from.query(`ALTER TABLE ${table} MODIFY v date; INSERT INTO ${table} VALUES (2, '2026-03-04')`);
+    await untilEqual(from, postgres, `SELECT concat(v) AS v FROM ${longest} ORDER BY id`);
+    await resync(0, "too-long", `long_names.${longest}`);
+    await resync(0, "longest", `long_names.${tooLong}`);
+    for (const table of [longest, tooLong]) await untilEqual(from, mariadb, `SELECT * FROM ${table} ORDER BY id`);
+    await untilQuiet("longest");
+    assert.deepEqual(await site.incidentsOf("too-long"), [`pending-repair:long_names.${tooLong}`]);
+    for (const name of ["longest", "too-long"]) await remove(site, name);
+  });
+
+  test("tables with a float, an enum or bits in their key are read in parts, verified and rebuilt", async () => {
+    const [from, to] = [await place(site.mariadb, "odd"), await place(site.mariadb, "odd_copy")];
+    const keys = {
+      f: ["float", "n / 10"],
+      d: ["double", "pow(-10, n)"],
+      e: ["enum('z', 'a', 'm')", "1 + n % 3"],
+      b: ["bit(9)", "n * 20"],
+    };
+    for (const [table, [type, value]] of Object.entries(keys))
+      await from.query(`CREATE TABLE ${table} (k ${type}, id int, v int, PRIMARY KEY (k, id));
+        INSERT INTO ${table} SELECT ${value}, n, 20260102 FROM ${rowsOf(25)}`);
+    const copy = () =>
+      site.copy(0, from.url, to.url, "--name", "odd", "--source-config", "incremental.snapshot.chunk.size=4");
+    assert.equal((await copy()).match(/ 25 {2}equal/g)?.length, 4);
+    for (const table of Object.keys(keys))
+      await from.query(`DELETE FROM ${table} WHERE id = 3; ALTER TABLE ${table} MODIFY v date`);
+    for (const table of Object.keys(keys)) await untilEqual(from, to, `SELECT id, v FROM ${table} ORDER BY id`);
+    assert.equal((await copy()).match(/ 24 {2}equal/g)?.length, 4);
+    await untilQuiet("odd");
+    await remove(site, "odd");
+  });
+
+  for (const kind of ["postgres", "mariadb"] as const)
+    test(`in ${kind}, dropped columns stay, unless the copy has the exact schema`, async () => {
+      const from = await place(site[kind], "dropped");
+      const [keeping, exact] = [await place(site[kind], "dropped_kept"), await place(site[kind], "dropped_exact")];
+      await from.query(`CREATE TABLE busy (id int PRIMARY KEY, a int NOT NULL, b int); INSERT INTO busy VALUES (1, 2, 3);
+        CREATE TABLE idle (id int PRIMARY KEY, a int); INSERT INTO idle VALUES (1, 2); CREATE TABLE unused (id int PRIMARY KEY, a int)`);
+      await Promise.all([
+        site.copy(0, from.url, keeping.url, "--name", `keeping-${kind}`),
+        site.copy(0, from.url, exact.url, "--name", `exact-${kind}`, "--exact-schema"),
+      ]);
+      await exact.query("ALTER TABLE idle ADD note int DEFAULT 7");
+      for (const table of ["busy", "idle", "unused"]) await from.query(`ALTER TABLE ${table} DROP a`);
+      await from.query("INSERT INTO busy VALUES (4, 5)");
+
+      await untilEqual(from, keeping, "SELECT id, b FROM busy ORDER BY id");
+      const source = await from.contents();
+      const idle = { types: { ...source.idle!.types, note: source.idle!.types.id! }, rows: [{ id: "1", note: "7" }] };
+      await eventually(
+        async () => assert.deepEqual(differencesOf({ ...source, idle }, await exact.contents()), []),
+        WAIT,
+      );
+      assert.deepEqual(await keeping.select("SELECT * FROM idle"), [{ id: 1, a: 2 }]);
+      for (const name of [`keeping-${kind}`, `exact-${kind}`]) await untilQuiet(name).then(() => remove(site, name));
+    });
 
   test("a long key is widened, and a table that the target cannot hold stops no other", async () => {
     const [from, to] = [await place(site.mariadb, "wide"), await place(site.mariadb, "wide_copy")];

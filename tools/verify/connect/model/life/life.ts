@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { setTimeout as delay } from "node:timers/promises";
 import { type SinkRecord, type Struct, testSink } from "@moldau/connect";
-import { until } from "@moldau/e2e-support";
+import { eventually, until } from "@moldau/e2e-support";
 import type { CommitMark } from "@moldau/extensions";
 import type { ConnectApi } from "../../../../support/connect/connect-api";
 import { compareCopy } from "../compare";
@@ -59,7 +59,7 @@ export class Life {
       "status.update.interval.ms": 300,
       "use.unique.index": true,
     };
-    const mysql = { "include.schema.changes": false, "snapshot.initial.incremental": true };
+    const mysql = { "include.schema.changes": false, "snapshot.initial.incremental": seed % 2 === 1 };
     this.config = {
       ...dialect.sourceConfig,
       ...(dialect.isPostgres ? postgres : mysql),
@@ -201,7 +201,13 @@ export class Life {
       (await admin.listTopics()).filter(
         ({ name }) => /^[.-]/.test(name.replace(this.name, "")) && name.startsWith(this.name),
       );
-    if (!keepsTopics) await until("its topics are gone", async () => (await remaining()).length === 0);
+    if (!keepsTopics)
+      return eventually(async () => assert.equal((await remaining()).map(({ name }) => name).join(), ""));
+    // No later capture uses the kept topic of a dropped or renamed table, so only the user can delete it.
+    const tables = ["debits", "credits", ...this.workload.tables.map(({ name }) => name)];
+    for (const { name } of await remaining())
+      if (name.startsWith(this.topicOf("")) && !tables.some((table) => this.topicOf(table) === name))
+        await admin.deleteTopic(name);
   }
 
   private async whileStopped(work: () => Promise<unknown>): Promise<void> {

@@ -38,8 +38,15 @@ export async function readContents(family: Family, select: (sql: string) => Prom
   return contents;
 }
 
-/** With `keepsDropped`, the copy may have further tables and columns, other than those of a rebuild. */
-export function differencesOf(expected: Contents, copy: Contents, { keepsDropped = false } = {}): string[] {
+export interface Tolerance {
+  /** The copy may have further tables and columns, other than those of a rebuild. */
+  readonly keepsDropped?: boolean;
+  /** MySQL's decimals become PostgreSQL's plain `numeric`, in which 2 and 2.00 are one value of the source. */
+  readonly ignoresPadding?: boolean;
+}
+
+export function differencesOf(expected: Contents, copy: Contents, tolerance: Tolerance = {}): string[] {
+  const { keepsDropped = false, ignoresPadding = false } = tolerance;
   const found = Object.keys(copy)
     .filter((table) => !expected[table] && (!keepsDropped || table.startsWith("moldau_")))
     .map((table) => `${table} is extra`);
@@ -53,7 +60,11 @@ export function differencesOf(expected: Contents, copy: Contents, { keepsDropped
     for (const name of new Set([...names, ...(keepsDropped ? [] : Object.keys(actual.types))]))
       if (types[name] !== actual.types[name])
         found.push(`${table}.${name} is ${actual.types[name]}, not ${types[name]}`);
-    const textsOf = (list: TableContents["rows"]) => list.map((row) => JSON.stringify(row, names)).sort();
+    const cellOf = (name: string, text: string | null | undefined) =>
+      ignoresPadding && types[name] === "numeric" && text?.includes(".") ? text.replace(/\.?0*$/, "") : text;
+    const textOf = (row: TableContents["rows"][number]) =>
+      JSON.stringify(Object.fromEntries(names.map((name) => [name, cellOf(name, row[name])])));
+    const textsOf = (list: TableContents["rows"]) => list.map(textOf).sort();
     const [wanted, present] = [textsOf(rows), textsOf(actual.rows)];
     const at = [...wanted, undefined].findIndex((text, index) => text !== present[index]);
     if (at >= 0) found.push(`${table} has the row ${present[at]}, not ${wanted[at]}`);
