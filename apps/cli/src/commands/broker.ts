@@ -44,7 +44,7 @@ export function brokerCommands(program: Command, session: Session): void {
 
 async function run(session: Session, admin: Admin, brokerId: number, options: Options): Promise<void> {
   const { notes } = session.terminal;
-  const action = options.cancel ? "cancel" : options.dryRun ? "check" : "start";
+  const action = actionOf(options);
   const result = await admin.decommissionBroker(brokerId, { action });
   const { siblings = [] } = result;
   const subject = `broker ${brokerId}${siblings.length > 0 ? ` (with ${siblings.join(", ")})` : ""}`;
@@ -111,4 +111,9 @@ function progressOf({ running, obstacles }: BalancerStatus, brokers: BalancerSta
       .filter(({ goal }) => goal === "drain" || goal === "repair")
       .map((each) => `${each.needsOperator ? "blocked" : "waiting"}: ${obstacleText(each)}`),
   ];
+}
+
+function actionOf({ cancel, dryRun }: Options): "cancel" | "check" | "start" {
+  if (cancel) return "cancel";
+  return dryRun ? "check" : "start";
 }

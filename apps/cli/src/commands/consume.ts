@@ -170,12 +170,13 @@ function checkGroupOptions(start: Start, partitions: readonly number[] | undefin
 }
 
 function offsetReset(start: Start): ConsumerOptions["offsetReset"] {
-  return start.kind === "end" ? "latest" : start.kind === "stored" ? "none" : "earliest";
+  if (start.kind === "end") return "latest";
+  return start.kind === "stored" ? "none" : "earliest";
 }
 
 async function formatOf(session: Session, options: Options): Promise<RecordFormat> {
-  const { output } = session.settings();
-  const structured = options.json || output === "json" ? "json" : output === "yaml" ? "yaml" : undefined;
+  const output = options.json ? "json" : session.settings().output;
+  const structured = output === "json" || output === "yaml" ? output : undefined;
   if (structured && (options.format !== undefined || options.keyDelimiter !== undefined)) {
     throw usageError(`-f and -K are for text output; omit them with ${structured === "json" ? "JSON" : "YAML"} output`);
   }

@@ -1,3 +1,4 @@
+import { compareText } from "@moldau/base";
 import type { Admin } from "@moldau/client";
 import { NothingToShift, planReset, type Reset, type ResetTarget, type TopicPartition } from "@moldau/inspect";
 import type { Command } from "commander";
@@ -210,5 +211,5 @@ async function scopeOf(
   }
   return scope
     .map(({ topic, partition }) => ({ topic, partition }))
-    .sort((a, b) => (a.topic === b.topic ? a.partition - b.partition : a.topic < b.topic ? -1 : 1));
+    .sort((a, b) => compareText(a.topic, b.topic) || a.partition - b.partition);
 }

@@ -62,7 +62,8 @@ export function mirrorStatus(parent: Command, session: Session): void {
     .action((name: string | undefined, flags: Flags) =>
       withMirrorAdmin(session, (admin) => {
         const samples = new Samples(session, admin, { name, includesPartitions: flags.partitions ?? false });
-        return (flags.watch ? watch : flags.wait ? wait : show)(session, samples, flags);
+        if (flags.watch) return watch(session, samples, flags);
+        return flags.wait ? wait(session, samples, flags) : show(session, samples);
       }),
     );
 }

@@ -94,7 +94,7 @@ async function run(session: Session, topic: string, options: Options): Promise<v
   for (const { name } of headers.filter((header) => header.value === null && header.name.includes(":"))) {
     await session.note(`-H ${name} is a header without a value; for a value, write -H ${name.replace(":", "=")}`);
   }
-  const acks: ProducerOptions["acks"] = options.acks === "0" ? 0 : options.acks === "1" ? 1 : -1;
+  const acks = acksOf(options.acks);
   const { transactionalId } = options;
   if (transactionalId === undefined && options.batch !== undefined) {
     throw usageError("--batch sets the size of transactions and needs --transactional-id");
@@ -189,4 +189,9 @@ async function report(session: Session, topic: string, outcome: ProduceOutcome, 
       (failed > 0 ? `; ${failed} failed` : ""),
   );
   await session.print({ data: { topic, acknowledged, failed, bytes: outcome.bytes }, text: () => "" });
+}
+
+function acksOf(text: string | undefined): ProducerOptions["acks"] {
+  if (text === "0") return 0;
+  return text === "1" ? 1 : -1;
 }

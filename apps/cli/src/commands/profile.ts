@@ -120,8 +120,8 @@ async function settingsOf(session: Session, options: SaveOptions): Promise<[key:
     );
   }
   if (settings.length === 0 && !isEncrypted) return [];
-  const protocol =
-    user === undefined ? (isEncrypted ? "SSL" : "PLAINTEXT") : isEncrypted ? "SASL_SSL" : "SASL_PLAINTEXT";
+  const transport = isEncrypted ? "SSL" : "PLAINTEXT";
+  const protocol = user === undefined ? transport : `SASL_${transport}`;
   return [["security.protocol", protocol], ...settings];
 }
 

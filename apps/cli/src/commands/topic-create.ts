@@ -82,13 +82,10 @@ async function run(session: Session, topics: readonly string[], options: Options
     data: results,
     text: () =>
       results
-        .map(({ name, created }) =>
-          created
-            ? `created topic ${name}`
-            : options.dryRun
-              ? `topic ${name} could be created`
-              : `topic ${name} exists`,
-        )
+        .map(({ name, created }) => {
+          if (created) return `created topic ${name}`;
+          return options.dryRun ? `topic ${name} could be created` : `topic ${name} exists`;
+        })
         .join("\n"),
   });
 }

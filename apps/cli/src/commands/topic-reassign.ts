@@ -188,14 +188,12 @@ async function reassign(session: Session, admin: Admin, moves: readonly Move[], 
       ]);
       const head = ["PARTITION", "FROM", "TO", ...(refused.length > 0 ? ["REFUSED"] : [])];
       const count = plural(begun.length, "partition");
-      const said = options.dryRun
-        ? `${count} would move; nothing was changed`
-        : done === undefined
-          ? `${count} moving; see moldau topic reassign --status`
-          : done
-            ? `${count} moved`
-            : "interrupted; the reassignment continues, see moldau topic reassign --status";
-      return [await table(head, rows), "", said].join("\n");
+      let summary: string;
+      if (options.dryRun) summary = `${count} would move; nothing was changed`;
+      else if (done === undefined) summary = `${count} moving; see moldau topic reassign --status`;
+      else if (done) summary = `${count} moved`;
+      else summary = "interrupted; the reassignment continues, see moldau topic reassign --status";
+      return [await table(head, rows), "", summary].join("\n");
     },
   });
 }

@@ -117,10 +117,16 @@ async function partitionsText(partitions: readonly PartitionSkew[]): Promise<str
 
 async function sampleText({ partition, sampled, keys, summary }: Sample): Promise<string> {
   const rows = keys.map(({ key, encoding, share, byteShare }) => {
-    const text = key === null ? "(no key)" : encoding === "hex" ? `0x${key}` : printable(key) || "(empty)";
+    const text = keyText(key, encoding);
     const cut = text.length > KEY_WIDTH_MAX ? `${text.slice(0, KEY_WIDTH_MAX)}…` : text;
     return [percentOf(share).padStart(7), percentOf(byteShare).padStart(6), cut];
   });
   const head = `Keys of partition ${partition}, in a sample of ${plural(sampled, "record")}:`;
   return [head, ...(rows.length > 0 ? [await table(["RECORDS", " BYTES", "KEY"], rows)] : []), summary].join("\n");
+}
+
+function keyText(key: string | null, encoding: string): string {
+  if (key === null) return "(no key)";
+  if (encoding === "hex") return `0x${key}`;
+  return printable(key) || "(empty)";
 }

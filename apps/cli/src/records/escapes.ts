@@ -26,10 +26,16 @@ export function unescape(text: string): Uint8Array {
       i += digits[0].length;
     } else {
       const letter = rest[0]!;
-      plain += letter === "n" ? "\n" : letter === "t" ? "\t" : letter === "r" ? "\r" : letter;
+      plain += unescapeLetter(letter);
       i += 1;
     }
   }
   parts.push(Buffer.from(plain));
   return Buffer.concat(parts);
+}
+
+function unescapeLetter(letter: string): string {
+  if (letter === "n") return "\n";
+  if (letter === "t") return "\t";
+  return letter === "r" ? "\r" : letter;
 }

@@ -23,9 +23,10 @@ export function withFileOptions(command: Command): Command {
     );
 }
 
-/** Undefined if the word is not a version, and so names a file. */
+/** Parses an argument as a version. Returns undefined for any other argument, which names a file. */
 export function versionIn(word: string): number | "latest" | undefined {
-  return word === "latest" ? word : /^(\d+|-1)$/.test(word) ? Number(word) : undefined;
+  if (word === "latest") return word;
+  return /^(\d+|-1)$/.test(word) ? Number(word) : undefined;
 }
 
 export async function readSchemaFile(

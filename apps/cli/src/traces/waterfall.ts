@@ -55,5 +55,6 @@ function barOf(from: number, share: number, width: number): string {
 }
 
 export function ms(value: number): string {
-  return `${value.toFixed(value < 10 ? 2 : value < 100 ? 1 : 0)} ms`;
+  if (value < 10) return `${value.toFixed(2)} ms`;
+  return `${value.toFixed(value < 100 ? 1 : 0)} ms`;
 }

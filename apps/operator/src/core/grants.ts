@@ -65,7 +65,9 @@ export function objectionTo({ type, name }: UsedName, grant: Grant, superUsers: 
   if (type === "connector" && !grant.connectors) return "this namespace needs connectors: true in operator.namespaces";
   if (prefixes.includes("")) return undefined;
   if (type === "cluster") return `${name} concerns the whole cluster, but this namespace has only prefixes`;
-  const own = type === "user" ? name.replace(/^CN=/, "") : type === "topic" ? name.replace(DEAD_LETTERS, "") : name;
+  let own = name;
+  if (type === "user") own = name.replace(/^CN=/, "");
+  if (type === "topic") own = name.replace(DEAD_LETTERS, "");
   if (prefixes.some((prefix) => own.startsWith(prefix))) return undefined;
   return `the ${type} ${name} is outside this namespace's prefixes (${prefixes.join(", ")})`;
 }

@@ -100,6 +100,8 @@ export const isTerminating = ({ metadata }: KubeObject): boolean => metadata.del
 /** A quantity such as 1.5Ti. Kubernetes may return it in another unit than it was given in. */
 export function bytesOf(quantity: string): number {
   const [, prefix, binary] = /([mkKMGTPE])(i?)$/.exec(quantity) ?? [];
-  const exponent = prefix === undefined ? 0 : prefix === "m" ? -1 : "KMGTPE".indexOf(prefix.toUpperCase()) + 1;
+  let exponent = 0;
+  if (prefix === "m") exponent = -1;
+  else if (prefix !== undefined) exponent = "KMGTPE".indexOf(prefix.toUpperCase()) + 1;
   return Math.round(parseFloat(quantity) * (binary ? 1024 : 1000) ** exponent);
 }

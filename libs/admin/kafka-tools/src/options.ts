@@ -86,15 +86,8 @@ export function declareOptions(
   given: { flag: string; value: string | undefined }[],
 ): void {
   for (const definition of definitions) {
-    const { flag, also, short, value, valueOptional, variadic } = definition;
-    const shape =
-      value === undefined
-        ? ""
-        : valueOptional
-          ? ` [${value}]`
-          : variadic
-            ? ` <${value.replace(/\.*$/, "...")}>`
-            : ` <${value}>`;
+    const { flag, also, short } = definition;
+    const shape = valueSyntaxOf(definition);
     const option = new Option(`${short === undefined ? "" : `-${short}, `}--${flag}${shape}`, definition.help);
     // The default is only for the help; `Options` applies it itself.
     if (definition.default) option.description += ` (default: ${definition.default})`;
@@ -162,3 +155,10 @@ export const commandConfig: OptionDefinition = {
   value: "file",
   help: "file with properties of the client: security.protocol, sasl.*, ssl.*, client.id, default.api.timeout.ms",
 };
+
+/** Returns the text after a flag's name that tells commander which values the flag takes. */
+function valueSyntaxOf({ value, valueOptional, variadic }: OptionDefinition): string {
+  if (value === undefined) return "";
+  if (valueOptional) return ` [${value}]`;
+  return variadic ? ` <${value.replace(/\.*$/, "...")}>` : ` <${value}>`;
+}

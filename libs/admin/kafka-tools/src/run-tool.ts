@@ -177,12 +177,13 @@ async function clientOptionsOf(
   const bootstrap = servers ?? controller ?? properties.get("bootstrap.servers");
   if (bootstrap === undefined) throw new ToolUsageError(`Missing required argument "[bootstrap-server]"`);
   const limit = properties.get("default.api.timeout.ms");
+  const limitMs = limit === undefined ? timeoutMs : Number(limit);
   return {
     bootstrap: addressesOf(bootstrap),
     tls,
     sasl,
     clientId: properties.get("client.id") ?? clientId ?? "moldau-cli",
-    ...(limit !== undefined ? { timeoutMs: Number(limit) } : timeoutMs !== undefined ? { timeoutMs } : {}),
+    ...(limitMs !== undefined && { timeoutMs: limitMs }),
   };
 }
 

@@ -81,7 +81,7 @@ function optionalOf(union: readonly AvroType[]): Generator {
 function unrestricted(object: AvroObject, type: string, annotations: Annotations): Generator {
   const numberSchema = NUMBERS.get(object.logicalType ?? type) ?? NUMBERS.get(type);
   if (numberSchema) {
-    const round = type === "double" ? (value: number) => value : type === "float" ? Math.fround : Math.floor;
+    const round = roundingOf(type);
     const next = numberOf(annotations, object.logicalType === "time-millis" ? 86_400_000 : 1_000_000);
     return { schema: numberSchema(), next: (random, index) => round(next(random, index)) };
   }
@@ -154,13 +154,21 @@ function numberOf({ iteration, range }: Annotations, defaultMax: number): (rando
 }
 
 function stringOf(annotations: Annotations): (random: Random, index: number) => string {
-  const { regex, iteration, prefix = "", suffix = "" } = annotations;
-  const middle = iteration
-    ? numberOf(annotations, 1)
-    : regex === undefined
-      ? (random: Random) => repeat(annotations, random, () => pick(LETTERS, random)).join("")
-      : compilePattern(regex);
+  const { prefix = "", suffix = "" } = annotations;
+  const middle = variablePartOf(annotations);
   return (random, index) => `${prefix}${middle(random, index)}${suffix}`;
+}
+
+/** Returns a generator for the part of a string between its prefix and its suffix. */
+function variablePartOf(annotations: Annotations): (random: Random, index: number) => string | number {
+  if (annotations.iteration) return numberOf(annotations, 1);
+  if (annotations.regex !== undefined) return compilePattern(annotations.regex);
+  return (random) => repeat(annotations, random, () => pick(LETTERS, random)).join("");
+}
+
+function roundingOf(type: string): (value: number) => number {
+  if (type === "double") return (value) => value;
+  return type === "float" ? Math.fround : Math.floor;
 }
 
 function repeat<T>({ length = {} }: Annotations, random: Random, element: () => T): T[] {

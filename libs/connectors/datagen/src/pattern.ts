@@ -37,7 +37,8 @@ export function compilePattern(pattern: string): Part {
       return group;
     }
     if (/^(\[\^|\[\]|\[$|[*+?]|\{\d)/.test(token)) throw unsupported(token);
-    const characters = charactersOf(token === "." ? "\\w" : token.startsWith("[") ? token.slice(1, -1) : token);
+    const members = token.startsWith("[") ? token.slice(1, -1) : token;
+    const characters = charactersOf(token === "." ? "\\w" : members);
     return (random) => pick(characters, random);
   }
 
@@ -60,7 +61,8 @@ export function compilePattern(pattern: string): Part {
     if (!bounds) return part;
     tokens.shift();
     const min = Number(bounds[1]);
-    const max = bounds[2] === undefined ? min : bounds[3] ? Number(bounds[3]) : min + UNBOUNDED_REPEATS;
+    const maxOfRange = bounds[3] ? Number(bounds[3]) : min + UNBOUNDED_REPEATS;
+    const max = bounds[2] === undefined ? min : maxOfRange;
     if (max < min || max > LENGTH_MAX) throw unsupported(quantifier);
     return (random) => {
       let text = "";

@@ -217,7 +217,10 @@ function requestsOf(records: readonly SinkRecord[], { config, log }: Context<Set
 function variableOf({ topic, key, value }: SinkRecord, name: string): string {
   const field = (): Value =>
     name.split(".").reduce((parent, each) => (isStruct(parent) ? fieldOf(parent, each) : null), value);
-  const found = name === "topic" ? topic : name === "key" ? key : field();
+  let found: Value;
+  if (name === "topic") found = topic;
+  else if (name === "key") found = key;
+  else found = field();
   if (found === null) throw new DataError(`The record has no value for \${${name}} in http.api.url.`);
   return textOf(found);
 }

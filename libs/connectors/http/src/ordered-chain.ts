@@ -153,10 +153,11 @@ export class OrderedChain {
       const { offset } = group[0]!;
       const known = isLatest && !this.isVolatile ? position.seen?.split(" ") : undefined;
       const fingerprints = [...(known ?? []), ...(known ? unread : group).map(({ fingerprint }) => fingerprint)];
+      const earlierOffset = isLatest ? requested : next.offset;
       next = {
         offset,
         skip: group.length,
-        from: isInclusive ? offset : isLatest ? requested : next.offset,
+        from: isInclusive ? offset : earlierOffset,
         ...(fingerprints.length <= FINGERPRINTS_MAX && { seen: fingerprints.join(" ") }),
       };
       for (const item of unread)

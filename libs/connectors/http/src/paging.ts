@@ -40,7 +40,7 @@ export function contentOf(body: Value, settings: SourceSettings): Pick<Response,
   const data = at(body, settings[key]);
   if (data === undefined) throw new ConfigError(`The response has nothing at ${settings[key]}. Check ${key}.`, { key });
   const pointer = settings["http.next.page.json.pointer"];
-  const values = Array.isArray(data) ? (data as Value[]) : data === null ? [] : [data];
+  const values = listOf(data);
   return { values, cursor: pointer && textOf(at(body, pointer)) };
 }
 
@@ -72,7 +72,8 @@ export function pageOf(response: Response, position: PagePosition, settings: Sou
   let next = { offset, skip: start > 0 || values.length === 0 ? skip : 0 };
   const records = values.slice(start).map((value, i) => {
     const own = offsets[start + i]!;
-    next = { offset: own, skip: mode !== "CHAINING" ? 0 : own === next.offset ? next.skip + 1 : 1 };
+    const readAtOffset = own === next.offset ? next.skip + 1 : 1;
+    next = { offset: own, skip: mode === "CHAINING" ? readAtOffset : 0 };
     return { value, position: next };
   });
   return { records, next, hasMore: next.offset !== offset };
@@ -97,7 +98,8 @@ export function offsetIn(record: Value, settings: SourceSettings): string {
 }
 
 function textOf(value: Value | undefined): string | undefined {
-  return value === undefined || value === null ? undefined : typeof value === "string" ? value : formatJson(value);
+  if (value === undefined || value === null) return undefined;
+  return typeof value === "string" ? value : formatJson(value);
 }
 
 /** RFC 6901. */
@@ -109,4 +111,9 @@ function at(value: Value, pointer: string): Value | undefined {
     else current = isStruct(current) && Object.hasOwn(current, name) ? fieldOf(current, name) : undefined;
   }
   return current;
+}
+
+function listOf(data: Value): Value[] {
+  if (Array.isArray(data)) return data as Value[];
+  return data === null ? [] : [data];
 }

@@ -45,11 +45,8 @@ export function parseHeaders(text: string, separator: string, key: string): [nam
     });
 }
 
-/** Strings and bytes as they are, and other values as JSON. */
+/** Returns strings and bytes as text, and other values as JSON. */
 export function textOf(value: Value): string {
-  return typeof value === "string"
-    ? value
-    : ArrayBuffer.isView(value)
-      ? Buffer.from(value).toString()
-      : formatJson(value);
+  if (typeof value === "string") return value;
+  return ArrayBuffer.isView(value) ? Buffer.from(value).toString() : formatJson(value);
 }

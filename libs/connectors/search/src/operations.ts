@@ -65,7 +65,10 @@ export function operationsOf(
     const target = targetOf(topic);
     // Transforms can route equal offsets of two topics to one index.
     const id = ignoresKey ? `${record.originalTopic}+${record.partition}+${record.offset}` : idOf(record);
-    const action = value === null ? "delete" : target.isDataStream ? "create" : isUpsert ? "update" : "index";
+    let action: "delete" | "create" | "update" | "index";
+    if (value === null) action = "delete";
+    else if (target.isDataStream) action = "create";
+    else action = isUpsert ? "update" : "index";
     let parameters = `"_index":${JSON.stringify(target.name)},"_id":${JSON.stringify(id)}`;
     if (action === "update") parameters += `,"retry_on_conflict":${UPDATE_RETRIES}`;
     else if (!isUpsert && !ignoresKey && action !== "create") {
@@ -148,11 +151,9 @@ function textOf(value: NonNullable<Value>, schema: Schema | undefined): string {
 
 function versionOf({ headers = [] }: SinkRecord, name: string): string {
   const value = headers.findLast(({ key }) => key === name)?.value ?? null;
-  const text = ArrayBuffer.isView(value)
-    ? Buffer.from(value).toString()
-    : value === null
-      ? ""
-      : textOf(value, undefined);
+  let text = "";
+  if (ArrayBuffer.isView(value)) text = Buffer.from(value).toString();
+  else if (value !== null) text = textOf(value, undefined);
   if (/^\d{1,19}$/.test(text) && BigInt(text) < 2n ** 63n) return BigInt(text).toString();
   throw new DataError(`The header ${name} must hold the document's version, an integer that is not negative.`);
 }

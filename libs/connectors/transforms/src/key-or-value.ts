@@ -89,14 +89,7 @@ export function fieldReader(config: ConfigOf<typeof nullKeys>): (struct: Struct,
 export function requireStruct(value: Value, purpose: string): Struct {
   if (isStruct(value)) return value;
   if (isMap(value)) return structOf([...value].map(([key, field]) => [key as string, field]));
-  const found =
-    value === null
-      ? "null"
-      : ArrayBuffer.isView(value)
-        ? "bytes"
-        : Array.isArray(value)
-          ? "an array"
-          : `a ${typeof value}`;
+  const found = describeType(value);
   throw new DataError(`${purpose} needs a struct or an object, and the record has ${found}. Check the converter.`);
 }
 
@@ -153,4 +146,10 @@ export function checkPairs(list: readonly string[]): string | undefined {
 
 export function pairsOf(list: readonly string[]): Map<string, string> {
   return new Map(list.map((pair) => pair.split(":").map((part) => part.trim()) as [string, string]));
+}
+
+function describeType(value: Value): string {
+  if (value === null) return "null";
+  if (ArrayBuffer.isView(value)) return "bytes";
+  return Array.isArray(value) ? "an array" : `a ${typeof value}`;
 }

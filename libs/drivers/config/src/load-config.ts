@@ -235,11 +235,9 @@ function examine(key: string, value: string, where: string, { problems, mistakes
   if (definition) {
     const wrong = validateValue(definition, value) ?? (directoryLists.has(key) ? directoriesProblem(value) : undefined);
     const isQuoted = /^(["']).*\1$/.test(value.trim());
-    const remedy = isQuoted
-      ? "; remove the quotation marks"
-      : /\s#/.test(value)
-        ? "; a comment must be on a separate line"
-        : "";
+    let remedy = "";
+    if (isQuoted) remedy = "; remove the quotation marks";
+    else if (/\s#/.test(value)) remedy = "; a comment must be on a separate line";
     if (wrong) problems.push(`${key}: ${wrong}${remedy} (${where})`);
     else if (isQuoted) mistakes.push(`${key}: the quotation marks are part of the value; remove them (${where})`);
     const misplaced = misplacedKey(key);

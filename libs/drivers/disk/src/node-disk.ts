@@ -55,8 +55,12 @@ const isDirectory = (path: string): Promise<boolean> =>
 /** The errors of fsync(2) for a directory on file systems that do not support it: names are as safe there as they can be. */
 const NO_SYNC = new Set(["EINVAL", "ENOTSUP", "EOPNOTSUPP", "ENOSYS"]);
 
-const rules =
-  FILE_SYSTEM_RULES[process.platform === "win32" ? "windows" : process.platform === "darwin" ? "macos" : "linux"];
+const rules = FILE_SYSTEM_RULES[operatingSystem()];
+
+function operatingSystem(): "windows" | "macos" | "linux" {
+  if (process.platform === "win32") return "windows";
+  return process.platform === "darwin" ? "macos" : "linux";
+}
 
 const pace = new InlineWritePolicy();
 const inlineReads = new InlineReadPolicy();

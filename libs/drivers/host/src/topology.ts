@@ -124,7 +124,8 @@ export function planTopology(options: ClusterShape): NodePlan[] {
     if (self) roles.push("gateway");
     const own: [string, string][] = [["log.dirs", joinDirectories([join(dataDir, `broker-${id}`)])]];
     own.push(...rackOf(i));
-    plans.push(node("broker", id, roles, own, self ? (options.port === 0 ? 0 : options.port + i) : undefined));
+    const port = options.port === 0 ? 0 : options.port + i;
+    plans.push(node("broker", id, roles, own, self ? port : undefined));
   }
   for (const i of range(options.coordinators)) {
     if (shareNode && i < options.brokers) continue;

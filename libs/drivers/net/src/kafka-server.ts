@@ -393,15 +393,7 @@ function shut({ listener, pending, proxied }: OpenPort): void {
 function bind(listener: Server, host: string, port: number): Promise<number> {
   return new Promise((resolve, reject) => {
     listener.once("error", (error: NodeJS.ErrnoException) => {
-      const reason =
-        error.code === "EADDRINUSE"
-          ? "the port is in use; stop the process that uses it, or choose another port"
-          : error.code === "EACCES"
-            ? "this user may not open the port; choose a port above 1023"
-            : error.code === "EADDRNOTAVAIL" || error.code === "ENOTFOUND"
-              ? "this machine has no such address"
-              : error.message;
-      reject(new Error(`cannot listen on ${formatAddress(host, port)}: ${reason}`, { cause: error }));
+      reject(new Error(`cannot listen on ${formatAddress(host, port)}: ${listenProblemOf(error)}`, { cause: error }));
     });
     // With a backlog as small as Kafka's (socket.listen.backlog.size is 50), the system would drop bursts of reconnecting
     // clients.
@@ -411,4 +403,11 @@ function bind(listener: Server, host: string, port: number): Promise<number> {
       resolve((listener.address() as AddressInfo).port);
     });
   });
+}
+
+function listenProblemOf({ code, message }: NodeJS.ErrnoException): string {
+  if (code === "EADDRINUSE") return "the port is in use; stop the process that uses it, or choose another port";
+  if (code === "EACCES") return "this user may not open the port; choose a port above 1023";
+  if (code === "EADDRNOTAVAIL" || code === "ENOTFOUND") return "this machine has no such address";
+  return message;
 }

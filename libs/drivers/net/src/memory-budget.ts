@@ -67,7 +67,10 @@ export class MemoryBudget {
       return true;
     }
     const isFirst = this.waiting === 0;
-    this.queues[requestBytes > SMALL_REQUEST_BYTES ? 2 : requestBytes > 0 ? 1 : 0].add(holder);
+    const [betweenRequests, inSmallRequest, inLargeRequest] = this.queues;
+    if (requestBytes > SMALL_REQUEST_BYTES) inLargeRequest.add(holder);
+    else if (requestBytes > 0) inSmallRequest.add(holder);
+    else betweenRequests.add(holder);
     if (isFirst) this.onWait();
     return false;
   }

@@ -151,7 +151,8 @@ export async function startRpcServer(options: RpcServerOptions): Promise<RpcServ
   const stopTicks = onTick((isPingDue) => {
     const pingTicks = isController ? CONTROLLER_PING_TICKS : usualPingTicks;
     // A controller cannot skip a ping after traffic: too little of its second would be left for the next one.
-    connections.tick(!isPingDue(pingTicks) ? "none" : isController ? "all" : "quiet");
+    const pinged = isController ? "all" : "quiet";
+    connections.tick(isPingDue(pingTicks) ? pinged : "none");
     lanes.tick(isPingDue(usualPingTicks));
     streams.tick(isPingDue(usualPingTicks));
     for (const pipe of pipes) pipe.tick(connections.heard(pipe.peer), pingTicks);

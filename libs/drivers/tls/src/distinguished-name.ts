@@ -77,8 +77,13 @@ function nameFrom(parts: readonly (readonly [type: string, value: string])[]): B
       const oid = OIDS.get(type);
       if (oid === undefined)
         throw new RangeError(`unknown attribute ${type}; known are ${[...OIDS.keys()].join(", ")}`);
-      const tag = type === "C" ? TAG.printableString : type === "DC" ? TAG.ia5String : TAG.utf8String;
-      return der(TAG.set, der(TAG.sequence, derOid(oid), der(tag, Buffer.from(value))));
+      return der(TAG.set, der(TAG.sequence, derOid(oid), der(stringTagOf(type), Buffer.from(value))));
     }),
   );
+}
+
+/** Returns the ASN.1 string type of an attribute's value. */
+function stringTagOf(attribute: string | undefined): number {
+  if (attribute === "C") return TAG.printableString;
+  return attribute === "DC" ? TAG.ia5String : TAG.utf8String;
 }

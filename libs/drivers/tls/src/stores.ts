@@ -126,16 +126,7 @@ async function readFiles(files: readonly string[], where: string): Promise<Buffe
     const parts = await Promise.all(files.map((file) => readFile(file)));
     return parts.length === 1 ? parts[0]! : Buffer.from(parts.join("\n"));
   } catch (error) {
-    const { code, message } = error as NodeJS.ErrnoException;
-    const cause =
-      code === "ENOENT"
-        ? "there is no such file"
-        : code === "EACCES"
-          ? "this process may not read it; check its owner and permissions"
-          : code === "EISDIR"
-            ? "it is a directory; name the file"
-            : message;
-    throw new TlsError(`${where}: ${cause}`);
+    throw new TlsError(`${where}: ${readProblemOf(error as NodeJS.ErrnoException)}`);
   }
 }
 
@@ -146,4 +137,11 @@ function storeOf(bytes: Buffer, where: string): { bytes: Buffer; format: StoreFo
     throw new TlsError(`${where}: ${cause}`);
   }
   return { bytes, format };
+}
+
+function readProblemOf({ code, message }: NodeJS.ErrnoException): string {
+  if (code === "ENOENT") return "there is no such file";
+  if (code === "EACCES") return "this process may not read it; check its owner and permissions";
+  if (code === "EISDIR") return "it is a directory; name the file";
+  return message;
 }

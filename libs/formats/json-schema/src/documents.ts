@@ -105,8 +105,8 @@ export class Documents {
 }
 
 function at(json: Json | undefined, keys: readonly string[]): Json | undefined {
-  return keys.reduce(
-    (value, key) => (isObject(value) ? value.get(key) : isArray(value) ? value[Number(key)] : undefined),
-    json,
-  );
+  return keys.reduce((value, key) => {
+    if (isObject(value)) return value.get(key);
+    return isArray(value) ? value[Number(key)] : undefined;
+  }, json);
 }

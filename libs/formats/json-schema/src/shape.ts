@@ -50,7 +50,10 @@ export class Shape {
   /** Undefined also for a keyword of a later draft. */
   value(keyword: string): Json | undefined {
     const value = formOf(keyword, this.draft) && this.json.get(keyword);
-    this.shapes.budget.spend(isObject(value) ? value.size : isArray(value) ? value.length : 0.1);
+    let cost = 0.1;
+    if (isObject(value)) cost = value.size;
+    else if (isArray(value)) cost = value.length;
+    this.shapes.budget.spend(cost);
     return value;
   }
 

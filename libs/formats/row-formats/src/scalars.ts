@@ -56,8 +56,10 @@ export function checkedInteger({ kind }: DataType, value: number | bigint): Valu
   if (kind === "BIGINT" || kind === "TIMESTAMP(6)") return value;
   if (typeof value === "number") {
     if (kind === "TIMESTAMP") return value;
-    const day = kind === "TIME" ? DAY_MS : kind === "TIME(6)" ? 1000 * DAY_MS : undefined;
-    if (day ? value >= 0 && value < day : (value | 0) === value) return value;
+    const isTime = kind === "TIME" || kind === "TIME(6)";
+    const unitsPerDay = kind === "TIME" ? DAY_MS : 1000 * DAY_MS;
+    const isInRange = isTime ? value >= 0 && value < unitsPerDay : (value | 0) === value;
+    if (isInRange) return value;
   }
   throw new ValueError(`${value} does not fit ${kind}`);
 }

@@ -9,14 +9,16 @@ export function hasMicros({ kind }: Kinded): boolean {
   return kind === "TIME(6)" || kind === "TIMESTAMP(6)";
 }
 
-/** Other types are returned as they are. */
+/** Converts TIME and TIMESTAMP to their forms with microseconds. Other types are returned unchanged. */
 export function withMicros(type: DataType): DataType {
-  return type.kind === "TIME" ? Types.MICRO_TIME : type.kind === "TIMESTAMP" ? Types.MICRO_TIMESTAMP : type;
+  if (type.kind === "TIME") return Types.MICRO_TIME;
+  return type.kind === "TIMESTAMP" ? Types.MICRO_TIMESTAMP : type;
 }
 
-/** Other types are returned as they are. */
+/** Converts TIME(6) and TIMESTAMP(6) to their forms with milliseconds. Other types are returned unchanged. */
 export function withoutMicros(type: DataType): DataType {
-  return type.kind === "TIME(6)" ? Types.TIME : type.kind === "TIMESTAMP(6)" ? Types.TIMESTAMP : type;
+  if (type.kind === "TIME(6)") return Types.TIME;
+  return type.kind === "TIMESTAMP(6)" ? Types.TIMESTAMP : type;
 }
 
 /** Whole milliseconds, rounded down, and the microseconds that remain. */

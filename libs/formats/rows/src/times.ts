@@ -48,7 +48,10 @@ const padded = (value: number, digits = 2) => String(value).padStart(digits, "0"
 /** `2024-01-31` */
 export function formatDate(days: number): string {
   const { year, month, day } = civilDateOf(days);
-  return `${year < 0 ? "-" : year > 9999 ? "+" : ""}${padded(Math.abs(year), 4)}-${padded(month)}-${padded(day)}`;
+  let sign = "";
+  if (year < 0) sign = "-";
+  else if (year > 9999) sign = "+";
+  return `${sign}${padded(Math.abs(year), 4)}-${padded(month)}-${padded(day)}`;
 }
 
 /** `23:59:01.500`, always with seconds and milliseconds. */
@@ -98,8 +101,9 @@ export function parseTimestamp(text: string): number {
   if (parts === null) throw new ValueError(`${excerpt(text)} is not a timestamp of the form yyyy-MM-ddTHH:mm:ss.SSS`);
   const [, date, time, sign, hours = "0", minutes = "0"] = parts;
   const offsetMs = (sign === "-" ? -60_000 : 60_000) * (Number(hours) * 60 + Number(minutes));
+  let timeMs = 0;
   // ISO 8601 allows 24:00 for the end of a day.
-  const timeMs = !time ? 0 : /^24(?::00(?::00(?:\.0+)?)?)?$/.test(time) ? DAY_MS : parseTime(time);
+  if (time) timeMs = /^24(?::00(?::00(?:\.0+)?)?)?$/.test(time) ? DAY_MS : parseTime(time);
   return parseDate(date!) * DAY_MS + timeMs - offsetMs;
 }
 

@@ -336,7 +336,7 @@ export class Cluster {
   private async fetchMetadata(topics: readonly string[] | null, autoCreate: boolean): Promise<MetadataResponse> {
     const answer = await this.askAny(calls.metadata, (version) => ({
       // In version 0 an empty list means all topics; no caller passes one.
-      topics: topics === null ? (version === 0 ? [] : null) : topics.map((name) => ({ name })),
+      topics: topics?.map((name) => ({ name })) ?? (version === 0 ? [] : null),
       // Older versions always create missing topics.
       allowAutoTopicCreation: version >= 4 ? autoCreate : true,
       unknownTags: version >= 10 ? [callTag("formerTopicIds", true), callTag("deduplication", true)] : [],

@@ -19,8 +19,11 @@ export const callback: Rule = {
   expected: "a function",
 };
 export const flag: Rule = {
-  read: (given) =>
-    typeof given === "boolean" ? given : given === "true" ? true : given === "false" ? false : undefined,
+  read: (given) => {
+    if (given === true || given === "true") return true;
+    if (given === false || given === "false") return false;
+    return undefined;
+  },
   expected: "true or false",
 };
 
@@ -254,11 +257,8 @@ export function readOption(
   if (rule === undefined) return given;
   const value = rule.read(given);
   if (value !== undefined) return value;
-  const shown = rule.isSecret
-    ? "this"
-    : typeof given === "object"
-      ? "an object"
-      : JSON.stringify(String(given).slice(0, 80));
+  let shown = "this";
+  if (!rule.isSecret) shown = typeof given === "object" ? "an object" : JSON.stringify(String(given).slice(0, 80));
   throw new KafkaClientError(`${name}: expected ${rule.expected}, not ${shown}`, KafkaError.INVALID_REQUEST);
 }
 

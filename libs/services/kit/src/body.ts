@@ -39,7 +39,8 @@ export function readBody(
 
 /** The encoding of a text that begins with these bytes. Files from Windows may be UTF-16 with a byte order mark. */
 export function encodingOf([first]: Uint8Array): string {
-  return first === 0xff ? "utf-16le" : first === 0xfe ? "utf-16be" : "utf-8";
+  if (first === 0xff) return "utf-16le";
+  return first === 0xfe ? "utf-16be" : "utf-8";
 }
 
 /** Undefined for an empty body; throws 400 for one that is not JSON. */

@@ -27,7 +27,9 @@ function rowOf<Name extends CallName>(name: Name) {
 
 export function callTag<Name extends CallName>(name: Name, request: CallRequest<Name>): TaggedField {
   const { tag, encoding } = rowOf(name);
-  const text = encoding === "json" ? JSON.stringify(request) : encoding === "text" ? (request as string) : "";
+  let text = "";
+  if (encoding === "json") text = JSON.stringify(request);
+  if (encoding === "text") text = request as string;
   return { tag, data: encoder.encode(text) };
 }
 
@@ -43,7 +45,9 @@ export function receiveCall<Name extends CallName>(
   const { tag, encoding, bytesMax, read, permission } = rowOf(name);
   const data = tags?.find((each) => each.tag === tag)?.data;
   if (data === undefined) return undefined;
-  const received = read(data.length > bytesMax ? null : encoding === "json" ? parse(data) : decoder.decode(data));
+  let content: unknown = null;
+  if (data.length <= bytesMax) content = encoding === "json" ? parse(data) : decoder.decode(data);
+  const received = read(content);
   if (received === undefined) return undefined;
   if ("problem" in received)
     return { error: { errorCode: KafkaError.INVALID_REQUEST, errorMessage: received.problem } };

@@ -279,7 +279,10 @@ export class Writer {
       this.buffer[at] = size;
       return;
     }
-    const extra = size < 0x4000 ? 1 : size < 0x20_0000 ? 2 : size < 0x1000_0000 ? 3 : 4;
+    let extra = 4;
+    if (size < 0x4000) extra = 1;
+    else if (size < 0x20_0000) extra = 2;
+    else if (size < 0x1000_0000) extra = 3;
     this.room(extra);
     const start = this.chunkStart + mark;
     this.buffer.copyWithin(start + 1 + extra, start + 1, start + 1 + size);

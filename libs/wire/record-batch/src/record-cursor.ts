@@ -135,15 +135,10 @@ export class RecordCursor {
       const valueLength = this.varint();
       const valueStart = this.at;
       if (valueLength > 0) this.skip(valueLength);
-      headers.push({
-        key: utf8(this.bytes, keyStart, keyLength),
-        value:
-          valueLength < 0
-            ? null
-            : valueLength === 0
-              ? EMPTY
-              : this.bytes.subarray(valueStart, valueStart + valueLength),
-      });
+      let value: Uint8Array | null = null;
+      if (valueLength > 0) value = this.bytes.subarray(valueStart, valueStart + valueLength);
+      else if (valueLength === 0) value = EMPTY;
+      headers.push({ key: utf8(this.bytes, keyStart, keyLength), value });
     }
     if (this.at !== this.recordEnd) {
       throw new CorruptBatchError(`record ${this.index}: ${this.recordEnd - this.at} bytes remain after its headers`);

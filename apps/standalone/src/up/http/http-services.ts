@@ -101,7 +101,8 @@ export class HttpServices {
       const { workTopic } = launch;
       if (workTopic !== undefined) this.dormant.set(port, () => work.mayExist(workTopic, logDirs));
       this.ports.push(port);
-      const reachable = isEveryAddress(host) ? "127.0.0.1" : host.includes(":") ? `[${host}]` : host;
+      const hostInUrl = host.includes(":") ? `[${host}]` : host;
+      const reachable = isEveryAddress(host) ? "127.0.0.1" : hostInUrl;
       const bound = await bind(port, plan);
       this.urls[name] = `${secure ? "https" : "http"}://${reachable}:${bound}`;
       if (name === "registry" && bound === plan.port) this.lastingRegistryUrl = this.urls[name];

@@ -118,8 +118,9 @@ function inheritedValue({ name, source, value, synonyms }: ConfigEntry): string 
   const next = synonyms.find((each) => each.source !== TOPIC_SOURCE && each.value !== null);
   // Brokers omit a built-in default that has another name or unit, such as log.retention.hours.
   if (next === undefined) return synonyms.length > 0 ? topicConfigDefinitions.get(name)?.default : undefined;
-  const unitMs = next.name.endsWith(".hours") ? 3_600_000 : next.name.endsWith(".minutes") ? 60_000 : undefined;
-  return unitMs === undefined ? next.value : Number(next.value) * unitMs;
+  if (next.name.endsWith(".hours")) return Number(next.value) * 3_600_000;
+  if (next.name.endsWith(".minutes")) return Number(next.value) * 60_000;
+  return next.value;
 }
 
 function withRemedy(error: Error & { code?: number; detail?: string | null }): never {

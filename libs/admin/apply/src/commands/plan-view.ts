@@ -43,8 +43,9 @@ export function planText({ changes }: Plan): string {
     if (passwordFile) details.push(`password: generated, and saved as ${passwordFile}`);
     details.push(...risks.map(({ reason, consent }) => `! ${reason} (--allow-${consent})`));
     if (obstacle) details.push(`! ${obstacle}`);
-    const remark =
-      action === "adopt" ? " (unchanged; its owner is recorded)" : action === "forget" ? " (no longer owned)" : "";
+    let remark = "";
+    if (action === "adopt") remark = " (unchanged; its owner is recorded)";
+    if (action === "forget") remark = " (no longer owned)";
     return [`${SIGNS[action]} ${keyOf(change)}${remark}`, ...details.map((line) => `    ${line}`)];
   });
   const counts = ["create", "update", "delete"].map(

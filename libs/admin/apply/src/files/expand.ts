@@ -173,7 +173,8 @@ const expanders: Expanders = {
         "connector.plugin.version": spec.version,
       }),
     };
-    const state = spec.state ?? (spec.pause === undefined ? undefined : spec.pause ? "paused" : "running");
+    const stateByPause = spec.pause ? "paused" : "running";
+    const state = spec.state ?? (spec.pause === undefined ? undefined : stateByPause);
     return [{ ...connectorOf(metadata.name, config, state), at: at(), lines: linesOf(given, at) }];
   },
 

@@ -122,9 +122,10 @@ function writeOf(declared: Resource, input: PlanInput): Change | undefined {
   const isForeign = record !== undefined && record.owner !== owner && !input.takeOver;
   const { risks, obstacle, warning } = hazardsOf(declared, observed, differences, input);
   const common = { type, name, owner, document, id: observed?.id, origin: observed?.origin };
+  const actionIfExists = differences.length > 0 ? "update" : "adopt";
   return {
     ...{ type, name, declared, observed, differences },
-    action: observed === undefined ? "create" : differences.length > 0 ? "update" : "adopt",
+    action: observed === undefined ? "create" : actionIfExists,
     risks,
     warning,
     obstacle: isForeign

@@ -48,6 +48,7 @@ export function planRestore(snapshot: Snapshot, options: RestoreOptions): Snapsh
   const shareConfigs = snapshot.configs
     .filter(({ resource }) => resource.type === "group" && shareIds.has(prefix + resource.name))
     .map(({ resource, values }) => ({ resource: { ...resource, name: prefix + resource.name }, values }));
+  const configs = isWhole ? snapshot.configs : shareConfigs;
   const contents = {
     topics: topics.map((topic) => ({
       ...topic,
@@ -63,7 +64,7 @@ export function planRestore(snapshot: Snapshot, options: RestoreOptions): Snapsh
   return {
     ...snapshot,
     ...contents,
-    configs: without.includes("configs") ? [] : isWhole ? snapshot.configs : shareConfigs,
+    configs: without.includes("configs") ? [] : configs,
     workloads: planWorkloads(snapshot, contents, { prefix, isWhole }),
     quotas: setting("quotas", snapshot.quotas),
     acls: setting("acls", snapshot.acls),

@@ -70,7 +70,9 @@ export const aclsTool: KafkaTool = {
     ],
     async run(tool) {
       check(tool.options);
-      const act = tool.options.has("add") ? add : tool.options.has("remove") ? remove : list;
+      let act = list;
+      if (tool.options.has("add")) act = add;
+      else if (tool.options.has("remove")) act = remove;
       await tool.withAdmin((admin) => act(tool, admin), { controllers: true });
     },
   },

@@ -35,12 +35,9 @@ function apiLines(ranges: readonly { key: number; min: number; max: number }[]):
       const { min, max } = range;
       const spoken = min === max ? String(min) : `${min} to ${max}`;
       if (api === undefined) return `UNKNOWN(${key}): ${spoken}`;
-      const usable =
-        api.versions.max < min
-          ? "unusable: node too new"
-          : max < api.versions.min
-            ? "unusable: node too old"
-            : `usable: ${Math.min(api.versions.max, max)}`;
+      let usable = `usable: ${Math.min(api.versions.max, max)}`;
+      if (api.versions.max < min) usable = "unusable: node too new";
+      else if (max < api.versions.min) usable = "unusable: node too old";
       return `${api.name}(${key}): ${spoken} [${usable}]`;
     });
 }

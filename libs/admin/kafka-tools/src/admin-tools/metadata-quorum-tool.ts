@@ -111,7 +111,8 @@ async function status({ options, print }: ToolRun, admin: Admin): Promise<void> 
   const { leader, voters } = quorum;
   const last = voters.reduce((least, voter) => (voter.logEndOffset < least.logEndOffset ? voter : least));
   const known = leader.lastCaughtUpTimestamp >= 0 && last.lastCaughtUpTimestamp >= 0;
-  const lagMs = leader === last ? 0 : known ? leader.lastCaughtUpTimestamp - last.lastCaughtUpTimestamp : -1;
+  const behindMs = known ? leader.lastCaughtUpTimestamp - last.lastCaughtUpTimestamp : -1;
+  const lagMs = leader === last ? 0 : behindMs;
   print(`ClusterId:              ${clusterId}`);
   print(`LeaderId:               ${quorum.leaderId}`);
   print(`LeaderEpoch:            ${quorum.leaderEpoch}`);

@@ -31,9 +31,10 @@ const withDefault = ["users", "clients", "brokers", "ips"];
 
 export function entitiesOf(options: Options): Entities {
   const present = (pairs: typeof named): typeof named => pairs.filter(([flag]) => options.has(flag));
-  const general = options.given.flatMap(({ flag, value }) =>
-    flag === "entity-name" ? [value ?? ""] : flag === "entity-default" ? [""] : [],
-  );
+  const general = options.given.flatMap(({ flag, value }) => {
+    if (flag === "entity-name") return [value ?? ""];
+    return flag === "entity-default" ? [""] : [];
+  });
   return {
     types: [...options.values("entity-type"), ...[...present(named), ...present(defaults)].map(([, type]) => type)],
     names: [...general, ...present(named).map(([flag]) => options.required(flag)), ...present(defaults).map(() => "")],

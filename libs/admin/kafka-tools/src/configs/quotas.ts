@@ -15,7 +15,8 @@ export async function describeQuotas({ print }: ToolRun, admin: Admin, { types, 
   const filter: QuotaFilter = {};
   for (const [index, type] of types.entries()) {
     const name = names[index];
-    filter[partOf[type]!] = name === undefined ? true : name === "" ? null : name;
+    // In a filter, true matches every entity of the type, and null matches its default entity.
+    filter[partOf[type]!] = name === "" ? null : (name ?? true);
   }
   for (const { entity, quotas } of await admin.describeClientQuotas(filter, { strict: true })) {
     const whom = (["user", "clientId", "ip"] as const).flatMap((part) => {

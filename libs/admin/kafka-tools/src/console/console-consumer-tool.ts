@@ -180,10 +180,10 @@ function consumerSettings(
       `Can't simultaneously specify --from-beginning and 'auto.offset.reset=${reset}', please remove one option`,
     );
   }
+  const resetByFlag = options.has("from-beginning") ? "earliest" : "latest";
   return {
     isolation,
-    offsetReset:
-      reset === "earliest" || reset === "none" ? reset : options.has("from-beginning") ? "earliest" : "latest",
+    offsetReset: reset === "earliest" || reset === "none" ? reset : resetByFlag,
     maxWaitMs: number("fetch.max.wait.ms"),
     fetchBytesMax: number("fetch.max.bytes"),
   };

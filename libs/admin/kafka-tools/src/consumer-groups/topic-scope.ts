@@ -1,3 +1,4 @@
+import { compareText } from "@moldau/base";
 import type { Admin, TopicPartitionName } from "@moldau/client";
 import { ToolUsageError } from "../tool-error";
 
@@ -26,5 +27,5 @@ export async function partitionsInScope(admin: Admin, scopes: readonly string[])
 }
 
 export function byTopicAndPartition(a: TopicPartitionName, b: TopicPartitionName): number {
-  return a.topic === b.topic ? a.partition - b.partition : a.topic < b.topic ? -1 : 1;
+  return compareText(a.topic, b.topic) || a.partition - b.partition;
 }

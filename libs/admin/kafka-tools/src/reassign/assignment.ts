@@ -1,4 +1,5 @@
 // Reassignments in Kafka's JSON format.
+import { compareText } from "@moldau/base";
 import { fieldAt, integerAt, objectsAt, parseJsonFile, stringAt } from "../json-file";
 import { ToolError } from "../tool-error";
 
@@ -24,7 +25,7 @@ export function nameOf({ topic, partition }: { topic: string; partition: number 
 }
 
 export function byPartition(a: { topic: string; partition: number }, b: { topic: string; partition: number }): number {
-  return a.topic === b.topic ? a.partition - b.partition : a.topic < b.topic ? -1 : 1;
+  return compareText(a.topic, b.topic) || a.partition - b.partition;
 }
 
 export function byReplica(a: ReplicaTarget, b: ReplicaTarget): number {

@@ -95,7 +95,7 @@ async function partitionsToVerify({ options }: ToolRun, admin: Admin): Promise<P
     );
   }
   const time = options.integer("time")!;
-  const timestamp = time === LATEST ? "latest" : time === EARLIEST ? "earliest" : time;
+  const timestamp = timestampOf(time);
   const starts = new Map(
     (await admin.offsetsFor(replicas.map((at) => ({ ...at, timestamp })))).map((at) => {
       if (at.error !== null) throw at.error;
@@ -159,4 +159,9 @@ async function verify(
     if (lag > worst.lag) worst = { lag, at: { ...at } };
   }
   return { worst, moved };
+}
+
+function timestampOf(time: number): number | "latest" | "earliest" {
+  if (time === LATEST) return "latest";
+  return time === EARLIEST ? "earliest" : time;
 }

@@ -87,7 +87,9 @@ async function consume(
   const { options, terminal } = tool;
   const limit = (flag: string) => ((options.integer(flag) ?? -1) < 0 ? Infinity : options.integer(flag)!);
   const [max, timeoutMs] = [limit("max-messages"), limit("timeout-ms")];
-  const type = options.has("reject") ? "reject" : options.has("release") ? "release" : "accept";
+  let type: "accept" | "release" | "reject" = "accept";
+  if (options.has("reject")) type = "reject";
+  else if (options.has("release")) type = "release";
   const interrupted = terminal.interrupted();
   let [count, lastRecordMs] = [0, terminal.nowMs()];
   try {

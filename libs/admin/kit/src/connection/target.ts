@@ -24,28 +24,33 @@ export interface Target extends Pick<ClientOptions, "bootstrap" | "tls" | "sasl"
 export const DEFAULT_BOOTSTRAP = "127.0.0.1:9092";
 
 /**
- * Finds out which cluster is meant. A file or profile that is named for this command counts first, then the environment, then the profile that
- * `moldau profile use` has chosen. That one counts only as a whole: its login is never sent to an address from elsewhere.
+ * Determines the cluster that a command connects to. The order of precedence is: `--bootstrap`, a file or profile that a flag
+ * names, the environment, and the default profile of `moldau profile use`. The default profile is ignored if a flag or the
+ * environment gives an address, so that its credentials are never sent to that address.
  */
 export async function targetOf(flags: TargetFlags, terminal: Terminal): Promise<Target> {
   const { env } = terminal;
   if (flags.commandConfig !== undefined && flags.profile !== undefined) {
     throw usageError("--command-config cannot be combined with --profile");
   }
-  const isNamed = (flags.commandConfig ?? flags.profile) !== undefined;
-  const elsewhere = flags.bootstrap ?? env.MOLDAU_BOOTSTRAP;
-  const profile = flags.profile ?? (env.MOLDAU_PROFILE || (elsewhere ? undefined : await chosenProfile(terminal)));
+  const properties = await propertiesOf(flags, terminal);
+  const settings = properties === undefined ? {} : await readSettings(properties, terminal);
+  const fromFile = settings.bootstrap?.join();
+  const isFileNamed = flags.commandConfig !== undefined || flags.profile !== undefined;
+  const configured = isFileNamed ? fromFile || env.MOLDAU_BOOTSTRAP : env.MOLDAU_BOOTSTRAP || fromFile;
+  const bootstrap = flags.bootstrap ?? (configured || DEFAULT_BOOTSTRAP);
+  return { ...settings, bootstrap: parseBootstrap(bootstrap), properties: properties ?? new Map() };
+}
+
+/** Reads the client file or the profile that applies to a command, if there is one. */
+async function propertiesOf(flags: TargetFlags, terminal: Terminal): Promise<Target["properties"] | undefined> {
+  if (flags.commandConfig !== undefined) return readClientFile(flags.commandConfig, terminal);
+  const { env } = terminal;
+  const address = flags.bootstrap ?? env.MOLDAU_BOOTSTRAP;
+  const profile = flags.profile ?? (env.MOLDAU_PROFILE || (address ? undefined : await chosenProfile(terminal)));
+  if (profile === undefined) return undefined;
   // A profile is always in Java's format, also if it was made from a file of kcat.
-  const properties =
-    flags.commandConfig !== undefined
-      ? await readClientFile(flags.commandConfig, terminal)
-      : profile !== undefined
-        ? withProvidedValues(parseProperties(await readProfile(terminal, profile)), terminal)
-        : undefined;
-  const read = properties === undefined ? {} : await readSettings(properties, terminal);
-  const own = read.bootstrap?.join();
-  const bootstrap = flags.bootstrap ?? ((isNamed && own) || env.MOLDAU_BOOTSTRAP || own || DEFAULT_BOOTSTRAP);
-  return { ...read, bootstrap: parseBootstrap(bootstrap), properties: properties ?? new Map() };
+  return withProvidedValues(parseProperties(await readProfile(terminal, profile)), terminal);
 }
 
 /** Reads a properties file of a Java client or of librdkafka. Rejects with a usage error for what cannot be done here. */

@@ -124,8 +124,10 @@ function numberTypeOf(
 ): ColumnType {
   const needsDecimal =
     kinds.has("decimal") || kinds.has("long-fraction") || (kinds.has("long-integer") && kinds.has("double"));
-  if (!needsDecimal)
-    return plain(kinds.has("double") ? "DOUBLE" : kinds.has("int32") && !kinds.has("int64") ? "INTEGER" : "BIGINT");
+  if (!needsDecimal) {
+    if (kinds.has("double")) return plain("DOUBLE");
+    return plain(kinds.has("int32") && !kinds.has("int64") ? "INTEGER" : "BIGINT");
+  }
   if (wholeDigits + scale > DECIMAL_DIGITS_MAX) {
     warn(`needs more than ${DECIMAL_DIGITS_MAX} digits, so its values are rounded to DOUBLE`);
     return fromText("DOUBLE");

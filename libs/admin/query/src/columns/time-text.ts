@@ -23,7 +23,8 @@ export function timeKindsOf(text: string): readonly TimeKind[] | undefined {
   const parts = isoPartsOf(text);
   if (parts === undefined) return TIME.test(text) ? ["time"] : undefined;
   const { year, hasTime, hasSeconds, fraction, zone } = parts;
-  const kinds: TimeKind[] = [!hasTime ? "date" : zone === undefined ? "local" : "instant"];
+  const timestampKind = zone === undefined ? "local" : "instant";
+  const kinds: TimeKind[] = [hasTime ? timestampKind : "date"];
   if (year < 1678 || year > 2261) kinds.push("distant");
   if (Number(fraction.slice(6)) !== 0) kinds.push("nanos");
   if (zone !== undefined && zone !== "Z") kinds.push("offset");

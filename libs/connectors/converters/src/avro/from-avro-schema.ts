@@ -112,9 +112,9 @@ export class AvroBindings {
         const type = extra("connect.type");
         if (type === "int8" || type === "int16")
           return { schema: { type }, read: (json) => asInteger(json, type === "int8" ? 8 : 16) };
-        const make =
-          logicalType === "date" ? Schemas.date : logicalType === "time-millis" ? Schemas.time : Schemas.int32;
-        return { schema: make(), read: same };
+        if (logicalType === "date") return { schema: Schemas.date(), read: same };
+        if (logicalType === "time-millis") return { schema: Schemas.time(), read: same };
+        return { schema: Schemas.int32(), read: same };
       }
       case "long":
         return {

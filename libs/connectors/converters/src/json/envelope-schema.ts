@@ -9,7 +9,7 @@ import { schemalessText } from "./write-value";
 export function printSchema(schema: Schema, writerOf: (schema: Schema) => Write, field?: string): string {
   const print = (inner: Schema, name?: string) => printSchema(inner, writerOf, name);
   const { type, optional = false, name, version, doc, parameters, defaultValue = null } = schema;
-  const members = [`"type":"${type === "float32" ? "float" : type === "float64" ? "double" : type}"`];
+  const members = [`"type":"${envelopeTypeOf(type)}"`];
   if (type === "array") members.push(`"items":${print(schema.items)}`);
   if (type === "map") members.push(`"keys":${print(schema.keys)}`, `"values":${print(schema.values)}`);
   if (type === "struct") {
@@ -32,4 +32,9 @@ export function parseSchema(json: Value | undefined, readerOf: (schema: Schema) 
     if (!(cause instanceof ValueError)) throw cause;
     throw new DataError(`The schema in the record is invalid: ${cause.message}.`, { cause });
   }
+}
+
+function envelopeTypeOf(type: Schema["type"]): string {
+  if (type === "float32") return "float";
+  return type === "float64" ? "double" : type;
 }

@@ -75,11 +75,7 @@ export function jsonWriters(dialect: JsonDialect): (schema: Schema) => Write {
   function mapWriter({ keys, values }: Record<"keys" | "values", Schema>): Write {
     const [writeKey, writeItem] = [writerOf(keys), writerOf(values)];
     const isObject = isObjectMap(keys, dialect);
-    const [open, middle, close] = isObject
-      ? ["", ":", ""]
-      : dialect.isJsonSchema
-        ? ['{"key":', ',"value":', "}"]
-        : ["[", ",", "]"];
+    const { open, middle, close } = entrySyntaxOf(isObject, dialect);
     const writeEntry = (out: JsonOutput, [key, item]: readonly [Value, Value]): void => {
       if (isObject && (key ?? check.substituteOf(keys, dialect.replacesNull)) === null)
         throw new check.Mismatch("is a map with the key null, which a JSON object cannot have");
@@ -183,4 +179,11 @@ export function schemalessText(value: Value | undefined): string {
   const isObject = !isMap(value) || entries.every(([key]) => typeof key === "string");
   const texts = entries.map(([key, item]) => (isObject ? member : pair)(schemalessText(key), schemalessText(item)));
   return isObject ? `{${texts.join(",")}}` : `[${texts.join(",")}]`;
+}
+
+/** Returns the text before, between and after the key and the value of a map's entry. */
+function entrySyntaxOf(isObject: boolean, dialect: JsonDialect): { open: string; middle: string; close: string } {
+  if (isObject) return { open: "", middle: ":", close: "" };
+  if (dialect.isJsonSchema) return { open: '{"key":', middle: ',"value":', close: "}" };
+  return { open: "[", middle: ",", close: "]" };
 }

@@ -41,7 +41,8 @@ function compile({ from, to }: Record<"from" | "to", Schema>): Projection | unde
   if (from.name !== to.name || differs("scale") || differs(AVRO_LOGICAL_TYPE)) return undefined;
   if (from.optional && !to.optional && (to.defaultValue ?? null) === null) return undefined;
   const present = compilePresent({ from, to });
-  return present && ((value) => (value !== null ? present(value) : to.optional ? null : (to.defaultValue ?? null)));
+  const absent = to.optional ? null : (to.defaultValue ?? null);
+  return present && ((value) => (value === null ? absent : present(value)));
 }
 
 function compilePresent({ from, to }: Record<"from" | "to", Schema>): Projection | undefined {

@@ -48,8 +48,10 @@ function byFields(paths: readonly string[]): Partitioner {
     throw new ConfigError("FieldPartitioner needs partition.field.name.", { key: "partition.field.name" });
   }
   const fields = paths.map((path) => ({ path, prefix: `${quoted(path)}=` }));
-  const valueOf = (text: string | null): string =>
-    text === null ? NULL_PARTITION : text === NULL_PARTITION ? withFirstEncoded(text) : quoted(text);
+  const valueOf = (text: string | null): string => {
+    if (text === null) return NULL_PARTITION;
+    return text === NULL_PARTITION ? withFirstEncoded(text) : quoted(text);
+  };
   return {
     usesTime: false,
     folderOf: (record) =>

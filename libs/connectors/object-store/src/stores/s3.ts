@@ -17,11 +17,12 @@ export async function openS3(context: Context<S3Config>): Promise<Target> {
   if (endpoint) await checkHost(context.access, new URL(endpoint));
   const proxy = proxyOf(config);
   if (proxy) await checkHost(context.access, proxy);
+  const addressing = isPathStyle ? "path" : "virtual";
   try {
     const store = await openObjectStore(`s3://${config["s3.bucket.name"]}`, {
       endpoint,
       region: config["s3.region"],
-      addressing: isPathStyle === undefined ? undefined : isPathStyle ? "path" : "virtual",
+      addressing: isPathStyle === undefined ? undefined : addressing,
       keys: keysOf(config),
       role: roleOf(config),
       objectHeaders: objectHeadersOf(config),

@@ -26,7 +26,9 @@ export async function openHdfs(context: Context<HdfsConfig>): Promise<Target> {
     responseBytesMax: RESPONSE_BYTES_MAX,
     tls: await tlsOf(context, "hdfs."),
   });
-  const identity: Record<string, string> = token ? { delegation: token } : user ? { "user.name": user } : {};
+  const identity: Record<string, string> = {};
+  if (token) identity.delegation = token;
+  else if (user) identity["user.name"] = user;
   const client = new WebHdfsClient(http, urls.map(originOf), identity);
   const root = decodeURIComponent(urls[0]!.pathname).replace(/^\/webhdfs\/v1(?=\/|$)/, "");
   return { store: new HdfsStore(client, { location: urls[0]!.href, root }), namesLastOffset: true };

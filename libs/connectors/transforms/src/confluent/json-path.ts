@@ -39,20 +39,18 @@ export function childOf(parent: Value | undefined, step: string | number): Value
 
 /** A missing field matters only if no other operand decides the result. */
 function decidedBy(decisive: boolean, results: readonly (boolean | undefined)[]): boolean | undefined {
-  return results.includes(decisive) ? decisive : results.includes(undefined) ? undefined : !decisive;
+  if (results.includes(decisive)) return decisive;
+  return results.includes(undefined) ? undefined : !decisive;
 }
 
 /** NaN for values that have no order. */
 function compare(a: Value, b: Value): number {
   if (a === b) return 0;
   if (typeof a === "string" && typeof b === "string") return a < b ? -1 : 1;
-  const [x, y] = [a, b].map((value) =>
-    isDecimal(value)
-      ? value
-      : typeof value === "bigint" || Number.isFinite(value)
-        ? Decimal.of(value as number)
-        : undefined,
-  );
+  const [x, y] = [a, b].map((value) => {
+    if (isDecimal(value)) return value;
+    return typeof value === "bigint" || Number.isFinite(value) ? Decimal.of(value as number) : undefined;
+  });
   return x && y ? x.compare(y) : NaN;
 }
 

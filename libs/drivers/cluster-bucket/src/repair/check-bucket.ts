@@ -92,8 +92,9 @@ async function checkCluster(check: BucketCheck): Promise<CheckedCluster | undefi
   const { store, action, signal } = check;
   const former = await findOwner(store, { signal });
   const pointer = former.owner?.state;
+  const keys = pointer ? [pointer.key] : [];
   // Earlier releases, which store no term, write no spare copy either.
-  const keys = !pointer ? [] : pointer.term === undefined ? [pointer.key] : [pointer.key, spareKeyOf(pointer.key)];
+  if (pointer?.term !== undefined) keys.push(spareKeyOf(pointer.key));
   const copies = await Promise.all(
     keys.map(async (key) => ({ key, ...(await readStateCopy(store, key, { signal })) })),
   );

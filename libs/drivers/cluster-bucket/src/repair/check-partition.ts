@@ -109,7 +109,8 @@ async function checkSegments(
   for (const [at, segment] of segments.entries()) {
     // A restore needs the last index of a tiered partition, and all of a copy.
     const needsIndex = manifest.mode === "copy" || at === segments.length - 1;
-    let loss = await reader.lossOf(segment, check.readsRecords ? "records" : needsIndex ? "index" : "list");
+    const leastDepth = needsIndex ? "index" : "list";
+    let loss = await reader.lossOf(segment, check.readsRecords ? "records" : leastDepth);
     if (!loss) continue;
     const place = { manifest, segments, at };
     const logKey = reader.keyOf(segment.name, "log");
@@ -118,7 +119,8 @@ async function checkSegments(
       loss = { segment, key: logKey, defect: "is corrupt, and has no index" };
     const mayAbandon = check.action === "accept-loss" && loss.defect !== ARCHIVED;
     if (index === "undecided") loss = { ...loss, defect: `${loss.defect}, and had the outcome of a transaction` };
-    const outcome = index === "rebuilt" ? rebuiltOutcome(check) : mayAbandon ? "abandoned" : "lost";
+    const outcomeOfLoss = mayAbandon ? "abandoned" : "lost";
+    const outcome = index === "rebuilt" ? rebuiltOutcome(check) : outcomeOfLoss;
     findings.push({ key: loss.key, defect: summaryOf([loss])!.defect, outcome });
     if (outcome === "lost") losses.push(loss);
     if (outcome !== "abandoned") continue;

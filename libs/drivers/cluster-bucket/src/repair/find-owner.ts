@@ -45,7 +45,9 @@ export async function findOwner(store: ObjectStore, { signal }: CallOptions): Pr
       if (!pointer || copies.length > 0) return false;
       return generation > pointer.generation || (generation === pointer.generation && offset >= pointer.offset);
     });
-  const defect = owner ? "is outdated" : stored ? "is corrupt" : MISSING;
+  let defect: string = MISSING;
+  if (owner) defect = "is outdated";
+  else if (stored) defect = "is corrupt";
   // The last state of an earlier generation stays in the bucket, but describes a cluster that has been replaced.
   for (const { key } of candidates.filter(({ generation }) => generation === candidates[0]!.generation)) {
     const uploader = await ownerOfState(store, key, { signal });

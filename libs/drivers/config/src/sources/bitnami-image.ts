@@ -124,7 +124,9 @@ function configureSasl(setup: ImageSetup): void {
       setup.setDefault(prefix + MECHANISMS, controllerMechanism, "KAFKA_CFG_SASL_MECHANISM_CONTROLLER_PROTOCOL");
     }
     const isOfBrokers = name === upper("inter.broker.listener.name", "INTERNAL");
-    const accounts = isOfControllers ? controllers : isOfBrokers ? [...clients, ...brokers] : clients;
+    let accounts = clients;
+    if (isOfControllers) accounts = controllers;
+    else if (isOfBrokers) accounts = [...clients, ...brokers];
     if (accounts.length > 0 && jaasFile === undefined)
       setup.setDefault(`${prefix}plain.sasl.jaas.config`, plainModule(accounts), "KAFKA_CLIENT_USERS");
   }

@@ -21,7 +21,9 @@ export function readConfigFile(path: string): ConfigFile {
     bytes = readFileSync(path);
   } catch (error) {
     const code = (error as NodeJS.ErrnoException).code;
-    const why = code === "ENOENT" ? "there is no such file" : code === "EISDIR" ? "it is a directory" : String(code);
+    let why = String(code);
+    if (code === "ENOENT") why = "there is no such file";
+    if (code === "EISDIR") why = "it is a directory";
     throw new ConfigError(`cannot read the configuration file ${path}: ${why}`);
   }
   const text = decode(bytes, path);
@@ -51,9 +53,9 @@ function hintsAbout(text: string): ConfigFile["hints"] {
  * Java reads.
  */
 export function textOf(bytes: Buffer): string {
-  const encoding =
-    bytes[0] === 0xff && bytes[1] === 0xfe ? "utf-16le" : bytes[0] === 0xfe && bytes[1] === 0xff ? "utf-16be" : "utf-8";
-  return encoding === "utf-8" && !isUtf8(bytes) ? bytes.toString("latin1") : new TextDecoder(encoding).decode(bytes);
+  if (bytes[0] === 0xff && bytes[1] === 0xfe) return new TextDecoder("utf-16le").decode(bytes);
+  if (bytes[0] === 0xfe && bytes[1] === 0xff) return new TextDecoder("utf-16be").decode(bytes);
+  return isUtf8(bytes) ? new TextDecoder("utf-8").decode(bytes) : bytes.toString("latin1");
 }
 
 function decode(bytes: Buffer, path: string): string {

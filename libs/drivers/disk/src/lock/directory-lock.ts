@@ -203,7 +203,8 @@ export function lockHolderOf(directory: string): string | undefined {
   try {
     const calls = kernel();
     const pid = calls ? calls.lockHolder(file) : lockHolderIn(locksOfLinux(), fstatSync(file).ino);
-    return pid === undefined ? undefined : pid === 0 ? "another process" : `process ${pid}`;
+    if (pid === undefined) return undefined;
+    return pid === 0 ? "another process" : `process ${pid}`;
   } finally {
     closeSync(file);
   }

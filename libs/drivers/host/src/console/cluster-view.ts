@@ -116,12 +116,13 @@ export class ClusterView {
       .sort((a, b) => a - b)
       .map((nodeId) => {
         const node = observer?.image.brokers.get(nodeId);
+        const unfencedState = node?.inControlledShutdown ? "stopping" : "up";
         return {
           nodeId,
           name: names?.get(nodeId),
           roles: [...new Set([...(this.controllerIds.includes(nodeId) ? ["controller"] : []), ...(node?.roles ?? [])])],
           rack: node?.rack ?? null,
-          state: node?.fenced ? "fenced" : node?.inControlledShutdown ? "stopping" : "up",
+          state: node?.fenced ? "fenced" : unfencedState,
           isActiveController: nodeId === observer?.leaderId,
           pool: (node && poolOf(node)) || undefined,
           listeners: node === undefined ? [] : listenersOf(node),

@@ -44,17 +44,15 @@ export function handshakeProblem(error: Error & { code?: string }): string {
   return reasons.find(([pattern]) => pattern.test(code))?.[1] ?? `the TLS handshake failed: ${code}`;
 }
 
-/** Why a client's certificate is refused. Source: the codes of OpenSSL's X509_verify_cert_error_string. */
+/** Explains why a client's certificate is rejected. Source: the codes of OpenSSL's X509_verify_cert_error_string. */
 export function certificateProblem(code: string): string {
-  const cause =
-    code === "CERT_HAS_EXPIRED"
-      ? "it has expired"
-      : code === "CERT_NOT_YET_VALID"
-        ? "it is not valid yet; check the clocks"
-        : /ISSUER|SELF_SIGNED|VERIFY_LEAF/.test(code)
-          ? "its CA is not in ssl.truststore"
-          : code === "INVALID_PURPOSE"
-            ? "it is not valid for client authentication (extended key usage)"
-            : code;
-  return `the client's certificate was rejected: ${cause}`;
+  return `the client's certificate was rejected: ${certificateDefectOf(code)}`;
+}
+
+function certificateDefectOf(code: string): string {
+  if (code === "CERT_HAS_EXPIRED") return "it has expired";
+  if (code === "CERT_NOT_YET_VALID") return "it is not valid yet; check the clocks";
+  if (/ISSUER|SELF_SIGNED|VERIFY_LEAF/.test(code)) return "its CA is not in ssl.truststore";
+  if (code === "INVALID_PURPOSE") return "it is not valid for client authentication (extended key usage)";
+  return code;
 }

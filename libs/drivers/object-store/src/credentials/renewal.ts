@@ -66,12 +66,8 @@ export class RenewedCredentials {
     const result = unlessAborted(this.find(cancel.signal), cancel.signal)
       .then(
         (found) => {
-          const remainingMs = this.remainingMs(found);
-          // Credentials with a short life are renewed after half of it.
-          const usableMs = Math.max(remainingMs - RENEW_AHEAD_MS, remainingMs / 2);
-          // The store decides about credentials that look expired: this machine's clock may be wrong.
-          this.renewAtMs =
-            this.nowMs() + (remainingMs === Infinity ? REREAD_MS : remainingMs > 0 ? usableMs : PAUSE_MS);
+          const delayMs = renewalDelayMs(this.remainingMs(found));
+          this.renewAtMs = this.nowMs() + delayMs;
           return (this.current = found);
         },
         (error: unknown) => {
@@ -88,4 +84,13 @@ export class RenewedCredentials {
     this.lookup = { result, cancel };
     return result;
   }
+}
+
+/** Returns how long to use credentials that expire in `remainingMs`, before they are looked up again. */
+function renewalDelayMs(remainingMs: number): number {
+  if (remainingMs === Infinity) return REREAD_MS;
+  // Credentials with a short life are renewed after half of it.
+  if (remainingMs > 0) return Math.max(remainingMs - RENEW_AHEAD_MS, remainingMs / 2);
+  // The store decides about credentials that look expired: this machine's clock may be wrong.
+  return PAUSE_MS;
 }

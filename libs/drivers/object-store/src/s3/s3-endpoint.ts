@@ -90,6 +90,8 @@ function awsHostOf(endpoint: S3Endpoint, isVirtual: boolean): string {
     throw invalid("use_accelerate_endpoint needs the bucket in the host name, and cannot be combined with FIPS");
   }
   const isGlobal = accelerate || (region === "aws-global" && !fips && !dualStack);
-  const service = accelerate ? "s3-accelerate" : fips ? "s3-fips" : "s3";
+  let service = "s3";
+  if (accelerate) service = "s3-accelerate";
+  else if (fips) service = "s3-fips";
   return [service, dualStack && "dualstack", !isGlobal && signingRegionOf(endpoint), domain].filter(Boolean).join(".");
 }

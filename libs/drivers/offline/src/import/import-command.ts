@@ -112,11 +112,12 @@ Examples:
     throw new OfflineError("--data-dir is missing; name the new data directory; see moldau import --help");
   }
   const { copy, link, dataDir, kafkaData, ...rest } = given;
+  const linkUnlessCopied = link === true ? "always" : "auto";
   return {
     ...rest,
     kafkaData,
     dataDir: resolve(dataDir),
-    link: copy === true ? "never" : link === true ? "always" : "auto",
+    link: copy === true ? "never" : linkUnlessCopied,
   };
 }
 

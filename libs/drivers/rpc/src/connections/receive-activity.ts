@@ -24,7 +24,8 @@ export class ReceiveActivity {
     const came = this.connection.bytesRead - this.bytes;
     this.bytes += came;
     this.quietTicks = came > 0 ? 0 : this.quietTicks + 1;
-    return came === 0 ? "nothing" : came < DATA_BYTES ? "pings" : "data";
+    if (came === 0) return "nothing";
+    return came < DATA_BYTES ? "pings" : "data";
   }
 
   /** Nothing has arrived for longer than a live peer is ever silent. */

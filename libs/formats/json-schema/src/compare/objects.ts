@@ -76,7 +76,8 @@ const dependentNames: Rule = (reader, writer, { sides, budget }) => {
     budget.spend(needed.length + (isArray(theirs) ? theirs.length : 0));
     const more = needed.filter((name) => !promised.has(name)).map(String);
     if (more.length === 0) return [];
-    const change = !isArray(theirs) ? "ADDED" : promised.size + more.length === needed.length ? "EXTENDED" : "CHANGED";
+    const listChange = promised.size + more.length === needed.length ? "EXTENDED" : "CHANGED";
+    const change = isArray(theirs) ? listChange : "ADDED";
     const message = `property ${key} requires ${listed(more)} only in ${sides.reader}, which may require the same or less`;
     return finding(`DEPENDENCY_ARRAY_${change}`, `/dependencies/${key}`, message);
   });

@@ -19,7 +19,8 @@ export function bounds(...keywords: string[]): Rule {
       if (read === undefined) return [];
       const isUpper = /max/i.test(keyword);
       if (isUpper ? Number(read) >= Number(written) : Number(read) <= Number(written)) return [];
-      const change = written === undefined ? "ADDED" : isUpper ? "DECREASED" : "INCREASED";
+      const tightening = isUpper ? "DECREASED" : "INCREASED";
+      const change = written === undefined ? "ADDED" : tightening;
       const rule = `the bound of ${sides.reader} has to be the same, ${isUpper ? "higher" : "lower"} or absent`;
       return finding(
         `${upperCase(keyword)}_${change}`,
@@ -40,7 +41,8 @@ const pattern: Rule = (reader, writer, { sides }) => {
 const multipleOf: Rule = (reader, writer, { sides, budget }) => {
   const [read, written] = [reader.number("multipleOf"), writer.number("multipleOf")];
   if (read === undefined || (written !== undefined && divides(read, written, budget))) return [];
-  const change = written === undefined ? "ADDED" : divides(written, read, budget) ? "EXPANDED" : "CHANGED";
+  let change: "ADDED" | "EXPANDED" | "CHANGED" = "ADDED";
+  if (written !== undefined) change = divides(written, read, budget) ? "EXPANDED" : "CHANGED";
   const message = `multipleOf ${differs(sides, read, written)}; that of ${sides.reader} has to divide the other, or be absent`;
   return finding(`MULTIPLE_OF_${change}`, "/multipleOf", message);
 };

@@ -108,7 +108,8 @@ function scalarsIn({ wireType, bytes }: Piece, { name, type }: Field): Value[] {
 }
 
 function floatText(value: number, scalar: "float" | "double"): string {
-  if (!Number.isFinite(value)) return Number.isNaN(value) ? "nan" : value > 0 ? "inf" : "-inf";
+  if (Number.isNaN(value)) return "nan";
+  if (!Number.isFinite(value)) return value > 0 ? "inf" : "-inf";
   if (scalar === "double") return printDouble(value);
   const shortest = [6, 7, 8, 9]
     .map((digits) => Number(value.toPrecision(digits)))

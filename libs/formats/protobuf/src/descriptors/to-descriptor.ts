@@ -117,10 +117,11 @@ class DescriptorBuilder {
 
   private field(field: Field, scope: string) {
     const { name, number, label, options } = field;
+    const singularLabel = label === "required" ? Label.REQUIRED : Label.OPTIONAL;
     return {
       name,
       number,
-      label: isRepeated(field) ? Label.REPEATED : label === "required" ? Label.REQUIRED : Label.OPTIONAL,
+      label: isRepeated(field) ? Label.REPEATED : singularLabel,
       proto3Optional: this.isProto3Optional(field) || undefined,
       jsonName: optionText(options, "json_name") ?? (this.settings.allJsonNames ? camelCase(name) : undefined),
       defaultValue: defaultOf(field),
@@ -134,7 +135,8 @@ function typeOf(field: Field, scope: string): { type: pb.FieldDescriptorProto_Ty
   if (field.mapKey !== undefined) return { type: FieldType.MESSAGE, typeName: `.${scope}.${mapEntryOf(field).name}` };
   const scalar = scalars.get(field.type.name);
   if (scalar !== undefined) return { type: scalar };
-  const type = field.group ? FieldType.GROUP : field.type.target?.enum ? FieldType.ENUM : FieldType.MESSAGE;
+  const namedType = field.type.target?.enum ? FieldType.ENUM : FieldType.MESSAGE;
+  const type = field.group ? FieldType.GROUP : namedType;
   return { type, typeName: fullNameOf(field.type) };
 }
 

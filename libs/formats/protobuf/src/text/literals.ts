@@ -10,7 +10,11 @@ export function bytesOf(text: string): Uint8Array {
   const parts = text.split(/([\udc80-\udcff])/u);
   if (parts.length === 1) return encodeUtf8(text);
   return Uint8Array.from(
-    parts.flatMap((part, i) => (i % 2 === 1 ? part.charCodeAt(0) - RAW : part === "" ? [] : [...encodeUtf8(part)])),
+    parts.flatMap((part, i) => {
+      const isRawByte = i % 2 === 1;
+      if (isRawByte) return part.charCodeAt(0) - RAW;
+      return part === "" ? [] : [...encodeUtf8(part)];
+    }),
   );
 }
 

@@ -117,7 +117,8 @@ function scalarBinding(schema: Exclude<AvroSchema, UnionSchema>): Binding {
     case "boolean":
       return plain(Types.BOOLEAN);
     case "int":
-      return plain(logicalType === "date" ? Types.DATE : logicalType === "time-millis" ? Types.TIME : Types.INTEGER);
+      if (logicalType === "date") return plain(Types.DATE);
+      return plain(logicalType === "time-millis" ? Types.TIME : Types.INTEGER);
     case "long":
       // Finer units stay BIGINT, because a TIMESTAMP would lose digits.
       if (logicalType !== "timestamp-millis") return plain(withMeaning(Types.BIGINT, logicalType));

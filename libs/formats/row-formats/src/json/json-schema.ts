@@ -133,7 +133,8 @@ function scalarTypeOf(name: Json, node: JsonObject): DataType {
 }
 
 function listOf(json: Json | undefined): readonly Json[] {
-  return json === undefined ? [] : isArray(json) ? json : [json];
+  if (json === undefined) return [];
+  return isArray(json) ? json : [json];
 }
 
 function numberOf(json: Json | undefined): number | undefined {
@@ -146,7 +147,8 @@ function follow(document: Json, pointer: string): Json | undefined {
   let node: Json | undefined = document;
   for (const step of pointer.split("/").slice(1)) {
     const key = step.replaceAll("~1", "/").replaceAll("~0", "~");
-    node = isObject(node) ? node.get(key) : isArray(node) ? node[Number(key)] : undefined;
+    if (isObject(node)) node = node.get(key);
+    else node = isArray(node) ? node[Number(key)] : undefined;
   }
   return node;
 }

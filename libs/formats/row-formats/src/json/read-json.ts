@@ -88,7 +88,10 @@ function readerOf(type: DataType, options: JsonOptions): Reader {
       return (json) => (json === null ? null : fromText(type, json));
     case "ARRAY": {
       const element = readerOf(type.element, options);
-      return (json) => (json === null ? null : Array.isArray(json) ? json.map(element) : mismatch(type, json));
+      return (json) => {
+        if (json === null) return null;
+        return Array.isArray(json) ? json.map(element) : mismatch(type, json);
+      };
     }
     case "MAP": {
       const entry = readerOf(type.value, options);
@@ -192,6 +195,8 @@ function fromText(type: DataType, json: unknown): Value {
 }
 
 function mismatch(type: DataType, json: unknown): never {
-  const kind = Array.isArray(json) ? "array" : json instanceof JsonNumber ? "number" : typeof json;
+  let kind: string = typeof json;
+  if (Array.isArray(json)) kind = "array";
+  else if (json instanceof JsonNumber) kind = "number";
   throw new ValueError(`a JSON ${kind} cannot be read as ${type.kind}`);
 }

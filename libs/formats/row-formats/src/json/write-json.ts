@@ -39,7 +39,10 @@ export function jsonWriter(type: DataType, options: { omitsNulls?: boolean; isoT
     case "BYTES":
       return (value) => (value === null ? "null" : `"${printScalar(type, value)}"`);
     case "DOUBLE":
-      return (value) => (value === null ? "null" : Number.isFinite(value) ? printScalar(type, value) : `"${value}"`);
+      return (value) => {
+        if (value === null) return "null";
+        return Number.isFinite(value) ? printScalar(type, value) : `"${value}"`;
+      };
     case "ARRAY": {
       const element = jsonWriter(type.element, options);
       return (value) => (value === null ? "null" : `[${(value as Row).map(element).join(",")}]`);

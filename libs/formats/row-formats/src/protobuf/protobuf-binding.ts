@@ -141,8 +141,19 @@ function setField(message: ReflectMessage, field: DescField, datum: unknown): vo
   }
 }
 
-function fieldBinding(field: DescField, options: FieldOptions, expansion: Expansion): Binding {
+/** Returns the binding of one value of a field. A list or a map contains several such values. */
+function elementBinding(field: DescField, options: FieldOptions, expansion: Expansion): Binding {
   const { isExact = false, declared } = options;
+  if (field.message) {
+    const onCut = () => options.onCutTime?.(field.name);
+    const wellKnown = wellKnownBinding(field.message, () => fieldParametersOf(field), { isExact, declared, onCut });
+    return wellKnown ?? messageBinding(field.message, options, expansion);
+  }
+  return field.enum ? enumBinding(field.enum) : scalarBinding(field.scalar!, isExact);
+}
+
+function fieldBinding(field: DescField, options: FieldOptions, expansion: Expansion): Binding {
+  const { isExact = false } = options;
   if (options.opensBoxes && field.message?.name.startsWith("ConnectBox") && field.message.fields.length === 1) {
     const { type, read, write } = messageBinding(field.message, options, expansion);
     if (type.kind === "STRUCT") {
@@ -154,15 +165,7 @@ function fieldBinding(field: DescField, options: FieldOptions, expansion: Expans
       return field.fieldKind === "list" ? arrayOf(content) : content;
     }
   }
-  const single = field.message
-    ? (wellKnownBinding(field.message, () => fieldParametersOf(field), {
-        isExact,
-        declared,
-        onCut: () => options.onCutTime?.(field.name),
-      }) ?? messageBinding(field.message, options, expansion))
-    : field.enum
-      ? enumBinding(field.enum)
-      : scalarBinding(field.scalar!, isExact);
+  const single = elementBinding(field, options, expansion);
   if (field.fieldKind === "list") return (field.message && isEntry(field.message) ? entriesOf : arrayOf)(single);
   if (field.fieldKind !== "map") return { ...single, type: withLogicalType(single.type, connectTypeOf(field)) };
   const key = scalarBinding(field.mapKey, isExact);

@@ -102,7 +102,8 @@ function printerOf(field: FieldElement): Printer {
     const digits = String(Math.abs(value)).padStart(count, "0");
     if (!isYear) return digits;
     if (count === 2) return digits.slice(-2);
-    return (value < 0 ? "-" : count > 3 && digits.length > count ? "+" : "") + digits;
+    if (value < 0) return `-${digits}`;
+    return count > 3 && digits.length > count ? `+${digits}` : digits;
   };
 }
 

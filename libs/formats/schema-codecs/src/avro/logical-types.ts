@@ -39,9 +39,10 @@ function find(schema: Exclude<AvroSchema, { type: "union" }>): LogicalType | und
   const size = schema.type === "fixed" ? Number(schema.size.text) : undefined;
   if (typeof name !== "string") return undefined;
   if (name === "decimal" && (type === "bytes" || type === "fixed")) {
-    const [precision = 0, scale = 0] = [extra.get("precision"), extra.get("scale")].map((each) =>
-      each instanceof JsonNumber && each.isInteger ? Number(each.text) : each === undefined ? undefined : NaN,
-    );
+    const [precision = 0, scale = 0] = [extra.get("precision"), extra.get("scale")].map((each) => {
+      if (each === undefined) return undefined;
+      return each instanceof JsonNumber && each.isInteger ? Number(each.text) : NaN;
+    });
     const isBounded = Math.max(precision, size ?? 0) <= DECIMAL_DIGITS_MAX;
     const fits = size === undefined || precision <= (8 * size - 1) * Math.log10(2);
     const isValid = precision > 0 && scale >= 0 && scale <= precision && fits;

@@ -72,7 +72,10 @@ export function jsonExample({ schema: text, references = [] }: SchemaSource, exp
 
   const shapeOf = (schema: Keywords, root: Schema): unknown => {
     const { properties, items, prefixItems, exclusiveMinimum } = schema;
-    const types = [schema.type ?? (properties ? "object" : items ? "array" : [])].flat();
+    let implied: string[] = [];
+    if (properties) implied = ["object"];
+    else if (items) implied = ["array"];
+    const types = [schema.type ?? implied].flat();
     switch (types.find((type) => type !== "null") ?? types[0]) {
       case "object":
         return new Map(Object.entries(properties ?? {}).map(([name, each]) => [name, valueOf(each, root)]));

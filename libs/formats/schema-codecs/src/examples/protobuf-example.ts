@@ -28,8 +28,10 @@ export function protobufExample(root: DescMessage, expansion: Expansion): unknow
     return field.fieldKind === "map" ? { [String(scalarOf(field.mapKey)) || "key"]: item } : item;
   };
 
-  const itemOf = (field: DescField): unknown =>
-    field.message ? messageOf(field.message) : field.enum ? field.enum.values[0]?.name : scalarOf(field.scalar);
+  const itemOf = (field: DescField): unknown => {
+    if (field.message) return messageOf(field.message);
+    return field.enum ? field.enum.values[0]?.name : scalarOf(field.scalar);
+  };
 
   return messageOf(root);
 }

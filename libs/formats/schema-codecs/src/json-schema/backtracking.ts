@@ -194,7 +194,9 @@ class Compiler {
 }
 
 function capturesIn(term: Term): number[] {
-  const inner = "terms" in term ? term.terms.flatMap(capturesIn) : "body" in term ? capturesIn(term.body) : [];
+  let inner: number[] = [];
+  if ("terms" in term) inner = term.terms.flatMap(capturesIn);
+  else if ("body" in term) inner = capturesIn(term.body);
   return term.kind === "capture" ? [term.index, ...inner] : inner;
 }
 

@@ -73,7 +73,9 @@ class Parser {
     const [, sign, from, comma, to, mode] = this.take(/(?:([*+?])|\{(\d+)(,?)(\d*)\})([?+]?)/y) ?? [];
     if (mode === undefined) return body;
     const min = sign ? Number(sign === "+") : Number(from);
-    const max = sign === "?" ? 1 : sign || (comma && !to) ? Infinity : Number(to || from);
+    const isUnbounded = sign ? sign !== "?" : comma && !to;
+    const bound = sign === "?" ? 1 : Number(to || from);
+    const max = isUnbounded ? Infinity : bound;
     const repeat: Term = { kind: "repeat", min, max, isLazy: mode === "?", body };
     return mode === "+" ? { kind: "atomic", body: repeat } : repeat;
   }

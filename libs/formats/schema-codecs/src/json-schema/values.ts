@@ -13,7 +13,9 @@ const FORMATTED_LENGTH_MAX = 2048;
 
 export function typeOf(value: unknown): string {
   if (typeof value !== "object") return typeof value === "bigint" ? "number" : typeof value;
-  return value === null ? "null" : Array.isArray(value) ? "array" : isNumeric(value) ? "number" : "object";
+  if (value === null) return "null";
+  if (Array.isArray(value)) return "array";
+  return isNumeric(value) ? "number" : "object";
 }
 
 /** Values have equal keys if JSON Schema considers them equal. */

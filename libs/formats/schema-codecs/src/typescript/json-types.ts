@@ -62,7 +62,10 @@ class Document {
     const values = "const" in schema ? [schema.const] : schema.enum;
     if (values) return unionOf(values.map((value) => JSON.stringify(value)));
     const { $ref, allOf = [], anyOf, oneOf, properties, items } = schema;
-    const type = schema.type ?? (properties ? "object" : items ? "array" : undefined);
+    let implied: string | undefined;
+    if (properties) implied = "object";
+    else if (items) implied = "array";
+    const type = schema.type ?? implied;
     const parts = [
       ...($ref === undefined ? [] : [this.referred($ref)]),
       ...(type === undefined ? [] : [unionOf([type].flat().map((each) => this.shapeOf(each, schema)))]),

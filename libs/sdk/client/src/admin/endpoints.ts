@@ -17,7 +17,9 @@ export function describeEndpoints(
   cluster: Cluster,
   { controllers = false, includeFenced = false }: NonNullable<Parameters<Admin["describeEndpoints"]>[0]> = {},
 ): ReturnType<Admin["describeEndpoints"]> {
-  const min = includeFenced ? FENCED_SINCE_VERSION : controllers ? ENDPOINT_TYPE_SINCE_VERSION : 0;
+  let min = 0;
+  if (includeFenced) min = FENCED_SINCE_VERSION;
+  else if (controllers) min = ENDPOINT_TYPE_SINCE_VERSION;
   return cluster.retry(async () => {
     const answer = await cluster.callAny({ ...calls.describeCluster, min }, (version) => ({
       ...(version >= ENDPOINT_TYPE_SINCE_VERSION ? { endpointType: controllers ? CONTROLLERS : BROKERS } : {}),

@@ -35,7 +35,7 @@ export async function findOffsets(
   isolationLevel = 0,
 ): Promise<Map<string, FoundOffset>> {
   const found = new Map<string, FoundOffset>();
-  const time = timestamp === "latest" ? LATEST : timestamp === "earliest" ? EARLIEST : timestamp;
+  const time = wireTimestampOf(timestamp);
   // Brokers refuse a partition that a request names twice.
   const distinct = [...new Map(partitions.map((at) => [partitionName(at), at])).values()];
   await cluster.retry(
@@ -91,4 +91,9 @@ function requestFor(
     })),
     timeoutMs: cluster.timeoutMs,
   });
+}
+
+function wireTimestampOf(timestamp: number | "latest" | "earliest"): number {
+  if (timestamp === "latest") return LATEST;
+  return timestamp === "earliest" ? EARLIEST : timestamp;
 }

@@ -1,5 +1,5 @@
 // Share groups and their offsets. Source: KIP-932, KIP-1226.
-import { groupBy, KafkaError } from "@moldau/base";
+import { compareText, groupBy, KafkaError } from "@moldau/base";
 import type { DescribeShareGroupOffsetsResponsePartition } from "@moldau/protocol";
 import type { Admin, ShareGroupDescription, SharePartitionOffsets } from "../api";
 import { check, type KafkaClientError, refused } from "../client-error";
@@ -63,7 +63,7 @@ export function describeShareGroupOffsets(
     check(`offsets of share group ${groupId}`, group.errorCode, group.errorMessage);
     return group.topics
       .flatMap(({ topicName, partitions }) => partitions.map((each) => offsetsOf(groupId, topicName, each)))
-      .sort((a, b) => (a.topic === b.topic ? a.partition - b.partition : a.topic < b.topic ? -1 : 1));
+      .sort((a, b) => compareText(a.topic, b.topic) || a.partition - b.partition);
   });
 }
 

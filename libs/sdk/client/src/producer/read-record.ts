@@ -151,14 +151,10 @@ function bytesOf(given: unknown, what: string, memory?: BatchMemory): Uint8Array
     copy.set(view);
     return copy;
   }
-  const remedy =
-    given === undefined
-      ? what === "value"
-        ? "; to delete the key in a compacted topic, send null"
-        : ""
-      : typeof given === "object"
-        ? "; use JSON.stringify to convert an object to a string"
-        : "; use String to convert it to a string";
+  let remedy = "";
+  if (typeof given === "object") remedy = "; use JSON.stringify to convert an object to a string";
+  else if (given !== undefined) remedy = "; use String to convert it to a string";
+  else if (what === "value") remedy = "; to delete the key in a compacted topic, send null";
   throw wrong(`${what}: neither text nor bytes${remedy}`, given);
 }
 

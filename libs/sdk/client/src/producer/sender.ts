@@ -210,7 +210,8 @@ export class Sender {
       partitionData: list.map(({ partition, batches }) => ({ index: partition, records: batches[0]!.encoded!.bytes })),
     }));
     const request = { transactionalId: transaction?.transactionalId ?? null, acks, timeoutMs, topicData };
-    const call = transaction === undefined ? calls.produce : transaction.isV2 ? produceV2 : produceV1;
+    const transactionalCall = transaction?.isV2 ? produceV2 : produceV1;
+    const call = transaction === undefined ? calls.produce : transactionalCall;
     const open = new Set(queues);
     const epochs = queues.map((queue) => this.leaderEpochOf(queue));
     // The sender serves many callers: the trace is that of the records, not of the call that woke it.

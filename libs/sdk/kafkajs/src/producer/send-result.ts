@@ -1,3 +1,4 @@
+import { compareText } from "@moldau/base";
 import type { DeliveryListener, RecordPlace } from "@moldau/client";
 import type { RecordMetadata } from "../api";
 import type { Send } from "./read-send";
@@ -52,6 +53,6 @@ export class SendResult implements DeliveryListener {
 function firstOfEachPartition(results: RecordMetadata[]): RecordMetadata[] {
   if (results.length < 2) return results;
   const compare = (a: RecordMetadata, b: RecordMetadata) =>
-    a.topicName === b.topicName ? a.partition - b.partition : a.topicName < b.topicName ? -1 : 1;
+    compareText(a.topicName, b.topicName) || a.partition - b.partition;
   return results.sort(compare).filter((each, index) => index === 0 || compare(each, results[index - 1]!) !== 0);
 }

@@ -13,12 +13,13 @@ import { ResetOffsets } from "./reset-offsets";
 
 const NOTABLE_LAG_SECONDS = 60;
 
+function stateToneOf(state: string): "good" | "warn" | undefined {
+  if (state === "Stable") return "good";
+  return state === "Empty" || state === "Dead" ? undefined : "warn";
+}
+
 function State({ of }: { of: string }) {
-  return (
-    <Badge tone={of === "Stable" ? "good" : of === "Empty" || of === "Dead" ? undefined : "warn"}>
-      {of.replace(/\B[A-Z]/g, " $&").toLowerCase()}
-    </Badge>
-  );
+  return <Badge tone={stateToneOf(of)}>{of.replace(/\B[A-Z]/g, " $&").toLowerCase()}</Badge>;
 }
 
 function behindBy({ lag, lagSeconds }: Lag) {

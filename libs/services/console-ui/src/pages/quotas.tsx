@@ -41,9 +41,10 @@ const parts = [
 
 function nameOf({ entity }: QuotaRow): string {
   return parts
-    .flatMap(([part, noun]) =>
-      entity[part] === undefined ? [] : entity[part] === null ? `each ${noun}, by default` : `${noun} ${entity[part]}`,
-    )
+    .flatMap(([part, noun]) => {
+      if (entity[part] === undefined) return [];
+      return entity[part] === null ? `each ${noun}, by default` : `${noun} ${entity[part]}`;
+    })
     .join(" with ");
 }
 

@@ -85,11 +85,10 @@ function Preview({ group, rows, isShift }: { group: Group; rows: ResetRow[]; isS
   const allowsWrites = useContext(AllowsWrites);
   const [page, setPage] = useState(1);
   const sum = (sign: number) => rows.reduce((total, row) => total + Math.max(0, sign * changeOf(row)), 0);
-  const obstacle = !allowsWrites
-    ? READ_ONLY
-    : group.members
-      ? `Stop the group's ${plural(group.members, "member")} first: the next commit would undo the change.`
-      : undefined;
+  let obstacle: string | undefined;
+  if (!allowsWrites) obstacle = READ_ONLY;
+  else if (group.members)
+    obstacle = `Stop the group's ${plural(group.members, "member")} first: the next commit would undo the change.`;
   return (
     <>
       <div class="card">

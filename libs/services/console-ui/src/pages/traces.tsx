@@ -134,7 +134,7 @@ function Waterfall({ parts, durationMs: wholeMs }: Trace) {
             <span class="muted minor">{place}</span>
             <span>
               <i
-                class={error ? "bad" : isSlowest ? "warn" : "accent"}
+                class={barClassOf({ error, isSlowest })}
                 style={{ marginLeft: share(atMs), width: share(durationMs) }}
               />
             </span>
@@ -154,4 +154,9 @@ function Waterfall({ parts, durationMs: wholeMs }: Trace) {
       ))}
     </div>
   );
+}
+
+function barClassOf({ error, isSlowest }: Pick<Trace["parts"][number], "error" | "isSlowest">): string {
+  if (error) return "bad";
+  return isSlowest ? "warn" : "accent";
 }

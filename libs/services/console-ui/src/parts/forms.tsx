@@ -194,7 +194,10 @@ export function Change(props: ChangeProps) {
         <Form {...form} action={action} submit={(...given) => submit(...given).then(closeDialog)} />
       </Dialog>,
     );
-  const look = isMain ? "primary" : !isOnPage ? "quiet" : form.isDangerous ? "risky" : undefined;
+  let look: string | undefined;
+  if (isMain) look = "primary";
+  else if (!isOnPage) look = "quiet";
+  else if (form.isDangerous) look = "risky";
   return (
     <>
       <button class={look} aria-keyshortcuts={shortcut} onClick={open}>

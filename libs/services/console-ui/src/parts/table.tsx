@@ -24,12 +24,9 @@ interface TableProps<Row> {
 }
 
 export function Table<Row>({ columns, rows, keyOf, sort }: TableProps<Row> & { rows: readonly Row[] }) {
+  const direction = sort === "name" ? "ascending" : "descending";
   const head = ({ title, look, sort: by }: Column<Row>) => (
-    <th
-      class={look}
-      scope="col"
-      aria-sort={by === undefined || by !== sort ? undefined : by === "name" ? "ascending" : "descending"}
-    >
+    <th class={look} scope="col" aria-sort={by !== undefined && by === sort ? direction : undefined}>
       {by && sort ? <button onClick={() => setQuery({ sort: by, page: undefined })}>{title}</button> : title}
     </th>
   );

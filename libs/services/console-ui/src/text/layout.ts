@@ -24,7 +24,8 @@ export function jsonTokens(json: string): Token[] {
     if (word === "}" || word === "]") return [line(-1) + word];
     if (word === ",") return [word + line(0)];
     if (word === ":") return [": "];
-    return [word, !word.startsWith('"') ? "literal" : words[i + 1] === ":" ? "name" : "string"];
+    if (!word.startsWith('"')) return [word, "literal"];
+    return [word, words[i + 1] === ":" ? "name" : "string"];
   });
 }
 

@@ -37,12 +37,9 @@ export function plural(number: number, noun: string): string {
 
 /** `2026-11-21 09:30:00.000` in the browser's zone. A producer may give a record any timestamp. */
 export function time(ms: number): string {
+  if (ms < 0) return UNKNOWN;
   const local = new Date(ms - new Date(ms).getTimezoneOffset() * 60_000);
-  return ms < 0
-    ? UNKNOWN
-    : Number.isNaN(local.getTime())
-      ? String(ms)
-      : local.toISOString().slice(0, -1).replace("T", " ");
+  return Number.isNaN(local.getTime()) ? String(ms) : local.toISOString().slice(0, -1).replace("T", " ");
 }
 
 export function clock(ms: number): string {

@@ -124,7 +124,8 @@ function tlsOf(properties: Properties): TlsSettings {
   const keys = new Map(properties.under("", /^ssl\./));
   const declared = properties.declared(HTTP_KEYS);
   const mode = declared.get("ssl.client.authentication") ?? declared.get("ssl.client.auth");
-  keys.set("ssl.client.auth", mode === "true" ? "required" : mode === undefined || mode === "false" ? "none" : mode);
+  if (mode === "true") keys.set("ssl.client.auth", "required");
+  else keys.set("ssl.client.auth", mode === undefined || mode === "false" ? "none" : mode);
   return tlsSettingsOf((key) => keys.get(key));
 }
 

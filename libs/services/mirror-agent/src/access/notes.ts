@@ -25,7 +25,8 @@ type Resource = "cluster" | { type: "topic" | "group"; names: readonly string[] 
 
 /** The sentence with the command that gives the mirror's user permissions at the source. */
 export function grantRemedy({ user }: Pick<Source, "user">, operations: readonly string[], resource: Resource): string {
-  const names = resource === "cluster" ? [] : resource.names.length > NAMES_SHOWN ? ["*"] : resource.names;
+  const listed = resource === "cluster" ? [] : resource.names;
+  const names = listed.length > NAMES_SHOWN ? ["*"] : listed;
   const flags = [
     `--allow-principal ${quoted(`User:${user ?? "NAME"}`)}`,
     ...operations.map((operation) => `--operation ${operation}`),

@@ -66,7 +66,8 @@ async function check(
   const endMs = beganMs + (isForced ? 0 : quietMs) + PATIENCE_MS;
   const uncopied = async () => {
     const problems = (await synchronize()).flatMap(({ level, message }) => (level === "problem" ? message : []));
-    return isForced ? [] : promotion.topics ? uncopiedReasons(session) : problems;
+    if (isForced) return [];
+    return promotion.topics ? uncopiedReasons(session) : problems;
   };
   const awaitPartitions = async (): Promise<string[]> => {
     for (; ; await sleep(CHECK_INTERVAL_MS, { signal })) {

@@ -193,8 +193,10 @@ export const extensionCalls = {
       return typeof request === "string" ? { problem: request } : { request };
     },
     // All other actions need Alter. That includes "preview", which changes nothing but makes the gateway connect to an address.
-    permission: ({ action }) =>
-      action === "check" ? "filtered" : action === "describe" || action === "report" ? DESCRIBE_CLUSTER : ALTER_CLUSTER,
+    permission: ({ action }) => {
+      if (action === "check") return "filtered";
+      return action === "describe" || action === "report" ? DESCRIBE_CLUSTER : ALTER_CLUSTER;
+    },
   }),
   /** Describes or changes tenants. The handler shows a tenant's user only its own tenant, and lets it change nothing. */
   tenants: call<TenantRequest, TenantResponse>({

@@ -31,7 +31,9 @@ type State = { awaits: "first" } | { awaits: "final"; signature: Uint8Array } | 
 
 export function scramClient(login: ScramLogin, nonce: string): SaslClient {
   const { mechanism, username, password } = login;
-  const extension = login.byDelegationToken ? ",tokenauth=true" : login.latestPasswordOnly ? ",latest=true" : "";
+  let extension = "";
+  if (login.byDelegationToken) extension = ",tokenauth=true";
+  else if (login.latestPasswordOnly) extension = ",latest=true";
   const firstBare = `n=${escapeName(username)},r=${nonce}${extension}`;
   let state: State = { awaits: "first" };
 

@@ -108,6 +108,12 @@ function KeyField({
     "aria-describedby": `${id}-problems ${id}-help`,
     onInput: ({ currentTarget }: { currentTarget: { value: string } }) => onEdit(currentTarget.value),
   };
+  const isMasked = type === "password" && value !== "[hidden]";
+  const input = isMasked ? (
+    <input {...control} type="password" autocomplete="new-password" />
+  ) : (
+    <input {...control} type="text" autocomplete="off" list={values.length > 0 ? `${id}-values` : undefined} />
+  );
   return (
     <div class="key">
       <div>
@@ -120,13 +126,7 @@ function KeyField({
         </small>
       </div>
       <div>
-        {isLong ? (
-          <textarea {...control} rows={3} />
-        ) : type === "password" && value !== "[hidden]" ? (
-          <input {...control} type="password" autocomplete="new-password" />
-        ) : (
-          <input {...control} type="text" autocomplete="off" list={values.length > 0 ? `${id}-values` : undefined} />
-        )}
+        {isLong ? <textarea {...control} rows={3} /> : input}
         {values.length > 0 && (
           <datalist id={`${id}-values`}>
             {values.map((each) => (

@@ -28,7 +28,8 @@ export function titleOf(owner: Owner): string {
 }
 
 export function rateOf({ kind, rate }: PipelineStage): string {
-  return rate === 0 ? "idle" : kind === "consumer" ? byteRate(rate) : perSecond(rate);
+  if (rate === 0) return "idle";
+  return kind === "consumer" ? byteRate(rate) : perSecond(rate);
 }
 
 /** Undefined for a stage that has no page of its own. */

@@ -63,13 +63,7 @@ export function RecordDrawer({ topic, place, whyNoProduce, onClose }: RecordDraw
                   <>
                     <dt>{visible(name)}</dt>
                     <dd>
-                      {value.format === "null" ? (
-                        <Badge>null</Badge>
-                      ) : value.format === "hex" ? (
-                        spacedHex(value.text)
-                      ) : (
-                        visible(value.text)
-                      )}
+                      {headerContent(value)}
                       {value.isCut && "…"}
                     </dd>
                   </>
@@ -90,6 +84,17 @@ export function RecordDrawer({ topic, place, whyNoProduce, onClose }: RecordDraw
       </Await>
     </Dialog>
   );
+}
+
+function headerContent({ format, text }: Shown) {
+  if (format === "null") return <Badge>null</Badge>;
+  return format === "hex" ? spacedHex(text) : visible(text);
+}
+
+function body({ format, text }: Shown) {
+  if (format === "hex") return <pre class="hex">{hexDump(text)}</pre>;
+  if (format === "text") return <pre>{visible(text)}</pre>;
+  return format !== "null" && <Json text={text} />;
 }
 
 function Content({ title, shown }: { title: string; shown: Shown }) {
@@ -116,13 +121,7 @@ function Content({ title, shown }: { title: string; shown: Shown }) {
           Only the beginning is shown; <code>moldau consume</code> prints all of it.
         </p>
       )}
-      {format === "hex" ? (
-        <pre class="hex">{hexDump(text)}</pre>
-      ) : format === "text" ? (
-        <pre>{visible(text)}</pre>
-      ) : (
-        format !== "null" && <Json text={text} />
-      )}
+      {body(shown)}
     </section>
   );
 }

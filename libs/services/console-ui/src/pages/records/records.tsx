@@ -46,6 +46,7 @@ export function Records({ topic, whyNoProduce }: { topic: string; whyNoProduce: 
   const hasDeadLetters = useRef(false);
   hasDeadLetters.current ||= rows.some(({ isDeadLetter }) => isDeadLetter);
   const isFiltered = text !== "" || filter !== "";
+  const emptyText = isFiltered ? "No record matches." : "There are no records here.";
   const marked = text === "" ? undefined : searchPattern(text);
   const columns: Column<RecordRow>[] = [
     { title: "Offset", look: "offset", cell: (row) => <a href={hrefWith({ record: placeOf(row) })}>{row.offset}</a> },
@@ -93,11 +94,7 @@ export function Records({ topic, whyNoProduce }: { topic: string; whyNoProduce: 
       <Problem error={downloadError ?? search.error ?? tail.error} />
       {offline.length > 0 && <p class="notice warn">Partitions without a leader are left out: {offline.join(", ")}.</p>}
       {rows.length > 0 && <Table columns={columns} rows={rows} keyOf={placeOf} />}
-      {rows.length === 0 && phase === "done" && (
-        <p class="empty">
-          {isLive ? "Waiting for records…" : isFiltered ? "No record matches." : "There are no records here."}
-        </p>
-      )}
+      {rows.length === 0 && phase === "done" && <p class="empty">{isLive ? "Waiting for records…" : emptyText}</p>}
       {phase === "paused" && !isLive && (
         <footer class="pager">
           <span>{search.found > rows.length && `Only the last ${rows.length} rows stay on this page.`}</span>

@@ -141,7 +141,15 @@ function References({ of, onChange }: { of: Reference[]; onChange: (references: 
   );
 }
 
-function Outcome({ schema, check: { problems, existing, comparison } }: { schema: NewSchema; check: SchemaCheck }) {
+function verdictOf({ problems, existing, comparison }: SchemaCheck): { tone: string; text: string } {
+  if (existing !== null) return { tone: "", text: `This schema is already registered as version ${existing}.` };
+  if (problems.length > 0) return { tone: "bad", text: "The registry would reject this schema." };
+  if (comparison) return { tone: "good", text: "The schema is compatible." };
+  return { tone: "good", text: "The schema is valid, and will be the subject's first version." };
+}
+
+function Outcome({ schema, check }: { schema: NewSchema; check: SchemaCheck }) {
+  const { problems, existing, comparison } = check;
   const allowsWrites = useContext(AllowsWrites);
   const outcome = useRef<HTMLDivElement>(null);
   useLayoutEffect(() => void outcome.current!.scrollIntoView({ block: "nearest" }), []);
@@ -152,16 +160,11 @@ function Outcome({ schema, check: { problems, existing, comparison } }: { schema
     announce(`Registered version ${version} of ${schema.subject}.`);
   };
   const isAcceptable = problems.length === 0 && existing === null;
+  const verdict = verdictOf(check);
   return (
     <div ref={outcome} class="form">
-      <div role="status" class={`notice ${isAcceptable ? "good" : existing === null ? "bad" : ""}`}>
-        {existing !== null
-          ? `This schema is already registered as version ${existing}.`
-          : !isAcceptable
-            ? "The registry would reject this schema."
-            : comparison
-              ? "The schema is compatible."
-              : "The schema is valid, and will be the subject's first version."}
+      <div role="status" class={`notice ${verdict.tone}`}>
+        {verdict.text}
         {existing === null && <Reasons of={problems} />}
       </div>
       {comparison && existing === null && (

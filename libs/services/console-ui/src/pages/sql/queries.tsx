@@ -79,7 +79,7 @@ function QueryGraph({ queries }: { queries: readonly QueryRow[] }) {
           {queries.map(({ id, state, rate, lag }) => (
             <a
               key={`query ${id}`}
-              class={`query ${state === "RUNNING" ? "accent" : state === "ERROR" ? "bad" : ""}`}
+              class={`query ${stateClassOf(state)}`}
               href={hrefWith({ query: id })}
               {...propsOf(`query ${id}`)}
               title={id}
@@ -124,4 +124,9 @@ function QueryDrawer({ query: { id, state, rate, lag, failedRecords, error, stat
       </p>
     </Dialog>
   );
+}
+
+function stateClassOf(state: QueryRow["state"]): string {
+  if (state === "RUNNING") return "accent";
+  return state === "ERROR" ? "bad" : "";
 }
