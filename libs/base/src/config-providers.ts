@@ -75,7 +75,8 @@ export function provideSettings(settings: ReadonlyMap<string, string>, sources: 
 /** Kafka ends the path at the first colon. If that finds nothing, the last colon counts, so that `C:/secrets:key` works. */
 function lookUp(provide: Provide, text: string): string {
   const splitAt = (at: number): string => provide(text.slice(0, Math.max(at, 0)), text.slice(at + 1));
-  const [first, last] = [text.indexOf(":"), text.lastIndexOf(":")];
+  const first = text.indexOf(":");
+  const last = text.lastIndexOf(":");
   try {
     return splitAt(first);
   } catch (error) {

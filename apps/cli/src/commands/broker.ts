@@ -80,7 +80,8 @@ async function follow(
   brokerIds: readonly number[],
 ): Promise<"draining" | "drained" | "removed"> {
   const interrupted = terminal.interrupted();
-  let [reported, reportedMs] = [[] as string[], -Infinity];
+  let reported = [] as string[];
+  let reportedMs = -Infinity;
   while (!interrupted.aborted) {
     const status = await balancerStatusOf(admin);
     const brokers = status.brokers.filter(({ nodeId }) => brokerIds.includes(nodeId));

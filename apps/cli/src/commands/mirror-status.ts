@@ -62,8 +62,8 @@ export function mirrorStatus(parent: Command, session: Session): void {
     .action((name: string | undefined, flags: Flags) =>
       withMirrorAdmin(session, (admin) => {
         const samples = new Samples(session, admin, { name, includesPartitions: flags.partitions ?? false });
-        if (flags.watch) return watch(session, samples, flags);
-        return flags.wait ? wait(session, samples, flags) : show(session, samples);
+        if (flags.watch) return watch(session, samples);
+        return flags.wait ? wait(session, samples, flags) : show(session, samples, flags);
       }),
     );
 }

@@ -82,7 +82,8 @@ async function run(
   const signal = session.terminal.interrupted();
   const result = await session.withAdmin(async (admin) => {
     const source = await sourceOf(admin);
-    const [clients, clientOptions] = [await session.connect(), await session.clientOptions()];
+    const clients = await session.connect();
+    const clientOptions = await session.clientOptions();
     const producer = clients.createProducer(clientOptions);
     const compressing = clients.createProducer({ ...clientOptions, compression: "gzip" });
     const options = { ...source, to, limit, only, jobIds, redrivesMax, dryRun: !execute, signal };

@@ -5,7 +5,8 @@ const CELLS_MAX = 25_000_000;
 /** Changed lines with `-` and `+`, between some unchanged ones; `…` stands for the others. Empty if nothing differs. */
 export function lineDiff(before: readonly string[], after: readonly string[]): string[] {
   const shorter = Math.min(before.length, after.length);
-  let [head, tail] = [0, 0];
+  let head = 0;
+  let tail = 0;
   while (head < shorter && before[head] === after[head]) head++;
   while (head + tail < shorter && before.at(-1 - tail) === after.at(-1 - tail)) tail++;
   const changed = edits(before.slice(head, before.length - tail), after.slice(head, after.length - tail));

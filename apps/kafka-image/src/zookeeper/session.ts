@@ -32,7 +32,9 @@ export class Session {
 
   static async open(server: string): Promise<Session> {
     const session = new Session(connect({ noDelay: true, ...splitAddress(server) }));
-    const [lastTransaction, sessionId, password] = [Buffer.alloc(8), Buffer.alloc(8), sized(Buffer.alloc(16))];
+    const lastTransaction = Buffer.alloc(8);
+    const sessionId = Buffer.alloc(8);
+    const password = sized(Buffer.alloc(16));
     session.write(int(0), lastTransaction, int(TIMEOUT_MS), sessionId, password);
     try {
       session.timeoutMs = (await session.readFrame()).readInt32BE(4);

@@ -37,7 +37,8 @@ export function lifecycleLoops(context: Context): Loop[] {
     }
   }
 
-  const [podAccess, nodeAccess] = [new ClusterAccess(settings), new ClusterAccess(settings)];
+  const podAccess = new ClusterAccess(settings);
+  const nodeAccess = new ClusterAccess(settings);
   const podPass = () =>
     act(podAccess, async (observation) => {
       monitor.undersizedVolumes = observation.sets.flatMap((set) =>

@@ -26,7 +26,8 @@ export function withInitialTopics(role: Role): Role {
       const running = await role.start(context);
       const { log } = context.telemetry;
       let pending = initialTopics(process.env, (text) => log.warn(text));
-      let [wasAttempted, isStopped] = [false, false];
+      let wasAttempted = false;
+      let isStopped = false;
       const attempt = async (topic: InitialTopic): Promise<InitialTopic[]> => {
         const { errorCode, errorMessage } = await create(topic, context).catch((error: Error) => ({
           errorCode: KafkaError.NOT_CONTROLLER,

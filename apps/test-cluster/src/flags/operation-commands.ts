@@ -76,7 +76,8 @@ async function call(url: URL, fields: object): Promise<unknown> {
       `cannot reach a test cluster at ${url.origin} (${error.code ?? error.message}); is it still running?`,
     );
   })) as [IncomingMessage];
-  const [status, body] = [response.statusCode, await text(response)];
+  const status = response.statusCode;
+  const body = await text(response);
   if (status === 204) return undefined;
   if (response.headers["content-type"] !== "application/json") {
     throw new Error(`${url.origin} is not the API of a test cluster; it returned status ${status}`);

@@ -111,7 +111,8 @@ function printer(terminal: Terminal): Printer {
     write: (text) => void (output += text),
     warn: (line) => void (notes += `${line}\n`),
     async flush() {
-      const [out, err] = [output, notes];
+      const out = output;
+      const err = notes;
       output = notes = "";
       if (out !== "") await terminal.output.write(out);
       if (err !== "") await terminal.notes.write(err);

@@ -58,7 +58,8 @@ export function planTopics(topics: readonly string[], options: QueryOptions): To
     return (topic: string) => chosen.get(topic) ?? chosen.get(undefined) ?? "auto";
   };
   const latest = new Set(options.latest?.map((name) => topicOf("--latest", name)));
-  const [key, value] = [formatsOf("--key-format", options.keyFormat), formatsOf("--value-format", options.valueFormat)];
+  const key = formatsOf("--key-format", options.keyFormat);
+  const value = formatsOf("--value-format", options.valueFormat);
   const hasEvents = (topic: string) => value(topic) === "debezium";
   for (const topic of topics.filter(hasEvents)) latest.add(topic);
   return topics.map((topic) => ({

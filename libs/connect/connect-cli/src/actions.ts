@@ -51,7 +51,8 @@ const POLL_MS = 100;
 export async function create(call: Invocation): Promise<void> {
   const { session, api, options } = call;
   const { config, state: stateInFile } = await configOf(call);
-  const [name, state] = [config.name!, (options.state ?? stateInFile)?.toUpperCase()];
+  const name = config.name!;
+  const state = (options.state ?? stateInFile)?.toUpperCase();
   await checkBeforeStoring(call, config);
   const exists = options.replace && (await api.call<string[]>("GET", "/connectors")).includes(name);
   if (exists) await api.call("PUT", `${connectorPath(name)}/config`, config);

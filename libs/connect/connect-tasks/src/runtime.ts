@@ -82,7 +82,8 @@ class Runtime implements TaskRuntime {
 
   async validate(config: ResolvedConfig, { connect = true } = {}): Promise<Validation> {
     const { plugin, keys, errors, warnings } = await this.run("validate", config, { connect });
-    const [redact, secretKeys] = [redactor(await this.secretsOf(config)), await this.secretKeys(config.properties)];
+    const redact = redactor(await this.secretsOf(config));
+    const secretKeys = await this.secretKeys(config.properties);
     return {
       plugin,
       errors: errors.map(redact),

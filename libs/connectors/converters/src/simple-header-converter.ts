@@ -8,8 +8,13 @@ import { INTEGER_BITS } from "./checks";
 import { type ConverterPlugin, NULL, type SchemaAndValue } from "./converter";
 import { stringOf } from "./plain-converters";
 
-const [STRING, BYTES, BOOLEAN, DOUBLE] = [Schemas.string(), Schemas.bytes(), Schemas.boolean(), Schemas.float64()];
-const [DATE, TIME, TIMESTAMP] = [Schemas.date(), Schemas.time(), Schemas.timestamp()];
+const STRING = Schemas.string();
+const BYTES = Schemas.bytes();
+const BOOLEAN = Schemas.boolean();
+const DOUBLE = Schemas.float64();
+const DATE = Schemas.date();
+const TIME = Schemas.time();
+const TIMESTAMP = Schemas.timestamp();
 const INTEGERS = Object.entries(INTEGER_BITS).map(([type, bits]) => ({ bits, schema: { type } as Schema }));
 
 export const simpleHeaderConverter: ConverterPlugin = {

@@ -113,7 +113,8 @@ function unrestricted(object: AvroObject, type: string, annotations: Annotations
       };
     }
     case "map": {
-      const [key, values] = [stringOf(annotations.keys ?? {}), generatorOf(object.values!)];
+      const key = stringOf(annotations.keys ?? {});
+      const values = generatorOf(object.values!);
       return {
         schema: Schemas.map(Schemas.string(), values.schema),
         next: (random, index) =>

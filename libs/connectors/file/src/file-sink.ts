@@ -25,7 +25,8 @@ export const fileSink = defineSink({
   },
 
   async start({ config, access, log, taskCount, isReplay }) {
-    const [whole, typed] = [withoutPlaceholders({ config, log }), withJsonTypes({ config, log })];
+    const whole = withoutPlaceholders({ config, log });
+    const typed = withJsonTypes({ config, log });
     const complete = (record: SinkRecord) => typed(whole(record));
     if (!config.file) return { put: (records) => records.map(complete).forEach((record) => log.info(lineOf(record))) };
     const file = await open(await access.path(config.file), "a");

@@ -130,7 +130,8 @@ export const httpSink = defineSink({
     const api = await ApiClient.open(context);
     const headers = headersOf(config);
     const replace = replacementsOf(config);
-    const [complete, typed] = [withoutPlaceholders(context), withJsonTypes(context)];
+    const complete = withoutPlaceholders(context);
+    const typed = withJsonTypes(context);
     const deadLetterStatuses = deadLetterStatusesOf(context);
     const statusesOfRecords = [
       ...STATUSES_OF_RECORDS,

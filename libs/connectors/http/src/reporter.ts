@@ -168,7 +168,8 @@ function topicOf(kind: Kind, { config, properties, connectorName }: Context<Sett
 }
 
 function checkName(kind: Kind, context: Context<Settings>): void {
-  const [key, name] = [`reporter.${kind}.topic.name`, topicOf(kind, context)];
+  const key = `reporter.${kind}.topic.name`;
+  const name = topicOf(kind, context);
   const problem = name && topicNameProblem(name);
   if (problem) throw new ConfigError(`Set ${key} to a valid topic name: ${problem}`, { key });
 }

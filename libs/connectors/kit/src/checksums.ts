@@ -80,7 +80,8 @@ function concat(dialect: Dialect, parts: readonly string[]): string {
 
 /** Only text can contain the separator, so it has its length before it. */
 function fieldOf(dialect: Dialect, column: SummedColumn): string {
-  const [form, text] = [formOf(dialect, column), textOf(dialect, column)];
+  const form = formOf(dialect, column);
+  const text = textOf(dialect, column);
   const prefix = { text: ["'t'", `char_length(${text})`, "':'"], bytes: ["'x'"] }[form as string] ?? [];
   // A composite value IS NULL if its fields are.
   const isNull = dialect === "mysql" ? `${column.quoted} IS NULL` : `num_nulls(${column.quoted}) = 1`;

@@ -132,7 +132,8 @@ export function withJsonTypes({
   log,
 }: Pick<Context<ConfigOf<typeof logicalTypesKey>>, "config" | "log">): (record: SinkRecord) => SinkRecord {
   const mode = config["logical.types"];
-  const [conversionOf, warn] = [conversionsBy(jsonRule), unconvertedWarner(log, JSON_REMEDY)];
+  const conversionOf = conversionsBy(jsonRule);
+  const warn = unconvertedWarner(log, JSON_REMEDY);
   return (record) => {
     if (mode === "keep" || record.valueSchema === undefined || record.value === null) return record;
     const { schema, convert, fields } = conversionOf(record.valueSchema);

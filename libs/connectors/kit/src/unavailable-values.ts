@@ -4,7 +4,8 @@ import { type ConnectRecord, type Header, isMap, isStruct, type Schema, Schemas,
 
 const FIELD_HEADER = "__moldau.unavailable";
 const SUPERSEDED_HEADER = "__moldau.superseded";
-const [TEXT, FLAG] = [Schemas.string(), Schemas.boolean()];
+const TEXT = Schemas.string();
+const FLAG = Schemas.boolean();
 
 export const placeholderKey = {
   "unavailable.value.placeholder": {

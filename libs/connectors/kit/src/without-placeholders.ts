@@ -68,7 +68,8 @@ export function withoutPlaceholders({
     hasWarned = true;
     const rest = valueWithout(whole, names);
     if (isText || valueSchema === undefined) return { ...record, value: isText ? formatJson(rest) : rest };
-    const [schemas, id] = [schemasOf(valueSchema), JSON.stringify(names)];
+    const schemas = schemasOf(valueSchema);
+    const id = JSON.stringify(names);
     const schema = schemas.get(id) ?? schemaWithout(valueSchema, names);
     schemas.set(id, schema);
     return { ...record, value: rest, valueSchema: schema };

@@ -25,7 +25,8 @@ export async function sinkOf(
   { store, namesLastOffset }: Target,
 ): Promise<Sink> {
   const layout = new Layout(config, { connectorName, namesLastOffset });
-  const [rotation, complete] = [new Rotation(config, layout), withoutPlaceholders({ config, log })];
+  const rotation = new Rotation(config, layout);
+  const complete = withoutPlaceholders({ config, log });
   const convertsNewFolders = !keepsFormerDefault("fileTypes", { properties });
   const contents = await loadContents(config, new FolderTypes(store, layout, { convertsNewFolders }), log);
   return { config, connectorName, store, layout, rotation, complete, log, endOffsetOf, ...contents };

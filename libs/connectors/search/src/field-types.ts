@@ -121,7 +121,8 @@ function dateFor(
   { value, schema }: Scalar,
   logical: LogicalType & { kind: "date" | "timestamp" | "instant" },
 ): Value {
-  const [takesText, takesMillis] = [format.includes("date_optional_time"), format.includes("epoch_millis")];
+  const takesText = format.includes("date_optional_time");
+  const takesMillis = format.includes("epoch_millis");
   const isInMillis = isConnectType(schema!) || (logical.kind !== "date" && logical.digits === 3);
   if (takesMillis && (isInMillis || !takesText)) {
     const time = logical.read(value);

@@ -34,7 +34,8 @@ export async function validate(context: Context<SearchConfig>): Promise<void> {
     const isForbidden = response.failure?.status === 403 && response.failure.type === "security_exception";
     if (response.failure && !isForbidden) throw errorOf("The connection test", response);
     if (!response.failure && response.body.version?.number === undefined) throw notSearch();
-    const [indices, targetOf] = [new Indices(client, log), targetsOf(config)];
+    const indices = new Indices(client, log);
+    const targetOf = targetsOf(config);
     for (const topic of mappedNames(config).keys()) await indices.read(targetOf(topic));
   } finally {
     client.close();

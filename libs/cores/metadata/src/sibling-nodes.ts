@@ -8,7 +8,8 @@ export function siblingBrokersOf({ brokers }: Pick<MetadataImage, "brokers">, no
   if (own === undefined) return [];
   return [...brokers.values()]
     .filter((node) => {
-      const [address, steps] = [node.endpoints.get("RPC"), (node.nodeId - nodeId) / SIBLING_ID_STEP];
+      const address = node.endpoints.get("RPC");
+      const steps = (node.nodeId - nodeId) / SIBLING_ID_STEP;
       if (steps === 0 || !Number.isInteger(steps) || !hasRole(node, "broker")) return false;
       return address?.host === own.host && address.port === own.port + steps * SIBLING_PORT_STEP;
     })

@@ -14,7 +14,9 @@ export interface JobRange {
   readonly failure?: string;
 }
 
-const [ACKNOWLEDGED, ARCHIVING, ARCHIVED] = [2, 3, 4];
+const ACKNOWLEDGED = 2;
+const ARCHIVING = 3;
+const ARCHIVED = 4;
 
 /**
  * Writes can only advance a job, so the copy is reset first if one of its jobs is further than the source's. Ranges are
@@ -43,10 +45,8 @@ function normalized(
   const result: JobRange[] = [];
   let lastState = "";
   for (const range of ranges) {
-    const [firstOffset, lastOffset] = [
-      Math.max(range.firstOffset, startOffset),
-      Math.min(range.lastOffset, endOffset - 1),
-    ];
+    const firstOffset = Math.max(range.firstOffset, startOffset);
+    const lastOffset = Math.min(range.lastOffset, endOffset - 1);
     if (firstOffset > lastOffset) continue;
     const { deliveryState, deliveryCount, notBeforeMs, isScheduled, interruptions, failure } = range;
     const state = isFinishedJob(range)

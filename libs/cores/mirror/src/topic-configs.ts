@@ -7,7 +7,8 @@ export interface SourceConfig {
   readonly configSource: number;
 }
 
-const [SET_FOR_TOPIC, KAFKA_DEFAULT] = [1, 5];
+const SET_FOR_TOPIC = 1;
+const KAFKA_DEFAULT = 5;
 
 /** Always copied, since other defaults here would delete records after a takeover. */
 const PINNED = new Set(["cleanup.policy", "retention.ms", "retention.bytes"]);

@@ -22,6 +22,7 @@ export function diagnosis<Id extends DoctorProblemId>(
     FactsOf<Problems[Id]["fix"]> & { isMild?: Problems[Id] extends { mildIf: string } ? boolean : never },
 ): Diagnosis {
   const problem: DoctorProblem = DOCTOR_PROBLEMS[id];
-  const [message, fix] = [problem.text(facts as never), problem.fix(facts as never)];
+  const message = problem.text(facts as never);
+  const fix = problem.fix(facts as never);
   return { check: problem.check, level: facts.isMild ? "warning" : problem.level, message, ...(fix && { fix }), id };
 }

@@ -45,7 +45,8 @@ export class BatchList {
       return new BatchList(all.length <= EXACT_BATCHES_MAX ? [blockOf(all, all)] : packedBlocks(all));
     }
     const blocks: Block[] = [];
-    let [next, fromOffset] = [0, startOffset];
+    let next = 0;
+    let fromOffset = startOffset;
     for (const block of this.blocks) {
       const upTo = block === this.blocks.at(-1) ? Infinity : block.lastOffset;
       if (upTo < startOffset) continue;

@@ -62,7 +62,9 @@ export function flatten(batches: readonly StateBatch[]): readonly StateBatch[] {
 /** One pass over two ascending, disjoint lists, from offset `from` on. */
 function overlay(older: readonly StateBatch[], newer: readonly StateBatch[], from: number): StateBatch[] {
   const result: StateBatch[] = [];
-  let [i, j, next] = [0, 0, from];
+  let i = 0;
+  let j = 0;
+  let next = from;
   for (;;) {
     while (i < older.length && older[i]!.lastOffset < next) i++;
     while (j < newer.length && newer[j]!.lastOffset < next) j++;

@@ -77,7 +77,8 @@ export class SegmentIndexer {
   /** Adds the next whole batches. Returns the offset of a batch with a wrong CRC or length, which ends the upload. */
   add(bytes: Uint8Array): number | undefined {
     let chunk = this.#chunks.at(-1);
-    let [summedUpTo, checkedUpTo] = [0, 0];
+    let summedUpTo = 0;
+    let checkedUpTo = 0;
     const sumUpTo = (end: number) => {
       if (chunk && end > summedUpTo) chunk.crc32c = crc32c(bytes, summedUpTo, end, chunk.crc32c);
       summedUpTo = end;
@@ -112,7 +113,8 @@ export class SegmentIndexer {
     // Compaction may have removed the last batches.
     if (chunks.length > 0) chunks.at(-1)!.endOffset = endOffset;
     const producers = this.#producers.export();
-    const [sizeBytes, maxTimestamp] = [sizeOf(chunks), maxTimestampOf(chunks)];
+    const sizeBytes = sizeOf(chunks);
+    const maxTimestamp = maxTimestampOf(chunks);
     return {
       segment: { name, baseOffset, endOffset, sizeBytes, maxTimestamp, uploadedMs: nowMs },
       index: { name, chunks, aborted, producers },

@@ -50,7 +50,8 @@ export function countOf(all: readonly TopicPartitions[]): number {
 
 /** Binary search: the first index for which `isBefore` is false. */
 function search(length: number, isBefore: (index: number) => boolean): number {
-  let [from, to] = [0, length];
+  let from = 0;
+  let to = length;
   while (from < to) {
     const middle = (from + to) >> 1;
     if (isBefore(middle)) from = middle + 1;

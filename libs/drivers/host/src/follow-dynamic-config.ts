@@ -19,7 +19,8 @@ export function followDynamicConfig(
   let layers: DynamicLayers | undefined;
   let reported: readonly string[] = [];
   observer.subscribe((_delta, image) => {
-    const [own, clusterDefault] = [image.configs(BROKER, String(nodeId)), image.configs(BROKER, "")];
+    const own = image.configs(BROKER, String(nodeId));
+    const clusterDefault = image.configs(BROKER, "");
     if (own === layers?.own && clusterDefault === layers.clusterDefault) return;
     dynamic.update((layers = { own, clusterDefault }));
     const unused = dynamic.unusedKeys();

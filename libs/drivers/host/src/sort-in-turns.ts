@@ -29,7 +29,8 @@ export async function sortInTurns(clock: Pick<Clock, "monotonicMs">, names: Iter
 
 async function merge(a: readonly string[], b: readonly string[], turn: LoopTurn): Promise<string[]> {
   const merged: string[] = [];
-  let [i, j] = [0, 0];
+  let i = 0;
+  let j = 0;
   while (i < a.length || j < b.length) {
     merged.push(j === b.length || (i < a.length && a[i]! < b[j]!) ? a[i++]! : b[j++]!);
     if (merged.length % sortedAtOnce === 0 && turn.isOver()) await turn.next();

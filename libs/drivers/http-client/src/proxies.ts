@@ -48,7 +48,8 @@ function matches(entry: string, url: URL): boolean {
   if (entry === "*") return true;
   const [, bracketed, plain, port] = /^(?:\[(.+)\]|([^:]+))(?::(\d+))?$/.exec(entry) ?? [];
   if (port !== undefined && Number(port) !== portOf(url)) return false;
-  const [host, pattern] = [hostOf(url), bracketed ?? plain ?? entry];
+  const host = hostOf(url);
+  const pattern = bracketed ?? plain ?? entry;
   if (isIP(host)) return isInSubnet(host, pattern);
   const domain = pattern.replace(/^\*?\./, "");
   return domain !== "" && (host === domain || host.endsWith(`.${domain}`));

@@ -58,7 +58,8 @@ async function main(): Promise<void> {
     await new Promise((resolve) => setTimeout(resolve, 300));
     const theirs = cpu(await serverCpu());
     const own = process.cpuUsage();
-    const [before, start] = [answers, performance.now()];
+    const before = answers;
+    const start = performance.now();
     await new Promise((resolve) => setTimeout(resolve, secondsPerCase * 1000));
     const seconds = (performance.now() - start) / 1000;
     const calls = answers - before;

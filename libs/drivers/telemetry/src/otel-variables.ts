@@ -89,7 +89,8 @@ export class OtelVariables {
   }
 
   #chosenProtocol(signal: Signal) {
-    const [name, common] = [`OTEL_EXPORTER_OTLP_${signal.toUpperCase()}_PROTOCOL`, "OTEL_EXPORTER_OTLP_PROTOCOL"];
+    const name = `OTEL_EXPORTER_OTLP_${signal.toUpperCase()}_PROTOCOL`;
+    const common = "OTEL_EXPORTER_OTLP_PROTOCOL";
     const own = this.choice(name, signal === "metrics" ? PROTOCOLS.slice(1) : PROTOCOLS);
     return own === undefined ? ([common, this.choice(common, PROTOCOLS)] as const) : ([name, own] as const);
   }

@@ -55,7 +55,8 @@ export async function decrypt(algorithm: DerElement, data: Uint8Array, password:
   const [old, digest] = [oldCiphers[oid], pbes1Digests[oid]];
   if (old === undefined && digest === undefined && oid !== JCEKS_PROTECTION) throw unsupported("encryption", type!);
   const [saltElement, count] = childrenOf(parameters!);
-  const [salt, iterations] = [saltElement!.content, integerOf(count!)];
+  const salt = saltElement!.content;
+  const iterations = integerOf(count!);
   if (digest !== undefined) {
     const derived = await rehash(digest, Buffer.concat([Buffer.from(password), salt]), iterations);
     return decryptDes(derived.subarray(0, 8), derived.subarray(8, 16), data);

@@ -58,7 +58,8 @@ function conversionOfValues(
     return (value) => (value as Row).map(element);
   }
   if (from.kind === "MAP" && to.kind === "MAP") {
-    const [key, entry] = [conversion(from.key, to.key), conversion(from.value, to.value, special)];
+    const key = conversion(from.key, to.key);
+    const entry = conversion(from.value, to.value, special);
     return (value) => new Map(Array.from(value as ReadonlyMap<Value, Value>, ([k, v]) => [key(k), entry(v)]));
   }
   if (from.kind === "ARRAY" && to.kind === "MAP" && isEntry(from.element)) {

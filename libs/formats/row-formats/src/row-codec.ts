@@ -63,7 +63,8 @@ function payloadCodec(
   const readJson = isJson ? jsonPayloadReader(type, { ...format, onMisfit }) : undefined;
   if (readJson && !given) return { read: readJson, write: jsonWriter(type) };
   const schema = given ?? generatedSchema(format, columns);
-  const [toColumns, toSchema] = [conversion(schema.type, type), conversion(type, schema.type)];
+  const toColumns = conversion(schema.type, type);
+  const toSchema = conversion(type, schema.type);
   const misfits = onMisfit ? misfitsOf(schema.type, type) : [];
   const read = (payload: Uint8Array) => {
     for (const misfit of misfits) onMisfit?.(misfit);

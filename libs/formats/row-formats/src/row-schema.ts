@@ -107,7 +107,8 @@ function bind(source: SchemaSource, codec: Codec, options: MessageOptions): RowS
   }
   if (source.schemaType === "JSON") {
     const type = typeOfJsonSchema(source);
-    const [read, write] = [jsonReader(type), jsonWriter(type, { omitsNulls: true })];
+    const read = jsonReader(type);
+    const write = jsonWriter(type, { omitsNulls: true });
     const withNulls = jsonWriter(type);
     return {
       type,

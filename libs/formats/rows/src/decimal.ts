@@ -132,7 +132,8 @@ export class Decimal {
 function parseShort(text: string): Decimal | undefined {
   const first = text.startsWith("-") ? 1 : 0;
   if (text.length === first || text.length > 15) return undefined;
-  let [digits, point] = [0, -1];
+  let digits = 0;
+  let point = -1;
   for (let at = first; at < text.length; at++) {
     const digit = text.charCodeAt(at) - 0x30;
     if (digit >= 0 && digit <= 9) digits = 10 * digits + digit;

@@ -64,7 +64,8 @@ export function formatTime(ms: number): string {
 export function formatMicros(micros: number): string {
   if (micros < 0) return `-${formatMicros(-micros)}`;
   const seconds = Math.floor(micros / 1e6);
-  const [hours, minutes] = [Math.floor(seconds / 3600), Math.floor(seconds / 60) % 60];
+  const hours = Math.floor(seconds / 3600);
+  const minutes = Math.floor(seconds / 60) % 60;
   return `${padded(hours)}:${padded(minutes)}:${padded(seconds % 60)}.${padded(micros % 1e6, 6)}`;
 }
 
@@ -124,7 +125,9 @@ export interface IsoParts {
 export function isoPartsOf(text: string): IsoParts | undefined {
   const match = ISO_TIMESTAMP.exec(text);
   if (match === null) return undefined;
-  const [year, month, day] = [Number(match[1]), Number(match[2]), Number(match[3])];
+  const year = Number(match[1]);
+  const month = Number(match[2]);
+  const day = Number(match[3]);
   const isInRange = year > 0 && month >= 1 && month <= 12 && day >= 1;
   if (!isInRange || (day > 28 && civilDateOf(daysOf({ year, month, day })).day !== day)) return undefined;
   return {

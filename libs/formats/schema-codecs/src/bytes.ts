@@ -65,7 +65,8 @@ export class ByteReader {
     if (value < 2 ** 31) return (value >>> 1) ^ -(value & 1);
     if (value <= Number.MAX_SAFE_INTEGER) return this.bytes[start]! & 1 ? -(value + 1) / 2 : value / 2;
     // Each operation on a bigint allocates, so the first four bytes and the others are added up as numbers.
-    let [low, high] = [0, 0];
+    let low = 0;
+    let high = 0;
     for (let i = start + 3; i >= start; i--) low = low * 128 + (this.bytes[i]! & 0x7f);
     for (let i = this.at - 1; i > start + 3; i--) high = high * 128 + (this.bytes[i]! & 0x7f);
     const magnitude = (BigInt(high) << 27n) | BigInt(low >> 1);

@@ -6,7 +6,8 @@ import { mayConvert } from "./conversions";
 import { ExactNumber, numberOf } from "./numbers";
 import { afterToJson, entriesOf, type Fields, put, under, unexpected } from "./objects";
 
-const [QUOTE, COLON] = [0x22, 0x3a];
+const QUOTE = 0x22;
+const COLON = 0x3a;
 
 const exactValues: JsonBuilder<Fields> = {
   number: numberOf,

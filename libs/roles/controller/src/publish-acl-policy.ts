@@ -23,7 +23,8 @@ export function publishAclPolicy(
 ): { stop(): void } {
   const { config, nodeId, peers, telemetry } = context;
   const own = configuredAclPolicy(config);
-  let [isRunning, isStopped] = [false, false];
+  let isRunning = false;
+  let isStopped = false;
   let timer: NodeJS.Timeout | undefined;
 
   async function mayHaveAuthorizer(id: number): Promise<boolean> {

@@ -15,14 +15,16 @@ export function createFindGroups(
   const askers = new BoundedMap<string, { gatewayId: number; atMs: number; otherMs: number }>(PARTITIONS_MAX);
 
   function isFetchedElsewhere(key: string, gatewayId: number): boolean {
-    const [last, atMs] = [askers.get(key), clock.monotonicMs()];
+    const last = askers.get(key);
+    const atMs = clock.monotonicMs();
     const otherMs = (last?.gatewayId === gatewayId ? last.otherMs : last?.atMs) ?? -Infinity;
     askers.set(key, { gatewayId, atMs, otherMs });
     return atMs - otherMs < FETCHING_MS;
   }
 
   return ({ clientId, clientHost, topic, partitions }, { callerNodeId }) => {
-    const [client, fetched] = [{ clientId, clientHost: `/${clientHost}` }, new Set(partitions)];
+    const client = { clientId, clientHost: `/${clientHost}` };
+    const fetched = new Set(partitions);
     const reply: FindGroupsReply = { groupIds: [], held: [] };
     for (const state of states()) {
       for (const { groupId, memberId, partitions: held } of membersOfClient(state, client, topic)) {

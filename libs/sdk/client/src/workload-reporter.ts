@@ -49,7 +49,9 @@ class Reporter implements WorkloadReporter {
   }
 
   openIncident(...[given, options]: Parameters<WorkloadReporter["openIncident"]>): void {
-    const [key, message, repair] = [cut(given.key), cut(given.message), cut(given.repair)];
+    const key = cut(given.key);
+    const message = cut(given.message);
+    const repair = cut(given.repair);
     const slot = options?.ifChanged ? JSON.stringify([key, message]) : key;
     if (this.unsent.get(key)?.action === "resolve") this.unsent.delete(key);
     const waiting = [...this.unsent.values()].flatMap((each) =>

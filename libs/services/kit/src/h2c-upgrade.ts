@@ -1,8 +1,10 @@
 // Node's HTTP/2 server cannot adopt the request of an upgrade, so the request is rewritten as the frames of stream 1.
 
 const FRAME_BYTES_MAX = 16_384;
-const [DATA, HEADERS] = [0, 1];
-const [END_STREAM, END_HEADERS] = [1, 4];
+const DATA = 0;
+const HEADERS = 1;
+const END_STREAM = 1;
+const END_HEADERS = 4;
 const HOP_BY_HOP = /^(?:connection|upgrade|http2-settings|keep-alive|proxy-connection|te|host)$/;
 
 /**

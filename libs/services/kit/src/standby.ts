@@ -18,7 +18,8 @@ export async function openUnlessStandby(
 ): Promise<Required<OpenService>> {
   const admin = createAdmin(client);
   const life = new AbortController();
-  let [isSupported, reason] = [true, ""];
+  let isSupported = true;
+  let reason = "";
   let service: OpenService | undefined;
   let fail!: (error: unknown) => void;
   const failed = new Promise<never>((_, reject) => (fail = reject));

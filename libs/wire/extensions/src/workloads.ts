@@ -161,7 +161,8 @@ export function withDerivedTopics(topics: readonly string[], records: readonly W
     if (record.hasEnded || (record.kind !== "query" && record.kind !== "streams")) continue;
     for (const input of record.inputs) addTo(readers, input, record);
   }
-  const [found, visited] = [new Set(topics), new Set<WorkloadRecord>()];
+  const found = new Set(topics);
+  const visited = new Set<WorkloadRecord>();
   // The loop also visits the topics that it adds.
   for (const topic of found) {
     for (const reader of readers.get(topic) ?? []) {

@@ -67,7 +67,9 @@ export function createFold(): Fold | undefined {
 
 /** A module with `AddEarlier` and its memory. Source: WebAssembly Core Specification 2.0, "Binary Format". */
 function assemble(): Uint8Array {
-  const [at, end, source] = [0, 1, 2];
+  const at = 0;
+  const end = 1;
+  const source = 2;
   const get = (local: number) => [0x20, local];
   const add = (local: number, amount: number) => [...get(local), 0x41, ...leb128(amount), 0x6a, 0x21, local];
   const load = (local: number, offset: number) => [...get(local), 0xfd, 0x00, 0, ...leb128(offset)];

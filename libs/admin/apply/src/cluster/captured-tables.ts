@@ -91,7 +91,9 @@ export class CapturedTables {
     const planned = this.planned.get(resource.name)!;
     if (resource.fields.tables && planned.expected.length === 0) return scriptOf(planned.tables);
     const wanted = new Set([...planned.expected, ...planned.tables.flatMap((each) => (each.problem ? [] : each.name))]);
-    let [previous, deadlineMs, polls] = ["", 0, 0];
+    let previous = "";
+    let deadlineMs = 0;
+    let polls = 0;
     for (; ; await delay(timerMs(POLL_MS))) {
       const found = await this.find(resource);
       const tables = found.tables.filter(({ name }) => !resource.fields.tables || wanted.has(name));

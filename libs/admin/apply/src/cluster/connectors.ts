@@ -116,7 +116,8 @@ export function connectorDriver(api: () => JsonApi, warn: Warn): Driver {
     async write(change) {
       const { name, action } = change;
       if (action === "delete") return remove(change).catch(unlessNotFound);
-      const [config, state] = [configOf(change), newValues(change)[STATE]];
+      const config = configOf(change);
+      const state = newValues(change)[STATE];
       if (action === "create")
         return send("POST", "/connectors", config, { name, config, initial_state: state?.toUpperCase() });
       // The connector never runs with a configuration that is not meant to run.

@@ -78,7 +78,8 @@ function itemsOf({ value, at }: Document): Document[] {
 }
 
 function offsetOf(root: unknown, path: Path): number | undefined {
-  let [node, start] = [root, root];
+  let node = root;
+  let start = root;
   for (const step of path) {
     const pair = isMap(node) ? node.items.find(({ key }) => isScalar(key) && key.value === step) : undefined;
     node = isSeq(node) ? node.items[Number(step)] : pair?.value;

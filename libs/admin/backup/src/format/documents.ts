@@ -33,7 +33,8 @@ export async function createSnapshot(
   snapshot: Snapshot,
   { signal }: CallOptions,
 ): Promise<boolean> {
-  const [path, bytes] = [snapshotPath(snapshot.number), documentOf(snapshot)];
+  const path = snapshotPath(snapshot.number);
+  const bytes = documentOf(snapshot);
   const isOwn = async () => (await store.get(path, { signal }))?.equals(bytes);
   // Some stores ignore the condition and others reject it. With such stores, the reads leave only a brief window for a
   // collision.

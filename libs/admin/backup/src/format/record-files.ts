@@ -48,7 +48,8 @@ export function batchOf(records: readonly SavedRecord[], codec: number): Uint8Ar
 }
 
 async function* inBatches(source: AsyncIterable<readonly SavedRecord[]>): AsyncGenerator<SavedRecord[]> {
-  let [batch, batchBytes] = [[] as SavedRecord[], 0];
+  let batch = [] as SavedRecord[];
+  let batchBytes = 0;
   for await (const records of source) {
     for (const record of records) {
       const bytes = sizeOf(record);

@@ -26,7 +26,9 @@ export async function openUploadWindow(
   const segments = /gzip|zstd/.test(config["compression.type"] ?? "") ? 8 : 2;
   const segmentsBytes = segments * Number(config["segment.bytes"]);
   const waiting: { bytes: number; endOffset: number }[] = [];
-  let [waitingBytes, endOffset, uploadedEnd] = [0, 0, 0];
+  let waitingBytes = 0;
+  let endOffset = 0;
+  let uploadedEnd = 0;
 
   async function readUploadedEnd(): Promise<number> {
     const [found] =

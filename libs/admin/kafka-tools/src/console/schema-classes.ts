@@ -117,7 +117,9 @@ export async function schemaReader(tool: ToolRun, client: ClientOptions, propert
 
 async function choiceOf(tool: ToolRun, part: Part, properties: Properties): Promise<SchemaChoice> {
   const own = (key: string) => properties.get(`${part}.${key}`);
-  const [file, id, strategyClass] = [own("schema.file"), own("schema.id"), own("subject.name.strategy")];
+  const file = own("schema.file");
+  const id = own("schema.id");
+  const strategyClass = own("subject.name.strategy");
   const text = own("schema") ?? (file && (await tool.terminal.readFile(file)));
   const register = isTrue(properties, "auto.register.schemas", isTrue(properties, "auto.register", true));
   const usesLatest = isTrue(properties, "use.latest.version") && !(register && text);

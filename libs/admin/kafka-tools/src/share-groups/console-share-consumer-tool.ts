@@ -91,7 +91,8 @@ async function consume(
   if (options.has("reject")) type = "reject";
   else if (options.has("release")) type = "release";
   const interrupted = terminal.interrupted();
-  let [count, lastRecordMs] = [0, terminal.nowMs()];
+  let count = 0;
+  let lastRecordMs = terminal.nowMs();
   try {
     while (count < max && !interrupted.aborted && terminal.nowMs() - lastRecordMs <= timeoutMs) {
       const records = await consumer.poll(Math.min(POLL_MS, timeoutMs + 1), Math.min(perPoll, max - count));

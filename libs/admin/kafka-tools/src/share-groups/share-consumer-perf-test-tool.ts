@@ -97,7 +97,8 @@ async function consume(
   { number, consumer, maxRecords, read }: { number: number; consumer: ShareConsumer; maxRecords: number; read: Tally },
   total: Tally,
 ): Promise<void> {
-  const [wanted, timeoutMs] = [options.integer("num-records")!, options.integer("timeout")!];
+  const wanted = options.integer("num-records")!;
+  const timeoutMs = options.integer("timeout")!;
   const interrupted = terminal.interrupted();
   await consumer.subscribe([options.required("topic")]);
   let lastRecordMs = terminal.nowMs();

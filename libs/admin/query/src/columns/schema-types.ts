@@ -175,6 +175,7 @@ export function logicalTypeReader(type: DataType): (json: Datum) => Datum {
     };
   }
   if (!["DATE", "TIME", "TIMESTAMP", "BYTES", "DECIMAL"].includes(type.kind)) return (json) => json;
-  const [read, datumOf] = [jsonReader(type), datumReader(type)];
+  const read = jsonReader(type);
+  const datumOf = datumReader(type);
   return (json) => datumOf(read(printJson(json)));
 }

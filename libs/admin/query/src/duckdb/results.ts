@@ -75,7 +75,8 @@ export async function printResult(result: Result, path: string, session: Session
   const cells = `[${columns.map(({ name }) => `${quoteName(name)}::VARCHAR`).join(", ")}] AS cells`;
   const count = await copy(result, style === "table" ? cells : "*", path, "FORMAT json");
   const print = printerOf(style, columns, count);
-  let [batch, length] = [[] as string[], 0];
+  let batch = [] as string[];
+  let length = 0;
   for await (const bytes of splitLines(createReadStream(path), Buffer.from("\n"), { maxBytes: Infinity })) {
     length += bytes.length;
     batch.push((bytes as Buffer).toString());

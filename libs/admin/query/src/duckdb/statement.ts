@@ -120,7 +120,8 @@ function requireDistinctNames(topics: readonly string[]): void {
 /** SQL takes the dots and dashes of an unquoted name for operators. Undefined unless the word at `index` is an unquoted topic. */
 function quoteTopicAt(sql: string, index: number, topicOf: (name: string) => string | undefined): string | undefined {
   const isInName = (at: number) => /[\w.-]/.test(sql[at] ?? "");
-  let [start, end] = [index, index];
+  let start = index;
+  let end = index;
   while (isInName(start - 1)) start--;
   while (isInName(end)) end++;
   const word = sql.slice(start, end);

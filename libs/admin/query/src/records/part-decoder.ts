@@ -123,7 +123,8 @@ export class PartDecoder {
 }
 
 function isFramed(record: IncomingRecord, part: Part): boolean {
-  const [bytes, place] = [record[part]!, { isKey: part === "key", headers: record.headers }];
+  const bytes = record[part]!;
+  const place = { isKey: part === "key", headers: record.headers };
   // Registries count from 1, so this is no small 64-bit integer.
   return namesSchema(bytes, place) && (readFrame(bytes, place).schemaId.id ?? 1) > 0;
 }

@@ -34,7 +34,9 @@ export async function spoolTopic(plan: TopicPlan, spans: TopicSpans, path: strin
   const total = spans.inRange.reduce((sum, { from, to }) => sum + to - from, 0);
   const file = await open(path, "wx");
   const progress = await spooling.startProgress({ what: `read ${topic}`, total, unit: "records" });
-  let [text, done, lineLengthMax] = ["", 0, 0];
+  let text = "";
+  let done = 0;
+  let lineLengthMax = 0;
   try {
     for await (const { records, offsetCount } of readSpans(spans.inRange, spooling)) {
       for (const record of records) {

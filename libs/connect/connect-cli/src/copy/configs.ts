@@ -66,7 +66,8 @@ export function wantsCapture(wishes: Wishes, stored: Keys | undefined): boolean 
 
 export function configsOf(wishes: Wishes, form: Form): Sides<Config> {
   const { given } = wishes;
-  const [source, sink] = [plannedKeys(wishes, form, "source"), plannedKeys(wishes, form, "sink")];
+  const source = plannedKeys(wishes, form, "source");
+  const sink = plannedKeys(wishes, form, "sink");
   const converters = convertersOf(form.format);
   const { "insert.mode": insertMode, "pk.mode": keyMode } = { ...sink, ...given.sink } as Keys;
   const isRepaired = form.isCapture && insertMode === "upsert" && keyMode !== "kafka";

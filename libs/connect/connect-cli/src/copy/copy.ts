@@ -34,7 +34,8 @@ export async function copy(
 ): Promise<void> {
   const { env } = session.terminal;
   const wanted = options.table ?? [];
-  const [origin, target] = [parseDatabaseUrl(urls.source, "source", env), parseTarget(urls.target, env)];
+  const origin = parseDatabaseUrl(urls.source, "source", env);
+  const target = parseTarget(urls.target, env);
   const repairs = options.repair ?? false;
   if (repairs && (target.kind === "files" || options.print !== undefined || !options.wait))
     throw usageError("--repair needs a database as the target, and cannot be combined with --print or --no-wait");

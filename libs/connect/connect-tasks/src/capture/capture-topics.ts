@@ -84,7 +84,8 @@ export async function prepareTopics(
     // A principal that may not see the settings can still run the topics that it has created.
     if ((policies?.get(name) ?? "compact") !== "compact" || adopted.has(name))
       return void (await alter(name, settings.configs));
-    const [found, wanted] = [retentions?.get(name), settings.configs[DELETE_RETENTION]];
+    const found = retentions?.get(name);
+    const wanted = settings.configs[DELETE_RETENTION];
     if (Number(found) < Number(wanted)) {
       const isRestored = await alter(name, { [DELETE_RETENTION]: wanted });
       if (isRestored)

@@ -137,7 +137,8 @@ function compareKeys(
   return withComparison(source, options, async (inTask) => {
     const keys = new KeyFilter();
     let ranges: readonly Range[] = [];
-    let [isEqual, hasNewKey] = [true, false];
+    let isEqual = true;
+    let hasNewKey = false;
     const schemas: Schema[] = [];
     const numberOf = cachedBySchema((schema: Schema) => {
       const index = schemas.findIndex((each) => isDeepStrictEqual(each, schema));

@@ -41,7 +41,9 @@ export async function resolveClients(
   findings: Findings,
 ): Promise<Clients | undefined> {
   const resolve = <R extends ClientRole>(role: R) => resolveClient(role, properties, worker, findings);
-  const [producer, consumer, admin] = [await resolve("producer"), await resolve("consumer"), await resolve("admin")];
+  const producer = await resolve("producer");
+  const consumer = await resolve("consumer");
+  const admin = await resolve("admin");
   if (!producer || !consumer || !admin) return undefined;
   const name = properties.name?.trim();
   const acks = producer.config.acks === "1" ? 1 : -1;
@@ -92,7 +94,8 @@ async function resolveClient<R extends ClientRole>(
   findings: Findings,
 ) {
   const prefix = `${role}.override.`;
-  const [defaults, overrides] = [withPrefix(worker.properties, `${role}.`), withPrefix(properties, prefix)];
+  const defaults = withPrefix(worker.properties, `${role}.`);
+  const overrides = withPrefix(properties, prefix);
   const errorCount = findings.errors.length;
   findings.parse(clientKeys(role), properties, { prefix, isListed: false });
   const checked: Record<string, string> = {};

@@ -165,7 +165,8 @@ function checkInput({ openFeed }: SinkConnector, common: CommonConfig): void {
 
 /** The first two messages are Kafka's. */
 function checkTopics(common: CommonConfig): void {
-  const [hasList, hasPattern] = [common.topics.length > 0, common["topics.regex"] !== ""];
+  const hasList = common.topics.length > 0;
+  const hasPattern = common["topics.regex"] !== "";
   if (hasList === hasPattern) {
     const message = hasList
       ? "topics and topics.regex are mutually exclusive options, but both are set."

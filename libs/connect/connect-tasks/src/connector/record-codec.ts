@@ -119,7 +119,9 @@ export async function createRecordCodec(
   { incompatibleSchemas }: CodecOptions = {},
 ) {
   const create = (part: Part) => createConverter({ part, incompatibleSchemas }, properties, scope, findings);
-  const [key, value, header] = [await create("key"), await create("value"), await create("header")];
+  const key = await create("key");
+  const value = await create("value");
+  const header = await create("header");
   return key && value && header && new RecordCodec({ key, value, header });
 }
 

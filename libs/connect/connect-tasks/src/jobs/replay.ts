@@ -59,7 +59,8 @@ export async function replay(properties: Properties, scope: Scope): Promise<Repl
 /** The record as it was before it became a dead letter. Its partition is NaN if the source had not chosen one. */
 function originalOf(letter: IncomingRecord): IncomingRecord {
   const { headers } = letter;
-  const [partition, offset] = [Number(contextOf(headers, "partition")), Number(contextOf(headers, "offset"))];
+  const partition = Number(contextOf(headers, "partition"));
+  const offset = Number(contextOf(headers, "offset"));
   return { ...letter, topic: contextOf(headers, "topic")!, partition, offset, headers: withoutContext(headers) };
 }
 

@@ -4,7 +4,9 @@ import type { ConfigDefinition, ConfigOf } from "@moldau/connect";
 import type { ConnectorKind, KeyInfo } from "../api";
 import { keysOf } from "./sections";
 
-const [COMMON, ERRORS, EXACTLY_ONCE] = ["Common", "Error Handling", "Exactly Once Support"];
+const COMMON = "Common";
+const ERRORS = "Error Handling";
+const EXACTLY_ONCE = "Exactly Once Support";
 
 const checkTopic = (name: string): string | undefined => (name === "" ? undefined : topicNameProblem(name));
 

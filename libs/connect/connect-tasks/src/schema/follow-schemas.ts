@@ -34,7 +34,8 @@ const ROUNDS_MAX = 3;
 /** Returns the tables that need another attempt. */
 export async function followSchemas(source: Connector, input: InputOf<"followSchemas">): Promise<string[]> {
   const job = await SchemaJob.open(source, input);
-  const [left, due] = [[] as string[], new Map<string, Due>()];
+  const left = [] as string[];
+  const due = new Map<string, Due>();
   const attempt = (name: string, work: () => Promise<void>): Promise<void> =>
     work().catch((error: unknown) => {
       left.push(name);

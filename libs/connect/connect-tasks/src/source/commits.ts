@@ -129,7 +129,8 @@ export class PeriodicCommits implements Commits {
 
   /** An idle source may repeat its checkpoint. A failed write ends the task, so it cannot leave a wrong entry. */
   private isNew({ partition, offset }: SourceOffset): boolean {
-    const [id, text] = [partitionId(partition), formatJson(offset)];
+    const id = partitionId(partition);
+    const text = formatJson(offset);
     if (this.written.get(id) === text) return false;
     this.written.set(id, text);
     return true;

@@ -22,10 +22,8 @@ export function createAccess(
   return {
     async path(path) {
       const real = await realPathOf(resolve(path));
-      const [allowed, plugins] = [
-        await rootsOf(config["connector.allowed.paths"]),
-        await rootsOf(config["plugin.path"]),
-      ];
+      const allowed = await rootsOf(config["connector.allowed.paths"]);
+      const plugins = await rootsOf(config["plugin.path"]);
       if (real !== undefined && allowed.some((root) => isInside(real, { root }))) {
         // A sink that writes a file there could make the worker run it.
         if (!plugins.some((root) => isInside(real, { root }) || isInside(root, { root: real }))) return real;

@@ -33,7 +33,8 @@ export async function compareChecksums(
 ): Promise<SummedRanges | undefined> {
   if (!isDeepStrictEqual(table.keys, copy.keys)) return undefined;
   const unequal: KeyRange[] = [];
-  let [equalRows, rows] = [0, ROWS.first];
+  let equalRows = 0;
+  let rows = ROWS.first;
   let after: KeyRange["after"];
   for (let count = 1; ; count++) {
     const beganMs = performance.now();

@@ -48,7 +48,8 @@ export function compareInTask(
   stored: () => Position | undefined,
 ): Promise<TopicComparison> {
   return withComparison(source, { name, stored }, async (options) => {
-    let [isOrdered, hasExpired] = [true, false];
+    let isOrdered = true;
+    let hasExpired = false;
     const onRanges = (ranges: readonly Range[]): void => {
       isOrdered = ranges.length < 2;
       hasExpired = ranges.some(({ start }) => start > 0);

@@ -124,7 +124,8 @@ export class RepairRound {
     const { source } = this;
     const { table, name, sink, repair, onProgress } = this.options;
     let batch: { key: string; record: SinkRecord }[] = [];
-    let [characters, count] = [0, 0];
+    let characters = 0;
+    let count = 0;
     const flush = async (): Promise<void> => {
       this.written += await this.unlessChanged(batch, async (rows, mayCommit) => {
         const obstacle = await repair.write(

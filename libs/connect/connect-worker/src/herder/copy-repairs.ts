@@ -110,7 +110,8 @@ export class CopyRepairs {
     const { services } = this;
     const beganMs = performance.now();
     const left: string[] = [];
-    let [isRead, hasFailed] = [false, false];
+    let isRead = false;
+    let hasFailed = false;
     const fail = (what: string, { message }: Error): void => {
       hasFailed = true;
       if (this.isCurrent(copy)) services.log("warn", `connector ${copy.sink.name}: ${what}: ${message}`);

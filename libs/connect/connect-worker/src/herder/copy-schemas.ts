@@ -73,7 +73,8 @@ export class CopySchemas {
     const watches = [...this.watches.values()];
     for (const watch of watches) {
       if (watch.running || watches.filter(({ running }) => running).length >= JOBS_MAX) continue;
-      const [due, gone] = [this.dueTables(watch), this.goneTables(watch)];
+      const due = this.dueTables(watch);
+      const gone = this.goneTables(watch);
       if (due.length + gone.length > 0) void this.run(watch, { due, gone });
     }
     return POLL_MS;
@@ -142,7 +143,8 @@ export class CopySchemas {
     const { services } = this;
     const { copy, attempts } = watch;
     const { signal } = (watch.running = new AbortController());
-    const [tables, beganMs] = [due.map(({ name }) => name), performance.now()];
+    const tables = due.map(({ name }) => name);
+    const beganMs = performance.now();
     let left = new Set(tables);
     try {
       const request = { tables, gone, reported: watch.reported, sink: services.resolve(copy.sink.config), signal };

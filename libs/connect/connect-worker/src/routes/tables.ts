@@ -86,17 +86,16 @@ async function startVerification(
   if (changes.repairs === "all" && sinkName === undefined)
     throw new HttpError(400, 'A repair needs the connector of the copy in "sink". A snapshot repairs a topic.');
   await call.herder.leadership.confirm();
-  const [source, sink] = [
-    await usableConfig(call, name),
-    sinkName === undefined ? undefined : await usableConfig(call, sinkName),
-  ];
+  const source = await usableConfig(call, name);
+  const sink = sinkName === undefined ? undefined : await usableConfig(call, sinkName);
   if ([...runs.values()].filter(({ view }) => view.state === "RUNNING").length >= RUNNING_MAX) {
     throw new HttpError(
       429,
       `${RUNNING_MAX} verifications are running. Wait for one to end; an abandoned one ends within a minute.`,
     );
   }
-  const [id, cancel] = [randomUUID(), new AbortController()];
+  const id = randomUUID();
+  const cancel = new AbortController();
   const lease = setTimeout(() => {
     runs.delete(id);
     cancel.abort();

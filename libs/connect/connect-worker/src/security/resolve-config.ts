@@ -102,7 +102,8 @@ function registryLogins(properties: Properties, registry: Properties | undefined
   const login = ownLoginOf(properties);
   if (login === undefined) return {};
   const entries = registryConvertersOf(properties).flatMap((converter): [string, string][] => {
-    const [source, userInfo] = [`${converter}.basic.auth.credentials.source`, `${converter}.basic.auth.user.info`];
+    const source = `${converter}.basic.auth.credentials.source`;
+    const userInfo = `${converter}.basic.auth.user.info`;
     const hasOwnKeys = Object.keys(properties).some(
       (key) => key.startsWith(converter) && /\.(?:schema\.registry|basic\.auth|bearer\.auth)\./.test(key),
     );

@@ -71,7 +71,8 @@ export class ConfigState {
         this.taskCounts.set(name, countOf(fields["task-count"]));
         return void this.update(name, { needsFencing: false });
       case ConfigKey.restart: {
-        const [includeTasks, onlyFailed] = [fields["include-tasks"] === true, fields["only-failed"] === true];
+        const includeTasks = fields["include-tasks"] === true;
+        const onlyFailed = fields["only-failed"] === true;
         return { type: "restart", request: { connector: name, includeTasks, onlyFailed } };
       }
       case ConfigKey.logger:

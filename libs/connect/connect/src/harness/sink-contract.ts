@@ -103,7 +103,9 @@ export function sinkContract<D extends ConfigDefinition>(
   contract: SinkContract,
 ): ContractChecks {
   const { outage, badRecord, recordOf = (row) => ({ key: row.id, value: { ...row } }) } = contract;
-  const [first, second, last] = [contractRows(0, 5), contractRows(5, 5), contractRows(100, 5)];
+  const first = contractRows(0, 5);
+  const second = contractRows(5, 5);
+  const last = contractRows(100, 5);
 
   /** `event` happens between the first and the last rows, and returns the further rows that must be stored. */
   const check = (

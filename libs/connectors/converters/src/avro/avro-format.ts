@@ -27,7 +27,8 @@ export function avroFormat(options: AvroOptions): Format {
     },
     decoder({ source, codec }) {
       try {
-        const [avro, bindings] = [parse(source), new AvroBindings(options)];
+        const avro = parse(source);
+        const bindings = new AvroBindings(options);
         const { schema, read } = bindings.of(avro);
         const decode = avroDecoder(avro, bindings);
         return (payload) => ({ schema, value: decode?.(payload) ?? read(codec.decode(payload, "avro-json") as Value) });

@@ -8,7 +8,9 @@ import { type JsonSchemaOptions, jsonSchemaText } from "./to-json-schema";
 
 export function jsonSchemaFormat(given: JsonSchemaOptions & { readonly validates: boolean }): Format {
   const options = { ...given, isJsonSchema: true };
-  const [writerOf, readerOf, out] = [jsonWriters(options), jsonReaders(options), new JsonOutput()];
+  const writerOf = jsonWriters(options);
+  const readerOf = jsonReaders(options);
+  const out = new JsonOutput();
   return {
     schemaType: "JSON",
     converterName: "JsonSchemaConverter",

@@ -18,7 +18,10 @@ const SLAB_BYTES = 256 * 1024;
 /** Above these lengths, a native call is faster than a loop. */
 const LOOPED_CHARACTERS_MAX = 96;
 const LOOPED_BYTES_MAX = 40;
-const [QUOTE, BACKSLASH, MINUS, ZERO] = [0x22, 0x5c, 0x2d, 0x30];
+const QUOTE = 0x22;
+const BACKSLASH = 0x5c;
+const MINUS = 0x2d;
+const ZERO = 0x30;
 
 /** Cuts records from large buffers. Node's own pool has 8 KB, which is three records with their JSON schema. */
 export class JsonOutput {

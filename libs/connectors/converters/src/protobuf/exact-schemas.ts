@@ -9,7 +9,8 @@ import { jsonWriters } from "../json/write-value";
 
 const BOX = "ConnectBox";
 const DIALECT = { decimalFormat: "BASE64", replacesNull: false } as const;
-const [writerOf, readerOf] = [jsonWriters(DIALECT), jsonReaders(DIALECT)];
+const writerOf = jsonWriters(DIALECT);
+const readerOf = jsonReaders(DIALECT);
 
 export function isBox({ name, fields }: DescMessage): boolean {
   return name.startsWith(BOX) && fields.length === 1 && fields[0]!.name === "value";

@@ -45,12 +45,14 @@ export function timeReaderOf(field: DescField, options: ProtobufOptions): Omit<S
   const kind = TIME_KINDS.get(field.message?.typeName);
   if (kind === undefined) return undefined;
   const { timeDigits: digits = 3 } = options;
-  const [inMillis, nanosField] = [scalarBindingOf(field)!, field.message!.fields.at(-1)!];
+  const inMillis = scalarBindingOf(field)!;
+  const nanosField = field.message!.fields.at(-1)!;
   const parameters = { [AVRO_LOGICAL_TYPE]: `${kind}-${digits === 6 ? "micros" : "nanos"}` };
   return {
     schema: digits === 3 ? inMillis.schema : Schemas.int64({ parameters }),
     read(datum: ReflectMessage) {
-      const [ms, restNanos] = [inMillis.read(datum as never) as number, Number(datum.get(nanosField)) % 1e6];
+      const ms = inMillis.read(datum as never) as number;
+      const restNanos = Number(datum.get(nanosField)) % 1e6;
       if (digits > 3)
         return inField(field.name, () => int64(exactUnits(BigInt(ms) * 1_000_000n + BigInt(restNanos), digits)));
       if (restNanos !== 0) options.onDroppedDigits?.(field.name);
@@ -134,7 +136,8 @@ function wellKnownBinding(message: DescMessage, parameters: ReadonlyMap<string, 
     case "google.type.TimeOfDay":
       return binding(Schemas.time(), protobufTimeOfDay.join, (value) => protobufTimeOfDay.split(integer(value)));
     case "confluent.type.Decimal": {
-      const [scale, precision] = [Number(parameters.get("scale") ?? 0), parameters.get("precision")];
+      const scale = Number(parameters.get("scale") ?? 0);
+      const precision = parameters.get("precision");
       return binding(
         Schemas.decimal(scale, precision ? { parameters: { [PRECISION]: precision } } : {}),
         (digits: Uint8Array, _precision: number, own: number) =>

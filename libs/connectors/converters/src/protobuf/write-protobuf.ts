@@ -67,7 +67,8 @@ function fieldFiller(field: DescField, schema: Schema, options: ProtobufOptions)
     };
   }
   if (field.fieldKind === "map" && schema.type === "map") {
-    const [writeKey, write] = [primitiveBinding(field.mapKey).write, writerOf(schema.values)];
+    const writeKey = primitiveBinding(field.mapKey).write;
+    const write = writerOf(schema.values);
     return (message, value) =>
       check.asEntries(value).forEach(([key, item]) => message.get(field).set(writeKey(key), write(item)));
   }

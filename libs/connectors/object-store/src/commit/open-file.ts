@@ -6,8 +6,10 @@ import { type Projection, projectionOf, unchanged } from "../formats/projection"
 import type { FileStore } from "../stores/file-store";
 import { OffsetRuns } from "./offset-runs";
 
-/** Estimates of the objects that describe a file, and of a number in a growing array. */
-const [FILE_BYTES, NUMBER_BYTES] = [1024, 12];
+/** The estimated memory of the objects that describe a file. */
+const FILE_BYTES = 1024;
+/** The estimated memory of a number in a growing array. */
+const NUMBER_BYTES = 12;
 
 interface Part {
   readonly content: Content;

@@ -17,7 +17,8 @@ export class ByteBuffer {
         this.chunks.push(Buffer.allocUnsafeSlow(size));
         this.capacity += size;
       }
-      const [chunk, free] = [this.chunks.at(-1)!, this.capacity - this.length];
+      const chunk = this.chunks.at(-1)!;
+      const free = this.capacity - this.length;
       const count = Math.min(free, rest.length);
       chunk.set(count === rest.length ? rest : rest.subarray(0, count), chunk.length - free);
       this.length += count;

@@ -6,8 +6,10 @@ import type { SchemaElement } from "hyparquet-writer" with { "resolution-mode": 
 import { DECIMAL_PRECISION, UNITS } from "./column-types";
 
 const PRECISION_MAX = 1000;
-/** Estimates of what V8 allocates for a value in an array, and for an object, an array or a buffer. */
-const [SLOT_BYTES, OBJECT_BYTES] = [24, 96];
+/** An estimate of what V8 allocates for a value in an array. */
+const SLOT_BYTES = 24;
+/** An estimate of what V8 allocates for an object, an array or a buffer. */
+const OBJECT_BYTES = 96;
 
 /** Adds up the memory of converted values. */
 export interface Meter {
@@ -131,7 +133,8 @@ function typeOf(schema: Schema): Type {
     }
     case "map": {
       // Parquet has no null keys.
-      const [keys, values] = [nodeOf("key", { ...schema.keys, optional: false }), nodeOf("value", schema.values)];
+      const keys = nodeOf("key", { ...schema.keys, optional: false });
+      const values = nodeOf("value", schema.values);
       const entry: SchemaElement = { name: "key_value", repetition_type: "REPEATED", num_children: 2 };
       return {
         element: { converted_type: "MAP", logical_type: { type: "MAP" }, num_children: 1 },
@@ -152,7 +155,8 @@ function typeOf(schema: Schema): Type {
         element: { num_children: fields.length },
         children: fields.flatMap(({ elements }) => elements),
         convert(value, meter) {
-          const [struct, converted] = [checks.asStruct(value), {}];
+          const struct = checks.asStruct(value);
+          const converted = {};
           meter.bytes += OBJECT_BYTES;
           for (const { name, convert } of fields)
             setField(converted, name, convert(fieldOf(struct, name), meter) as Value);
@@ -173,7 +177,8 @@ function annotationOf(schema: Schema): Type["element"] {
     return type?.kind === "time" ? { converted_type: "TIME_MILLIS" } : {};
   }
   if (type?.kind !== "time" && type?.kind !== "timestamp" && type?.kind !== "instant") return {};
-  const [unit, isAdjustedToUTC] = [UNITS[type.digits], type.kind === "instant"];
+  const unit = UNITS[type.digits];
+  const isAdjustedToUTC = type.kind === "instant";
   const name = type.kind === "time" ? "TIME" : "TIMESTAMP";
   // The specification requires the older annotation too, also for local times.
   const older = unit === "NANOS" ? {} : { converted_type: `${name}_${unit}` as const };

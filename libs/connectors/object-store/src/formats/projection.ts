@@ -51,7 +51,8 @@ function compilePresent({ from, to }: Record<"from" | "to", Schema>): Projection
     return item && ((value) => checks.asArray(value).map(item));
   }
   if (from.type === "map" && to.type === "map") {
-    const [key, item] = [compile({ from: from.keys, to: to.keys }), compile({ from: from.values, to: to.values })];
+    const key = compile({ from: from.keys, to: to.keys });
+    const item = compile({ from: from.values, to: to.values });
     return key && item && ((map) => new Map(checks.asEntries(map).map((pair) => [key(pair[0]), item(pair[1])])));
   }
   if (from.type !== "struct" || to.type !== "struct") {
@@ -67,7 +68,8 @@ function compilePresent({ from, to }: Record<"from" | "to", Schema>): Projection
     fields.push({ name, project });
   }
   return (value) => {
-    const [struct, projected] = [checks.asStruct(value), {}];
+    const struct = checks.asStruct(value);
+    const projected = {};
     for (const { name, project } of fields) setField(projected, name, project(fieldOf(struct, name)));
     return projected;
   };

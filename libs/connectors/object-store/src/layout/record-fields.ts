@@ -6,8 +6,9 @@ import { DAY_MS, instantOf, logicalText, logicalTypeOf, NANOS_PER_UNIT, splitNan
 import type { SinkConfig } from "../config";
 
 const ISO_TIME = /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d(?::\d\d(?:\.\d+)?)?)(Z|[+-]\d\d(?::?\d\d)?)?)?$/;
-/** The years 0 to 9999. A later time is almost always in microseconds. */
-const [TIME_MS_MIN, TIME_MS_MAX] = [-62_167_219_200_000, 253_402_300_799_999];
+// Valid times are in the years 0 to 9999. A later time is almost always in microseconds.
+const TIME_MS_MIN = -62_167_219_200_000;
+const TIME_MS_MAX = 253_402_300_799_999;
 
 interface Found {
   readonly value: Value;

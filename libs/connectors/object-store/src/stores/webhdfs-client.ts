@@ -75,7 +75,8 @@ export class WebHdfsClient {
     const target = `/webhdfs/v1${path.split("/").map(encodeURIComponent).join("/")}?${query}`;
     const first = this.active;
     for (let attempt = 0; ; attempt++) {
-      const [index, isLast] = [(first + attempt) % this.origins.length, attempt === this.origins.length - 1];
+      const index = (first + attempt) % this.origins.length;
+      const isLast = attempt === this.origins.length - 1;
       try {
         const response = await this.http.request({ method, url: new URL(this.origins[index] + target) });
         if (!isLast && response.status >= 400 && exceptionOf(response).exception === "StandbyException") continue;

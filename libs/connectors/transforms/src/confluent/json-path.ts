@@ -135,9 +135,11 @@ class Parser {
     }
     const name = this.take(/^(?:[=!]=|[<>]=?|(?:n?in|contains)\b)/i)?.[0];
     if (name === undefined) return (value) => left(value) !== undefined;
-    const [operator, right] = [OPERATORS[name.toLowerCase()]!, this.operand()];
+    const operator = OPERATORS[name.toLowerCase()]!;
+    const right = this.operand();
     return (value) => {
-      const [a, b] = [left(value), right(value)];
+      const a = left(value);
+      const b = right(value);
       return a === undefined || b === undefined ? undefined : operator(a, b);
     };
   }

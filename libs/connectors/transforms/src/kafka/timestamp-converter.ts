@@ -30,7 +30,8 @@ type Form = keyof typeof schemas;
 const unitsPerSecond = { seconds: 1n, milliseconds: 1000n, microseconds: 10n ** 6n, nanoseconds: 10n ** 9n };
 
 export function dateFormatter(pattern: string): (timestampMs: number) => string {
-  const [format, utc] = [timeFormatter(pattern, "TIMESTAMP"), zoneOf("UTC")];
+  const format = timeFormatter(pattern, "TIMESTAMP");
+  const utc = zoneOf("UTC");
   return (timestampMs) => format(timestampMs, utc);
 }
 
@@ -72,7 +73,8 @@ export const timestampConverter = onKeyOrValue({
     const { field, format, "target.type": target } = config;
     if (target === "string" && format === "")
       throw new ConfigError("target.type=string needs format.", { key: "format" });
-    const [print, parse] = [dateFormatter(format), timestampParser(format)];
+    const print = dateFormatter(format);
+    const parse = timestampParser(format);
     const units = unitsPerSecond[config["unix.precision"]];
 
     const readers: Record<Form, (value: Value) => number> = {

@@ -15,7 +15,8 @@ export function boundsProblem(
 ): string | undefined {
   for (const [key, minKey, maxKey] of bounds) {
     if (!changed.has(key) || ![minKey, maxKey].some((each) => each !== undefined && config.isSet(each))) continue;
-    const [lowest, highest] = [minKey === undefined ? 0 : config.number(minKey), config.number(maxKey)];
+    const lowest = minKey === undefined ? 0 : config.number(minKey);
+    const highest = config.number(maxKey);
     const value = Number(changed.get(key));
     if (value < lowest || value > highest) return `${key} must be in the range ${lowest} to ${highest} inclusive.`;
   }

@@ -37,10 +37,12 @@ export function shareGroupProblem(
   if ((changed.has(heartbeat) || changed.has(session)) && inForce(session) <= inForce(heartbeat)) {
     return `${session} must be greater than ${heartbeat}`;
   }
-  const [first, longest] = ["moldau.share.retry.backoff.ms", "moldau.share.retry.backoff.max.ms"];
+  const first = "moldau.share.retry.backoff.ms";
+  const longest = "moldau.share.retry.backoff.max.ms";
   const pauseMs = (key: string): number => Number(values.get(key) ?? groupConfigDefinitions.get(key)!.default);
   if (pauseMs(first) > pauseMs(longest)) return `${first} must not be greater than ${longest} (${pauseMs(longest)})`;
-  const [limit, single] = ["share.delivery.count.limit", "moldau.share.single.attempt"];
+  const limit = "share.delivery.count.limit";
+  const single = "moldau.share.single.attempt";
   if (changed.has(limit) && !changed.has(single) && isTrue(values.get(single))) {
     return `${limit} has no effect while ${single} is true; set that to false too`;
   }

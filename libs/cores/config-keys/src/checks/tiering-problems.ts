@@ -60,7 +60,9 @@ function limitsProblem(
   inForce: (key: string) => string | undefined,
   isReadOnly: boolean,
 ): string | undefined {
-  const [totalKey, localKey, lagKey] = [`retention.${unit}`, `local.retention.${unit}`, `remote.copy.lag.${unit}`];
+  const totalKey = `retention.${unit}`;
+  const localKey = `local.retention.${unit}`;
+  const lagKey = `remote.copy.lag.${unit}`;
   const total = Number(inForce(totalKey) ?? -1);
   const given = Number(inForce(localKey) ?? -2);
   const local = given === -2 ? total : given;

@@ -82,7 +82,8 @@ export class BalancerMemory {
     for (const id of this.brokers.keys()) if (!image.brokers.has(id)) this.brokers.delete(id);
     for (const node of image.brokers.values()) {
       const known = this.brokers.get(node.nodeId);
-      const [isUp, dirs] = [isActive(node), node.logDirs.toSorted().join()];
+      const isUp = isActive(node);
+      const dirs = node.logDirs.toSorted().join();
       const sinceMs = known?.isUp === isUp ? known.sinceMs : nowMs;
       this.brokers.set(node.nodeId, {
         isUp,
@@ -187,7 +188,9 @@ export class BalancerMemory {
       for (const each of partitions) {
         const { partition, replicas, adding, removing, isr, leader, directories } = each;
         const key = needsKeys ? partitionKey({ topicId, partition }) : "";
-        const [load, own, copy] = [this.load.of(topicId, partition), ownMoves.get(key), copies.get(key)];
+        const load = this.load.of(topicId, partition);
+        const own = ownMoves.get(key);
+        const copy = copies.get(key);
         const isWhole = leader >= 0 && isr.length === replicas.length;
         yield {
           topic,

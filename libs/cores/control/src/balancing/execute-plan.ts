@@ -48,7 +48,8 @@ export function* executePlan(
   const unchanged = ({ topic, partition }: { topic: string; partition: number }) => {
     const topicId = basis.topicsByName.get(topic)!.id;
     const key = partitionKey({ topicId, partition });
-    const [now, own] = [image.partition(topicId, partition), ownMovesOf(image).get(key)];
+    const now = image.partition(topicId, partition);
+    const own = ownMovesOf(image).get(key);
     if (now?.partitionEpoch !== basis.partition(topicId, partition)!.partitionEpoch) return undefined;
     return isReassigning(now) && own === undefined ? undefined : { topicId, key, now, own };
   };

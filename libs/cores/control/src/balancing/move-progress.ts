@@ -28,7 +28,8 @@ export class MoveProgress {
     for (const { key, move, bytes, copiedBytes } of this.copies(image)) {
       // The planner reports a move that waits for a broker.
       if (!this.load.copies.has(key) || bytes === copiedBytes) continue;
-      const [known, leftBytes] = [this.closest.get(key), bytes - copiedBytes];
+      const known = this.closest.get(key);
+      const leftBytes = bytes - copiedBytes;
       const best =
         known !== undefined && known.leftBytes <= leftBytes ? known : { leftBytes, copiedBytes, atMs: nowMs };
       closest.set(key, best);

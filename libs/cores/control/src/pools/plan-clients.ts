@@ -53,7 +53,8 @@ function pinRoutes({ gateways, plan, rackOf, isUneven }: Pool): Pick<ClientPlan,
   const pins = new Map(Object.entries(plan.pins));
   let moved = 0;
   for (const { route, from, peers } of movable) {
-    const [to, mean] = [lightestOf(peers), meanOf(peers)];
+    const to = lightestOf(peers);
+    const mean = meanOf(peers);
     if (from.total <= mean || from.total - to.total < Math.max(1.5 * route.load, GAIN_MIN * mean)) continue;
     if (pins.size >= PINS_MAX && !pins.has(routeKey(route))) continue;
     pins.set(routeKey(route), to.nodeId);

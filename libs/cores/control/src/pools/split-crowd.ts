@@ -62,7 +62,8 @@ function moveOf(
   peers: readonly LoadedGateway[],
 ): Move | undefined {
   const { gateways } = pool;
-  const [to, mean] = [gateways.indexOf(target), meanOf(peers)];
+  const to = gateways.indexOf(target);
+  const mean = meanOf(peers);
   const crowd = crowdOf(pool, share);
   const sources = crowd.get(brokerId)!.flatMap((route, from) => {
     if (route === undefined || route.load === 0 || from === to || !peers.includes(gateways[from]!)) return [];

@@ -35,7 +35,8 @@ const REWINDS_KEPT = 16;
 export function* uncleanElectionsIn({ before, after, topics }: MetadataDelta) {
   for (const { id: topicId, name: topic, kind, partitions } of topics.values()) {
     if (kind !== "changed") continue;
-    const [then, now] = [before.topicsById.get(topicId)!.partitions, after.topicsById.get(topicId)!.partitions];
+    const then = before.topicsById.get(topicId)!.partitions;
+    const now = after.topicsById.get(topicId)!.partitions;
     for (const partition of partitions) {
       const { leader, leaderEpoch } = now[partition]!;
       if (isUnclean(then[partition], now[partition]!)) yield { topicId, topic, partition, leader, leaderEpoch };

@@ -117,7 +117,8 @@ function raiseEpoch(
 }
 
 function differenceOf(before: readonly string[], after: readonly string[]): string {
-  const [had, has] = [new Set(before), new Set(after)];
+  const had = new Set(before);
+  const has = new Set(after);
   const changes = [
     ...after.filter((name) => !had.has(name)).map((name) => `+${name}`),
     ...before.filter((name) => !has.has(name)).map((name) => `-${name}`),

@@ -50,7 +50,8 @@ export function changesOfReport(report: ServiceReport, image: MetadataImage): Wo
       changes.push({ action: "end", workload: idOfWorkload(report, workload.name), deletedTopics });
     }
     for (const each of report.workloads) {
-      const [workload, declaration] = [idOfWorkload(report, each.name), declarationOfWorkload(each)];
+      const workload = idOfWorkload(report, each.name);
+      const declaration = declarationOfWorkload(each);
       changes.push({
         action: "declare",
         workload,

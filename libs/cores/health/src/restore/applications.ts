@@ -42,7 +42,8 @@ export function reviewApplications(
   const restored = (names: readonly string[] = []) => names.flatMap((name) => topics.get(name) ?? []);
   const declared = new Map(records.filter(({ kind }) => kind === "streams").map((each) => [each.name, each]));
   for (const [name, group] of groups) {
-    const [own, record] = [restored(state.get(name)), declared.get(name)];
+    const own = restored(state.get(name));
+    const record = declared.get(name);
     const marker = name + STOPPED_BY_RESTORE;
     const isApplication =
       record !== undefined || own.length > 0 || group.offsets.some(({ metadata }) => isStreamsMetadata(metadata));

@@ -59,7 +59,9 @@ export async function checkBucket(check: BucketCheck): Promise<CheckReport> {
     })),
   );
   const lostEndOf = lostEndFinder(await readProgress(check.store, { generation, signal: check.signal }));
-  let [done, partitions, sizeBytes] = [0, 0, 0];
+  let done = 0;
+  let partitions = 0;
+  let sizeBytes = 0;
   await forEachLimited(places, PARTITIONS_AT_ONCE, async (place) => {
     const checked = await checkPartition({ ...check, ...place, generation, lostEndOf });
     for (const finding of checked.findings) findings.push(finding);

@@ -30,7 +30,8 @@ export async function settleWorkloads(
     if (!stored) return undefined;
     // Except in a preview, the tail is already a segment.
     if (generation === undefined) await stored.takeTail({ writes: false, nowMs });
-    const [index, stamp] = [await stored.lastIndex(), { manifest: stored.manifest, nowMs }];
+    const index = await stored.lastIndex();
+    const stamp = { manifest: stored.manifest, nowMs };
     return { stored, index, stamp, markers: markersAfter(index, stamp) };
   }
 

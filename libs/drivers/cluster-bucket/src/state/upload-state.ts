@@ -72,7 +72,9 @@ async function objectionOfManifests(
   { image, claim, acceptsEmpty, signal }: Claimant,
 ): Promise<UploadOutcome | undefined> {
   const topicKeys = new Set([...image.topicsById.keys()].map(topicKeyOf));
-  let [hasOwn, hasAny, isBehind] = [false, false, false];
+  let hasOwn = false;
+  let hasAny = false;
+  let isBehind = false;
   for await (const { partition, manifest } of manifestsIn(store, { signal })) {
     hasAny = true;
     hasOwn ||= topicKeys.has(partition.topicKey);

@@ -39,8 +39,10 @@ const ANSWER_MS = 2_000;
 const POLL_MS = 20;
 /** A shorter step would say little; a timer may also fire just before its time. */
 const STEP_MS_MIN = 1_000;
-/** Kafka's SecurityProtocol. */
-const [SSL, SASL_PLAINTEXT, SASL_SSL] = [1, 2, 3];
+// The ids of Kafka's SecurityProtocol.
+const SSL = 1;
+const SASL_PLAINTEXT = 2;
+const SASL_SSL = 3;
 
 /** The cluster as one process sees it: the nodes, its own load, and the reports of the processes that it can ask. */
 export class ClusterView {

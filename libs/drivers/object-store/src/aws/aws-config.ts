@@ -89,7 +89,8 @@ export function homeOf({ HOME, USERPROFILE, HOMEDRIVE = "C:", HOMEPATH }: Enviro
 }
 
 async function readSharedFile(env: Environment, variable: string, name: string): Promise<SharedFile> {
-  const [home, named] = [homeOf(env), env[variable]];
+  const home = homeOf(env);
+  const named = env[variable];
   const path = named ? named.replace(/^~(?=[\\/])/, () => home ?? "~") : home && join(home, ".aws", name);
   if (!path) return new Map();
   let text: string;

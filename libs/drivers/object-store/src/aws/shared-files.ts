@@ -28,7 +28,8 @@ export function parseSharedFile(text: string, fileName: string): Map<string, Sec
     const pair = /^([\w.-]+)\s*[=:](.*)$/.exec(line);
     if (!pair) continue;
     // A comment after a value needs a space before it, because a secret may contain these characters.
-    const [name, value] = [pair[1]!.toLowerCase(), pair[2]!.replace(/(?<=\S)\s+[#;].*|^\s+[#;](\s.*)?$/, "").trim()];
+    const name = pair[1]!.toLowerCase();
+    const value = pair[2]!.replace(/(?<=\S)\s+[#;].*|^\s+[#;](\s.*)?$/, "").trim();
     const indent = raw.search(/\S/);
     if (parent && indent > parent.indent) section.set(`${parent.name}.${name}`, value);
     else {

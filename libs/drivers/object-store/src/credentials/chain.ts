@@ -105,7 +105,8 @@ async function fromProfile(
   const hasSource = profile.has("source_profile") || profile.has("credential_source");
   if (role && hasSource) return assumeRole(lookup, role, await fromSourceOf(lookup, name, profile, referrers));
   if (keys) return keys();
-  const [tokenFile, command] = [profile.get("web_identity_token_file"), profile.get("credential_process")];
+  const tokenFile = profile.get("web_identity_token_file");
+  const command = profile.get("credential_process");
   if (role && tokenFile) return assumeRoleWithWebIdentity(lookup, role, tokenFile);
   if (role) throw sourceFailure(source, "role_arn needs source_profile, credential_source or web_identity_token_file");
   if (command) return fromProcess(lookup, name, command);
@@ -122,7 +123,8 @@ async function fromSourceOf(
   referrers: readonly string[],
 ): Promise<Credentials> {
   const source = `the profile ${name}`;
-  const [sourceProfile, sourceName] = [profile.get("source_profile"), profile.get("credential_source")];
+  const sourceProfile = profile.get("source_profile");
+  const sourceName = profile.get("credential_source");
   if (profile.has("mfa_serial")) throw sourceFailure(source, `mfa_serial needs a prompt; ${exportAdvice(name)}`);
   if (sourceProfile && sourceName) throw sourceFailure(source, "it has both source_profile and credential_source");
   const find = sourceProfile

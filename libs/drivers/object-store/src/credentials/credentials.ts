@@ -37,7 +37,8 @@ export function credentialsOf(
   found: Record<"id" | "secret" | "token" | "expiration", unknown>,
 ): Credentials {
   const { id, secret } = found;
-  const [token, expiration] = [found.token || undefined, found.expiration || undefined];
+  const token = found.token || undefined;
+  const expiration = found.expiration || undefined;
   // The id and the token are sent in headers.
   const isPrintable = (value: unknown): value is string => typeof value === "string" && /^[ -~]+$/.test(value);
   if (!isPrintable(id) || typeof secret !== "string" || secret === "") {

@@ -21,7 +21,8 @@ export async function* listObjects(
     const page = XmlElement.parse(body).child("ListBucketResult");
     if (!page) throw client.notS3("the response is not a list of objects");
     for (const entry of page.children("Contents")) {
-      const [key, sizeBytes] = [entry.text("Key"), Number(entry.text("Size"))];
+      const key = entry.text("Key");
+      const sizeBytes = Number(entry.text("Size"));
       if (!key?.startsWith(prefix) || !Number.isSafeInteger(sizeBytes))
         throw client.notS3("the list has a malformed entry");
       // Web consoles create an empty object with a trailing slash for each folder.

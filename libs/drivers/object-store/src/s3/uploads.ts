@@ -82,7 +82,9 @@ async function* partsOf(
   chunks: AsyncIterable<Uint8Array>,
   memory: PartMemory,
 ): AsyncGenerator<{ bytes: Buffer; isLast: boolean }> {
-  let [part, filled, count] = [memory.take(memory.partBytes), 0, 0];
+  let part = memory.take(memory.partBytes);
+  let filled = 0;
+  let count = 0;
   for await (const chunk of chunks) {
     for (let from = 0; from < chunk.length;) {
       if (filled === part.length) {

@@ -82,7 +82,8 @@ export function threadedStore(settings: ThreadSettings, onRequest?: RequestListe
   }
 
   async function* stream<T>(method: string, key: string, { range, signal }: ReadOptions = {}): AsyncGenerator<T> {
-    const [id, used] = [++lastId, channel()];
+    const id = ++lastId;
+    const used = channel();
     try {
       await used.call(method, [key, range, id], signal);
       for (let item; (item = await used.call<T | undefined>("next", [id], signal));) yield item;

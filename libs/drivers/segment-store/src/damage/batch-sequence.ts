@@ -80,7 +80,8 @@ export class BatchSequence {
     if (batch.epoch === known || batch.epoch === -1) return false;
     if (known !== undefined)
       return [previous, next].every((each) => !each || each.epoch === (epochAt(each.from) ?? each.epoch));
-    const [least, most] = [previous?.epoch ?? 0, next?.epoch ?? Infinity];
+    const least = previous?.epoch ?? 0;
+    const most = next?.epoch ?? Infinity;
     return least <= most && (batch.epoch < least || batch.epoch > most);
   }
 

@@ -6,7 +6,8 @@ import { fingerprint } from "./values";
 /** The rule for `allOf`, `anyOf` and `oneOf` on both sides: each branch needs a partner of its own, in any order. */
 export const combined: Rule = (reader, writer, context) => {
   const { sides, budget } = context;
-  const [read, written] = [distinctBranches(reader, budget), distinctBranches(writer, budget)];
+  const read = distinctBranches(reader, budget);
+  const written = distinctBranches(writer, budget);
   const isWider =
     reader.kind === "anyOf" ||
     (written.length === 1 && (read.length === 1 || reader.kind === "oneOf")) ||

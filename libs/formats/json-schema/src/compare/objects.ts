@@ -7,7 +7,8 @@ import { bounds } from "./values";
 const properties: Rule = (reader, writer, context) => {
   const { sides } = context;
   const [read, written] = [reader.members("properties"), writer.members("properties")];
-  const [needed, promised] = [new Set(reader.list("required")), new Set(writer.list("required"))];
+  const needed = new Set(reader.list("required"));
+  const promised = new Set(writer.list("required"));
   return [...new Set([...written.keys(), ...read.keys()])].flatMap((key): Found => {
     const [ours, theirs] = [read.get(key), written.get(key)];
     const shape = ours === undefined ? writer.shapeOf(theirs!) : reader.shapeOf(ours);

@@ -59,7 +59,8 @@ export function avroBinding(schema: AvroSchema, target?: DataType, expansion = n
   };
   const bound = expansion.enter(schema, expand, () => binding(Types.STRING, (datum) => printJson(datum), parseJson));
   if (schema.type === "union") return bound;
-  const [name, parameters] = [schema.extra.get("connect.name"), schema.extra.get("connect.parameters")];
+  const name = schema.extra.get("connect.name");
+  const parameters = schema.extra.get("connect.parameters");
   return { ...bound, type: withLogicalType(bound.type, { name, parameters }) };
 }
 

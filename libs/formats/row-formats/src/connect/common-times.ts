@@ -1,7 +1,12 @@
 // The times that captures nearly always have, as microseconds, without the bigints and patterns that the whole range needs.
 import { DAY_MS, daysOf, type LogicalType, type Value } from "@moldau/rows";
 
-const [ZERO, DASH, COLON, POINT, T, Z] = [0x30, 0x2d, 0x3a, 0x2e, 0x54, 0x5a];
+const ZERO = 0x30;
+const DASH = 0x2d;
+const COLON = 0x3a;
+const POINT = 0x2e;
+const T = 0x54;
+const Z = 0x5a;
 const SECONDS_END = "2024-01-31T23:59:01".length;
 const MONTH_DAYS = [31, 29, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31];
 
@@ -36,7 +41,9 @@ function microsOfText(text: string): number | undefined {
   const date = { year: numberAt(text, 0, 4), month: numberAt(text, 5, 2), day: numberAt(text, 8, 2) };
   const isLeapDay = date.month === 2 && date.day === 29;
   if (!(date.day >= 1 && date.day <= MONTH_DAYS[date.month - 1]!) || isLeapDay) return undefined;
-  const [hours, minutes, seconds] = [numberAt(text, 11, 2), numberAt(text, 14, 2), numberAt(text, 17, 2)];
+  const hours = numberAt(text, 11, 2);
+  const minutes = numberAt(text, 14, 2);
+  const seconds = numberAt(text, 17, 2);
   if (minutes > 59 || seconds > 59) return undefined;
   let fraction = numberAt(text, SECONDS_END + 1, places);
   for (let place = places; place < 6; place++) fraction *= 10;

@@ -57,7 +57,8 @@ interface Version {
 /** Producers choose the schemas, so their number is not bounded otherwise. */
 const SCHEMAS_MAX = 32;
 const PREFIX_BYTES = 5;
-const [START, PAYLOAD] = ['{"schema":{', '},"payload":'];
+const START = '{"schema":{';
+const PAYLOAD = '},"payload":';
 const NO_EVENT = "it is not a change event with the fields op and after; for plain rows, use the format 'connect'";
 
 /** Decodes the keys or the values of one topic. */

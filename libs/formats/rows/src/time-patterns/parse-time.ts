@@ -142,7 +142,8 @@ function resolveTime(fields: ReadonlyMap<string, number>): number | undefined {
   const clockHour = fields.get("h") ?? fields.get("K") ?? 0;
   const fromClock = (clockHour % 12) + (fields.get("a") === 2 ? 12 : 0);
   const hour = fields.get("H") ?? (fields.get("k") === 24 ? 0 : fields.get("k")) ?? fromClock;
-  const [minute, second] = [fields.get("m") ?? 0, fields.get("s") ?? 0];
+  const minute = fields.get("m") ?? 0;
+  const second = fields.get("s") ?? 0;
   const fraction = fields.get("S") ?? Math.floor((fields.get("n") ?? 0) / 1e6);
   const ofDay = fields.get("A") ?? Math.floor((fields.get("N") ?? 0) / 1e6);
   const ms = ofDay || ((hour * 60 + minute) * 60 + second) * 1000 + fraction;

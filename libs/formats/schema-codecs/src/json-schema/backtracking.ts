@@ -44,7 +44,8 @@ class Match {
       step = step(this);
       while (step === undefined) {
         if (stack.length === base) return false;
-        const [value, target] = [stack.pop() as number | undefined, stack.pop() as Step | number];
+        const value = stack.pop() as number | undefined;
+        const target = stack.pop() as Step | number;
         if (typeof target === "number") this.registers[target] = value;
         else [step, this.at] = [target, value!];
       }
@@ -164,7 +165,8 @@ class Compiler {
 
   /** Counts iterations in a register, so `{1,100000}` is no larger than `+`. */
   private repeat({ min, max, isLazy, body }: Term & { kind: "repeat" }, next: Step, isBackward: boolean): Step {
-    const [count, start] = [this.registerCount++, this.registerCount++];
+    const count = this.registerCount++;
+    const start = this.registerCount++;
     const decide: Step = (match) => {
       const done = match.registers[count]!;
       if (done < min) return enter;

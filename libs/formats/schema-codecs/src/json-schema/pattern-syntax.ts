@@ -122,7 +122,8 @@ class Parser {
     const [, look, atomic, name, on, off = "", end] = this.take(
       /\((?:\?(?:(<?[=!])|(>)|P?<([^>]+)>|([a-zA-Z]*)(?:-([a-zA-Z]*))?([:)])))?/y,
     )!;
-    const [outer, outerAllowsComments] = [this.flags, this.allowsComments];
+    const outer = this.flags;
+    const outerAllowsComments = this.allowsComments;
     const unknown = /[^imsuUdx]/.exec(on ?? "");
     if (unknown) throw new SyntaxError(`the flag ${unknown[0]} is not supported`);
     this.flags = [..."ims"].filter((flag) => (outer + (on ?? "")).includes(flag) && !off.includes(flag)).join("");

@@ -82,7 +82,8 @@ export class Validator implements Run {
       json,
       draft: place.draft,
       get<T>(keyword: string) {
-        const [value, form] = [json.get(keyword), formOf(keyword, place.draft)];
+        const value = json.get(keyword);
+        const form = formOf(keyword, place.draft);
         if (value === undefined || form === undefined) return undefined;
         if (form.fits(value)) return value as T;
         throw new Error(`${place.path}/${keyword} has to be ${form.expected} in draft ${place.draft}`);

@@ -64,7 +64,8 @@ export const valueRule: Rule = function* (schema, run) {
 
 export const numberRule: Rule<Numeric> = function* (schema, run) {
   const check = (limit: JsonNumber, relation: string, holds: (value: Numeric, limit: Numeric) => boolean) => {
-    const [number, wrong] = [numberOf(limit.text), failure(`must be ${relation} ${limit.text}`)];
+    const number = numberOf(limit.text);
+    const wrong = failure(`must be ${relation} ${limit.text}`);
     return (value: Numeric) => {
       run.budget.spend(stepsFor(value) + (limit.text.length >> 4));
       return holds(value, number) ? undefined : wrong;
@@ -77,10 +78,8 @@ export const numberRule: Rule<Numeric> = function* (schema, run) {
     const beyond = (value: Numeric, limit: Numeric) => sign * compareNumbers(value, limit) > 0;
     // Draft 4's boolean form also occurs under meta-schemas that only extend that draft.
     const flag = schema.json.get(exclusive);
-    const [bound, strict] = [
-      schema.get<JsonNumber>(inclusive),
-      typeof flag === "boolean" ? undefined : schema.get<JsonNumber>(exclusive),
-    ];
+    const bound = schema.get<JsonNumber>(inclusive);
+    const strict = typeof flag === "boolean" ? undefined : schema.get<JsonNumber>(exclusive);
     if (bound && flag === true) yield check(bound, relation, beyond);
     else if (bound) yield check(bound, `${relation}=`, (value, limit) => !beyond(limit, value));
     if (strict) yield check(strict, relation, beyond);

@@ -12,7 +12,8 @@ export function restoreTypeUrls(message: ReflectMessage, json: unknown, registry
   if (hasCustomJsonRepresentation(desc)) return;
   for (const field of desc.fields) {
     if (!field.message || !message.isSet(field)) continue;
-    const [content, part] = [message.get(field), fieldOf(json, field.jsonName) ?? fieldOf(json, field.name)];
+    const content = message.get(field);
+    const part = fieldOf(json, field.jsonName) ?? fieldOf(json, field.name);
     if (isReflectMessage(content)) restoreTypeUrls(content, part, registry);
     else {
       for (const [key, item] of (content as ReflectMap<unknown, ReflectMessage>).entries()) {

@@ -31,7 +31,8 @@ export function wholeJson(type: DescMessage, payload: Uint8Array, { registry, ke
     if (hasCustomJsonRepresentation(desc)) return;
     for (const field of desc.fields) {
       if (!field.message || !message.isSet(field)) continue;
-      const [content, part] = [message.get(field), json[field.jsonName] as Record<string, Fields>];
+      const content = message.get(field);
+      const part = json[field.jsonName] as Record<string, Fields>;
       if (isReflectMessage(content)) complete(content, part, depth + 1);
       else
         for (const [key, item] of (content as ReflectMap<unknown, ReflectMessage>).entries())

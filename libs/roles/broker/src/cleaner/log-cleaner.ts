@@ -178,7 +178,8 @@ export class LogCleaner {
       this.#uncleanable.delete(log);
       if (this.#isMoving(topicId, partition)) continue;
       try {
-        const [generation, replacements] = [hosted.generation, log.replacements];
+        const generation = hosted.generation;
+        const replacements = log.replacements;
         const hasChanged = () =>
           hosted.log !== log || hosted.generation !== generation || log.replacements !== replacements;
         const dirtiness = await log.dirtiness(replica.lastStableOffset, this.#context.clock.nowMs());

@@ -66,7 +66,8 @@ export class SampledOffsets {
 
   /** The index of the first entry at or above the offset. */
   #indexOf(offset: number): number {
-    let [low, high] = [this.#first, this.#entries.length];
+    let low = this.#first;
+    let high = this.#entries.length;
     while (low < high) {
       const middle = (low + high) >> 1;
       if (this.#entries[middle]!.offset < offset) low = middle + 1;

@@ -23,7 +23,8 @@ export function createReadForRepair(core: BrokerCore): (request: ReadForRepairRe
     const log = core.store.log(topicId, partition);
     const hosted = core.partitions.get(topicId, partition);
     if (!log) return failure(KafkaError.REPLICA_NOT_AVAILABLE);
-    const [generation, replacements] = [hosted?.generation, log.replacements];
+    const generation = hosted?.generation;
+    const replacements = log.replacements;
     try {
       const piece = await readPiece(log, { from, to });
       const hasChanged = hosted?.isBusy || hosted?.generation !== generation || log.replacements !== replacements;

@@ -115,7 +115,8 @@ export class DeadLetterWriter {
     const cannotWrite = `the dead-letter topic ${topic.name} cannot be written`;
     // Only the attempt that succeeds is recorded.
     const spans = traceDeadLetters(this.host.context, drafts, { topic: topic.name, groupId: key.groupId });
-    let [errorCode, reason] = [0, ""];
+    let errorCode = 0;
+    let reason = "";
     for await (const batch of this.#formsOf(drafts, codec)) {
       ({ errorCode, reason } = await appendDeadLetters(this.host.context, topic, key.partition, batch).catch(
         (cause: Error) => Promise.reject(new Error(`${cannotWrite}: ${cause.message}`, { cause })),

@@ -37,7 +37,8 @@ export class Uploader {
   async uploadTail(): Promise<number | undefined> {
     const { shared, hosted, objects, writer } = this.#led;
     const before = await writer.claim();
-    const [from, to] = [before.endOffset, hosted.replica.highWatermark];
+    const from = before.endOffset;
+    const to = hosted.replica.highWatermark;
     if (from >= to) return undefined;
     const upload = { hosted, objects, before, from, to, producers: [] };
     const { segment } = await shared.uploads.run(() => uploadTail(shared, upload));

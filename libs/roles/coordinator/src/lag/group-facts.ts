@@ -70,7 +70,8 @@ export class GroupFactsReader {
     const nowMs = this.context.nowMs();
     for (const { groupId, topic, partition, committed } of readPartitions(state, omitted)) {
       if (turn.isOver()) await turn.next();
-      const [draft, topicId] = [drafts.get(groupId), topicsByName.get(topic)?.id];
+      const draft = drafts.get(groupId);
+      const topicId = topicsByName.get(topic)?.id;
       if (draft === undefined || topicId === undefined) continue;
       draft.topics.add(topic);
       // A consumer that has started at the end of the log has nothing to commit, and is not behind.

@@ -20,7 +20,9 @@ export class IdCounts {
   ) {}
 
   byTenant(image: MetadataImage): Amounts {
-    const [total, tenants, atMs] = [this.ids.count(), tenantsOf(image), this.monotonicMs()];
+    const total = this.ids.count();
+    const tenants = tenantsOf(image);
+    const atMs = this.monotonicMs();
     const last = this.#last;
     if (last?.total === total && last.tenants === tenants && atMs - last.atMs < RECOUNT_MS) return last.byTenant;
     return (this.#last = { total, tenants, atMs, byTenant: countByTenant(image, this.ids.all()) }).byTenant;

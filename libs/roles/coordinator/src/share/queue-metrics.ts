@@ -112,7 +112,8 @@ export class QueueMetrics {
       const all = await queueFigures(this.context, groupId, partitions);
       const { topicsById } = this.context.image();
       const readings = partitions.flatMap(({ topicId, partition }, i) => {
-        const [topic, figures] = [topicsById.get(topicId), all[i]];
+        const topic = topicsById.get(topicId);
+        const figures = all[i];
         return topic && figures ? { labels: [groupId, topic.name, String(partition)], figures } : [];
       });
       this.readings.set(groupId, readings);

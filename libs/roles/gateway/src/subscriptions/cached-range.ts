@@ -149,7 +149,8 @@ export function sampledIn(slices: readonly Slice[], nowMs: number): ReadResult["
 
 /** A binary search; `holds` must be false for a prefix of the items, and true for the rest. */
 export function firstIndexWhere<T>(items: readonly T[], holds: (item: T) => boolean): number {
-  let [low, high] = [0, items.length];
+  let low = 0;
+  let high = items.length;
   while (low < high) {
     const middle = (low + high) >>> 1;
     if (holds(items[middle]!)) high = middle;

@@ -13,17 +13,21 @@ const EXACT = 0;
 const DEFAULT = 1;
 const ANY = 2;
 
-function componentsOf(filter: QuotaFilter): { entityType: string; matchType: number; match: string | null }[] {
-  return (Object.keys(entityTypes) as EntityType[]).flatMap(
-    (type): { entityType: string; matchType: number; match: string | null }[] => {
-      const wanted = filter[type];
-      if (wanted === undefined) return [];
-      const entityType = entityTypes[type];
-      if (wanted === null) return [{ entityType, matchType: DEFAULT, match: null }];
-      if (typeof wanted === "string") return [{ entityType, matchType: EXACT, match: wanted }];
-      return [{ entityType, matchType: ANY, match: null }];
-    },
-  );
+interface FilterComponent {
+  entityType: string;
+  matchType: number;
+  match: string | null;
+}
+
+function componentsOf(filter: QuotaFilter): FilterComponent[] {
+  return (Object.keys(entityTypes) as EntityType[]).flatMap((type): FilterComponent[] => {
+    const wanted = filter[type];
+    if (wanted === undefined) return [];
+    const entityType = entityTypes[type];
+    if (wanted === null) return [{ entityType, matchType: DEFAULT, match: null }];
+    if (typeof wanted === "string") return [{ entityType, matchType: EXACT, match: wanted }];
+    return [{ entityType, matchType: ANY, match: null }];
+  });
 }
 
 /** Source: KIP-546. */

@@ -132,7 +132,8 @@ export class ConsumerMember {
     const { groupId, instanceId = null, serverAssignor = null, rebalanceTimeoutMs } = this.options;
     // The coordinator knows nothing about a joining member.
     const told = this.#state === "joining" ? undefined : this.#told;
-    const [subscription, owned] = [this.#wanted, this.#ownedText];
+    const subscription = this.#wanted;
+    const owned = this.#ownedText;
     this.#told = { subscription, owned };
     const tellsTopics = told?.subscription !== subscription;
     return {

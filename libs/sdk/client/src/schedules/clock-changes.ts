@@ -8,8 +8,10 @@ const formats = new Map<string, Intl.DateTimeFormat>();
 export function changeThatSkips(nextWallTime: (afterMs: number) => number, timeZone: string, afterMs: number): number {
   const wallMs = nextWallTime(afterMs + offsetMs(timeZone, afterMs));
   if (wallMs === Infinity) return Infinity;
-  const [oldOffsetMs, newOffsetMs] = [offsetMs(timeZone, wallMs - DAY_MS), offsetMs(timeZone, wallMs + DAY_MS)];
-  let [beforeMs, changeMs] = [wallMs - newOffsetMs, wallMs - oldOffsetMs];
+  const oldOffsetMs = offsetMs(timeZone, wallMs - DAY_MS);
+  const newOffsetMs = offsetMs(timeZone, wallMs + DAY_MS);
+  let beforeMs = wallMs - newOffsetMs;
+  let changeMs = wallMs - oldOffsetMs;
   if (beforeMs >= changeMs || offsetMs(timeZone, beforeMs) === offsetMs(timeZone, changeMs)) return Infinity;
   while (changeMs - beforeMs > 1) {
     const middleMs = Math.floor((beforeMs + changeMs) / 2);

@@ -109,7 +109,8 @@ export function dueOccurrences(
 
 /** A binary search, because a long outage can have millions of occurrences. */
 function lastOccurrence(next: NextOccurrence, { firstMs, limitMs }: Record<"firstMs" | "limitMs", number>): number {
-  let [lastMs, noneAfterMs] = [firstMs, limitMs];
+  let lastMs = firstMs;
+  let noneAfterMs = limitMs;
   while (next(lastMs) <= limitMs) {
     const middleMs = Math.floor((lastMs + noneAfterMs) / 2);
     const foundMs = next(middleMs);

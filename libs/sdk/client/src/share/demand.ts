@@ -34,7 +34,8 @@ export function demandOf(
 ): Demand {
   const mayHaveBacklog = (each: Supplier) => each.isProductive || nowMs - each.fetchedAtMs >= RECHECK_MS;
   if (!mayHaveBacklog(asking)) return { records: Math.max(0, free), waits: true };
-  let [left, sharers] = [total, 1];
+  let left = total;
+  let sharers = 1;
   for (const other of all) {
     if (other === asking) continue;
     if (other.isProductive) sharers++;

@@ -76,7 +76,8 @@ export function pack(parts: readonly Part[], widthMax: number): Size & { corners
   const placed: (Point & Size)[] = [];
   for (const { width, height } of parts) {
     const corners = placed.flatMap((each) => {
-      const [right, below] = [each.x + each.width + GAP.part, each.y + each.height + GAP.part];
+      const right = each.x + each.width + GAP.part;
+      const below = each.y + each.height + GAP.part;
       return [
         { x: right, y: each.y },
         { x: each.x, y: below },

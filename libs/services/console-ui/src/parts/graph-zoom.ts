@@ -57,7 +57,8 @@ export function useZoom(frame: Frame, { size, room }: { size: Size; room: Size }
   function zoomBy(factor: number, pointer?: MouseEvent): void {
     const element = frame.current!;
     const pictureOf = () => element.firstElementChild!.getBoundingClientRect();
-    const [outer, before] = [element.getBoundingClientRect(), pictureOf()];
+    const outer = element.getBoundingClientRect();
+    const before = pictureOf();
     const { x, y } = pointer ?? { x: outer.x + outer.width / 2, y: outer.y + outer.height / 2 };
     const next = Math.min(ZOOM_MAX, Math.max(Math.min(ZOOM_MIN, whole), zoom * factor));
     if (next === zoom) return;

@@ -118,8 +118,12 @@ function pathOf(corners: readonly Point[], { width, height }: Size): string {
   const [exit, entry, level] = sign > 0 ? [width, -2, height / 2] : [0, width + 2, height / 2 + RETURN_OFFSET];
   const segments = corners.slice(1).map((to, i) => {
     const from = corners[i]!;
-    const [x0, y0, x1, y1] = [from.x + exit, from.y + level, to.x + entry, to.y + level];
-    const [tip, bend] = [x1 - 6 * sign, (x0 + x1 - 6 * sign) / 2];
+    const x0 = from.x + exit;
+    const y0 = from.y + level;
+    const x1 = to.x + entry;
+    const y1 = to.y + level;
+    const tip = x1 - 6 * sign;
+    const bend = (x0 + x1 - 6 * sign) / 2;
     return `${i === 0 ? `M${x0} ${y0}` : `H${x0}`}C${bend} ${y0} ${bend} ${y1} ${tip} ${y1}H${x1}`;
   });
   return `${segments.join("")}m${-5 * sign} -4l${5 * sign} 4l${-5 * sign} 4`;

@@ -108,7 +108,9 @@ export async function measureTopics(
   const sizes = new Map(topics.map(({ name }) => [name, { records: 0, bytes: 0 }]));
   const unavailable: string[] = [];
   for (const [i, { topic, partition }] of all.entries()) {
-    const [start, end, size] = [starts[i], ends[i], sizes.get(topic)!];
+    const start = starts[i];
+    const end = ends[i];
+    const size = sizes.get(topic)!;
     if (typeof start === "number" && typeof end === "number") size.records += Math.max(0, end - start);
     else unavailable.push(`${topic}-${partition}`);
     size.bytes += bytes.get(`${topic}-${partition}`) ?? NaN;

@@ -94,7 +94,8 @@ function partitionStatus(
   state: MirroredPartitionState | undefined,
 ): MirroredPartitionStatus {
   const unknown = { partition: ref.partition, endOffset: null, sourceEndOffset: null, lagSeconds: null };
-  const [stop, handover] = [mirrorStopOf(image, ref), handoverOf(image, ref)];
+  const stop = mirrorStopOf(image, ref);
+  const handover = handoverOf(image, ref);
   if (state === undefined) return { ...unknown, handover: handover && { ...handover, stop } };
   if (state.errorCode !== KafkaError.NONE)
     return { ...unknown, stop, problem: "Its leader in this cluster is unavailable." };

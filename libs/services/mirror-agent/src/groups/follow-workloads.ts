@@ -26,7 +26,8 @@ export async function followWorkloads(session: Session): Promise<MirrorNote[]> {
   const notes = await leftBehindNotes(source, mirror, described?.workloads);
   if (described === undefined) return notes;
   const { image } = local;
-  const [groups, isMirrored] = [groupsOfMirror(image, name), mirroredTopicsOf(session)];
+  const groups = groupsOfMirror(image, name);
+  const isMirrored = mirroredTopicsOf(session);
   const hasState = ({ kind, stateTopics }: WorkloadRecord) => kind !== "registry" && stateTopics.some(isMirrored);
   const services = described.workloads.filter((each) => each.service === undefined && hasState(each));
   const belongsToSource = (record: WorkloadRecord) =>

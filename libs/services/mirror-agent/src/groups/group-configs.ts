@@ -13,7 +13,8 @@ import { batchesOf } from "./scheduling";
 
 const { GROUP } = ConfigResourceType;
 const SET_FOR_GROUP = 8;
-const [SET, DELETE] = [0, 1];
+const SET = 0;
+const DELETE = 1;
 /** The settings of known groups are read in every fifth round. */
 const ROUNDS = 5;
 const alterConfigs = callOf(
@@ -83,7 +84,8 @@ export class GroupConfigs {
     const { local, name, source } = this.session;
     const all = [...this.#findings].sort(([a], [b]) => (a < b ? -1 : 1));
     const idsWith = (wanted: Finding) => all.filter(([, finding]) => finding === wanted).map(([id]) => id);
-    const [denied, groups] = [idsWith("denied"), groupsOfMirror(local.image, name)];
+    const denied = idsWith("denied");
+    const groups = groupsOfMirror(local.image, name);
     const grant = grantRemedy(source, ["DescribeConfigs"], { type: "group", names: denied });
     const hasQueue = denied.some((id) => groups.get(id)?.isShareGroup);
     const rejected = all.flatMap(([subject, finding]) =>

@@ -9,7 +9,9 @@ import { readHere, succeeded } from "../supervise/compare-logs";
 const READ_BYTES = 1024 * 1024;
 /** A topic without schemas is far smaller. */
 const TOPIC_BYTES_MAX = 16 * READ_BYTES;
-const [CONSUMER, EARLIEST, LATEST] = [-1, -2, -1];
+const CONSUMER = -1;
+const EARLIEST = -2;
+const LATEST = -1;
 /** The keys of a registry's records that define no schema. */
 const WITHOUT_SCHEMA = /"keytype"\s*:\s*"(NOOP|CONFIG|MODE|CONTEXT|DELETE_SUBJECT|CLEAR_SUBJECT)"/;
 

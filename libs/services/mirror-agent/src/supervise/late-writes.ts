@@ -58,7 +58,8 @@ async function notesOnNewPartitions(
     if (isSetAsideTopic(topic)) return [];
     return [...partitions.keys()].slice(here?.partitions.length ?? 0).map((partition) => ({ topic, partition }));
   });
-  const [starts, ends] = [await source.offsets(absent, "start"), await source.offsets(absent, "end")];
+  const starts = await source.offsets(absent, "start");
+  const ends = await source.offsets(absent, "end");
   const written = absent.filter((_, i) => Number(ends[i]) > Number(starts[i]));
   return [...new Set(written.map(({ topic }) => topic))].sort().map((topic) => {
     const names = listed(written.filter((each) => each.topic === topic).map(nameOf));
@@ -77,7 +78,8 @@ async function notesOnRecreated(
   const ends = (await source.offsets(partitions, "end")).map(Number);
   const i = ends.findIndex((end) => end > 0);
   if (i < 0) return [];
-  const [from, end] = [handoverOf(local.image, partitions[i]!)?.endOffset ?? 0, ends[i]!];
+  const from = handoverOf(local.image, partitions[i]!)?.endOffset ?? 0;
+  const end = ends[i]!;
   if (end > from && (await examine(session, partitions[i]!, { from, end, sealId })) === "nothing") return [];
   const mirrors = (await source.isMoldau()) ? await mirrorsAt(source) : [];
   if (mirrors.some(({ sourceClusterId }) => sourceClusterId === local.image.clusterId)) return [];

@@ -60,11 +60,9 @@ export class Supervisor {
     this.#groupConfigs = new GroupConfigs(session);
     this.#acls = followAccess(session);
     const history = new OffsetHistory();
-    const [groups, schemas, lateWrites] = [
-      followGroups(session, history),
-      followSchemas(session),
-      watchLateWrites(session),
-    ];
+    const groups = followGroups(session, history);
+    const schemas = followSchemas(session);
+    const lateWrites = watchLateWrites(session);
     this.#tasks = [
       every(intervalMs, () => this.#watchSource()),
       every(intervalMs, () =>

@@ -177,7 +177,8 @@ export class OpenTaskState implements TaskState {
 
   /** The file must hold the commit that has let the entries expire. */
   #deleteExpired(name: string, countMax: number): void {
-    const [store, table] = [this.store(name), this.#tables.get(name)!];
+    const store = this.store(name);
+    const table = this.#tables.get(name)!;
     if (!store.expired) return;
     const deletions: Change[] = [];
     for (const [key] of table.range({ ...store.expired, needsValues: false })) {

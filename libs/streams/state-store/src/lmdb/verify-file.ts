@@ -114,7 +114,8 @@ class FileCheck {
       const node = PAGE.body + page.readUInt16LE(PAGE.body + 2 * index);
       check(node >= PAGE.body + upper && node + NODE.key <= PAGE_BYTES, invalid);
       const keyEnd = node + NODE.key + page.readUInt16LE(node + NODE.keyBytes);
-      const [size, flags] = [page.readUInt32LE(node + NODE.size), page.readUInt16LE(node + NODE.flags)];
+      const size = page.readUInt32LE(node + NODE.size);
+      const flags = page.readUInt16LE(node + NODE.flags);
       const valueBytes = flags === NODE_FLAG.overflow ? OVERFLOW.bytes : size;
       const end = isLeaf ? keyEnd + valueBytes : keyEnd;
       check(end <= PAGE_BYTES, invalid);

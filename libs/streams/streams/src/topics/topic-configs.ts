@@ -33,7 +33,8 @@ export async function fitConfigs(
 ): Promise<void> {
   const found = await readConfigs(admin, name);
   // A topic gets a wrong policy, for example, when a producer creates it automatically.
-  const [policy, expected] = [found.get("cleanup.policy"), configs["cleanup.policy"]];
+  const policy = found.get("cleanup.policy");
+  const expected = configs["cleanup.policy"];
   if (policy && expected && normalized(policy) !== normalized(expected)) {
     warn(
       "TOPICS",
@@ -41,7 +42,8 @@ export async function fitConfigs(
     );
   }
   for (const key of store === undefined ? [] : DURATIONS) {
-    const [has, needs] = [found.get(key), configs[key]];
+    const has = found.get(key);
+    const needs = configs[key];
     if (!has || !needs || durationOf(has) >= durationOf(needs)) continue;
     const outcome = await admin.alterConfigs({ type: "topic", name }, { [key]: needs }).then(
       () => "The value was raised.",

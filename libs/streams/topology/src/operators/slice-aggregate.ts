@@ -80,7 +80,8 @@ export function sliceAggregate(definition: StoreDefinition<WindowRecords>, slici
     const cursorsOf = (startMs: number): Cursor[] => {
       const cursors: Cursor[] = [];
       for (let [id] = store.current().idsByTime(startMs); id !== undefined && layout.timeOf(id) < startMs + sizeMs;) {
-        const [lastMs, count] = [layout.timeOf(id), windowCountOf(id)];
+        const lastMs = layout.timeOf(id);
+        const count = windowCountOf(id);
         if (lastMs - count * advanceMs < startMs) cursors.push(cursorOf(sliceId("", lastMs, count), lastMs > startMs));
         [id] = layout.idsByTime(lastMs, int32Key(count + 1));
       }

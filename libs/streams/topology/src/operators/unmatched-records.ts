@@ -112,7 +112,9 @@ export class UnmatchedRecords {
   }
 
   private emitEntry(id: StoreKey, stored: Uint8Array, streamTimeMs: number, emit: (record: Unmatched) => void): void {
-    const [key, isLeft, timestampMs] = [id.slice(9), isLeftId(id), int64OfKey(id, 0)];
+    const key = id.slice(9);
+    const isLeft = isLeftId(id);
+    const timestampMs = int64OfKey(id, 0);
     for (const item of itemsOf(stored)) emit({ key, isLeft, timestampMs, data: item.slice(1) });
     this.store.putBytes(id, null, streamTimeMs, NO_HEADERS);
   }

@@ -288,7 +288,8 @@ export class InputQueue {
   private own(index: number): InputRecord {
     const record = this.records.at(index)!;
     if (!this.hasSharedRecords) return record;
-    const [key, value] = [ownBytes(this.source.keys, record.key), ownBytes(this.source.values, record.value)];
+    const key = ownBytes(this.source.keys, record.key);
+    const value = ownBytes(this.source.values, record.value);
     const copy = { ...record, key, value, headers: record.headers.slice() };
     this.records.set(index, copy);
     return copy;

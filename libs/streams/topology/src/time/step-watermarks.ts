@@ -254,7 +254,8 @@ export class StepWatermarks {
   }
 
   private delayed(input: Watermark, stage: number): Watermark {
-    const [sent, output] = [new Watermark(), new Watermark()];
+    const sent = new Watermark();
+    const output = new Watermark();
     const send = this.wiring.afterStage(stage, (_key, limitMs, timeMs) => {
       output.set(timeMs, limitMs as number);
       this.update(stage + 1);

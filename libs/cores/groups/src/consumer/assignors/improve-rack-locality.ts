@@ -72,7 +72,8 @@ function rebalanceAmong(ownership: Ownership, members: readonly number[], former
   const owners = balanceByRack({ owners: before, racks: racksOf, memberRacks });
   let gain = 0;
   for (let i = 0; i < now.length; i++) {
-    const [from, to] = [memberRacks[now[i]!] ?? "", memberRacks[owners[i]!] ?? ""];
+    const from = memberRacks[now[i]!] ?? "";
+    const to = memberRacks[owners[i]!] ?? "";
     if (from !== to) gain += Number(racksOf[i]!.includes(to)) - Number(racksOf[i]!.includes(from));
   }
   if (gain <= 0) return false;

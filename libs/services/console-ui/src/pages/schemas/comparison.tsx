@@ -107,7 +107,8 @@ export function Diff({ of }: { of: SchemaComparison }) {
         const lines = visible(value).replace(/\n$/, "").split("\n");
         if (added) return <ins>{marked("+", lines)}</ins>;
         if (removed) return <del>{marked("-", lines)}</del>;
-        const [head, tail] = [i === 0 ? 0 : CONTEXT_LINES, i === changes.length - 1 ? 0 : CONTEXT_LINES];
+        const head = i === 0 ? 0 : CONTEXT_LINES;
+        const tail = i === changes.length - 1 ? 0 : CONTEXT_LINES;
         const hidden = lines.length - head - tail;
         if (hidden <= CONTEXT_LINES) return <span>{marked(" ", lines)}</span>;
         return (
