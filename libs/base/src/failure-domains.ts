@@ -89,7 +89,10 @@ export class FailureDomains {
     }
   }
 
-  /** Such as "brokers 1 and 2 share machine a"; undefined if the candidates allow no safer placement. */
+  /**
+   * Describes an unsafe placement, such as "brokers 1 and 2 share machine a". Returns undefined if the candidates allow no
+   * safer placement.
+   */
   violation(replicas: readonly number[], candidates: readonly number[]): string | undefined {
     const move = this.saferMove(replicas, candidates);
     if (move === undefined) return undefined;

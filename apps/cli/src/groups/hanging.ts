@@ -13,7 +13,7 @@ export function openForLong(
   );
 }
 
-/** Those whose coordinator has no such transaction, or not with this partition. */
+/** Returns the producers whose coordinator knows no transaction of theirs with this partition. */
 export function hangingOf(
   candidates: readonly ActiveProducer[],
   known: readonly TransactionDescription[],

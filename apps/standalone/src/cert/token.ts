@@ -6,7 +6,10 @@ export interface Token {
   readonly port: number;
   /** SHA-256 of the authority's certificate, in hex: the new node trusts nobody else. */
   readonly authority: string;
-  /** The same of the certificate at that port. Clients and nodes have certificates of the authority too, and must not learn the secret. */
+  /**
+   * The SHA-256 of the certificate at that port. Clients and nodes also have certificates of the CA, and must not learn the
+   * secret.
+   */
   readonly inviter: string;
   readonly secret: string;
 }

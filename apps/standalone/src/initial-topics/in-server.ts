@@ -10,7 +10,7 @@ import { type InitialTopic, initialTopics, VARIABLE } from "./variable";
 const VERSION = 7;
 const TIMEOUT_MS = 10_000;
 const RETRY_MS = 2_000;
-/** The other brokers may not have started yet. */
+/** The errors that are retried, because the other brokers may not have started yet. */
 const TRANSIENT: readonly number[] = [
   KafkaError.INVALID_REPLICATION_FACTOR,
   KafkaError.NOT_CONTROLLER,

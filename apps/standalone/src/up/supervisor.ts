@@ -41,7 +41,7 @@ interface Child {
   process?: ChildProcess;
   state: ChildState;
   waiting: Map<number, Waiting>;
-  /** Other questions without an answer yet. */
+  /** The further requests to the child that have no response yet. */
   asked: Map<number, (answer: FromChild) => void>;
   restartTimer?: NodeJS.Timeout;
 }

@@ -3,7 +3,7 @@ export class ToolUsageError extends Error {
   override readonly name = "ToolUsageError";
 }
 
-/** The same, for errors that Kafka's tool prints without a prefix. */
+/** An error that Kafka's tool prints without a prefix. */
 export class TerseError extends Error {
   override readonly name = "TerseError";
 }

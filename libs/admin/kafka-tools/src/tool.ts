@@ -38,7 +38,7 @@ export interface ToolRun {
   exitCode: number;
   /** Prints a line to standard output; lines are written in order, at the latest when the tool ends. */
   print(line: string): void;
-  /** The same without a newline. */
+  /** Prints text without a newline. */
   write(text: string): void;
   /** Prints a line to standard error. */
   warn(line: string): void;

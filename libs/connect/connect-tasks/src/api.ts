@@ -217,7 +217,7 @@ export interface RowDifference {
 }
 
 export interface Verification {
-  /** Such as "the topic shop.public.orders". */
+  /** The name of the copy in messages, such as "the topic shop.public.orders". */
   readonly copy: string;
   /** The columns that were compared. */
   readonly columns: readonly string[];
@@ -237,7 +237,7 @@ export interface Replay {
   readonly failed: number;
 }
 
-/** Its methods reject with a `ConfigError` if the caller is at fault. No error contains a secret. */
+/** The runtime's methods reject with a `ConfigError` if the caller is at fault. No error contains a secret. */
 export interface TaskRuntime {
   readonly isExactlyOnce: boolean;
   /** One for each of the worker's keys that has no effect. */

@@ -60,7 +60,7 @@ function workloadOf(herder: Herder, connector: StoredConnector): WorkloadReport 
   };
 }
 
-/** Such as "2 of 9 tables snapshotting". */
+/** Describes the tables that are not in sync, such as "2 of 9 tables snapshotting". */
 function unsyncedTables({ store }: Herder, connector: string): string[] {
   const { tables = [], table_count } = store.statuses.tables.get(connector) ?? {};
   const states = tables.flatMap(({ state }) => (state === "IN_SYNC" ? [] : state.toLowerCase()));

@@ -100,7 +100,7 @@ const keys = {
 
 type Settings = ConfigOf<typeof keys>;
 
-/** Other statuses, such as 401, would be the same for every record. */
+/** The statuses that blame one record. Other statuses, such as 401, would be the same for every record. */
 const STATUSES_OF_RECORDS = [400, 409, 412, 413, 414, 422];
 const STATUSES_OF_MISSING = [404, 410];
 

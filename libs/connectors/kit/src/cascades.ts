@@ -9,7 +9,7 @@ export interface ForeignKey {
   readonly columns: readonly string[];
   readonly parent: string;
   readonly parentColumns: readonly string[];
-  /** Those of `columns` whose collation ignores case. Only MySQL and MariaDB have it. */
+  /** The members of `columns` whose collation ignores case. Only MySQL and MariaDB have it. */
   readonly caseless?: readonly string[] | undefined;
   readonly onDelete?: ReferentialAction | undefined;
   readonly onUpdate?: ReferentialAction | undefined;

@@ -12,7 +12,7 @@ export interface Conversion {
 /** Undefined keeps the field as it is. The conversion never receives null, and may throw a `ValueError`. */
 export type TypeRule = (type: LogicalType, schema: Schema) => Conversion | undefined;
 
-/** Its `convert` throws a `DataError` that names the field. */
+/** A conversion of whole records. Its `convert` throws a `DataError` that names the field. */
 export interface RecordConversion extends Conversion {
   /** The paths of the fields that change. */
   readonly fields: readonly string[];

@@ -47,7 +47,7 @@ export class Placeholder {
   private readonly text: string;
   private readonly numbers: readonly number[];
   private readonly uuid: string;
-  /** Also as bytes in JSON without a schema, and as an hstore in JSON. */
+  /** The forms as text, including the bytes in JSON without a schema, and an hstore in JSON. */
   private readonly texts: readonly string[];
   private readonly fragments: readonly string[];
 

@@ -13,7 +13,7 @@ export interface DirectoryState {
 
 export interface BrokerState extends BrokerLocation {
   readonly state: BalancerBroker["state"];
-  /** Its working log directories; undefined without a load report. */
+  /** The broker's working log directories; undefined without a load report. */
   readonly directories?: readonly DirectoryState[] | undefined;
   /** Whether its failed directories, if it has any, have been offline long enough for a repair. */
   readonly areFailuresFinal?: boolean;
@@ -74,7 +74,7 @@ export interface ClusterState {
   readonly isRecovering?: boolean;
   /** The goals whose imbalance has lasted long enough to act. */
   readonly evening?: ReadonlySet<TrafficGoal>;
-  /** Those of recent plans, because brokers delete files with a delay. */
+  /** The departures of recent plans. They still count, because brokers delete files with a delay. */
   readonly departures?: ReadonlyMap<string, Departure>;
 }
 

@@ -9,7 +9,7 @@ export const USAGE_MAX = 0.95;
 
 /** The space of the file systems, with the effect of running and planned moves. */
 export class Disks {
-  /** Those that this plan has noted. */
+  /** The departures that this plan has noted. */
   readonly departures = new Map<string, Departure>();
   private readonly arriving = new Map<string, number>();
   private readonly leaving = new Map<string, number>();

@@ -16,7 +16,7 @@ export function quotaEntityParts(entity: QuotaEntity): [type: string, name: stri
   return [...entity].sort(([a], [b]) => (a < b ? -1 : 1));
 }
 
-/** The same string for the same entity, in whatever order its types are listed. */
+/** Returns a key for an entity, which does not depend on the order of its types. */
 export function quotaEntityKey(entity: QuotaEntity): string {
   return JSON.stringify(quotaEntityParts(entity));
 }

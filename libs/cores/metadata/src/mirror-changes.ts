@@ -59,7 +59,7 @@ export type MirrorTopicChange =
   /** Creates the topic for the records of a frozen topic that the source lacks. */
   | { readonly kind: "add-saved-topic"; readonly topicId: Uuid }
   | { readonly kind: "seal-saved-topic"; readonly topicId: Uuid }
-  /** Such records are saved, and may be removed. Without `offsets`, the whole topic will be replaced. */
+  /** The records that the source lacks are saved, and may be removed. Without `offsets`, the whole topic will be replaced. */
   | { readonly kind: "plan-truncation"; readonly topicId: Uuid; readonly offsets: readonly number[] }
   /** A frozen topic without such records continues where it ends. `partitionEpochs` are from before its truncation. */
   | { readonly kind: "adopt-topic"; readonly topicId: Uuid; readonly partitionEpochs?: readonly number[] }

@@ -6,7 +6,7 @@ const FULL_DISK_LAG_MS = 2_000;
 /** A follower from the leader's point of view, according to its fetches and acknowledgements in this leader epoch. */
 export interface FollowerProgress {
   readonly replicaId: NodeId;
-  /** Its log end: it has everything below. -1 before its first fetch. */
+  /** The follower's log end offset, or -1 before its first fetch. */
   logEndOffset: number;
   logStartOffset: number;
   /** Node epoch of its last fetch, -1 before. */

@@ -27,7 +27,10 @@ export function sealAfter(
   return { sealId, endOffset: offset, stableOffset: firstOpenOffset ?? offset, lastOffset };
 }
 
-/** Other readers of snapshots see a producer without an open transaction. The timestamp holds the stable offset. */
+/**
+ * Encodes a seal as an entry of a producer snapshot. Other readers of snapshots see a producer without an open transaction.
+ * The timestamp holds the stable offset.
+ */
 export function entryOfSeal({ sealId, endOffset, stableOffset, lastOffset }: Seal): ProducerSnapshotEntry {
   const isComplete = lastOffset >= 0;
   return {

@@ -28,7 +28,7 @@ export class Transactions {
   /** Ended transactions whose marker is not replicated yet, in the order of their markers. */
   #ended: EndedTransaction[] | undefined;
 
-  /** Its first offset must be above those of all open transactions. */
+  /** Records the start of a transaction. Its first offset must be above those of all open transactions. */
   start(producerId: number, firstOffset: number): void {
     this.#open ??= new Map();
     assert(!this.#open.has(producerId), "a producer has two open transactions in one partition");

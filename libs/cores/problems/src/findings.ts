@@ -31,7 +31,7 @@ export function finding<Id extends HealthProblemId>(id: Id, facts: FindingFacts<
   return isSelfContained ? { ...found, isSelfContained } : found;
 }
 
-/** The same finding for each of the checks. */
+/** Returns one copy of a finding for each of the checks. */
 export function findingsFor<Id extends HealthProblemId>(
   checks: readonly HealthCheckName[],
   id: Id,

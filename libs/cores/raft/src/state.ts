@@ -8,7 +8,7 @@ import type { Progress } from "./leader/progress";
 export interface RaftSettings {
   /** A follower without messages from a leader stands for election after this many ticks, plus a random number up to as many again. */
   readonly electionTicks: number;
-  /** The same for a candidate without a majority; undefined for `electionTicks`. */
+  /** The election timeout of a candidate without a majority. If it is undefined, `electionTicks` applies. */
   readonly candidateTicks: number | undefined;
   readonly heartbeatTicks: number;
   /** The limit for one append, which always has at least one entry. */

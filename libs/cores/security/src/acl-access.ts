@@ -41,7 +41,10 @@ export class AclAccess implements Access {
   private acls: MetadataImage["acls"] | undefined;
   /** The decisions, by principal and host, then by type of resource. */
   private readonly decisions = new Map<string, Map<string, Decisions[]>>();
-  /** The same by tenant, because a user who leaves a tenant no longer has the ACLs for all its users. */
+  /**
+   * The decisions for the users of each tenant. They are kept separately, because a user who leaves a tenant no longer has
+   * the ACLs for all its users.
+   */
   private readonly decisionsInTenants = new Map<string, AclAccess["decisions"]>();
   private kept = 0;
 

@@ -5,7 +5,7 @@ export function nameOfCode(codes: Codes, code: number): string {
   return Object.keys(codes).find((name) => codes[name] === code) ?? "UNKNOWN";
 }
 
-/** The same as Kafka's tools write it: AlterConfigs. */
+/** Returns a code's name as Kafka's tools write it, such as AlterConfigs. */
 export function wordOfCode(codes: Codes, code: number): string {
   return nameOfCode(codes, code)
     .split("_")

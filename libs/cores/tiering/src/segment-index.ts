@@ -10,7 +10,7 @@ export interface Chunk extends Extent {
 
 export interface SegmentIndex {
   readonly name: string;
-  /** They cover the segment's bytes and offsets. A segment without batches has none. */
+  /** The chunks cover the segment's bytes and offsets. A segment without batches has none. */
   readonly chunks: readonly Chunk[];
   /**
    * All aborted transactions with records in the segment, wherever their markers are. A segment ends at or below the

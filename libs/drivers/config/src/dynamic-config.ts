@@ -29,7 +29,7 @@ export interface ConfigProposal {
 /** The configuration that a node would have after a change. */
 export interface ProposedConfig extends Pick<ConfigProposal, "changed"> {
   readonly config: Config;
-  /** Those of the changed keys that get a value. */
+  /** The changed keys that get a value. */
   readonly set: ReadonlyMap<string, string>;
 }
 

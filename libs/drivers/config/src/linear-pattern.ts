@@ -25,7 +25,7 @@ const NAME_SOURCE_LENGTH_MAX = 500;
 /** It suffices for a class that is repeated up to the 249 characters of a topic's name. */
 const NAME_PROGRAM_SIZE_MAX = 1_000;
 
-/** The same for the name pattern of a topic policy, with limits for the time of compiling and of matching. */
+/** Compiles the name pattern of a topic policy, with limits for the time of compiling and of matching. */
 export function compileNamePattern(source: string): LinearPattern | string {
   if (source.length > NAME_SOURCE_LENGTH_MAX) return `has more than ${NAME_SOURCE_LENGTH_MAX} characters`;
   if (re2CompileCost(source).wideRanges > 0 || /\\[pP]/.test(source))

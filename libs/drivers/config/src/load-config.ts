@@ -315,7 +315,7 @@ function withHome(key: string, value: string): string {
   return paths.has(listenerKeyOf(key)?.key ?? key) ? inHomeDirectory(value) : value;
 }
 
-/** The same configuration with more settings, which must be valid, and more warnings. */
+/** Returns a copy of the configuration with more settings, which must be valid, and more warnings. */
 export function withSettings(
   config: LoadedConfig,
   settings: ReadonlyMap<string, string>,

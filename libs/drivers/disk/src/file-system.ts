@@ -31,7 +31,7 @@ async function isLocal(directory: string): Promise<boolean> {
   });
 }
 
-/** The same as `sharingOf`, from the text of `/proc/self/mountinfo` and the device's number. Source: proc(5). */
+/** Computes the result of `sharingOf` from the text of `/proc/self/mountinfo` and the device's number. Source: proc(5). */
 export function sharingIn(mounts: string, device: number): FileSharing {
   const { major, minor } = deviceOf(device);
   const line = mounts.split("\n").find((text) => text.split(" ")[2] === `${major}:${minor}`);

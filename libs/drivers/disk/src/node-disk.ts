@@ -34,7 +34,7 @@ async function readOnce(descriptor: number, into: Uint8Array, from: number, posi
   }
 }
 
-/** The same, synchronously. */
+/** Makes one synchronous read, and repeats it only if a signal interrupts it. */
 function readOnceNow(descriptor: number, into: Uint8Array, from: number, position: number): number {
   for (;;) {
     try {

@@ -24,7 +24,7 @@ export function configuredAclPolicy(config: AccessParts["config"]): AclPolicy | 
   return config.string("authorizer.class.name") === "" ? undefined : aclSettingsOf(config);
 }
 
-/** They take effect only on a node with an authorizer. */
+/** Reads the node's ACL settings. They take effect only on a node with an authorizer. */
 export function aclSettingsOf(config: AccessParts["config"]): AclPolicy {
   const names = config.string("super.users").split(";");
   return {

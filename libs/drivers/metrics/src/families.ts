@@ -5,7 +5,7 @@ import type { Cell, GaugeReading } from "./metrics";
 const CHOSEN_BY_CLIENTS: ReadonlySet<string> = new Set(["client_id", "request", "version"]);
 /** The most series of a metric with such a label. Counters add the others up as `(other)`, gauges omit them. */
 const CHOSEN_SERIES_MAX = 10_000;
-/** The same for metrics of groups, which have a series for each partition that they read. */
+/** The most series of the metrics of groups, which have a series for each partition that they read. */
 const GROUP_SERIES_MAX = 100_000;
 const OTHER = "(other)";
 

@@ -30,7 +30,10 @@ export interface Connection<D = unknown> {
    * first and muting then.
    */
   mute(ms: number): void;
-  /** While a request is handed over: since when it may have waited for the end of a mute; 0 if it did not. Unit: ms of the server's clock. */
+  /**
+   * The time since which the current request may have waited for the end of a mute, or 0 if it did not wait. Unit: ms of the
+   * server's clock.
+   */
   readonly heldSinceMs: number;
   /** The client has logged in, so the limits for unauthenticated connections no longer apply. */
   loggedIn(): void;

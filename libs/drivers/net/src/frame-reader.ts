@@ -55,7 +55,7 @@ const AHEAD_BYTES = 2 * 1024 * 1024;
  * copying more at a time would block the event loop for too long: on a virtual machine, each new page can cost 25 µs.
  */
 const COPIED_BYTES_MAX = 4 * 1024 * 1024;
-/** Up to this size Node's own pool is cheaper. */
+/** Up to this size, Node's own pool is cheaper. */
 const SMALL_BYTES = 4 * 1024;
 
 /** All readers of the process read small frames into this buffer. It is free again when `filled` returns. */
@@ -271,7 +271,7 @@ export function withLength(length: number, sizeBytes: number): Buffer {
   return bytes;
 }
 
-/** Up to this size a message is joined into one buffer; the chunks of a larger one go to the socket as they are. */
+/** Up to this size, a message is joined into one buffer; the chunks of a larger one go to the socket as they are. */
 const JOIN_BYTES = 16 * 1024;
 
 /** A message as pieces to write in this order, preceded by its length. They must not change until they are written. */

@@ -14,11 +14,11 @@ interface Handle {
   useUserBuffer?(buffer: Uint8Array): void;
   readStart?(): void;
   readStop?(): void;
-  /** With TLS: the handle of the connection itself. */
+  /** The handle of the connection below a TLS handle. */
   _parent?: Handle;
-  /** With TLS: takes encrypted bytes as if they had arrived. */
+  /** Passes encrypted bytes to a TLS handle as if they had arrived. */
   receive?(bytes: Uint8Array): void;
-  /** With TLS: what is wrong with the certificate of the peer. */
+  /** Returns what is wrong with the peer's certificate. Only a TLS handle has this method. */
   verifyError?(): { code: string } | null | undefined;
 }
 

@@ -3,7 +3,7 @@ export interface Progress {
   /** Bytes of the arriving request that are missing; 0 if there is none, or if the connection is not being read. */
   readonly missingBytes: number;
   readonly receivedBytes: number;
-  /** Since when the connection has been read without a pause. Unit: ms. */
+  /** The time since which the connection has been read without a pause. Unit: ms. */
   readonly readSinceMs: number;
   /** Bytes of answers that the client has not taken, and those that it has. */
   readonly unsentBytes: number;

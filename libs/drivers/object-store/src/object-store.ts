@@ -26,7 +26,7 @@ export interface ObjectEntry {
   key: string;
   sizeBytes: number;
   modifiedMs: number;
-  /** Its storage class allows reads only of a temporary copy, which has to be requested first. */
+  /** The object's storage class allows reads only of a temporary copy, which has to be requested first. */
   isArchived?: boolean;
 }
 

@@ -22,7 +22,7 @@ export function withoutSecrets(record: MetadataRecord): MetadataRecord {
   return { name: record.name, value: { ...record.value, value: REDACTED } };
 }
 
-/** The same for a framed record, which may be printed as text. One that cannot be read is returned unchanged. */
+/** Removes the secrets from a framed record, which may be printed as text. A record that cannot be read is returned unchanged. */
 export function bytesWithoutSecrets(bytes: Uint8Array): Uint8Array {
   try {
     const record = readMetadataRecord(bytes);
@@ -33,7 +33,10 @@ export function bytesWithoutSecrets(bytes: Uint8Array): Uint8Array {
   }
 }
 
-/** The same for a record that is printed. Kafka's tool prints these fields. Source: RecordRedactor, which Kafka uses for its logs. */
+/**
+ * Hides the secrets of a record that is printed as JSON, although Kafka's tool prints them. Source: RecordRedactor, which
+ * Kafka uses for its logs.
+ */
 export const secretsAsJson: FieldJson = (field, value, owner) => {
   const isSecret =
     scramSecrets.has(field.name) || (field.name === "value" && value !== null && isSecretConfig(owner as ConfigFields));

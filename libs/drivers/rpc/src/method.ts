@@ -10,7 +10,7 @@ export interface ServiceDefinition {
 
 /** One method of a service, as transports need it. */
 export interface Method {
-  /** Its name in the service object and in frames: "append". */
+  /** The method's name in the service object and in frames: "append". */
   readonly key: string;
   /** Path of the gRPC call: "/moldau.v1.Broker/Append". */
   readonly path: string;

@@ -107,7 +107,7 @@ export interface LogHome {
   syncNames(): Promise<void>;
   /** Writes the checkpoints. Concurrent calls share a write. */
   checkpoint(): Promise<void>;
-  /** The same for `cleaner-offset-checkpoint`. */
+  /** Writes `cleaner-offset-checkpoint`. Concurrent calls share a write. */
   checkpointCleaner(): Promise<void>;
   /** Deletes files and directories after the delay. */
   deleteLater(paths: readonly string[], delayMs: number): void;

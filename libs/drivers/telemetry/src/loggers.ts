@@ -21,7 +21,7 @@ interface NamedLogger {
   log: Logger;
   /** Whether the level was set for this logger, not inherited. */
   own: boolean;
-  /** Its child loggers, which copied its level when they were created. */
+  /** The logger's children, which copied its level when they were created. */
   below: WeakRef<Logger>[];
 }
 

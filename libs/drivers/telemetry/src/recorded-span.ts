@@ -25,7 +25,7 @@ export class RecordedSpan implements Span {
   #traceId: string;
   readonly #spanId = randomHex(SPAN_ID_BYTES);
   #parentSpanId: string;
-  /** Others know its place: it has parts, or its context was passed on. */
+  /** Whether other spans refer to this one, because it has parts, or its context was passed on. */
   #isKnown = false;
   readonly #kind: SpanKind;
   readonly #startMs: number;

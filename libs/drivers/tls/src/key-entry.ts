@@ -14,7 +14,7 @@ export interface CertificateSummary {
   /** Names as Java prints them (RFC 2253). */
   readonly subject: string;
   readonly issuer: string;
-  /** Such as `DNS:kafka.example` or `IP Address:127.0.0.1`. */
+  /** The subject alternative names, such as `DNS:kafka.example` or `IP Address:127.0.0.1`. */
   readonly sans: readonly string[];
   readonly validFromMs: number;
   readonly expiresAtMs: number;

@@ -11,7 +11,7 @@ import {
 } from "@moldau/schema-language";
 import { type AvroSchema, type Field, fullName, isNamed, type NamedSchema } from "./schema";
 
-/** The same schema with attributes and aliases sorted, and defaults written as their types have them. */
+/** Returns a copy of the schema with attributes and aliases sorted, and defaults written as their types have them. */
 export function normalized(root: AvroSchema): AvroSchema {
   const budget = new Budget("normalising the schema");
   const copies = new Map<NamedSchema, NamedSchema>();
@@ -50,7 +50,7 @@ const logicalTypes: Partial<Record<AvroSchema["type"], RegExp>> = {
   fixed: /^(decimal|duration|uuid)$/,
 };
 
-/** Those of a logical type come first. */
+/** Returns a schema's attributes in their normal order, in which the attributes of a logical type come first. */
 function attributesOf({ type, extra }: Exclude<AvroSchema, { type: "union" }>): JsonObject {
   const sorted = withSortedKeys(extra);
   const logicalType = extra.get("logicalType");

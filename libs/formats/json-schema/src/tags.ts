@@ -4,7 +4,10 @@ import { definitionKeywords } from "./keywords";
 import type { JsonSchema } from "./parse-schema";
 import { type Shape, Shapes } from "./shape";
 
-/** The other path leaves out the combinations that the text does not spell out, such as a list of types. */
+/**
+ * The two paths of a schema. `otherPath` leaves out the combinations that the text does not spell out, such as a list of
+ * types.
+ */
 type Paths = Required<Pick<Taggable, "entityPath" | "otherPath">>;
 
 /** Objects and properties, by paths such as `object.lines.array.object.sku`. Writing tags changes `schema`. */

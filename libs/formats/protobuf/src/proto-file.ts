@@ -34,7 +34,7 @@ export type Visibility = "export" | "local";
 
 export interface Message extends Declaration, Container {
   visibility?: Visibility;
-  /** Those outside of oneofs. */
+  /** The fields outside of oneofs. */
   fields: Field[];
   oneofs: Oneof[];
   reserved: Reserved[];

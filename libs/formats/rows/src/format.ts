@@ -17,7 +17,10 @@ export interface RowFormat {
   readonly nullable?: "optional" | "wrapper" | undefined;
 }
 
-/** Both methods throw `ValueError`. A payload excludes the schema id that precedes it in formats with a registry. */
+/**
+ * Reads and writes the rows of one format. Both methods throw `ValueError`. A payload excludes the schema id that precedes
+ * it in formats with a registry.
+ */
 export interface RowCodec {
   /** Null if the payload represents a null. */
   read(payload: Uint8Array): Row | null;

@@ -55,7 +55,10 @@ export function numberOf(text: string): Numeric {
   return isExact || (mayConvert() && isPrintedDouble(text, double)) ? double : new ExactNumber(text);
 }
 
-/** Other languages print a double with up to 17 digits, as in 0.10000000000000001. */
+/**
+ * Whether a number's text may be a printed double. Other languages print a double with up to 17 digits, as in
+ * 0.10000000000000001.
+ */
 function isPrintedDouble(text: string, double: number): boolean {
   return Number.isFinite(double) && double !== 0 && decimalOf(text).digits.length <= 17;
 }

@@ -7,7 +7,7 @@ export function topicOperations({ requester }: Call, { access }: Gateway, name: 
   return access.operationBits(requester, AclResourceType.TOPIC, name);
 }
 
-/** The same for the cluster; 0 if the client may not describe it. */
+/** Returns the operations that a client may perform on the cluster, as bits. They are 0 if it may not describe the cluster. */
 export function clusterOperations({ requester }: Call, { access }: Gateway): number {
   return access.allows(requester, AclOperation.DESCRIBE, AclResourceType.CLUSTER, CLUSTER_NAME)
     ? access.operationBits(requester, AclResourceType.CLUSTER, CLUSTER_NAME)

@@ -115,7 +115,10 @@ export class ConnectionPool {
     });
   }
 
-  /** Its pending requests fail with a retriable error, so that their retries go to the current leader or coordinator. */
+  /**
+   * Closes a connection. Its pending requests fail with a retriable error, so that their retries go to the current leader or
+   * coordinator.
+   */
   closeOne(key: string, reason: string): void {
     this.connections.get(key)?.connection?.close(new KafkaClientError(reason, KafkaError.NETWORK_EXCEPTION));
   }

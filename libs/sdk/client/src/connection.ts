@@ -138,7 +138,7 @@ export class Connection {
     socket.on("close", () => this.lost(this.connectionError("the connection was closed by the peer")));
   }
 
-  /** The other side has ended the connection, or does not speak Kafka's protocol. */
+  /** Handles a connection that the other side has ended, or on which it does not speak Kafka's protocol. */
   private lost(error: KafkaClientError): void {
     const { stage, options } = this;
     if (stage === "lost") return;

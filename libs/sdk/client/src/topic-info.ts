@@ -19,7 +19,7 @@ export interface TopicInfo {
   topicId: string;
   internal: boolean;
   partitions: PartitionInfo[];
-  /** Its `moldau.deduplication.ms`, if it has one. */
+  /** The topic's `moldau.deduplication.ms`, if it has one. */
   deduplicationMs?: number;
 }
 

@@ -38,15 +38,18 @@ export interface AuthenticatorOptions {
   readonly subjectClaim?: string | undefined;
   /** How long accepted credentials are cached. Default: 60 s. */
   readonly validMs?: number | undefined;
-  /** For a service that stores names of its own: authentication includes `Caller.requireSameTenant`. */
+  /** Whether authentication includes `Caller.requireSameTenant`. A service that stores names of its own sets this. */
   readonly rejectsOtherTenants?: boolean | undefined;
 }
 
-/** Both methods reject with 40101, with 42901 after too many failures, or with 503 if the cluster is unreachable. */
+/**
+ * Identifies the caller of a request. Both methods reject with 40101, with 42901 after too many failures, or with 503 if the
+ * cluster is unreachable.
+ */
 export interface Authenticator {
   readonly required: boolean;
   authenticate(request: IncomingMessage): Promise<Caller>;
-  /** The same for the value of an `Authorization` header; `from` is the caller's address. */
+  /** Authenticates the value of an `Authorization` header; `from` is the caller's address. */
   authenticateHeader(header: { authorization: string | undefined; from: string }): Promise<Caller>;
 }
 

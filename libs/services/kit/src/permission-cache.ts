@@ -52,8 +52,8 @@ export class CallerPermissions {
   }
 
   /**
-   * For a service that serves all tenants: the tenant whose topics the names mean. Call it before `load`, which
-   * otherwise rejects the users of every tenant but the service's own.
+   * Returns the tenant whose topics the names mean. A service for all tenants calls it before `load`, which otherwise
+   * rejects the users of every tenant but the service's own.
    */
   tenant(): Promise<OwnTenant | undefined> {
     return (this.membership ??= this.withAdmin((admin) => admin.ownTenant()).catch((error: unknown) => {

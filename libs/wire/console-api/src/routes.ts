@@ -42,7 +42,7 @@ export interface Reads {
   "balancer-moves": Route<PageQuery, Page<BalancerMoveRow>>;
   mirrors: Route<PageQuery, Page<Mirrors.MirrorRow>>;
   mirror: Route<{ mirror: string }, Mirrors.Mirror>;
-  /** Those with stopped partitions come first, then those that are behind. */
+  /** A mirror's topics. Topics with stopped partitions come first, then topics that are behind. */
   "mirror-topics": Route<PageQuery & { mirror: string }, Page<Mirrors.MirroredTopicRow>>;
   "mirror-failures": Route<PageQuery & { mirror: string }, Page<Mirrors.MirrorFailureRow>>;
   "mirror-groups": Route<PageQuery & { mirror: string }, Page<Mirrors.MirroredGroupRow>>;

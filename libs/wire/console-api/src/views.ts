@@ -86,9 +86,9 @@ export type GroupKind = "consumer" | "share" | "streams";
 export interface Queue {
   waiting: number | null;
   running: number | null;
-  /** They wait for their retry backoff or the delivery delay. */
+  /** The jobs that wait for their retry backoff or the delivery delay. */
   delayed: number | null;
-  /** They have failed, and their dead letters are not written yet. */
+  /** The jobs that have failed, and whose dead letters are not written yet. */
   deadLettersPending: number | null;
   /** `records` counts the letters that were not replayed. */
   deadLetters: { topic: string; records: number | null } | null;
@@ -247,7 +247,7 @@ export type AclRow = Record<
 export interface TraceRow {
   id: string;
   request: string;
-  /** Its topic or group. */
+  /** The request's topic or group. */
   subject: string;
   topics: string[];
   queries: string[];

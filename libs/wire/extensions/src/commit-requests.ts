@@ -7,6 +7,6 @@ export const COMMIT_REQUESTS_CHANNEL = "moldau:commit-requests";
 /** A message on that channel. */
 export interface CommitRequest {
   readonly groupId: string;
-  /** They tell the group from one with the same name in another cluster. */
+  /** The members' ids, which tell the group from one with the same name in another cluster. */
   readonly memberIds: readonly string[];
 }

@@ -263,6 +263,6 @@ export interface MirrorHandover {
 export interface MirrorReview {
   /** A stopped workload has a `problem`, a `repair`, and the command with which it can `resume`. */
   workloads: { kind: string; name: string; isStopped: boolean; problem?: string; repair?: string; resume?: string }[];
-  /** The same for a person, with the statements that recompute the paused queries. */
+  /** The review as text, with the statements that recompute the paused queries. */
   text: string;
 }

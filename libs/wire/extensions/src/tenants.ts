@@ -17,7 +17,7 @@ export interface TenantLimits {
   readonly acls?: number | undefined;
   /** The gateways' processing time, as in Kafka's `request_percentage`. Unit: percent of one thread. */
   readonly requestPercentage?: number | undefined;
-  /** As in Kafka's `controller_mutation_rate`. Unit: created and deleted partitions per second. */
+  /** The limit that corresponds to Kafka's `controller_mutation_rate`. Unit: created and deleted partitions per second. */
   readonly mutationRate?: number | undefined;
 }
 
@@ -104,7 +104,7 @@ export type TenantChange =
       readonly isStrict?: boolean | undefined;
       /** The consent that existing users whose names begin with the prefix become the tenant's. */
       readonly adoptUsers?: boolean | undefined;
-      /** For restores and mirrors: the tenant is created as a deleted one. */
+      /** Whether the tenant is created as a deleted one. Restores and mirrors set this. */
       readonly isDeleted?: boolean | undefined;
     }
   | {
@@ -130,7 +130,7 @@ export type TenantChange =
 export type TenantRequest =
   | (TenantChange & {
       readonly validateOnly?: boolean | undefined;
-      /** With `validateOnly`: the response has the change's impact. */
+      /** Whether the response has the change's impact. It applies with `validateOnly`. */
       readonly withImpact?: boolean | undefined;
     })
   | (OfferChange & { readonly validateOnly?: boolean | undefined })
@@ -162,7 +162,7 @@ export interface TenantImpact {
 
 export interface TenantResponse {
   readonly impact?: TenantImpact | undefined;
-  /** Those that were described, or the changed one. */
+  /** The tenants that were described, or the changed one. */
   readonly tenants: readonly TenantDescription[];
   /** The response for the action `own`, if the caller belongs to a tenant. */
   readonly own?: OwnTenant | undefined;

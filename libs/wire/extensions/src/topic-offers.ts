@@ -28,7 +28,10 @@ export type OfferChange =
   | ({ readonly action: "offer" | "revoke" } & TopicOffer)
   | ({
       readonly action: "accept";
-      /** For restores: the alias is stored even if the topic is not offered. Only the cluster's administrators may set it. */
+      /**
+       * Whether the alias is stored even if the topic is not offered, as in a restore. Only the cluster's administrators may
+       * set it.
+       */
       readonly withoutOffer?: boolean | undefined;
     } & TopicAlias)
   | ({ readonly action: "remove-alias" } & Pick<TopicAlias, "reader" | "name">);
@@ -52,7 +55,7 @@ export function parseOwnedTopic(text: string): OwnedTopic {
   return slash < 0 ? { topic: text } : { owner: text.slice(0, slash), topic: text.slice(slash + 1) };
 }
 
-/** Such as `shop/orders to billing`. */
+/** Formats an offer, such as `shop/orders to billing`. */
 export function offerText(offer: TopicOffer): string {
   return `${ownedTopicText(offer)} to ${offer.reader}`;
 }
@@ -78,7 +81,7 @@ export function offerStatesOf(tenants: readonly WithOffers[]): OfferState[] {
   return [...states.keys()].sort().map((key) => states.get(key)!);
 }
 
-/** Such as `billing/shop-orders`. */
+/** Returns an alias's key, such as `billing/shop-orders`. */
 export function aliasKeyOf({ reader, name }: Pick<TopicAlias, "reader" | "name">): string {
   return `${reader}/${name}`;
 }

@@ -1,6 +1,6 @@
 // Policies for topics, which replace Kafka's CreateTopicPolicy (KIP-108) and AlterConfigPolicy (KIP-133).
 
-/** Both ends are included. */
+/** A range of allowed values. Both ends are included. */
 export interface PolicyRange {
   readonly min?: number | undefined;
   readonly max?: number | undefined;
@@ -50,7 +50,7 @@ export type PolicyRequest =
   | { readonly action: "delete"; readonly name: string; readonly validateOnly?: boolean | undefined };
 
 export interface PolicyResponse {
-  /** Those that were described, checked or changed. */
+  /** The policies that were described, checked or changed. */
   readonly policies: readonly TopicPolicy[];
   /** Only those of topics whose configuration the caller may describe. */
   readonly violations: readonly PolicyViolation[];

@@ -64,7 +64,7 @@ export type ViewCells = readonly (string | null)[];
 export interface ViewChanges {
   readonly next: number;
   readonly rows: readonly ViewCells[];
-  /** They have only the key's columns. */
+  /** The deleted rows, which have only the key's columns. */
   readonly deletes: readonly ViewCells[];
   /** Set if compaction has removed records of these offsets. */
   readonly compacted?: { readonly deleteRetentionMs: number } | undefined;

@@ -120,7 +120,7 @@ export type WorkloadChange = {
 );
 
 export interface WorkloadsDescription {
-  /** Those whose group the caller may describe. */
+  /** The workloads whose group the caller may describe. */
   workloads: WorkloadRecord[];
   /** The topics that an open incident affects and those derived from them, as far as the caller may describe them. */
   affectedTopics: string[];

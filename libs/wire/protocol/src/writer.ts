@@ -39,7 +39,7 @@ export class Writer {
     return this.done;
   }
 
-  /** The same if no part lies in a file. */
+  /** Works like `pieces`, but requires that no part lies in a file. */
   chunks(): Uint8Array[] {
     this.seal();
     return chunksOf(this.done);

@@ -22,7 +22,7 @@ function wordsOf(name: string): string[] {
     .map((word) => (word.startsWith('"') ? (JSON.parse(word) as string) : word));
 }
 
-/** Such as `allow User:alice read topic literal orders *`. */
+/** Returns an ACL's name, such as `allow User:alice read topic literal orders *`. */
 export function aclName(acl: Acl): string {
   return ACL_PARTS.map((part) => quoted(acl[part])).join(" ");
 }
@@ -31,7 +31,7 @@ export function aclOf(name: string): Acl {
   return Object.fromEntries(wordsOf(name).map((word, index) => [ACL_PARTS[index], word])) as Acl;
 }
 
-/** Such as `user alice clientId <default>`. */
+/** Returns a quota entity's name, such as `user alice clientId <default>`. */
 export function entityName(entity: QuotaEntity): string {
   return ENTITY_PARTS.flatMap((part) =>
     entity[part] === undefined ? [] : [part, quoted(entity[part] ?? DEFAULT_ENTITY)],
@@ -53,7 +53,7 @@ export function credentialOf(name: string): { user: string; mechanism: ScramMech
   return { user: name.slice(0, at), mechanism: name.slice(at + 2, -1) as ScramMechanism };
 }
 
-/** Such as `shop User:ada`. */
+/** Returns the name of a tenant's member, such as `shop User:ada`. */
 export function memberName({ tenant, principal }: { tenant: string; principal: string }): string {
   return [tenant, principal].map(quoted).join(" ");
 }
@@ -69,7 +69,7 @@ export function offerOf(name: string): TopicOffer {
   return { ...parseOwnedTopic(topic), reader };
 }
 
-/** Such as `billing/shop-orders`, or `shop-orders` within that tenant. */
+/** Returns an alias's name, such as `billing/shop-orders`, or `shop-orders` within that tenant. */
 export function aliasName({ reader, name }: { reader?: string | undefined; name: string }): string {
   return ownedTopicText({ owner: reader, topic: name });
 }

@@ -40,7 +40,7 @@ export interface Plan {
   readonly changes: readonly Change[];
   /** Owned, no longer declared, and kept because pruning is off. */
   readonly retained: readonly ResourceName[];
-  /** Not declared, and kept because `exact` is off. */
+  /** What is not declared, but is kept because `exact` is off. */
   readonly extras: readonly Extra[];
 }
 

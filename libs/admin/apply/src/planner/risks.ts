@@ -85,7 +85,10 @@ export function hazardsOfConnector(
   return { risks, obstacle };
 }
 
-/** The same run may change the sink, for example so that it begins to apply deletes. */
+/**
+ * Returns the keys of a topic that keep its data, under the current and the declared settings of its sink. The same run may
+ * change the sink, for example so that it begins to apply deletes.
+ */
 function keysThatKeepData({ fields, sinkOfCopy: sink }: Observed, declared: readonly Resource[]): string[] {
   const wanted = declared.find(({ type, name }) => type === "connector" && name === sink?.name);
   const changedSink = sink && { ...sink, ...wanted?.fields };

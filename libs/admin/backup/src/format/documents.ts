@@ -84,7 +84,7 @@ export async function snapshotNumbers(store: ObjectStore, { signal }: CallOption
   return numbers.sort((a, b) => a - b);
 }
 
-/** That of the backup after `newest`, if one has begun. */
+/** Reads the checkpoint of the backup after `newest`, if one has begun. */
 export async function readCheckpoint(
   store: ObjectStore,
   newest: number | undefined,

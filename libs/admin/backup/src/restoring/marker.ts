@@ -13,7 +13,7 @@ export function isMarker(topic: string): boolean {
   return topic.startsWith(PREFIX);
 }
 
-/** The same only for the same snapshot and the same topics. */
+/** Returns a marker that identifies the snapshot and its selected topics. */
 export function markerOf({ number, clusterId, time, topics }: Snapshot): string {
   return `${PREFIX}${number}-${sha256(JSON.stringify([clusterId, time, topics.map(({ name }) => name)])).slice(0, 12)}`;
 }

@@ -43,8 +43,8 @@ const WHILE_FILLED = {
   "message.timestamp.type": "CreateTime",
 };
 /**
- * The same where the cluster allows it: the first two came with Kafka 3.6 (KIP-937), and hosted services limit the
- * third.
+ * Further settings for that period, where the cluster allows them: the first two came with Kafka 3.6 (KIP-937), and hosted
+ * services limit the third.
  */
 const WHERE_ALLOWED = {
   "message.timestamp.after.max.ms": NO_LIMIT,

@@ -76,7 +76,7 @@ export function duplicates<T>(items: readonly T[]): T[] {
   return [...new Set(items.filter((item, index) => items.indexOf(item) !== index))];
 }
 
-/** The same format, on one line. */
+/** Formats partitions as Kafka's reassignment JSON, on one line. */
 export function formatReassignment(partitions: readonly PartitionTarget[]): string {
   return JSON.stringify({
     version: 1,

@@ -37,7 +37,10 @@ export function connectionKeys(source: DatabaseUrl): Keys {
   };
 }
 
-/** Its values are exact, where Debezium's defaults would lose a part of them. Without tables, it reads all. */
+/**
+ * Returns the configuration of a source connector for a database. It keeps values exact where Debezium's defaults would lose
+ * a part of them. If `tables` is empty, the connector reads all tables.
+ */
 export function sourceKeys(
   source: DatabaseUrl,
   { name, tables, hasOneSchema = false }: { name: string; tables: readonly string[]; hasOneSchema?: boolean },

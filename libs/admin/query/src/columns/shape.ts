@@ -22,7 +22,7 @@ export type Kind =
   | "long-fraction"
   | "text"
   | TimeKind
-  /** Its schema names a type of Debezium, which this format does not apply. */
+  /** The value's schema names a type of Debezium, which this format does not apply. */
   | "connect-type"
   | "bytes"
   | "list"

@@ -62,7 +62,7 @@ function hasOffsets({ from, to }: Span): boolean {
 }
 
 export interface Fetch {
-  /** They are decoded while they are iterated. */
+  /** The records are decoded while they are iterated. */
   readonly records: Iterable<IncomingRecord>;
   /** Includes aborted records, markers, and the gaps of compaction. */
   readonly offsetCount: number;

@@ -297,7 +297,7 @@ export async function remove(call: CaptureCall): Promise<void> {
   });
 }
 
-/** Its offsets would be wrong for the topics of a later copy with this name. */
+/** Deletes a sink and its offsets, which would be wrong for the topics of a later copy with this name. */
 async function removeSink({ api }: CaptureCall, name: string): Promise<void> {
   await api.call("PUT", `${connectorPath(name)}/stop`);
   await api.call("DELETE", `${connectorPath(name)}/offsets`);

@@ -5,7 +5,7 @@ export type Stale = ReadonlyMap<string, string>;
 
 /** The records between two commits. */
 export class Stretch {
-  /** Its records that are neither acknowledged nor skipped. */
+  /** The number of records in this stretch that are neither acknowledged nor skipped. */
   pending = 0;
   /** Set at the commit that ends it. */
   stale: Stale | undefined;

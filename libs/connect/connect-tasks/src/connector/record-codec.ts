@@ -21,7 +21,10 @@ export interface SerializedRecord {
   readonly headers: RawHeader[] | undefined;
 }
 
-/** Its methods throw, or reject with, `BadRecord` or the registry's error. */
+/**
+ * Converts between Connect's records and Kafka's bytes. Its methods throw, or reject with, `BadRecord` or the registry's
+ * error.
+ */
 export class RecordCodec {
   constructor(readonly steps: Readonly<Record<Part, ConverterStep>>) {}
 

@@ -12,7 +12,7 @@ type Hash = (key: Uint8Array) => number;
 
 interface Layout {
   readonly count: number;
-  /** Those that agree with the last partition, up to the offset `sampled`. */
+  /** The hash functions that agree with the last partition, up to the offset `sampled`. */
   hashes: readonly Hash[];
   sampled: number;
   refreshAtMs: number;

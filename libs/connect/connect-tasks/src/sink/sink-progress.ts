@@ -73,7 +73,10 @@ export class SinkProgress {
     }
   }
 
-  /** Other records will have the offsets from this one on, so none of them counts as written. */
+  /**
+   * Handles the truncation of a partition. Other records will have the offsets from this one on, so none of them counts as
+   * written.
+   */
   truncated(from: PartitionOffset): void {
     const progress = this.of(from);
     if (progress === undefined) return;

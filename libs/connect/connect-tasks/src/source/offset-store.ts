@@ -21,7 +21,7 @@ interface Stored {
   readonly key: string;
 }
 
-/** The same text for equal partitions. */
+/** Returns a key for a source partition, which does not depend on the order of its fields. */
 export function partitionId(partition: Position): string {
   return formatJson(Object.entries(partition).sort(([a], [b]) => (a < b ? -1 : 1)));
 }

@@ -73,7 +73,10 @@ class Delivery implements DeliveryListener {
   }
 }
 
-/** Its methods return a promise only if they must wait, for a new topic or for a registry. The caller must await it. */
+/**
+ * Writes a source's records to Kafka. Its methods return a promise only if they must wait, for a new topic or for a
+ * registry. The caller must await it.
+ */
 export class SourceWriter {
   /** Whether Kafka has acknowledged a record. */
   hasWritten = false;

@@ -30,7 +30,7 @@ export interface Copy {
   /** Returns the comparable form of rows of the table, after the source's transforms. */
   rowsOf(records: readonly ConnectRecord[]): Promise<readonly ComparableRow[]>;
   keysOf(records: readonly IncomingRecord[]): Promise<readonly string[]>;
-  /** Its rows, once it has the records of these ranges. `keys` needs `checksums`. */
+  /** Returns the rows of the copy, once it has the records of these ranges. `keys` needs `checksums`. */
   entries(
     ranges: readonly Range[],
     onTruncation: (place: Place) => void,

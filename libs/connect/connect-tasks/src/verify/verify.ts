@@ -202,7 +202,7 @@ export function untilWritten(sink: Connector, ranges: readonly Range[]): Promise
   });
 }
 
-/** Such a sink keeps running, so its status does not show the cause. */
+/** Throws if the sink has blocked one of these partitions. Such a sink keeps running, so its status does not show the cause. */
 async function throwIfBlocked({ name, admin, common }: Connector, partitions: readonly Range[]): Promise<void> {
   if (!common["errors.isolate.partitions"]) return;
   const keys = partitions.map((each) => incidentKeyOf("blocked-partition", { subject: partitionName(each) }));

@@ -54,7 +54,7 @@ export class CopyRepairs {
     this.running?.cancel.abort();
   }
 
-  /** Those whose connectors are meant to run. */
+  /** Returns the copies whose source and sink are both meant to run. Only the leader has any. */
   private copies(): Copy[] {
     const { group, store } = this.services;
     const { connectors } = store.config;

@@ -8,7 +8,7 @@ import type { Properties } from "@moldau/connect";
 import type { StoredConnector } from "./config-state";
 import type { StatusState } from "./status-state";
 
-/** Such as `0.6`. */
+/** The major and minor version, such as `0.6`. */
 export const CURRENT_RELEASE: string = MOLDAU_VERSION.split(".", 2).join(".");
 
 /** The releases with other defaults, by the version that they report. */

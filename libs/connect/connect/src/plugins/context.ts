@@ -57,7 +57,7 @@ export interface TaskContext<C> extends Context<C> {
 export interface PluginDescription<D extends ConfigDefinition> extends Configurable<D> {
   /** What `connector.class` or `transforms.NAME.type` selects. The part after the last dot selects it too. */
   readonly name: string;
-  /** Other class names that select it. */
+  /** Other class names that select the plug-in. */
   readonly aliases?: readonly string[];
   readonly version?: string;
   readonly documentation?: string;

@@ -17,7 +17,7 @@ export interface TableStatus {
 export interface TopicComparison {
   /** The rows that the topic lacks, or has with other values. Undefined if only expired records could tell. */
   readonly stale: number | undefined;
-  /** Those of the stale rows that the topic has. */
+  /** The number of stale rows that the topic has with other values. */
   readonly different?: number;
   /** The rows that only the topic has. Undefined likewise. */
   readonly surplus: number | undefined;

@@ -27,7 +27,7 @@ const TARGETS: Record<Schema["type"], readonly AvroSchema["type"][]> = {
   struct: ["record", "error"],
 };
 
-/** Both the compilation and its result throw `DataError`. The result begins with `prefix`. */
+/** Compiles an encoder whose output begins with `prefix`. The compilation and the encoder both throw `DataError`. */
 export function avroEncoder(
   avro: AvroSchema,
   schema: Schema,

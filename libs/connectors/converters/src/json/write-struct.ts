@@ -50,7 +50,7 @@ class Template {
     return check.Mismatch.inField(this.names[index]!, error);
   }
 
-  /** Also writes the label of the field at `end`, or the end of the struct. */
+  /** Writes the constant fields from `first` up to `end`, and then the label of the field at `end` or the end of the struct. */
   private writeConstants(out: JsonOutput, { first, end }: Record<"first" | "end", number>): void {
     if (first === 0) out.text("{");
     for (let index = first; index < this.names.length; index++) {

@@ -11,7 +11,7 @@ import type { ProtobufOptions } from "./to-protobuf-schema";
 
 type Fill = (message: ReflectMessage, value: Value) => void;
 
-/** Both the compilation and its result throw `DataError`. */
+/** Compiles a function that converts a struct to a Protobuf message. The compilation and the function both throw `DataError`. */
 export function messageWriter(
   message: DescMessage,
   schema: Schema,

@@ -48,7 +48,10 @@ function* relieve(layout: Layout, from: Broker, directory: DirectoryState): Step
   layout.note(obstacle("disk-unrelieved", { goal: "disk", reason }));
 }
 
-/** Those whose size is closest to the excess come first. Sizes are grouped by powers of two, because a sort cannot pause. */
+/**
+ * Returns the replicas that could leave a directory. Replicas whose size is closest to the excess come first. Sizes are
+ * grouped by powers of two, because a sort cannot pause.
+ */
 function* candidatesOn(layout: Layout, broker: Broker, directory: DirectoryState): Steps<Slot[]> {
   const excessBytes = (layout.disks.finalUsage(directory) - USAGE_TARGET) * directory.totalBytes;
   if (excessBytes <= 0) return [];

@@ -108,7 +108,10 @@ export function deleteAcls(...request: Parameters<typeof deleteAclsInSteps>): De
   return atOnce(deleteAclsInSteps(...request));
 }
 
-/** The same for ACLs that differ only in their ids. Strings of requests may contain any character, so their lengths are part of it. */
+/**
+ * Returns a key that is equal for ACLs that differ only in their ids. Strings of requests may contain any character, so
+ * their lengths are part of it.
+ */
 export function aclContentKey(acl: AclBinding): string {
   const { resourceType, resourceName, patternType, principal, host, operation, permissionType } = acl;
   const numbers = [resourceType, patternType, operation, permissionType, resourceName.length, principal.length];

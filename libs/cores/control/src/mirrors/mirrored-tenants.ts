@@ -44,7 +44,10 @@ export function policiesForMirror(image: MetadataImage, mirror: string): TopicPo
   return [...policiesOf(image).values()].filter(({ name }) => !copies.policy.read(image, mirror, name));
 }
 
-/** The same holds for the limit on partitions of a tenant that the mirror follows. */
+/**
+ * Whether a topic belongs to a tenant that the mirror follows. The source has already enforced that tenant's limit on
+ * partitions.
+ */
 export function isOfCopiedTenant(image: MetadataImage, mirror: Mirror, topic: string): boolean {
   const tenant = tenantOwning(image, topic);
   return tenant !== undefined && (mirror.isFailback || copies.tenant.read(image, mirror.name, tenant.name) === true);

@@ -3,9 +3,9 @@ import type { MetadataImage } from "@moldau/metadata";
 
 /** Why a node is considered dead before its session timeout. */
 export type FailureCause =
-  /** Its machine refuses connections, so the process has ended. */
+  /** The node's machine refuses connections, so the process has ended. */
   | "process-ended"
-  /** Its address does not answer, but other nodes do. */
+  /** The node's address does not respond, but other nodes do. */
   | "unreachable";
 
 interface Session {
@@ -20,7 +20,7 @@ interface Session {
     | { at: "assumed" }
     /** The node has sent a heartbeat or registered. */
     | { at: "heard" }
-    /** Its connection broke, is silent, or was never opened. Its address is being probed. */
+    /** The node's connection broke, is silent, or was never opened. Its address is being probed. */
     | { at: "suspected"; suspicion: number }
     | { at: "dead"; cause: FailureCause };
 }

@@ -6,7 +6,7 @@ import type { NodeId } from "@moldau/base";
  * correction that has begun finish well below the upper one.
  */
 const DEVIATION = { begins: 0.18, continues: 0.12 };
-/** The same gateway must deviate in the same direction in so many consecutive windows. */
+/** The same gateway must deviate in the same direction in this many consecutive windows. */
 const WINDOWS_MIN = 3;
 
 /** Gateways that can take each other's clients. */

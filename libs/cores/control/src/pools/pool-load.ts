@@ -17,7 +17,7 @@ export interface GatewayLoad {
 export interface RouteLoad extends Route {
   readonly load: number;
   readonly connections: number;
-  /** Those of the connections whose clients reconnect to every broker that gets a new address. Release 0.5 does not report it. */
+  /** The connections whose clients reconnect to every broker that gets a new address. Release 0.5 does not report it. */
   readonly following?: number | undefined;
 }
 

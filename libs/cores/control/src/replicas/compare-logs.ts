@@ -13,7 +13,7 @@ export interface DescribedLog {
   readonly logStartOffset: number;
   readonly highWatermark: number;
   readonly logEndOffset: number;
-  /** Its latest leader epochs, in ascending order. */
+  /** The log's latest leader epochs, in ascending order. */
   readonly epochs: readonly { readonly epoch: number; readonly startOffset: number }[];
   readonly damagedOffsets: number;
   readonly sizeBytes: number;

@@ -18,7 +18,7 @@ export interface ClassicMember {
   /** The protocols, in the member's order of preference. */
   readonly protocols: readonly MemberProtocol[];
   readonly assignment: Uint8Array;
-  /** Its first JoinGroup is not answered yet, so it cannot send heartbeats. */
+  /** The member's first JoinGroup has no response yet, so it cannot send heartbeats. */
   readonly isNew: boolean;
   /** JoinGroup calls that wait for the other members. */
   readonly awaitingJoin: WaitingCalls;

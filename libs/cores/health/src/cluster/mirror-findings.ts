@@ -3,7 +3,7 @@ import { finding } from "@moldau/problems";
 import { hasEnded, isBehind, retriedFailuresOf, stoppedPartitionsOf } from "./mirror-state";
 import { partitionName } from "./partition-name";
 
-/** The same as in the alert MoldauMirrorBehind. */
+/** The threshold of the alert MoldauMirrorBehind. */
 const LAG_WARNING_SECONDS = 60;
 /** A change of leader, here or at the source, is retried for a few seconds. */
 const RETRY_SECONDS = 15;

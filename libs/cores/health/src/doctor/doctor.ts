@@ -41,7 +41,7 @@ export interface DoctorFacts {
   /** The voters of the metadata quorum with the machines that they are on; none if the cluster does not tell. */
   voters: readonly { id: number; host: string }[];
   processes: readonly ProcessFacts[];
-  /** Those that this user may see. */
+  /** The tenants that this user may see. */
   tenants?: readonly Tenant[] | undefined;
 }
 

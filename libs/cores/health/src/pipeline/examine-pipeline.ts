@@ -148,7 +148,10 @@ export function examinePipeline(
   };
 }
 
-/** Such a group cannot run here, so its lag is no fault of this cluster. A rehearsal's own queries have no mirrored group. */
+/**
+ * Whether a group waits for the takeover of a mirror. Such a group cannot run here, so its lag is no fault of this cluster.
+ * A rehearsal's own queries have no mirrored group.
+ */
 function awaitsTakeover(image: MetadataImage, groupId: string): boolean {
   const prefix = SQL_GROUP.exec(groupId)?.[1];
   const commands = prefix === undefined ? undefined : image.topicsByName.get(`${prefix}commands`);

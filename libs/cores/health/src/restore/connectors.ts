@@ -19,7 +19,7 @@ type Damage = Pick<Workload, "problem" | "repair">;
 
 interface Source {
   readonly topics: readonly RestoredTopic[];
-  /** Its topics have all records that it wrote until this time. */
+  /** The source's topics have all records that it wrote until this time. */
   readonly completeMs: number;
   /** The last offset, and the last one that was stored until `completeMs`, by the JSON of the source partition. */
   readonly offsets: Map<string, { last: TextRecord; safe?: TextRecord }>;

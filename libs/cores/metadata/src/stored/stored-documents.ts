@@ -156,7 +156,7 @@ export function storedPolicyOf(stored: ConfigResource): ResourcePolicy | undefin
   return ofType && (rows.find((row) => row.idOf(stored) !== undefined) ?? ofType);
 }
 
-/** The same for the fields of a `ConfigRecord`. */
+/** Returns the `storedPolicyOf` the resource that the fields of a `ConfigRecord` name. */
 export function recordPolicyOf(fields: { resourceType?: number; resourceName?: string }): ResourcePolicy | undefined {
   return storedPolicyOf({ type: fields.resourceType ?? 0, name: fields.resourceName ?? "" });
 }

@@ -4,7 +4,7 @@ import { FURTHER_INCIDENTS } from "@moldau/extensions";
 import type { IncidentProblem } from "../kinds";
 import { listed, verbatim } from "../problem";
 
-/** Both names are quoted for SQL. */
+/** The names of a query and its sink, both quoted for SQL. */
 type Query = { query: string; sink: string };
 type Restored = { connectorName: string; names: readonly string[]; offsetsTarget: string | undefined };
 

@@ -3,7 +3,7 @@
 import { Code, RegistryError } from "../registry-error";
 
 export const DEFAULT_CONTEXT = ".";
-/** Its settings apply to all contexts. */
+/** The scope whose settings apply to all contexts. */
 export const GLOBAL_SCOPE = ":.__GLOBAL:";
 export const ANY_CONTEXT = ":*:";
 const SUBJECT_LENGTH_MAX = 4_096;

@@ -11,7 +11,7 @@ const SEPARATOR = "~";
 export interface TopicNames {
   /** The topic's name in the owner's subjects. */
   readonly topic: string;
-  /** Its name in the reader's subjects. */
+  /** The topic's name in the reader's subjects. */
   readonly name: string;
 }
 

@@ -24,7 +24,7 @@ export interface StateUploadsOptions {
 
 /** A lasting change is uploaded at once, unless the previous upload ended less than this long ago. */
 const PAUSE_MS = 1000;
-/** Other changes, such as leader epochs, are uploaded at this interval. That also notices a restore by another cluster. */
+/** The interval for uploading minor changes, such as leader epochs. The upload also notices a restore by another cluster. */
 const INTERVAL_MS = 60_000;
 const RETRY_MS = 5000;
 const LAST_UPLOAD_MS = 2000;

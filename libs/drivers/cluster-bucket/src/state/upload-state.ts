@@ -9,7 +9,7 @@ import { ACCEPT_EMPTY_KEY } from "../settings";
 import { parseStateKey, putState, type StateContent } from "./state-document";
 
 export interface StateUpload extends StateContent {
-  /** Also replaces a state of the same offset, which may be corrupt or have another encryption key. */
+  /** Whether the upload also replaces a state of the same offset, which may be corrupt or have another encryption key. */
   readonly isForced?: boolean;
   readonly acceptsEmpty?: boolean;
 }

@@ -58,7 +58,7 @@ export function prepareBatch({ bytes, rules, codec, level }: AppendWork): Prepar
   }
 }
 
-/** The same batch with its records compressed by another codec. Updates `header`. */
+/** Returns a copy of the batch with `packed` as its records, which `codec` has compressed. Updates `header`. */
 function withBody(bytes: Uint8Array, header: BatchHeader, codec: number, packed: Uint8Array): Uint8Array {
   const batch = new Uint8Array(HEADER_BYTES + packed.length);
   batch.set(bytes.subarray(0, HEADER_BYTES));

@@ -22,7 +22,7 @@ import { inWorker } from "./batch-worker";
  * batches, and a small one may decompress to megabytes, so whatever exceeds this goes to the worker.
  */
 const LOOP_BYTES = 512 * 1024;
-/** The same for codecs that search long for matches: some compress 1 MB per second. */
+/** The lower limit for codecs that search long for matches: some compress 1 MB per second. */
 const LOOP_BYTES_SLOW = 16 * 1024;
 /** Reading this many records takes about 5 ms. */
 const LOOP_RECORDS = 100_000;

@@ -19,7 +19,7 @@ export interface ConsoleMount extends OpenConsole {
   refusal(isBeyondLoopback: boolean): string | undefined;
 }
 
-/** Its own paths, and the root if a browser asks for it. */
+/** Whether a request is for one of the console's paths, or is a browser's request for the root. */
 export function isForConsole({ url = "/", headers }: IncomingMessage): boolean {
   return /^\/console(\/|$)/.test(url) || (url === "/" && headers.accept?.includes("text/html") === true);
 }

@@ -12,7 +12,7 @@ export const nodeCertificateFiles = { certificate: "tls.crt", key: "tls.key", au
 export interface Owner {
   readonly nodeId: number;
   readonly roles: readonly RoleName[];
-  /** Its id may differ at each start. */
+  /** Whether the node's id may differ at each start. */
   readonly isEphemeral?: boolean;
 }
 

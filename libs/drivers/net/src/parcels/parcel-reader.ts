@@ -6,7 +6,7 @@ import { HEADER_BYTES, readHeader, ReceivedParcel } from "./parcel";
 
 export interface ParcelReaderOptions {
   readonly memory: BufferPool;
-  /** For parcels that are passed on. Without it, and while it has no pipe, they are read into memory. */
+  /** The pipes for parcels that are passed on. If no pipe is available, those parcels are read into memory. */
   readonly pipes?: KernelPipes | undefined;
   /** Asked at each header, before anything is allocated. After `false` nothing more is read. */
   admits(length: number): boolean;

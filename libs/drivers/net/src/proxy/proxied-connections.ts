@@ -29,7 +29,7 @@ const NO_HEADER =
 
 /** The connections of load balancers to one port, until their PROXY protocol header has arrived. */
 export class ProxiedConnections {
-  /** In order of arrival. */
+  /** The waiting connections, in the order of their arrival. */
   private readonly waiting = new Map<Socket, { readonly address: string; readonly sinceMs: number }>();
 
   constructor(

@@ -40,7 +40,7 @@ interface Handshake extends Unauthenticated {
 
 /** The connections whose clients have not finished their TLS handshake. Until the first byte comes, one costs no more than its socket. */
 export class Handshakes {
-  /** In order of their beginning. */
+  /** The handshakes in progress, oldest first. */
   private readonly underWay = new Set<Handshake>();
 
   constructor(private readonly nowMs: () => number) {}

@@ -32,7 +32,7 @@ export function secureConnections(
   onRefused: (refusal: Refusal) => void,
 ): (socket: Socket) => void {
   const { server, start } = tlsServer(tls, { ALPNProtocols: SERVED_PROTOCOLS });
-  /** By the peer's address and port. */
+  /** The connections in a TLS handshake, by the peer's address and port. */
   const shaking = new Map<string, Socket>();
   const done = (peer: string): Socket | undefined => {
     const below = shaking.get(peer);

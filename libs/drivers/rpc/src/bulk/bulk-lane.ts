@@ -32,7 +32,7 @@ export class BulkLane implements Lane {
   /** How far the parcels are ahead of their frames; negative if they are behind. Unit: bytes. */
   private aheadBytes = 0;
   private readonly aheadBytesMax: number;
-  /** At the caller: a sign of life has arrived. Other bytes may be a proxy's answer to the preface. */
+  /** Whether the caller has received a sign of life. Other bytes may be a proxy's response to the preface. */
   private isAccepted: boolean;
   private isClosed = false;
   private ended: (() => void) | undefined;
@@ -107,7 +107,7 @@ export class BulkLane implements Lane {
     return new Promise((resolve) => (this.ended = resolve));
   }
 
-  /** Also frees the parcels that wait for their frames. A connection that breaks keeps those. */
+  /** Closes the lane, and frees the parcels that wait for their frames. A connection that breaks keeps those parcels. */
   close(reason: string): void {
     for (const parcel of this.arrived.splice(0)) parcel.giveBack();
     this.socket.close(reason);

@@ -34,7 +34,7 @@ export interface Lane {
 export interface Packed {
   readonly frame: Outgoing;
   readonly beside: { readonly lane: Lane; readonly parcels: readonly OutgoingParcel[] } | undefined;
-  /** Of both together. Unit: bytes. */
+  /** The size of the frame and the records together. Unit: bytes. */
   readonly length: number;
 }
 

@@ -8,7 +8,7 @@ interface ServerInternals {
 }
 
 export interface Http2ServerOptions {
-  /** For each stream and for each connection. */
+  /** The flow-control window of each stream and of each connection. */
   windowBytes: number;
   /** Pings that may be unanswered: those of a caller arrive behind the data that it sends. */
   pingsMax: number;

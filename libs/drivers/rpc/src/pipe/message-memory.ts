@@ -18,7 +18,7 @@ const SHRINK_TICKS = 40;
 export const messageMemory = new BufferPool(IDLE_BYTES);
 
 /**
- * For records that a gateway passes on from a bulk lane to its clients. Linux grants a user 64 pipes of that size
+ * The pipes for records that a gateway passes on from a bulk lane to its clients. Linux grants a user 64 pipes of that size
  * (fs.pipe-user-pages-soft). While slow clients hold all of these, the records of others go through memory.
  */
 export const kernelPipes = new KernelPipes(24);

@@ -35,7 +35,7 @@ export interface Inventory extends InventoryMarks {
   activeAbortedCrc?: number | undefined;
   /** The file was missing or corrupt, so nothing confirms the transaction indexes. */
   isInferred?: boolean;
-  /** The other copy is missing or different. */
+  /** The file's second copy is missing or different. */
   isSingle?: boolean;
 }
 

@@ -39,7 +39,7 @@ export interface LoadedLog {
   firstLostWrite?: number | undefined;
   /** The directory was created just now. */
   isNew: boolean;
-  /** Its end was recovered, so its indexes may be unwritten and the names of its files unsynced. */
+  /** The log's end was recovered, so its indexes may be unwritten and the names of its files unsynced. */
   wasRecovered: boolean;
 }
 

@@ -5,7 +5,10 @@ import { type Disk, syncName } from "@moldau/disk";
 import type { Environment } from "../environment";
 import { offsetDigits } from "../files/file-names";
 
-/** Its name holds all of these facts, and begins with an offset so that the tools for segments read it. */
+/**
+ * A file with records that were set aside. Its name holds all of these facts, and begins with an offset so that the tools
+ * for segments read it.
+ */
 export interface SetAsideFile {
   path: string;
   topicId: Uuid;

@@ -25,7 +25,7 @@ const PROGRESS_BYTES = 16 * 1024 * 1024;
 /** A batch found by a scan. `bytes` is valid only during the visit. */
 export interface ScannedBatch {
   header: BatchHeader;
-  /** Its position in the file. */
+  /** The batch's position in the file. */
   filePosition: number;
   /** Has the whole batch from `at` on, except for batches longer than the buffer in a scan with `verify`. */
   bytes: Uint8Array;
@@ -63,7 +63,10 @@ export async function scanBatches(
   return scanIntact(environment, await environment.files.acquire(path), range, visit);
 }
 
-/** The same for a segment of an open log. "removed": the segment was removed from the log, and nothing was visited. */
+/**
+ * Works like `scanBatches`, for a segment of an open log. Returns "removed" if the segment was removed from the log, and
+ * nothing was visited.
+ */
 export async function scanSegment(
   environment: Environment,
   segment: Segment,

@@ -28,7 +28,7 @@ export interface DirectoryStatus {
   logCount: number;
   /** The error that took the directory offline; undefined if it works. */
   offline: StorageError | undefined;
-  /** Its free space is below the reserve. */
+  /** Whether the directory's free space is below the reserve. */
   isFull: boolean;
 }
 

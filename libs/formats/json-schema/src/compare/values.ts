@@ -76,7 +76,7 @@ export const listedValues: Rule = (reader, writer, { sides, budget }) => {
   );
 };
 
-/** The same text for values that JSON Schema counts as equal. */
+/** Returns a text that is equal for values that JSON Schema counts as equal. */
 export function fingerprint(value: Json, budget: Budget): string {
   const text = (each: Json) => fingerprint(each, budget);
   let result: string;

@@ -22,7 +22,10 @@ export interface MessageOptions {
   readonly isExact?: boolean;
   /** Called while a time is read that has more digits than its type. */
   readonly onCutTime?: ((field: string) => void) | undefined;
-  /** The other fields of a message or an Avro record, at any depth, may be read as NULL, so that their values cannot make a record fail. */
+  /**
+   * The columns that are needed. The other fields of a message or an Avro record, at any depth, may be read as NULL, so that
+   * their values cannot make a record fail.
+   */
   readonly columns?: readonly Field[] | undefined;
   /** Another version of the message. A field that has another name there is read under both names. */
   readonly reader?: DescMessage | undefined;

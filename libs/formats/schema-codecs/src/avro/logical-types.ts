@@ -13,7 +13,7 @@ import { isFields, keysOf, millisecondsOf } from "../objects";
 export interface LogicalType {
   /** Equal for types that give a base value the same meaning. */
   readonly name: string;
-  /** Its type in the form `value`. */
+  /** The TypeScript type in the form `value`. */
   readonly typeScript: "string" | "Date" | "{ months: number; days: number; milliseconds: number }";
   /** A time that has no text, such as the largest long for "never", stays a number. */
   fromBase(base: unknown, form: Form): unknown;

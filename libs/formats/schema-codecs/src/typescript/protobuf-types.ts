@@ -46,7 +46,7 @@ function localName({ name, parent }: DescMessage | DescEnum): string {
   return parent ? `${localName(parent)}_${name}` : name;
 }
 
-/** Not an `enum`, which Node cannot run without a compiler. */
+/** Declares an enum as a constant object and a type, because Node cannot run an `enum` without a compiler. */
 function enumOf({ values }: DescEnum, name: string): string {
   const entries = values.map((value) => `${JSON.stringify(value.localName)}: ${value.number},`);
   return `export const ${name} = ${objectOf(entries)} as const;\nexport type ${name} = (typeof ${name})[keyof typeof ${name}];`;

@@ -177,7 +177,10 @@ export class HostedPartition {
   isRemote(offset: number): boolean {
     return this.settings.tier.isTiered && offset < this.#log.logStartOffset;
   }
-  /** Its log is being replaced by a copy in another directory. Both have the same records, so reads continue. */
+  /**
+   * Whether the partition's log is being replaced by a copy in another directory. Both have the same records, so reads
+   * continue.
+   */
   get isMoving(): boolean {
     return this.#isMoving;
   }

@@ -71,8 +71,8 @@ export class Partitions {
   }
 
   /**
-   * The same for an append. A leader's move reaches its caller, whose metadata end at `metadataOffset`, and the new leader at slightly
-   * different times; a refusal in between would cost the client a back-off.
+   * Works like `whenReady`, for an append. A leader's move reaches its caller, whose metadata end at `metadataOffset`, and
+   * the new leader at slightly different times; a rejection in between would cost the client a back-off.
    */
   whenReadyToLead(address: Address, nodeId: NodeId, metadataOffset: number): Promise<void> | undefined {
     const hosted = this.get(address.topicId, address.partition);

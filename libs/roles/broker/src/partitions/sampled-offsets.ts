@@ -54,7 +54,7 @@ export class SampledOffsets {
     return { records };
   }
 
-  /** Other records will get the offsets from `endOffset` on. */
+  /** Forgets the offsets from `endOffset` on, because other records will get them. */
   truncate(endOffset: number): void {
     this.#entries = this.#entries.slice(this.#first, this.#indexOf(endOffset));
     this.#first = 0;

@@ -69,7 +69,7 @@ class AppendCall implements AppendOwner {
   #pending: number;
   #hasFailed = false;
   #hasMoved = false;
-  /** Both are set once the request has to wait. */
+  /** The timer, which is set once the request has to wait. */
   #timer: WheelTimer | undefined;
   #resolve: ((reply: AppendReply) => void) | undefined;
 

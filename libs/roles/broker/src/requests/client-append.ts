@@ -205,7 +205,10 @@ function leaderRejection(hosted: HostedPartition, { leaderEpoch }: AppendPartiti
   return { error, message: "this broker is not the partition's leader in that epoch" };
 }
 
-/** Both errors are retriable. A coordinator can tell only from NOT_ENOUGH_REPLICAS that nothing was written. */
+/**
+ * Rejects an append if the disk is full. Both errors are retriable. A coordinator can tell only from NOT_ENOUGH_REPLICAS
+ * that nothing was written.
+ */
 function fullDiskRejection(
   { nodeId, schemaTopic }: BrokerCore,
   { log }: HostedPartition,

@@ -22,7 +22,7 @@ const RETRY_MS = 100;
 const LOG_WAIT_MS = 60_000;
 /** A share-partition without requests and without work is unloaded after this time. */
 const IDLE_MS = 5 * 60_000;
-/** The same without a state. Clients choose the group ids, so such entries must not accumulate. */
+/** The idle time of a share-partition without a state. Clients choose the group ids, so such entries must not accumulate. */
 const UNLOADED_IDLE_MS = 5_000;
 
 const notLoaded: Rejection = {

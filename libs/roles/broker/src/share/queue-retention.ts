@@ -35,7 +35,10 @@ export function queuesOf({ observer: { image }, config }: RoleContext<"broker">,
   return names.filter((name) => shareGroupConfigOf(image, config, name).deadLetters !== undefined);
 }
 
-/** Such a queue must not delay the owner's retention, which would fill the owner's disks. */
+/**
+ * Whether a tenant's queue reads a topic outside the tenant's prefix. Such a queue must not delay the owner's retention,
+ * which would fill the owner's disks.
+ */
 function readsOfferedTopic(image: MetadataImage, { name, owner }: WorkloadRecord, topic: string): boolean {
   const prefix = tenantOf(image, owner)?.prefix;
   return prefix !== undefined && name.startsWith(prefix) && !topic.startsWith(prefix);

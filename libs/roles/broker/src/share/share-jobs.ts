@@ -15,7 +15,7 @@ import type { SharePartitions } from "./share-partitions";
 /** These two limits bound the work and the response of one call. The client continues the list at `nextOffset`. */
 const PAGES_MAX = 16;
 const RANGES_MAX = 1_000;
-/** The same for the batches that are read for single jobs. */
+/** The most batches that one call reads for single jobs. */
 const BATCHES_MAX = 256;
 /** A page of this size has only the batch of its first job. */
 const ONE_BATCH = { maxBytes: 1 };

@@ -14,7 +14,10 @@ import { closestReplica } from "../requests/read";
 
 /** More new records of a partition are left to Read, which can send them without a copy. Unit: bytes. */
 const PARTITION_BYTES_MAX = 48 * 1024;
-/** The same for a gateway that shares reads, whose Read would cost a round trip. It is the largest batch that a log's end caches. */
+/**
+ * The higher limit for a gateway that shares reads, whose Read would cost a round trip. It is the largest batch that a log's
+ * end caches.
+ */
 const SHARED_PARTITION_BYTES_MAX = 256 * 1024;
 const UPDATE_BYTES_MAX = 512 * 1024;
 /** An update also returns the calls above the first number. Above the second, each further call makes the oldest return at once. */
@@ -156,7 +159,7 @@ export class GatewaySubscription {
     subscribed.isChanged = true;
   }
 
-  /** The other partitions of a follower's report share the update. */
+  /** Schedules the update for a microtask, so that the other partitions of a follower's report share it. */
   #sendSoon(): void {
     if (this.#update === "scheduled") return;
     this.#update = "scheduled";

@@ -11,7 +11,7 @@ export interface LedPartition {
   readonly shared: SharedTiering;
   readonly hosted: HostedPartition;
   readonly leaderEpoch: number;
-  /** Its calls end with the leadership. */
+  /** The partition's objects in the bucket. Their calls end with the leadership. */
   readonly objects: PartitionObjects;
   readonly segments: RemoteSegments;
   readonly writer: ManifestWriter;

@@ -7,7 +7,7 @@ const INTERVAL_MS = { min: 500, max: 10_000 };
 /** Keeps the entries of the metadata log, and the status, small. */
 const MOVES_MAX = 200;
 
-/** The other timers follow a short `moldau.balancer.repair.after.ms`, so that one key sets the pace. */
+/** Reads the balancer's settings. Its timers follow a short `moldau.balancer.repair.after.ms`, so that one key sets the pace. */
 export function balancerSettingsOf(config: Config): BalancerSettings & { intervalMs: number } {
   const repairAfterMs = config.number("moldau.balancer.repair.after.ms");
   return {

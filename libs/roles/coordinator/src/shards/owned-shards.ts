@@ -138,7 +138,7 @@ export class OwnedShards<C extends ShardCalls<C>, Entry, Event, State> {
     this.takeExpected(partition)?.shard.close();
   }
 
-  /** The same shards for one sampled request: what its calls wait for is recorded below `span`. */
+  /** Returns a view of these shards for one sampled request: what its calls wait for is recorded below `span`. */
   tracedBelow(span: Span): this {
     return Object.create(this, { span: { value: span } }) as this;
   }

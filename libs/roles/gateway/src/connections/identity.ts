@@ -5,7 +5,7 @@ export interface Identity {
   readonly requester: Requester;
   /** The principal's name without its type, which quotas use. */
   readonly user: string;
-  /** Such a client may not get further tokens (KIP-48). */
+  /** Whether the client has authenticated with a delegation token. Such a client may not get further tokens (KIP-48). */
   readonly byDelegationToken: boolean;
 }
 

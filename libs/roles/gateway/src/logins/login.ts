@@ -223,7 +223,7 @@ export class Login {
     return this.isRefused ? { ends: true } : { ends: true, refused: step };
   }
 
-  /** Not every client acknowledges a refusal, so the operator is told before. */
+  /** Reports a rejection as soon as it is decided, because not every client acknowledges it. */
   private notice(step: ServerStep): Omit<Reply, "answer"> {
     if (step.state !== "continues" || step.refusal === undefined) return {};
     this.isRefused = true;

@@ -110,7 +110,7 @@ export interface ClientInformation {
   /** The connection's requests at a standalone gateway since the last load report; see `countLoad`. */
   load?: number;
   carriesRecords?: boolean;
-  /** Its Produce and Fetch requests are rejected until then, so that it requests metadata. Monotonic ms. */
+  /** The connection's Produce and Fetch requests are rejected until then, so that it requests metadata. Monotonic ms. */
   redirectedUntilMs?: number;
   /** Created by its first Produce request. */
   appendOrder?: AppendOrder;

@@ -6,7 +6,7 @@ import type { Call } from "./call";
 const topicIdsSince = 13;
 /** Clients of older Fetch versions do not know KAFKA_STORAGE_ERROR, and would give up. */
 const storageErrorSince = 6;
-/** The same for ListOffsets and OFFSET_NOT_AVAILABLE (KIP-207). */
+/** Clients of older ListOffsets versions do not know OFFSET_NOT_AVAILABLE (KIP-207). */
 const offsetNotAvailableSince = 5;
 
 /** Whether this request gives topics by their ids, not by their names. */

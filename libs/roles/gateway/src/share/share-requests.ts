@@ -42,7 +42,7 @@ export interface ShareItem {
   readonly key: string;
   readonly topicId: Uuid;
   readonly partition: number;
-  /** Those that are still to be sent. */
+  /** The acknowledgements that are still to be sent. */
   acknowledgements: ShareAcknowledgement[];
   /** The request has acknowledgements for the partition, so the response must list it. */
   readonly isAcknowledged: boolean;

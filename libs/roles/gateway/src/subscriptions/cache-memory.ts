@@ -34,7 +34,7 @@ export interface Block {
   readonly retention: Retention;
   readonly owners: Set<BlockOwner>;
   filledBytes: number;
-  /** Its part of `CacheMemory.usedBytes`. */
+  /** This block's part of `CacheMemory.usedBytes`. */
   chargedBytes: number;
   /** The responses that are being sent from it, plus one until it is evicted. */
   holders: number;

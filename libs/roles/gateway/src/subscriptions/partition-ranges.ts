@@ -27,7 +27,7 @@ const NONE: readonly never[] = [];
 export interface Arrival {
   /** The offset that was requested; undefined for an update. */
   readonly fetchOffset: number | undefined;
-  /** They were below the last stable offset, and their aborted transactions are listed. */
+  /** Whether the batches were below the last stable offset, and their aborted transactions are listed. */
   readonly isStable: boolean;
   readonly retention: Retention;
   /** A consumer has received them already, and no other is known to need them. They take only free memory. */

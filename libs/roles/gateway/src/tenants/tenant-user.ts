@@ -5,7 +5,7 @@ import { TenantNames } from "./tenant-names";
 /** What the requests of one connection share. */
 export class TenantUser {
   readonly names: TenantNames;
-  /** For the APIs that resolve aliases. */
+  /** The names for the APIs that resolve aliases. */
   readonly namesWithAliases: TenantNames;
   /** The requester whose permissions on the cluster are those in the tenant. */
   readonly confined: Requester;

@@ -176,7 +176,10 @@ export class Membership implements GroupMembership {
     this.owned = [];
   }
 
-  /** Not committed if that fails: these records are delivered again. The member goes on all the same. */
+  /**
+   * Tells the listener that partitions are revoked or lost. If the listener fails, the member continues, and uncommitted
+   * records are delivered again.
+   */
   private async release(partitions: readonly TopicPartition[] | "all"): Promise<void> {
     try {
       await (this.isExpelled ? this.events.onLost(partitions) : this.events.onRevoked(partitions));

@@ -27,9 +27,9 @@ export interface Batch {
   createdMs: number;
   /** When it was created no other record was on its way: its sender waits for answers, so that nothing would join the batch. */
   isAlone: boolean;
-  /** That of its oldest record. */
+  /** The deadline of the batch's oldest record. */
   deadlineMs: number;
-  /** Its records were rejected while it was in flight; its answer still matters for the next batch. */
+  /** Whether the batch's records were rejected while it was in flight. Its response still matters for the next batch. */
   isExpired: boolean;
   attempts: number;
   /** Closed for further records. */

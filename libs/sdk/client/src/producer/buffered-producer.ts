@@ -36,7 +36,7 @@ const LARGE_BATCH_BYTES_MAX = 512 * 1024;
 const BUFFER_BYTES_MAX = 32 * 1024 * 1024;
 /** The heap that the objects of a pending record occupy, which for small records is far more than their bytes. */
 const RECORD_OBJECTS_BYTES = 400;
-/** The same for a packed record that shares its listener with the one before it. */
+/** The heap of a packed record that shares its listener with the one before it. */
 const PACKED_RECORD_BYTES = 32;
 /** How often the numbers of partitions are refreshed, of the topics that records are sent to. */
 const METADATA_AGE_MS = 2_000;

@@ -92,7 +92,10 @@ function readPartition(given: unknown): number | undefined {
   return number;
 }
 
-/** Other clients call it `timestamp`. A field of that name that holds no time is the program's own. */
+/**
+ * Reads a record's time from `timestamp`, which is the field's name in other clients. If that field holds no time, the
+ * current time is used.
+ */
 function readOtherTimestamp(record: object): number {
   const { timestamp } = record as { timestamp?: unknown };
   if (timestamp === undefined || timestamp === null) return Date.now();

@@ -328,7 +328,7 @@ export class Sender {
     for (const record of batch.records) record.reject(error);
   }
 
-  /** In-flight batches are left to their answers. */
+  /** Rejects the batches that wait to be sent. Batches in flight get the outcome of their responses. */
   private failWaiting(error: Error): void {
     let any = false;
     for (const queue of [...this.accumulator.waiting()]) {

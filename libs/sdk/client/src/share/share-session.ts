@@ -102,7 +102,10 @@ export class ShareSession implements LeaseOwner, Supplier, LockHolder {
   private partitions: ReadonlyMap<string, SharePartition> = new Map();
   private readonly leases = new Set<Lease>();
   private channel: ShareChannel | undefined;
-  /** They are repeated in a request of their own, since they may fail for good and would take others with them. */
+  /**
+   * The acknowledgements to repeat. They get a request of their own, because a permanent failure would also fail the others
+   * in the request.
+   */
   private repeats: PartitionAcknowledgements[] = [];
   private repeatCount = 0;
   /** Callers of `flush`. */

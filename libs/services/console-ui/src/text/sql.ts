@@ -27,7 +27,7 @@ export function sqlTokens(text: string): Token[] {
 
 export interface Suggestion {
   text: string;
-  /** Its kind, or the type of a column. */
+  /** The suggestion's kind, or the type of a column. */
   note: string;
 }
 

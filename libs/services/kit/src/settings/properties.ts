@@ -83,7 +83,7 @@ export class Properties {
     return (this.text(key) ?? "").split(",").flatMap((each) => each.trim() || []);
   }
 
-  /** Those of the keys that are set. */
+  /** Returns the given keys with their values, and omits the keys that are not set. */
   pick(keys: readonly string[]): Record<string, string> {
     return Object.fromEntries(keys.flatMap((key) => (this.text(key) === undefined ? [] : [[key, this.text(key)!]])));
   }

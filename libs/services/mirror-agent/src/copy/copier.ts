@@ -55,7 +55,7 @@ export class Copier implements FetchOwner {
     this.#refreshes.wake();
   }
 
-  /** Also call it when the metadata have changed. */
+  /** Wakes the loop that calls the leaders. Also call it when the metadata have changed. */
   callLeaders(): void {
     this.#leaderCalls.wake();
   }

@@ -69,7 +69,7 @@ type CursorPiece = PartitionPiece & { cursor: Cursor };
  * the last batch is compared with the source's before the copy continues.
  */
 export class FetchLoop {
-  /** Those that have waited longest for records come first (KIP-74). */
+  /** The cursors that have waited longest for records come first (KIP-74). */
   readonly cursors = new Set<Cursor>();
   #appending: Promise<void> = Promise.resolve();
   readonly #buffers: ResponseBuffers;

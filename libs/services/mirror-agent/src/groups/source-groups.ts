@@ -17,7 +17,7 @@ export interface GroupAtSource {
   readonly hasMembers: boolean;
   /** It has offsets or assignments in mirrored topics, or does not show which topics it uses. */
   readonly usesMirror: boolean;
-  /** Those topics; undefined for a protocol without topics. */
+  /** The mirrored topics that the group uses; undefined for a protocol without topics. */
   readonly topics: readonly string[] | undefined;
   /** Only those of mirrored topics. */
   readonly offsets: readonly GroupOffset[];
@@ -32,7 +32,7 @@ interface Membership {
 
 type IsMirrored = (topic: string) => boolean;
 
-/** Other protocols, such as that of Kafka Connect's workers, show no topics. */
+/** The protocols whose groups consume topics. Other protocols, such as that of Kafka Connect's workers, show no topics. */
 const CONSUMING_PROTOCOLS: readonly string[] = ["", "consumer", "share", "streams"];
 /** These services run in both clusters. The owner of their topics decides which of them works. */
 const SERVICE_PROTOCOLS: readonly string[] = ["sr", "moldau-connect"];

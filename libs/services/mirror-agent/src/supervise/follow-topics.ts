@@ -213,7 +213,10 @@ function unlessDenied(error: unknown): undefined {
   if (!(error instanceof MirrorError)) throw error;
 }
 
-/** Both clusters may have saved records under the same name. */
+/**
+ * Whether the source has another topic under this name now. Topics with saved records do not count. Both clusters may have
+ * saved records under the same name.
+ */
 function isRecreated({ sourceTopicId, savedFrom }: MirroredTopic, idAtSource: Uuid): boolean {
   return savedFrom === undefined && sourceTopicId !== idAtSource;
 }

@@ -59,7 +59,7 @@ export function decodeEntry(storedKey: string, stored: Buffer): Entry | undefine
   return [storedKey.slice(0, SHORT_KEY_BYTES_MAX) + rest, stored.subarray(start)];
 }
 
-/** The same check for a key with its marker, as it is in the file. */
+/** Works like `isIntact`, for a key with its marker, as it is in the file. */
 export function isIntactInFile(key: string, bytes: Buffer, start: number, end: number): boolean {
   return key.charCodeAt(0) === KEY_MARKER && isIntact(key.slice(1), bytes, start, end);
 }

@@ -105,7 +105,10 @@ export class TopologyTasks {
     await Promise.all(closing);
   }
 
-  /** Other instances may own the active tasks. Their state is kept, because they are likely to return. */
+  /**
+   * Turns the assigned tasks that have changelogs into standby tasks. Other instances may own the active tasks. Their state
+   * is kept, because they are likely to return.
+   */
   demote(): Promise<void> {
     const logged = [...this.assigned.values()].filter(({ stores }) => stores.changelogs.length > 0);
     return this.assign(

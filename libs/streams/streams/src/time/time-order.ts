@@ -31,7 +31,7 @@ export interface TimeOrder {
   readonly eager: ReadonlySet<number>;
   /** The subtopologies that write a topic whose readers wait for them. */
   readonly awaited: ReadonlySet<number>;
-  /** Those among them whose watermarks close windows in later tasks. */
+  /** The subtopologies in `awaited` whose watermarks close windows in later tasks. */
   readonly feedingWindows: ReadonlySet<number>;
   /** The topics that would be merged if fewer tasks wrote them. */
   readonly beyondLimit: ReadonlySet<string>;

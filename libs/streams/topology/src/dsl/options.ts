@@ -54,7 +54,10 @@ export interface Produced<K, V> extends Named, StepSerdes<K, V> {
 export interface Repartitioned<K, V> extends Produced<K, V> {
   /** The topic is `APPLICATION-NAME-repartition`. */
   readonly name: string;
-  /** That of the topic with which it is joined, or else of its largest input, by default. */
+  /**
+   * The number of partitions. By default, it equals that of the topic with which this one is joined, or else of its largest
+   * input.
+   */
   readonly partitions?: number;
 }
 

@@ -120,7 +120,7 @@ export class Topology {
     return describe(graphOf(this));
   }
 
-  /** The same as a Mermaid flowchart, which GitHub shows in Markdown files. */
+  /** Describes the topology as a Mermaid flowchart, which GitHub shows in Markdown files. */
   toMermaid(): string {
     return toMermaid(graphOf(this));
   }

@@ -58,7 +58,7 @@ export interface NodeOptions {
   readonly isProcessor?: boolean;
   /** Set if its results depend on the order of time. */
   readonly time?: StepTime | undefined;
-  /** Its parent reads a repartition topic, whose records it needs in the order of their timestamps. */
+  /** Whether the step's parent reads a repartition topic, whose records it needs in the order of their timestamps. */
   readonly mergesWriters?: boolean;
   /** It holds records in the task's cache, although it has no store. */
   readonly usesCache?: boolean;

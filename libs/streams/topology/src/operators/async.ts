@@ -83,7 +83,7 @@ class Calls implements Pending {
   private readonly startable = new Fifo<Call>();
   /** The running calls, in the order of their deadlines. */
   private readonly running = new Set<Call>();
-  /** They keep their places, so that a failing service gets fewer calls. */
+  /** The calls that pause before a retry. They keep their places, so that a failing service gets fewer calls. */
   private readonly pausing = new Set<Call>();
   private readonly lastByKey = new Map<unknown, Call>();
   private waiting = 0;

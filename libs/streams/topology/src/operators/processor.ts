@@ -16,7 +16,7 @@ export interface ProcessorRecord<K, V> {
 /** What every processor can do. While the task is not calling the processor, it can only read its stores. */
 export interface ProcessingContext {
   readonly applicationId: string;
-  /** Such as `1_4`: the subtopology and the partition. */
+  /** The task's id, which consists of the subtopology and the partition, such as `1_4`. */
   readonly taskId: string;
   /** The position of the input record; undefined in a punctuator. */
   readonly recordMetadata: { readonly topic: string; readonly partition: number; readonly offset: number } | undefined;

@@ -47,8 +47,8 @@ export interface SubtopologyPlan {
   /** The tables without versions in which a join after such a topic may find rows that are newer than its record. */
   readonly leadingTables: readonly string[];
   /**
-   * Its repartition topics whose records return to a join with one of its tables. That join relies on the table having every update
-   * that preceded the record, so these records must be committed together with the table.
+   * The subtopology's repartition topics whose records return to a join with one of its tables. That join relies on the
+   * table having every update that preceded the record, so these records must be committed together with the table.
    */
   readonly topicsAfterTables?: readonly string[];
   /** The longest grace period of the topology; undefined if no window depends on these tasks. */

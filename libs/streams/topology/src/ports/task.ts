@@ -65,10 +65,10 @@ export interface UntimelyRecord {
 
 /** How far an upstream task has come. It holds once the reader has processed that task's records before `fromOffset`. */
 export interface WriterProgress {
-  /** Its id. */
+  /** The id of the upstream task. */
   readonly writer: number;
   readonly fromOffset: number;
-  /** Its watermark. */
+  /** The watermark of the upstream task. */
   readonly timeMs: number;
   /** It has processed all input that was written before this cut, so the records before the cut do not wait for it. */
   readonly passed: InputCut | undefined;

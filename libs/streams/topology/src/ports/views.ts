@@ -22,7 +22,7 @@ export interface VersionedValue<V> extends Timestamped<V> {
   readonly validToMs: number | undefined;
 }
 
-/** Both ends are included, and an absent end is open. */
+/** A range of times. Both ends are included, and an absent end is open. */
 export interface TimeRange {
   readonly fromMs?: number | undefined;
   readonly toMs?: number | undefined;

@@ -39,7 +39,7 @@ export function formatsOf(serdes: { key: AnySerde; value: AnySerde }, topic: Top
 
 /** A format in a planned topology. Its methods are synchronous, and map null to null. */
 export class Codec {
-  /** Such a serde is never replaced. */
+  /** Whether the serde ignores headers. Such a serde is never replaced. */
   readonly ignoresHeaders: boolean;
 
   constructor(

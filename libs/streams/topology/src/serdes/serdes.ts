@@ -159,7 +159,7 @@ export const Serdes = {
       return byte === 1;
     },
   }) as Serde<boolean>,
-  /** The same serde with null in its type. */
+  /** Returns a serde unchanged, but with null in its type. */
   nullable: <T>(serde: Serde<T>): Serde<T | null> => serde,
   /** Keys of tumbling, hopping and sliding windows: the key and the window's start. The reader must know the size. */
   timeWindowed: <K>(key: Serde<K>, sizeMs: number): Serde<Windowed<K>> => timeWindowedSerde(key, sizeMs),

@@ -32,7 +32,7 @@ export class TaskScope implements TaskContext {
   nowMs = 0;
   streamTimeMs = -1;
   trustedMs: number;
-  /** That of the current step; undefined if the task has no watermarks. */
+  /** The watermark of the current step; undefined if the task has no watermarks. */
   watermark: Watermark | undefined = undefined;
   readonly crowded = new Set<Step>();
   /** The lane whose stream time applies. */

@@ -14,7 +14,7 @@ import { holdsResultsMark, watermarkMark } from "./writer-header";
 export interface Wiring {
   readonly nodes: readonly Node[];
   readonly stages: ReadonlyMap<Node, number>;
-  /** Those of the partitions from which a source feeds this step. */
+  /** Returns the watermarks of the partitions from which a source feeds this step. */
   inputsOf(source: Node, child: Node): Watermark[];
   /** The time up to which those partitions have no unprocessed records. */
   processedUntilMs(source: Node, child: Node): number;

@@ -10,7 +10,7 @@ type Part = readonly Node[];
 export interface TimePlan {
   /** The repartition topics whose readers merge the records of the upstream tasks by timestamp. */
   readonly ordered: ReadonlySet<TopicRef>;
-  /** Those among them that lead back to the subtopology that writes them. */
+  /** The topics in `ordered` that lead back to the subtopology that writes them. */
   readonly cyclic: ReadonlySet<TopicRef>;
   readonly eagerStores: ReadonlySet<StoreDefinition>;
   /** The subtopologies that use time, or that write to an ordered topic. */

@@ -42,7 +42,7 @@ export interface ProgressSample {
 interface Writer {
   readonly upstream: Upstream;
   readonly partition: number;
-  /** Its committed watermark for the topic. */
+  /** The upstream task's committed watermark for the topic. */
   timeMs: number;
   holdsResults: boolean;
   /** The highest time of its inputs. Its watermark is behind that while it holds results. */

@@ -285,7 +285,7 @@ export const extensionCalls = {
     read: (value) => (isJobChange(value) ? { request: value } : { problem: "The change of a job is malformed." }),
     permission: () => "carrier",
   }),
-  /** The same for many jobs of one partition, with one write of the state. */
+  /** Changes many jobs of one partition, with one write of the state. */
   changeJobs: call<JobsChangeRequest, JobOutcome[]>({
     carriers: ["AlterShareGroupOffsets"],
     tag: 77_092,

@@ -3,7 +3,7 @@ import type { SignedToken } from "./signed-token";
 
 /** What a server accepts. Source: ValidatorAccessTokenValidator. */
 export interface TokenRules {
-  /** At least one of these must be among the token's audiences. `"any"`: whatever the provider issues, for whomever. */
+  /** The accepted audiences, of which the token must have at least one. `"any"` accepts every audience. */
   readonly audiences: readonly string[] | "any";
   /** Undefined: any issuer whose keys are trusted. */
   readonly issuer: string | undefined;

@@ -13,7 +13,7 @@ export interface AssignorMember {
   readonly rackId: string | null;
   /** Existing topics that it subscribes to. Usually the same object for members with the same subscription. */
   readonly topicIds: ReadonlySet<Uuid>;
-  /** Its previous target; may have partitions that do not exist any more. */
+  /** The member's previous target assignment. It may have partitions that do not exist any more. */
   readonly previous: Assignment;
 }
 

@@ -11,7 +11,7 @@ import { emptyEntry, type PushQueue, StreamedReplica } from "./streamed-replica"
 
 /** A new high watermark waits one to two times this long for batches to travel with. */
 const HIGH_WATERMARK_DELAY_MS = 50;
-/** The same if consumers read from followers (KIP-392), where they wait for it. */
+/** The shorter delay if consumers read from followers (KIP-392), where they wait for it. */
 const AWAITED_HIGH_WATERMARK_DELAY_MS = 5;
 /** A push of this size is sent at once, so that the follower writes it while the leader appends the next batches. */
 const PUSH_BYTES = 1024 * 1024;
