@@ -154,8 +154,9 @@ export class InMemory implements Subject {
     }
     const tables = [...this.cuts[0]!.keys()].filter((topic) => !this.views.has(topic));
     this.cuts.push(new Map(tables.map((topic) => [topic, this.logs.get(topic)![0]!.length])));
+    // A graph commits after some transactions, and only reads others.
     for (const graph of this.isWatched ? Object.values(this.graphs) : [])
-      if (this.random.chance(0.7)) await (this.random.chance(0.5) ? graph.commit() : graph.read());
+      await (this.counts.changes % 3 === 0 ? graph.commit() : graph.read());
   }
 
   /** There are no transactions to abort here, so each task commits first. */

@@ -25,7 +25,7 @@ export interface ViewOptions {
   readonly mutants: RegExp | undefined;
 }
 
-const totals = { views: 0, comparisons: 0, rows: 0, states: 0 };
+const totals = { views: 0, tooLarge: 0, comparisons: 0, rows: 0, states: 0 };
 
 interface View {
   readonly name: string;
@@ -69,10 +69,22 @@ function promisedViews(views: readonly View[], unmarkedTables: ReadonlySet<strin
   return views.flatMap(({ name }) => (excused.has(name) ? [] : name));
 }
 
+/** Each level of correlated subqueries repeats the outer plan, so a rare view exceeds the limit of a plan. Any other error is a failure. */
+async function isCreated(subject: Subject, { name, text, partitions }: View): Promise<boolean> {
+  try {
+    await subject.create(name, text, partitions);
+    return true;
+  } catch (error) {
+    if (!(error as Error).message.includes("The plan has more than 2000 steps")) throw error;
+    totals.tooLarge++;
+    return false;
+  }
+}
+
 /** Returns the first failure. */
 async function runSeed(seed: number, database: Database, subject: Subject): Promise<string | undefined> {
   const random = new SeededRandom(seed);
-  const views = drawViews(random);
+  let views = drawViews(random);
   const commits: Sighting["results"][] = [];
   const recordCommit = async (): Promise<void> => {
     const results: Record<string, TextRows> = {};
@@ -91,11 +103,11 @@ async function runSeed(seed: number, database: Database, subject: Subject): Prom
     await recordCommit();
     await subject.capture(TABLES);
     for (const phase of PHASES.keys()) {
-      const existing = views.filter((view) => view.phase <= phase);
-      for (const { name, text, partitions } of existing.filter((view) => view.phase === phase)) {
-        await subject.create(name, text, partitions);
-        totals.views++;
+      for (const view of views.filter((each) => each.phase === phase)) {
+        if (await isCreated(subject, view)) totals.views++;
+        else views = views.filter((each) => each !== view);
       }
+      const existing = views.filter((view) => view.phase <= phase);
       for (const writes of drawTransactions(random)) await subject.write(writes).then(recordCommit);
       if (phase === 1)
         for (const { name, text } of [views[0]!, random.pick(existing.slice(1))]) await subject.replace(name, text);
@@ -156,7 +168,7 @@ export async function runViews({ seeds, usesServers, isTpch, mutants }: ViewOpti
       process.exitCode = 1;
     }
     console.log(
-      `${seeds.length} seeds, ${totals.views} views, ${totals.comparisons} equal results with ${totals.rows} rows, ${totals.states} states of commits, ${failed} failed`,
+      `${seeds.length} seeds, ${totals.views} views and ${totals.tooLarge} with too many steps, ${totals.comparisons} equal results with ${totals.rows} rows, ${totals.states} states of commits, ${failed} failed`,
     );
   } finally {
     await database.end();
