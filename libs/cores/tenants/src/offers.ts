@@ -11,9 +11,9 @@ const { alias: storedAlias } = storedDocuments.topicAliases;
 
 /** The aliases of one reader whose owners exist. */
 export interface AliasTable {
-  /** By alias: the full name of the topic. */
+  /** The full names of the topics, by alias. */
   readonly topics: ReadonlyMap<string, string>;
-  /** By the full name of the topic. */
+  /** The aliases, by the full name of the topic. */
   readonly aliases: ReadonlyMap<string, TopicAlias>;
 }
 
