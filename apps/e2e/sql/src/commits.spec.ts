@@ -1,6 +1,7 @@
 // Views of captured tables. The test writes the events and the marks of a capture itself, so that it can stop within a transaction.
 import { eventually } from "@moldau/e2e-support";
 import { Client } from "pg";
+import { committedRecords, Database } from "./testing/database";
 import { Fixture, SqlCaller } from "./testing/fixture";
 
 const fixture = new Fixture({ config: { "log.cleaner.backoff.ms": "100" } });
@@ -14,58 +15,7 @@ const warns = (name: string, text: string | undefined) =>
     expect(await sql.warningOf(`SELECT * FROM ${name};`)).toEqual(text && expect.stringContaining(text)),
   );
 
-async function recordsOf(topic: string) {
-  const options = { bytesMax: 1 << 24, isolation: "read_committed" } as const;
-  const at = { topic, partition: 0 };
-  const end = (await fixture.admin.listOffsets([at], "latest", options)).get(`${topic}-0`)!;
-  const texts = [];
-  for (let offset = 0; offset < end;) {
-    const { records, nextOffset } = await fixture.admin.readRecords({ ...at, offset }, options);
-    for (const { key, value } of records)
-      texts.push([key, value].map((bytes) => bytes && Buffer.from(bytes).toString()));
-    offset = nextOffset;
-  }
-  return texts;
-}
-
-class Database {
-  private readonly offsets: Record<string, number[]> = {};
-
-  constructor(private readonly prefix: string) {}
-
-  async create(tables: readonly string[], { configs = {}, isCaptured = true } = {}): Promise<this> {
-    if (isCaptured) await fixture.admin.createTopic({ name: `${this.prefix}-commits`, partitions: 1 });
-    for (const table of tables) {
-      await fixture.admin.createTopic({ name: `${this.prefix}.${table}`, partitions: 1, configs });
-      this.offsets[`${this.prefix}.${table}`] = [0];
-    }
-    if (isCaptured) await this.commit();
-    for (const table of tables)
-      await sql.run(
-        `CREATE TABLE ${table} (id INT PRIMARY KEY, n INT) WITH (kafka_topic='${this.prefix}.${table}', change_format='debezium');`,
-      );
-    return this;
-  }
-
-  /** A row without `n` is deleted. */
-  async write(table: string, ...rows: [id: number, n?: number][]): Promise<void> {
-    const topic = `${this.prefix}.${table}`;
-    const records = rows.flatMap(([id, n]) =>
-      (n === undefined ? ['{"op":"d"}', null] : [JSON.stringify({ op: "c", after: { id, n } })]).map((value) => ({
-        topic,
-        key: `{"id":${id}}`,
-        value,
-      })),
-    );
-    await fixture.producer.sendAll(records);
-    this.offsets[topic]![0]! += records.length;
-  }
-
-  async commit(stale = {}): Promise<void> {
-    const value = JSON.stringify({ capture: this.prefix, offsets: this.offsets, stale });
-    await fixture.producer.send({ topic: `${this.prefix}-commits`, key: "mark", value });
-  }
-}
+const recordsOf = (topic: string) => committedRecords(fixture, topic);
 
 beforeAll(async () => {
   const postgres = { host: "127.0.0.1", port: 0 };
@@ -76,7 +26,7 @@ beforeAll(async () => {
 describe("with a capture", () => {
   let shop: Database;
   beforeAll(async () => {
-    shop = await new Database("shop").create(["orders", "lines"]);
+    shop = await new Database(fixture, sql, "shop").create(["orders", "lines"]);
     await sql.run(`
       CREATE VIEW total AS SELECT COUNT(*) AS n FROM orders;
       CREATE VIEW filled AS SELECT n AS id, COUNT(*) AS size FROM lines GROUP BY n;
@@ -180,7 +130,7 @@ describe("with a capture", () => {
 });
 
 it("removes a row whose time has passed, although the database commits nothing", async () => {
-  const database = await new Database("timed").create(["offers"]);
+  const database = await new Database(fixture, sql, "timed").create(["offers"]);
   await sql.run(`
     CREATE VIEW offered AS
       SELECT COUNT(*) AS total, COUNT(*) FILTER (WHERE TO_TIMESTAMP(n) > NOW()) AS valid FROM offers;`);
@@ -205,7 +155,7 @@ it("warns while a capture writes no marks", async () => {
 });
 
 it("warns while a capture leaves a table out", async () => {
-  const database = await new Database("renamed").create(["former", "kept"]);
+  const database = await new Database(fixture, sql, "renamed").create(["former", "kept"]);
   await sql.run("CREATE VIEW frozen AS SELECT COUNT(*) AS n FROM former;");
   await warns("frozen", undefined);
   const value = '{"capture":"renamed","offsets":{"renamed.kept":[0]},"stale":{}}';
@@ -217,7 +167,7 @@ it("warns while a capture leaves a table out", async () => {
 });
 
 it("warns the readers of those views that started after retention had deleted rows", async () => {
-  const database = await new Database("plain").create(["users"], { isCaptured: false });
+  const database = await new Database(fixture, sql, "plain").create(["users"], { isCaptured: false });
   await database.write("users", [1, 0], [2, 0]);
   await sql.run("CREATE VIEW early AS SELECT COUNT(*) AS n FROM users;");
   await returns("SELECT * FROM early;", [[2]]);
@@ -236,7 +186,7 @@ it("computes a view again that has missed deletes, or whose source has gained pa
     "min.cleanable.dirty.ratio": "0",
     "delete.retention.ms": "1",
   };
-  const database = await new Database("brief").create(["carts"], { configs, isCaptured: false });
+  const database = await new Database(fixture, sql, "brief").create(["carts"], { configs, isCaptured: false });
   await database.write("carts", [1, 1], [2, 2], [3, 3]);
   await sql.run("CREATE VIEW open AS SELECT * FROM carts; CREATE VIEW worth AS SELECT SUM(n) AS n FROM open;");
   await returns("SELECT * FROM worth;", [[6]]);

@@ -75,9 +75,11 @@ export async function draftView(statement: StatementOf<"createView">, text: stri
   const fitsFormerFormat = (isRepeated || !existing) && !plan.hasLaterForms() && !isExtended;
   // A capture is a later form. The commits of another connector are only estimated, which is not worth the end of a rollback.
   const keepsFormat = canFollow && fitsFormerFormat && (await keepsEarlierFormat(session, 4));
+  const isShared = canFollow && !keepsFormat && (await session.canShare?.({ select, sources, topic: found && topic }));
   const view = {
     ownsTopic: existing?.view?.ownsTopic ?? !found,
     followsCommits: canFollow && !keepsFormat,
+    isShared: isShared || undefined,
     generation: existing && (existing.view?.generation ?? 0) + 1,
   };
   const sink = {
@@ -119,7 +121,7 @@ export async function draftView(statement: StatementOf<"createView">, text: stri
   return { change: changeOf(sink), complete: async () => changeOf(await create()) };
 }
 
-/** Whether the same statement now follows commits, has a corrected plan, or has further columns because `*` reads a source that has gained some. */
+/** Whether the same statement now follows commits, leaves the shared graph, has a corrected plan, or has further columns because `*` reads a source that has gained some. */
 function hasGain(existing: Source, next: Source, isCorrected: boolean): boolean {
   const [before, after] = [columnsOf(existing, "value"), columnsOf(next, "value")];
   const fits =
@@ -127,7 +129,10 @@ function hasGain(existing: Source, next: Source, isCorrected: boolean): boolean 
     describeColumns([...columnsOf(next, "key"), ...after.slice(0, before.length)]);
   return (
     fits &&
-    (isCorrected || after.length > before.length || (next.view!.followsCommits! && !existing.view!.followsCommits))
+    (isCorrected ||
+      (existing.view!.isShared === true && !next.view!.isShared) ||
+      after.length > before.length ||
+      (next.view!.followsCommits! && !existing.view!.followsCommits))
   );
 }
 

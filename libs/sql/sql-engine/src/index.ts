@@ -7,7 +7,7 @@ export { KEY_PLACEMENT } from "./plan-choices";
 export { COLUMN_MEANINGS, withPlainFallback, withPlainTypes } from "./plain-types";
 export * from "./ports";
 export { type CommandStatement, deleteTopicOf, isCommand, prepare, type PrepareOptions } from "./prepare";
-export { codecOf, formatOfRole, type Role } from "./row-serde";
+export { codecOf, formatOfRole, type Role, rowSerde } from "./row-serde";
 export { expiredWindowsWarning, timeAt, warnOfNewerTables } from "./sampled-warnings";
 export { typeInUpperCase } from "./schemas";
 export { contextOf, type Session } from "./session";

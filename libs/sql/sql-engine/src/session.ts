@@ -9,6 +9,7 @@ import type {
   PlanContext,
   Properties,
   QueryDefinition,
+  Source,
 } from "@moldau/sql";
 import type { Ports, RegistryPort } from "./ports";
 import { rowSerde, type Warn } from "./row-serde";
@@ -24,6 +25,10 @@ export interface Session {
   readonly hasOlderServers?: ((version: number) => Promise<boolean>) | undefined;
   /** Whether the service can still return to a release that would stop at a command of this version. */
   readonly allowsRollback?: ((version: number) => Promise<boolean>) | undefined;
+  /** Whether a view of these sources can run in the shared graph. `topic` is the view's topic, if that exists. */
+  readonly canShare?:
+    | ((view: { select: string; sources: readonly Source[]; topic?: string | undefined }) => Promise<boolean>)
+    | undefined;
   /** The statement reads the columns with these meanings as plain text or numbers. */
   readonly plainMeanings?: readonly DatabaseMeaning[] | undefined;
   /** The processing log. */

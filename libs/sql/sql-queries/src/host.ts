@@ -3,18 +3,26 @@ import type { ClientOptions, OutgoingRecord } from "@moldau/client";
 import type { Caller, Log, ServiceMetrics, TlsSettings } from "@moldau/services-kit";
 import type { LogEntry, Source } from "@moldau/sql";
 import type { Materialization, RegistryPort, Session } from "@moldau/sql-engine";
-import type { RunningTopology, StreamsRuntime } from "@moldau/streams";
+import type { RunningTopology, StoreSnapshot, StreamsRuntime } from "@moldau/streams";
 import type { TopologyPlan } from "@moldau/topology";
 
 /** The persistent query whose state holds a table. */
 export interface RunningTable {
   readonly materialization: Materialization;
-  readonly topology: RunningTopology;
+  readonly topology: Pick<
+    RunningTopology,
+    "store" | "snapshot" | "committedEnd" | "queryMetadataForKey" | "queryMetadataForStore"
+  >;
   readonly applicationId: string;
+  /**
+   * A view that follows commits has this function. It returns undefined while the view is computed from the beginning, or publishes a
+   * very large transaction. @throws if the view is not on this server
+   */
+  readonly wholeSnapshot?: (() => StoreSnapshot | undefined) | undefined;
 }
 
 export interface ViewProgress {
-  /** Whether the query was created while this server ran, and its tasks here have yet to read the input that they found. */
+  /** Whether the query has yet to compute its first result. */
   readonly isNew: boolean;
   /** Why the query does not proceed, as the end of a sentence, and the remedy. */
   readonly obstacle: string | undefined;

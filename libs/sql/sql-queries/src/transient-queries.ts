@@ -322,7 +322,10 @@ export class TransientQueries {
     const topics = names.flatMap((name) => sources.get(name)?.topic ?? []);
     if (topics.length < names.length) throw new HttpError(503, "this server does not know the view yet");
     await this.host.authorize(caller, "READ", topics);
-    const query = preparePin(names, this.services);
+    const query = preparePin(
+      names.map((name) => sources.get(name)!),
+      this.services,
+    );
     const formatOf = () => objectLines(query.columns);
     await this.run(response, { query, sql: "", caller, topics, sources: names, formatOf });
   }

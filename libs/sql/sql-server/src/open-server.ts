@@ -38,6 +38,8 @@ import { queryHostOf } from "./query-host";
 import { AclWatch } from "./security/acl-watch";
 import { Authorizer } from "./security/authorizer";
 import { CallerClients } from "./security/caller-clients";
+import { Admission } from "./shared-views/admission";
+import { SharedViews } from "./shared-views/shared-views";
 import type { SqlNode } from "./sql-node";
 import { canRebuildViews, defineProcessingLog, rebuildView } from "./statements/run-command";
 
@@ -91,6 +93,7 @@ export async function openSqlServer(options: NodeOptions): Promise<OpenSqlServer
   let stopped: Promise<void> | undefined;
   const stop = async (): Promise<void> => {
     cleaner.close();
+    node.admission.close();
     (await postgres?.catch(() => undefined))?.close();
     await Promise.all([endReports(), node.sharedIncidents.close(), transient.close(), runner.close()]);
     await node.captures.close();
@@ -176,6 +179,11 @@ async function openNode(settings: NodeSettings): Promise<SqlNode> {
   const { registry } = clients.own.ports;
   const groups = holderOfQueryGroups(settings, store);
   const incidents = new Incidents(store, settings.log);
+  const sharedViews = new SharedViews({
+    ...{ settings, store, marks, registry },
+    beforeCommit: () => incidents.flush(),
+    onPublished: () => node.cleaner.onPublished(),
+  });
   const node: SqlNode = {
     settings,
     functions,
@@ -184,6 +192,7 @@ async function openNode(settings: NodeSettings): Promise<SqlNode> {
       settings,
       admin: store.admin,
       runtime,
+      sharedViews,
       functions,
       registry,
       processingLog,
@@ -195,9 +204,11 @@ async function openNode(settings: NodeSettings): Promise<SqlNode> {
         store.election.isLeader ? rebuildView(node, id, followsCommits) : undefined,
     }),
     runtime,
+    sharedViews,
+    admission: new Admission(store, marks, incidents, settings),
     captures: new CaptureWatch(marks, store, settings.log),
     sharedIncidents: new SharedIncidents(store, incidents, settings),
-    cleaner: new ClusterCleaner(store, groups, settings),
+    cleaner: new ClusterCleaner(store, groups, settings, sharedViews),
     processingLog,
     authenticator: createAuthenticator({ client, required, subjectClaim, rejectsOtherTenants: true }),
     authorizer: new Authorizer(settings),
@@ -256,6 +267,7 @@ async function takeOver(node: SqlNode): Promise<void> {
     node.settings.log("warn", `cannot create the processing log: ${(error as Error).message}`);
   }
   node.cleaner.request();
+  node.admission.startMove();
 }
 
 function acceptsKsqlJson({ headers, url }: IncomingMessage): boolean {

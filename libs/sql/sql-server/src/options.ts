@@ -69,6 +69,10 @@ export interface NodeOptions extends ServiceTelemetry, Optional<typeof defaultSe
   /** Receives the spans of persistent queries. Default: `tracing`. */
   querySpans?: RecordSpans | undefined;
   probation?: Probation | undefined;
+  /** Whether views run in the shared graph if they can. Default: once no rollback can need their changelogs. */
+  sharesViews?: boolean | undefined;
+  /** The state of the shared graph beyond this size moves to disk. Default: half of the heap's limit. */
+  viewMemoryBytes?: number | undefined;
 }
 
 /** Makes a server start its persistent queries one at a time, to find the one that crashes it. */

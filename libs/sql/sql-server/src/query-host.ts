@@ -1,7 +1,7 @@
 import type { ServiceMetrics } from "@moldau/services-kit";
-import { materializerOf } from "@moldau/sql";
 import type { QueryHost } from "@moldau/sql-queries";
 import { Freshness } from "./persistent/freshness";
+import { atOneCut, runningTableOf } from "./persistent/running-tables";
 import { sessionOf, type SqlNode } from "./sql-node";
 import { queryPropertiesOf, STREAM_TIME } from "./statements/query-properties";
 
@@ -26,20 +26,9 @@ export function queryHostOf(node: SqlNode, metrics: ServiceMetrics, caughtUp: ()
     authorize: (caller, operation, topics) =>
       node.authorizer.permit(caller, operation === "READ" ? "read" : "write", topics),
     send: (caller, record) => clients.of(caller).send(record, store.state.sequence),
-    runningQueryOf(table) {
-      const query = materializerOf(store.state.catalog, table);
-      const running = query && runner.queries.get(query.id)?.running;
-      // The state of a replaced query has the columns of its earlier definition.
-      if (running === undefined || running.query.sequence !== store.state.queries.get(running.query.id)?.sequence) {
-        return undefined;
-      }
-      const { materialization } = running.plan;
-      return (
-        materialization && { materialization, topology: running.topology, applicationId: running.query.applicationId }
-      );
-    },
+    runningQueryOf: (table) => runningTableOf(node, table),
     progressOf: (view) => freshness.progressOf(view),
-    atOneCut: (applicationIds, waitMs, read) => node.runtime.atOneCut(applicationIds, waitMs, read),
+    atOneCut: (applicationIds, waitMs, read) => atOneCut(node, applicationIds, waitMs, read),
     upstreamPlansOf(topics) {
       const reached = new Set(topics);
       const plans = [];

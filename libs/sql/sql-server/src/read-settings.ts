@@ -82,6 +82,8 @@ export async function readSettings(sources: SettingSources): Promise<{ options: 
     connect: await connectOf(properties, client),
     forwardsCredentials: declared.get("moldau.schema.registry.forward.credentials"),
     runtime: runtimeOf(properties),
+    sharesViews: declared.get("moldau.views.shared"),
+    viewMemoryBytes: declared.get("moldau.views.memory.bytes"),
     sessionTimeoutMs: declared.get("ksql.streams.session.timeout.ms"),
     heartbeatIntervalMs: declared.get("ksql.streams.heartbeat.interval.ms"),
     replicationFactor: declared.get("ksql.internal.topic.replicas"),

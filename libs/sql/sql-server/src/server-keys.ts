@@ -114,6 +114,17 @@ export const SERVER_KEYS = {
     documentation: "The record caches of all queries together. 0 writes every update of a table.",
   },
   "ksql.streams.statestore.cache.max.bytes": { type: "long", min: 0, aliases: ["statestore.cache.max.bytes"] },
+  "moldau.views.shared": {
+    type: "boolean",
+    defaultText: "`true`; with Apache Kafka, `false`",
+    documentation: "Whether views join the [shared graph](views.md#the-shared-graph) if they can.",
+  },
+  "moldau.views.memory.bytes": {
+    type: "long",
+    min: 0,
+    defaultText: "Half of the heap",
+    documentation: "The state of the shared graph beyond this size moves to disk.",
+  },
   "ksql.streams.num.standby.replicas": {
     type: "int",
     min: 0,

@@ -14,6 +14,8 @@ import type { SharedIncidents } from "./persistent/shared-incidents";
 import type { AclWatch } from "./security/acl-watch";
 import type { Authorizer } from "./security/authorizer";
 import type { CallerClients } from "./security/caller-clients";
+import type { Admission } from "./shared-views/admission";
+import type { SharedViews } from "./shared-views/shared-views";
 
 /** The parts of one server, as its routes and statements use them. */
 export interface SqlNode {
@@ -24,6 +26,8 @@ export interface SqlNode {
   readonly sharedIncidents: SharedIncidents;
   readonly captures: CaptureWatch;
   readonly runtime: StreamsRuntime;
+  readonly sharedViews: SharedViews;
+  readonly admission: Admission;
   readonly cleaner: ClusterCleaner;
   readonly processingLog: ProcessingLog;
   readonly authenticator: Authenticator;
@@ -41,6 +45,7 @@ export function sessionOf(node: SqlNode, caller: Caller, properties: Readonly<Re
     ports: node.clients.of(caller).ports,
     functions: node.functions,
     ...formatLimitsOf(node.store),
+    canShare: node.admission.canShare,
     properties: { ...node.settings.properties, ...properties },
   };
 }

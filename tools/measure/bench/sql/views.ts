@@ -18,7 +18,8 @@ const usage = `Captures three tables of PostgreSQL, and measures views of them i
 
   --parts LIST     build, latency (default: both)
   --rows N         in all tables together (default 210000)
-  --seconds N      of 20 transactions a second, for the latency (default 20)
+  --seconds N      of 20 transactions a second (default 20)
+  --heap MIB       the SQL server's heap; with too little for the views, their state moves to disk
   --cpu-prof DIR   write a CPU profile of each part, and print the top functions`;
 
 const { values } = parseArgs({
@@ -26,6 +27,7 @@ const { values } = parseArgs({
     parts: { type: "string", default: "build,latency" },
     rows: { type: "string", default: "210000" },
     seconds: { type: "string", default: "20" },
+    heap: { type: "string" },
     "cpu-prof": { type: "string" },
     help: { type: "boolean" },
   },
@@ -38,6 +40,9 @@ const BUILT_VIEWS = {
   products: "SELECT product, SUM(quantity) AS sold, SUM(quantity * price) AS total FROM lines GROUP BY product",
   unfilled: "SELECT o.id, o.total FROM orders o LEFT JOIN lines l ON l.order_id = o.id WHERE l.id IS NULL",
   buyers: `SELECT o.customer_id, COUNT(*) AS n, SUM(l.quantity * l.price) AS total FROM ${LINES_OF_ORDERS} GROUP BY o.customer_id`,
+  details:
+    "SELECT o.id, o.placed, o.status, o.total, c.name, c.country FROM orders o JOIN customers c ON c.id = o.customer_id",
+  largest: "SELECT id, total FROM orders WHERE placed > NOW() - INTERVAL '7 days' ORDER BY total DESC, id LIMIT 20",
 };
 /** Each transaction raises the column `newest` in one row of each view. The last four read other views. */
 const FOLLOWING_VIEWS = [
@@ -56,6 +61,8 @@ const FOLLOWING_VIEWS = [
 ];
 const TRANSACTION_GAP_MS = 50;
 const WARM_UP_TRANSACTIONS = 100;
+const SALES = WARM_UP_TRANSACTIONS + (1000 * Number(values.seconds)) / TRANSACTION_GAP_MS;
+const CHANGES_IN_SALE = 4;
 const PATIENCE = { intervalMs: 250, timeoutMs: 600_000 };
 
 interface Shop {
@@ -91,6 +98,7 @@ async function withShop<T>(rows: number, work: (shop: Shop) => Promise<T>): Prom
     const profiling = profiles ? ["--require", join(__dirname, "../cpu-profile.cjs")] : [];
     server = await ServerProcess.start(cluster.bootstrap, join(dir, `state-${rows}`), env, [
       ...profiling,
+      ...(values.heap ? [`--max-old-space-size=${values.heap}`] : []),
       bundleOf("sql"),
     ]);
     for (const table of ["customers", "orders", "lines"]) {
@@ -141,15 +149,28 @@ async function create(
   column: string,
 ): Promise<void> {
   await server.run(views.map(([name, select]) => `CREATE VIEW ${name} AS ${select};`).join("\n"));
-  for (const [name, select] of views) {
+  for (const [name, select] of views) await postgres.query(`CREATE VIEW ${name} AS ${select}`);
+  await untilEqual(
+    { postgres, server },
+    views.map(([name]) => name),
+    column,
+  );
+}
+
+async function untilEqual(
+  { postgres, server }: Pick<Shop, "postgres" | "server">,
+  names: string[],
+  column: string,
+): Promise<void> {
+  for (const name of names) {
     const summary = `SELECT COUNT(*) AS n, COALESCE(SUM(${column}), 0) AS s FROM ${name}`;
-    await postgres.query(`CREATE VIEW ${name} AS ${select}`);
     const expected = Object.values((await postgres.query(summary))[0]!).map(Number);
     const isEqual = async () => {
       const body = JSON.stringify({ sql: `${summary};`, properties: { "moldau.sql.dialect": "standard" } });
       const response = await fetch(`${server.url}/query-stream`, { method: "POST", body });
       const [text, warning] = [await response.text(), response.headers.get("moldau-warning")];
       if (/being computed|behind|not started|not caught up|up to date\./.test(warning ?? "")) return false;
+      if (response.status === 409 || response.status === 503) return false;
       if (response.ok && !warning && String(JSON.parse(text.split("\n")[1]!)) === String(expected)) return true;
       throw new Error(`${name} should have ${String(expected)}: ${warning ?? ""} ${text}`);
     };
@@ -161,9 +182,14 @@ async function measureBuild(shop: Shop): Promise<string[][]> {
   const startedMs = performance.now();
   const peak = new PeakMemory(shop.server.program.child.pid!);
   const [server, cluster] = await metered(shop, () => create(shop, Object.entries(BUILT_VIEWS), "total"));
+  const seconds = (performance.now() - startedMs) / 1000;
+  const [ofChanges, ofCapture] = await metered(shop, () => sell(shop, () => undefined));
   peak.stop();
+  await shop.server.program.stop();
+  await shop.server.restart();
+  const [ofRestart] = await metered(shop, () => untilEqual(shop, Object.keys(BUILT_VIEWS), "total"));
   const rowOf = (name: string, value: number, goal = "") => [
-    `Four views of ${values.rows} rows: ${name}`,
+    `Six views of ${values.rows} rows: ${name}`,
     value.toFixed(1),
     "",
     "",
@@ -171,11 +197,31 @@ async function measureBuild(shop: Shop): Promise<string[][]> {
     goal,
   ];
   return [
-    rowOf("CPU seconds", server! + cluster!, "20"),
+    rowOf("CPU seconds", server! + cluster!, (3e-5 * Number(values.rows)).toFixed(0)),
     rowOf("of these in the SQL server", server!),
-    rowOf("seconds", (performance.now() - startedMs) / 1000),
-    rowOf("peak memory of the SQL server, MB", peak.mb),
+    rowOf("seconds", seconds),
+    rowOf(
+      "changes per CPU second of the SQL server, at 20 transactions/s",
+      (CHANGES_IN_SALE * SALES) / ofChanges!,
+      "1500",
+    ),
+    rowOf("the same with the cluster and its capture", (CHANGES_IN_SALE * SALES) / (ofChanges! + ofCapture!)),
+    rowOf("peak anonymous memory of the SQL server, MB", peak.mb),
+    rowOf("CPU seconds of the SQL server after a restart", ofRestart!),
   ];
+}
+
+/** Commits orders with three lines each, at a fixed rate. */
+async function sell({ postgres, orders }: Shop, onCommitted: (id: number) => void): Promise<void> {
+  const database = await postgres.connect();
+  for (let sent = 0, startMs = performance.now(); sent < SALES; sent++) {
+    await delay(Math.max(0, startMs + sent * TRANSACTION_GAP_MS - performance.now()));
+    const id = orders + 1 + sent;
+    await database.query(`BEGIN; INSERT INTO orders VALUES (${id}, ${1 + (id % 100)}, 'status ${id % 4}', ${id % 97});
+      INSERT INTO lines SELECT 3 * ${id} - g, ${id}, ${id % 997}, 1 + g, 9.5 FROM generate_series(0, 2) g; COMMIT`);
+    onCommitted(id);
+  }
+  await database.end();
 }
 
 /** From the return of COMMIT until a consumer with read_committed has the change from a view's topic. */
@@ -206,19 +252,11 @@ async function measureLatency(shop: Shop): Promise<string[][]> {
     onReadable,
   });
   const partitions = FOLLOWING_VIEWS.map((_, index) => readers.open({ topic: `F${index}`, partition: 0, offset: 0 }));
-  const database = await shop.postgres.connect();
-  const count = WARM_UP_TRANSACTIONS + (1000 * Number(values.seconds)) / TRANSACTION_GAP_MS;
   const cpu = await metered(shop, async () => {
-    for (let sent = 0, startMs = performance.now(); sent < count; sent++) {
-      await delay(Math.max(0, startMs + sent * TRANSACTION_GAP_MS - performance.now()));
-      const id = shop.orders + 1 + sent;
-      await database.query(`BEGIN; INSERT INTO orders VALUES (${id}, ${1 + (id % 100)}, 'status ${id % 4}', ${id % 97});
-        INSERT INTO lines SELECT 3 * ${id} - g, ${id}, ${id % 997}, 1 + g, 9.5 FROM generate_series(0, 2) g; COMMIT`);
-      committedMs.set(id, performance.now());
-    }
-    await until("all views have the last order", () => reached.every((id) => id === shop.orders + count), PATIENCE);
+    await sell(shop, (id) => committedMs.set(id, performance.now()));
+    await until("all views have the last order", () => reached.every((id) => id === shop.orders + SALES), PATIENCE);
   });
-  await Promise.all([readers.close(), database.end()]);
+  await readers.close();
   const all = samples.flat().sort((a, b) => a - b);
   const rowOf = (name: string, value: number, goal = "") => [
     `14 views at 20 transactions/s: ${name}`,
@@ -233,7 +271,7 @@ async function measureLatency(shop: Shop): Promise<string[][]> {
     rowOf("of the views of views, ms", median(samples.slice(-4).flat())),
     rowOf("99th percentile, ms", all[Math.floor(0.99 * all.length)]!),
     ...["SQL server", "cluster"].map((name, index) =>
-      rowOf(`CPU of the ${name}, %`, (100_000 * cpu[index]!) / (count * TRANSACTION_GAP_MS)),
+      rowOf(`CPU of the ${name}, %`, (100_000 * cpu[index]!) / (SALES * TRANSACTION_GAP_MS)),
     ),
   ];
 }

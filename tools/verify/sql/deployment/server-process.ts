@@ -10,7 +10,7 @@ export class ServerProcess {
   private constructor(
     readonly url: string,
     private readonly stateDir: string,
-    private readonly env: NodeJS.ProcessEnv,
+    readonly env: NodeJS.ProcessEnv,
     private readonly nodeArguments: readonly string[],
   ) {}
 

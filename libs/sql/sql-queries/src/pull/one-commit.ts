@@ -9,7 +9,7 @@ import type { QueryHost } from "../host";
 import type { PreparedQuery, QueryRequest, Services } from "../prepared-query";
 import type { QueryRun } from "../running/query-run";
 import { retrying, tableOf, withHttpErrors } from "./store-rows";
-import { type Pinned, snapshotOf } from "./view-snapshots";
+import type { Pinned } from "./view-snapshots";
 
 /** How long a query waits for a view that has not reached the commit of the others. */
 const ALIGNMENT_MS_MAX = 2_000;
@@ -17,6 +17,8 @@ const ALIGNMENT_MS_MAX = 2_000;
 interface Pin {
   readonly pinned: Pinned | undefined;
   readonly isAligned: boolean;
+  /** Only the server that computes the views knows their lag and their failures. */
+  readonly warnings?: readonly string[] | undefined;
   close(): void;
 }
 
@@ -37,6 +39,8 @@ export async function atOneCommit<T>(
       run.errors.note(
         `${names.map(quoteName).join(", ")} may show different commits, because one of them is behind the others.`,
       );
+    const own = pin.warnings?.length ? views.flatMap((view) => services.host.checkFreshness(view, true)) : [];
+    for (const warning of pin.warnings ?? []) if (!own.includes(warning)) run.errors.note(warning);
     return await work({ ...services, pinned: pin.pinned });
   } finally {
     pin.close();
@@ -44,20 +48,22 @@ export async function atOneCommit<T>(
 }
 
 /** Serves `atOneCommit` of another server. Its only row has the id for the reads, and the pin lasts until that server disconnects. */
-export function preparePin(names: readonly string[], { host, pins }: Services): PreparedQuery {
+export function preparePin(views: readonly Source[], { host, pins }: Services): PreparedQuery {
+  const names = views.map(({ name }) => name);
   return {
     kind: "pull",
     idPrefix: "PINNED",
     columns: [
       { name: "id", type: Types.STRING },
       { name: "isAligned", type: Types.BOOLEAN },
+      { name: "warnings", type: Types.array(Types.STRING) },
     ],
     hasFinalMessage: false,
     async execute(run) {
       const [id, pin] = [randomUUID(), await withHttpErrors(() => pinHere(names, host))];
       pins.set(id, pin.pinned!);
       try {
-        run.emit([id, pin.isAligned]);
+        run.emit([id, pin.isAligned, views.flatMap((view) => host.checkFreshness(view, true))]);
         await run.flush();
         if (!run.signal.aborted) await new Promise((resolve) => run.signal.addEventListener("abort", resolve));
       } finally {
@@ -74,7 +80,7 @@ async function pinAnywhere(
   { host, peers }: Services,
   run: QueryRun,
 ): Promise<Pin> {
-  const running = names.filter((name) => host.runningQueryOf(name)?.materialization.wholeMark);
+  const running = names.filter((name) => host.runningQueryOf(name)?.wholeSnapshot);
   const places = running.map((name) => {
     const { topology, materialization } = tableOf(name, host);
     return topology.queryMetadataForStore(materialization.store)[0]!;
@@ -94,8 +100,7 @@ function pinHere(names: readonly string[], host: QueryHost): Promise<Pin> {
     const close = (): void => local.forEach((snapshot) => snapshot.close());
     try {
       for (const name of names) {
-        const table = tableOf(name, host);
-        const snapshot = table.materialization.wholeMark && snapshotOf(table);
+        const snapshot = tableOf(name, host).wholeSnapshot?.();
         if (snapshot) local.set(name, snapshot);
       }
     } catch (error) {

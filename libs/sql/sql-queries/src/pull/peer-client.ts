@@ -60,8 +60,12 @@ export class PeerClient {
     try {
       const [line] = (await nextLines()) ?? [];
       if (line === undefined) throw new HttpError(503, `${url} has closed the connection`);
-      const { id, isAligned } = JSON.parse(String(line)) as { id: string; isAligned: boolean };
-      return { pinned: { remote: { url, id } }, isAligned, close };
+      const { id, isAligned, warnings } = JSON.parse(String(line)) as {
+        id: string;
+        isAligned: boolean;
+        warnings?: string[];
+      };
+      return { pinned: { remote: { url, id } }, isAligned, warnings, close };
     } catch (error) {
       close();
       throw error;

@@ -12,7 +12,7 @@ import type { QueryRequest, Services } from "../prepared-query";
 import type { QueryRun } from "../running/query-run";
 import { isBuilding } from "./building-views";
 import type { RowScan, RowVisitor } from "./row-scan";
-import { NOT_COMPUTED, snapshotOf, whileReadable } from "./view-snapshots";
+import { NOT_COMPUTED, whileReadable } from "./view-snapshots";
 
 /** How long a query waits for partitions that are moving or being restored. */
 const UNAVAILABLE_MS_MAX = 15_000;
@@ -44,7 +44,7 @@ export async function readStores(
   const attempt = async (): Promise<void> => {
     const table = tableOf(name, host);
     const places = table.topology.queryMetadataForStore(table.materialization.store);
-    const remote = table.materialization.wholeMark && pinned?.remote;
+    const remote = table.wholeSnapshot && pinned?.remote;
     for (const [partition, keys] of keysByPartition(table, keysOf(scan), places.length)) {
       if (done.has(partition) || run.isSatisfied) continue;
       const { isLocal, activeHost } = places[partition]!;
@@ -158,9 +158,9 @@ async function readPartition(
     return row !== null && scan.matches(row) ? visit(row) : undefined;
   };
   const notComputed = () => new HttpError(NOT_COMPUTED, `${scan.source.name} is being computed`);
-  if (materialization.wholeMark) {
+  if (table.wholeSnapshot) {
     const shared = services.pinned?.local?.get(scan.source.name);
-    const snapshot = shared ?? snapshotOf(table);
+    const snapshot = shared ?? table.wholeSnapshot();
     if (snapshot === undefined) throw notComputed();
     const reading = keys
       ? run.forEach(

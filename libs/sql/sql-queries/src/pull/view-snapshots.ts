@@ -1,8 +1,6 @@
 // The rows of views that follow commits, as of one commit, for as long as a query reads them.
 import { HttpError } from "@moldau/services-kit";
 import type { StoreSnapshot } from "@moldau/streams";
-import type { StoreView } from "@moldau/topology";
-import type { RunningTable } from "../host";
 
 /** The status with which a server reports that a view has no whole result yet. */
 export const NOT_COMPUTED = 409;
@@ -11,17 +9,6 @@ export const NOT_COMPUTED = 409;
 export type Pinned =
   | { readonly local: ReadonlyMap<string, StoreSnapshot>; readonly remote?: undefined }
   | { readonly local?: undefined; readonly remote: { readonly url: string; readonly id: string } };
-
-/** Undefined while the view is computed from the beginning, or publishes a very large transaction. @throws StreamsRuntimeError */
-export function snapshotOf({
-  materialization: { store, wholeMark },
-  topology,
-}: RunningTable): StoreSnapshot | undefined {
-  const marks = topology.snapshot(wholeMark!.store);
-  const isWhole = (marks.store as Extract<StoreView<string>, { kind: "keyValue" }>).get(wholeMark!.key) !== null;
-  marks.close();
-  return isWhole ? topology.snapshot(store) : undefined;
-}
 
 /** A scan pauses between its entries, and its task may stop meanwhile. */
 export function* whileReadable<T>(snapshot: StoreSnapshot, entries: () => Iterable<T>): Iterable<T> {

@@ -7,7 +7,7 @@ import type { NodeSettings } from "../options";
 import { describeExisting } from "../persistent/start-offsets";
 import type { CommitMarks } from "./commit-marks";
 
-const SILENCE_MS_MAX = 6 * MARK_INTERVAL_MS;
+export const SILENCE_MS_MAX = 6 * MARK_INTERVAL_MS;
 const CHECK_MS = 10_000;
 
 const capturedTopicsOf = (sources: Iterable<Source>) => [

@@ -24,7 +24,9 @@ export class CommitCuts implements CutSource {
   isDerived(topic: string): boolean {
     const { sequence, queries } = this.store().state;
     if (this.derived.sequence !== sequence) {
-      const topics = [...queries.values()].flatMap(({ sink }) => (sink.view?.followsCommits ? sink.topic : []));
+      const topics = [...queries.values()].flatMap(({ sink: { view, topic } }) =>
+        view?.followsCommits && !view.isShared ? topic : [],
+      );
       this.derived = { sequence, topics: new Set(topics) };
     }
     return this.derived.topics.has(topic);

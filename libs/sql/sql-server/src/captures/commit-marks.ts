@@ -78,6 +78,11 @@ export class CommitMarks {
     await search;
   }
 
+  /** While nothing needs each mark at once, one fetch can return several. */
+  setPaused(isPaused: boolean): void {
+    for (const { reader } of this.followed.values()) reader.isPaused = isPaused;
+  }
+
   async close(): Promise<void> {
     this.isClosed = true;
     await this.readers?.close();

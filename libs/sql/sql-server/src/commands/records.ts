@@ -29,10 +29,15 @@ export interface CommandRecord extends LoggedCommand {
   readonly createdMs?: number | undefined;
   /** The topics of captured tables from which retention had deleted records by then. */
   readonly shortenedInputs?: readonly string[] | undefined;
+  /** Of a view that does not follow commits: the servers record when it has first caught up. */
+  readonly recordsFirstBuild?: true | undefined;
 }
 
 /** What a query keeps from the command that has created it. */
-export type Launch = Pick<CommandRecord, "startedInputs" | "topicIds" | "createdMs" | "shortenedInputs">;
+export type Launch = Pick<
+  CommandRecord,
+  "startedInputs" | "topicIds" | "createdMs" | "shortenedInputs" | "recordsFirstBuild"
+>;
 
 export interface ServerRecord {
   readonly version: number;

@@ -11,6 +11,8 @@ export interface StoredQuery extends PersistentQuery, Launch {
   readonly sequence: number;
   /** Set while the query is paused by a restore, or by the server after crashes. */
   readonly pauseReason?: string | undefined;
+  /** Of a view in the shared graph that has had changelogs before. */
+  readonly hasMoved?: true | undefined;
 }
 
 export interface CommandStatus {
@@ -35,7 +37,7 @@ export class ServiceState {
   readonly dismissals = new Map<string, number>();
   /** The sources whose defining query was terminated, with the id of that query. */
   readonly endedWriters = new Map<string, string>();
-  /** The number of the last command that has terminated a query. */
+  /** The number of the last command that has terminated a query, or has moved one to the shared graph. */
   lastTermination = -1;
   /** The principals that have created the sources and types. */
   readonly owners = { sources: new Map<string, string | undefined>(), types: new Map<string, string | undefined>() };
@@ -75,6 +77,7 @@ export class ServiceState {
       topicIds,
       createdMs,
       shortenedInputs,
+      recordsFirstBuild,
     } = record;
     const { catalog, message, started, stopped } = applyCommand(this.catalog, command);
     this.catalog = catalog;
@@ -98,9 +101,14 @@ export class ServiceState {
         topicIds,
         createdMs,
         shortenedInputs,
+        recordsFirstBuild,
       };
       this.queries.set(started.id, { ...stored, pauseReason: this.queries.get(started.id)?.pauseReason });
       this.endedWriters.delete(started.sink.name);
+    }
+    for (const id of command.kind === "shareViews" ? command.queryIds : []) {
+      this.queries.set(id, { ...this.queries.get(id)!, sink: catalog.queries.get(id)!.sink, sequence, hasMoved: true });
+      this.lastTermination = sequence;
     }
     for (const [id, stored] of this.queries) {
       const { isPaused } = catalog.queries.get(id)!;

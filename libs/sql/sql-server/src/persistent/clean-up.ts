@@ -3,6 +3,7 @@ import { randomBytes } from "node:crypto";
 import type { GroupHolder } from "@moldau/client";
 import type { CommandStore } from "../commands/command-store";
 import type { NodeSettings } from "../options";
+import type { SharedViews } from "../shared-views/shared-views";
 
 const SWEEP_MS = 60_000;
 const RELEASE_POLL_MS = 1_000;
@@ -24,11 +25,14 @@ export class ClusterCleaner {
   private readonly sweeping = setInterval(() => this.request(), SWEEP_MS).unref();
   private lastSweep: Promise<void> = Promise.resolve();
   private isQueued = false;
+  /** The application ids of the views that have moved to the shared graph, and no longer need their changelogs. */
+  private readonly moved = new Set<string>();
 
   constructor(
     private readonly store: CommandStore,
     private readonly groups: GroupHolder,
     private readonly settings: NodeSettings,
+    private readonly sharedViews: Pick<SharedViews, "hasPublished">,
   ) {}
 
   request(): void {
@@ -39,6 +43,15 @@ export class ClusterCleaner {
       .catch(({ message }: Error) => {
         if (this.store.events !== undefined) this.settings.log("warn", `cannot clean up after a query: ${message}`);
       });
+  }
+
+  /** Call it when the shared graph has published. */
+  onPublished(): void {
+    for (const query of this.store.state.queries.values()) {
+      if (!query.hasMoved || this.moved.has(query.applicationId) || !this.sharedViews.hasPublished(query)) continue;
+      this.moved.add(query.applicationId);
+      this.request();
+    }
   }
 
   /** Resolves when all live servers have stopped the queries that a command has terminated, or a dead one has left. */
@@ -60,17 +73,21 @@ export class ClusterCleaner {
   private async sweep(): Promise<void> {
     this.isQueued = false;
     const { admin, state, election } = this.store;
-    if (!election.isLeader || state.terminated.size === 0) return;
+    if (!election.isLeader || state.terminated.size + this.moved.size === 0) return;
     const released = Math.min(...(await this.store.liveServers()).map((server) => server.released));
-    const isLeftOver = (name: string): boolean => {
+    const applicationIdOf = (name: string): string => {
       const end = name.indexOf("-", this.settings.prefix.length);
-      const terminatedAt = state.terminated.get(end < 0 ? name : name.slice(0, end));
+      return end < 0 ? name : name.slice(0, end);
+    };
+    const isLeftOver = (name: string): boolean => {
+      const terminatedAt = state.terminated.get(applicationIdOf(name));
       return terminatedAt !== undefined && terminatedAt <= released;
     };
     for (const [key, { applicationId }] of this.store.incidents)
       if (isLeftOver(applicationId)) await this.store.writeIncident(key, null);
     const [topics, groups] = await Promise.all([admin.listTopics(), admin.listGroups()]);
-    for (const { name } of topics) if (isLeftOver(name)) await admin.deleteTopic(name);
+    for (const { name } of topics)
+      if (isLeftOver(name) || this.moved.has(applicationIdOf(name))) await admin.deleteTopic(name);
     for (const { groupId } of groups) {
       if (!isLeftOver(groupId)) continue;
       await this.groups.release(groupId);

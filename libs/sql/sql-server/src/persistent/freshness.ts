@@ -15,7 +15,7 @@ export class Freshness {
 
   constructor(
     private readonly state: ServiceState,
-    private readonly runner: Pick<QueryRunner, "queries" | "isNew">,
+    private readonly runner: Pick<QueryRunner, "queries" | "isBuilding">,
     private readonly shared: Pick<SharedIncidents, "affectedTopics">,
     private readonly captures: Pick<CaptureWatch, "problemOf" | "shortageOf">,
   ) {}
@@ -36,7 +36,7 @@ export class Freshness {
     const hosted = this.runner.queries.get(query.id);
     const isStopped = query.isPaused || query.pauseReason !== undefined || hosted?.hasError;
     return {
-      isNew: this.runner.isNew(query) && !hosted?.hasCaughtUp(),
+      isNew: this.runner.isBuilding(query),
       obstacle: isStopped ? `its query ${query.id} ${this.problemOf(query)}` : undefined,
     };
   }

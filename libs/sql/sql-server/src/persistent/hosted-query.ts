@@ -5,11 +5,12 @@
 import { backoffMs, timerMs } from "@moldau/base";
 import type { Admin } from "@moldau/client";
 import { type FunctionRegistry, type LogEntry, SqlError } from "@moldau/sql";
-import { entryOfSkipped, failureHandler, type Ports, topologyOf } from "@moldau/sql-engine";
+import { entryOfSkipped, failureHandler, type Ports, topologyOf, viewPlanOf } from "@moldau/sql-engine";
 import { type RunningTopology, type StreamsRuntime, StreamsRuntimeError } from "@moldau/streams";
 import type { IncidentKind } from "../commands/records";
 import type { StoredQuery } from "../commands/service-state";
 import type { NodeSettings } from "../options";
+import type { SharedViews } from "../shared-views/shared-views";
 import {
   CACHE_BYTES,
   CLOSE_AFTER_IDLE_MS,
@@ -19,6 +20,7 @@ import {
   WAIT_FOR_CLOCK,
 } from "../statements/query-properties";
 import { type DropCounts, type DropReason, reasonOf } from "./drop-counts";
+import type { Execution } from "./execution";
 import type { Cause, Incidents } from "./incidents";
 import { MissingColumns } from "./missing-columns";
 import { checkView, OutdatedView } from "./outdated-views";
@@ -31,6 +33,7 @@ export interface QueryServices {
   readonly settings: NodeSettings;
   readonly admin: Admin;
   readonly runtime: StreamsRuntime;
+  readonly sharedViews: SharedViews;
   readonly functions: FunctionRegistry;
   readonly registry: Ports["registry"];
   readonly processingLog: ProcessingLog;
@@ -64,10 +67,13 @@ export interface QueryStatus {
   readonly errors: readonly QueryError[];
 }
 
+type Planned = ReturnType<typeof topologyOf>;
+
 export interface RunningQuery {
   readonly query: StoredQuery;
-  readonly plan: ReturnType<typeof topologyOf>;
-  readonly topology: RunningTopology;
+  readonly execution: Execution;
+  /** Undefined for a view of the shared graph. */
+  readonly logged?: Pick<Planned, "materialization"> & { readonly topology: RunningTopology };
   readonly startedAtMs: number;
 }
 
@@ -111,7 +117,7 @@ export class HostedQuery {
   private measured = { atMs: -Infinity, backlog: 0 };
   private readonly tracer = new QueryTracer();
   /** That of its last start. */
-  plan: ReturnType<RunningQuery["plan"]["topology"]["plan"]> | undefined;
+  plan: ReturnType<Planned["topology"]["plan"]> | undefined;
   private lastChange: Promise<void> = Promise.resolve();
 
   constructor(
@@ -155,7 +161,7 @@ export class HostedQuery {
 
   /** An outage counts, so that health and pull queries report that the result stands still. */
   get hasError(): boolean {
-    return this.hasFailed || this.objection !== undefined || this.running?.topology.outage !== undefined;
+    return this.hasFailed || this.objection !== undefined || this.running?.execution.outage !== undefined;
   }
 
   hasIncident(kind: IncidentKind): boolean {
@@ -168,7 +174,7 @@ export class HostedQuery {
   }
 
   status(): QueryStatus {
-    const { rate = 0, lag = 0, processed = 0 } = this.running?.topology.status() ?? {};
+    const { rate = 0, lag = 0, processed = 0 } = this.running?.execution.status() ?? {};
     const { restarts, failedRecords } = this;
     const { isPaused, pauseReason } = this.query;
     const state = this.hasError ? "ERROR" : isPaused ? "PAUSED" : "RUNNING";
@@ -178,7 +184,7 @@ export class HostedQuery {
       if (incident && !errors.some(({ errorMessage }) => errorMessage === incident.message))
         errors.unshift({ timestamp: incident.timestampMs, errorMessage: incident.message, type: "UNKNOWN" });
     }
-    const outage = this.running?.topology.outage;
+    const outage = this.running?.execution.outage;
     if (outage !== undefined) {
       const errorMessage = `The query waits for the end of an outage: ${outage.message}`;
       errors.push({ timestamp: Date.now(), errorMessage, type: "UNKNOWN" });
@@ -194,15 +200,16 @@ export class HostedQuery {
     const atMs = performance.now();
     // A status visits all tasks, which is too slow for each pull query.
     if (atMs - this.measured.atMs < BACKLOG_CHECK_MS) return this.measured.backlog;
-    const { rate = 0, lag = 0 } = this.running?.topology.status() ?? {};
+    const { rate = 0, lag = 0 } = this.running?.execution.status() ?? {};
     this.measured = { atMs, backlog: lag > Math.max(BACKLOG.records, BACKLOG.seconds * rate) ? lag : 0 };
     return this.measured.backlog;
   }
 
   /** How much of the input that existed at the query's start this server has yet to process. Undefined until its tasks run. */
   initialBacklog(): number | undefined {
-    if (this.progress === "caught up") return 0;
-    const status = this.running?.topology.status();
+    // A shared view starts again when its graph moves to this server.
+    if (this.progress === "caught up" && !this.isShared) return 0;
+    const status = this.running?.execution.status();
     if (this.progress === "starting" || status === undefined) return undefined;
     const records = status.tasks.reduce((sum, { initialLag = 0 }) => sum + initialLag, 0);
     if (records === 0 && status.state === "RUNNING") this.progress = "caught up";
@@ -211,12 +218,15 @@ export class HostedQuery {
 
   /** Whether it has committed the results of the input that it found at one of its starts on this server. */
   hasCaughtUp(): boolean {
-    if (this.wasCaughtUp) return true;
+    return (this.wasCaughtUp ||= this.isCaughtUp());
+  }
+
+  /** Whether its present tasks have committed the results of the input that they found. */
+  isCaughtUp(): boolean {
     // A topology that is failing or rebalancing has no backlog either, because it has no tasks.
-    const status = this.running?.topology.status();
+    const status = this.running?.execution.status();
     if (this.initialBacklog() !== 0 || status?.state !== "RUNNING") return false;
-    this.wasCaughtUp = status.tasks.every((task) => !task.initialLag && !task.hasUncommittedInitialInput);
-    return this.wasCaughtUp;
+    return status.tasks.every((task) => !task.initialLag && !task.hasUncommittedInitialInput);
   }
 
   /** Reports a warning of the runtime that means that the result lacks input. */
@@ -271,46 +281,55 @@ export class HostedQuery {
       this.objection === undefined &&
       this.waiting === undefined &&
       this.query.pauseReason === undefined;
-    if (this.running !== undefined && (!mayRun() || this.running.query.sequence !== this.query.sequence)) {
-      this.running = undefined;
-      await this.services.runtime.remove(this.query.applicationId);
-    }
+    if (this.running !== undefined && (!mayRun() || this.running.query.sequence !== this.query.sequence))
+      await this.stop();
     if (!mayRun()) return;
-    const { sink, sequence } = this.query;
+    const { sink, sequence, hasMoved } = this.query;
     // Its topic must have all records of the query that it has replaced.
-    if (this.running === undefined && sink.view?.generation) await this.services.awaitRelease(sequence);
+    if (this.running === undefined && (sink.view?.generation || hasMoved)) await this.services.awaitRelease(sequence);
     if (!mayRun()) return;
+    if (this.running === undefined && this.isShared) this.running = this.share();
     if (this.running === undefined) await this.startChecked();
     if (this.query.isPaused) {
       this.checkedMs = -Infinity;
-      return this.running?.topology.pause();
+      return this.running?.execution.pause();
     }
     if (this.isDueForCheck) {
       const warning = await this.stoppingIfRejected(checkView(this.query, this.services));
       if (warning !== undefined && !this.hasIncident("lost_input")) this.onLoss(warning);
       this.checkedMs = performance.now();
     }
-    this.running?.topology.resume();
+    this.running?.execution.resume();
   }
 
+  private async stop(): Promise<void> {
+    const { runtime, sharedViews } = this.services;
+    this.running = undefined;
+    await (this.isShared ? sharedViews : runtime).remove(this.query.applicationId);
+  }
+
+  private get isShared(): boolean {
+    return this.query.sink.view?.isShared === true;
+  }
+
+  /** The owner of the shared graph checks the topics of its views itself. */
   private get isDueForCheck(): boolean {
-    return this.query.sink.view !== undefined && performance.now() - this.checkedMs > VIEW_CHECK_MS;
+    return this.query.sink.view !== undefined && !this.isShared && performance.now() - this.checkedMs > VIEW_CHECK_MS;
   }
 
   private async stoppingIfRejected<T>(check: Promise<T>): Promise<T> {
     try {
       return await check;
     } catch (error) {
-      this.running = undefined;
-      await this.services.runtime.remove(this.query.applicationId);
+      await this.stop();
       throw error;
     }
   }
 
   /** The topology is added at once, but paused, so that the queries that read its output wait for it. */
   private async startChecked(): Promise<void> {
-    const { topology, query } = (this.running = this.start());
-    topology.pause();
+    const { execution, query } = (this.running = this.start());
+    execution.pause();
     this.checkedMs = -Infinity;
     const check = async (): Promise<void> => {
       const warning = await checkOffsets(this.services.admin, query);
@@ -318,6 +337,33 @@ export class HostedQuery {
       await this.checkTopics();
     };
     await this.stoppingIfRejected(check());
+  }
+
+  private share(): RunningQuery {
+    const { query } = this;
+    const { sharedViews, functions, registry, settings, incidents } = this.services;
+    requireExactlyOnce(settings);
+    let reported: ReadonlyMap<string, number> = new Map();
+    // Each computation reads all records again, but an incident that was dismissed must not return.
+    const log = (entry: LogEntry): void => {
+      if (entry.offset === undefined || entry.offset >= (reported.get(entry.topic!) ?? 0)) this.drop(entry);
+    };
+    const { onColumn } = new MissingColumns(query, incidents);
+    const plan = () => viewPlanOf(query, { functions, registry, log, onColumn });
+    // Each server reports a query that it could not run, such as one whose function is missing.
+    plan();
+    const execution: Execution = sharedViews.add(query, {
+      plan(offsets) {
+        reported = offsets;
+        return plan();
+      },
+      traceRecord: this.tracer.optionFor(query, settings.querySpans ?? settings.tracing),
+      onFailure: failureHandler(log, query.properties, { isView: true }),
+      onSkipped: (skipped) => log(entryOfSkipped(skipped)),
+      onError: (error) => void (this.running?.execution === execution && this.onFailed(error)),
+    });
+    this.onRunning();
+    return { query, execution, startedAtMs: performance.now() };
   }
 
   private start(): RunningQuery {
@@ -356,9 +402,10 @@ export class HostedQuery {
       onSkippedRecord: (skipped) => log(entryOfSkipped(skipped)),
       onFailure: failureHandler(log, query.properties, { isView }),
       onStateChange: (state) => void (state === "RUNNING" && this.onRunning()),
-      onError: (error) => void (this.running?.topology === topology && this.onFailed(error)),
+      onError: (error) => void (this.running?.execution === topology && this.onFailed(error)),
     });
-    return { query, plan, topology, startedAtMs: performance.now() };
+    const logged = { materialization: plan.materialization, topology };
+    return { query, execution: topology, logged, startedAtMs: performance.now() };
   }
 
   private onRunning(): void {

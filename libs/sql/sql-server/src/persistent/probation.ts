@@ -35,7 +35,7 @@ export async function startOneByOne(node: SqlNode, { culprit, onTrial }: Probati
 function isSettled(hosted: HostedQuery | undefined): boolean {
   if (hosted === undefined) return false;
   if (hosted.hasError || hosted.query.isPaused) return true;
-  const { state, lag, tasks = [] } = hosted.running?.topology.status() ?? {};
+  const { state, lag, tasks = [] } = hosted.running?.execution.status() ?? {};
   return state === "RUNNING" && lag === 0 && tasks.length > 0;
 }
 

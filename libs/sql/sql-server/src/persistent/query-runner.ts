@@ -4,6 +4,7 @@ import type { StreamsWarning } from "@moldau/streams";
 import type { CommandStore } from "../commands/command-store";
 import type { StoredQuery } from "../commands/service-state";
 import type { AclWatch } from "../security/acl-watch";
+import { FirstBuilds } from "./first-builds";
 import { HostedQuery, type QueryServices, type QueryStatus } from "./hosted-query";
 
 /** Makes this server's queries match the commands. Every server runs every query, and the runtime shares the tasks. */
@@ -11,8 +12,9 @@ export class QueryRunner {
   readonly queries = new Map<string, HostedQuery>();
   private readonly checking: NodeJS.Timeout;
   private lastRelease: Promise<void> = Promise.resolve();
-  /** The number of terminated queries that this server has reported as released; -1 before its first record. */
-  private releasedCount = -1;
+  /** The last termination that this server has reported as released; undefined before its first record. */
+  private releasedTermination: number | undefined;
+  private readonly firstBuilds: FirstBuilds;
   private cleanedUpTo = -1;
   private hasWork: boolean | undefined;
   private isReadingAcls = false;
@@ -28,6 +30,7 @@ export class QueryRunner {
     private readonly groups: GroupHolder,
     private readonly services: QueryServices,
   ) {
+    this.firstBuilds = new FirstBuilds(store, services.incidents, services.settings.url);
     this.admitted = services.settings.probation && new Set();
     this.checking = setInterval(() => {
       this.reconcile();
@@ -38,8 +41,14 @@ export class QueryRunner {
 
   reconcile(): void {
     if (this.isClosed) return;
-    const { queries, terminated, sequence } = this.store.state;
+    const { queries, lastTermination, sequence } = this.store.state;
     this.firstSequence ??= sequence;
+    // A view that has moved to the shared graph keeps its id, but starts afresh.
+    const gone = [...this.queries.values()].filter(({ query }) => {
+      const current = queries.get(query.id);
+      return current === undefined || current.hasMoved !== query.hasMoved;
+    });
+    for (const { query } of gone) this.queries.delete(query.id);
     for (const query of queries.values()) {
       if (this.admitted?.has(query.id) === false) continue;
       if (!this.acls.knows(query)) {
@@ -52,19 +61,26 @@ export class QueryRunner {
     }
     // A new query knows its repartition topics once it has started.
     setImmediate(() => this.holdGroups());
-    const gone = [...this.queries.values()].filter(({ query }) => !queries.has(query.id));
-    for (const { query } of gone) this.queries.delete(query.id);
-    if (this.releasedCount !== terminated.size || gone.length > 0) {
-      this.releasedCount = terminated.size;
+    this.services.sharedViews.reconcile();
+    this.firstBuilds.record(this.queries.values());
+    if (this.releasedTermination !== lastTermination || gone.length > 0) {
+      this.releasedTermination = lastTermination;
       const stopped = Promise.all(gone.map((hosted) => hosted.terminate()));
       this.lastRelease = this.lastRelease.then(() => stopped).then(() => this.release(sequence));
     }
     if (this.hasWork !== queries.size > 0) this.services.settings.onWork?.((this.hasWork = queries.size > 0));
   }
 
-  /** Whether the query was created while this server ran. */
-  isNew({ sequence }: StoredQuery): boolean {
-    return sequence > (this.firstSequence ?? Infinity);
+  /** Whether a view lacks its first result. Unless it records that, this is known only if it was created while this server ran. */
+  isBuilding(query: StoredQuery): boolean {
+    const hosted = this.queries.get(query.id);
+    if (!query.recordsFirstBuild || query.hasMoved)
+      return !query.hasMoved && query.sequence > (this.firstSequence ?? Infinity) && !hosted?.hasCaughtUp();
+    if (!this.firstBuilds.isUnfinished(query)) return false;
+    if (!hosted?.isCaughtUp()) return true;
+    // A view that a query has read keeps its result if it fails next.
+    this.firstBuilds.record([hosted]);
+    return false;
   }
 
   admit(queryId: string): void {
@@ -102,7 +118,7 @@ export class QueryRunner {
     this.isClosed = true;
     clearInterval(this.checking);
     for (const hosted of this.queries.values()) hosted.abandon();
-    await this.services.runtime.close();
+    await Promise.all([this.services.runtime.close(), this.services.sharedViews.close()]);
     await this.groups.close();
   }
 
@@ -128,7 +144,12 @@ export class QueryRunner {
 
   private async release(sequence: number): Promise<void> {
     const { log } = this.services.settings;
-    for (const [applicationId, terminatedAt] of this.store.state.terminated) {
+    const { terminated, queries } = this.store.state;
+    const moved = [...queries.values()].filter(({ hasMoved }) => hasMoved);
+    for (const [applicationId, terminatedAt] of [
+      ...terminated,
+      ...moved.map((each) => [each.applicationId, each.sequence] as const),
+    ]) {
       if (terminatedAt <= this.cleanedUpTo || terminatedAt > sequence || this.isClosed) continue;
       await this.services.runtime
         .cleanUp(applicationId)
@@ -137,7 +158,7 @@ export class QueryRunner {
     this.cleanedUpTo = sequence;
     if (this.isClosed) return;
     await this.store.announce(sequence).catch(({ message }: Error) => {
-      this.releasedCount = -1;
+      this.releasedTermination = undefined;
       log("warn", `cannot write to ${this.store.topic}, and will retry: ${message}`);
     });
   }

@@ -147,7 +147,8 @@ function planOf(query: PersistentQuery, { functions, clients }: SqlNode): object
   try {
     const { topology, logical } = topologyOf(query, { functions, registry: clients.own.ports.registry });
     const sink = query.kind === "SOURCE" ? undefined : query.sink;
-    return { topology: String(topology.describe()), executionPlan: formatPlan(logical, sink) };
+    const steps = query.sink.view?.isShared ? "The view runs in the shared graph." : String(topology.describe());
+    return { topology: steps, executionPlan: formatPlan(logical, sink) };
   } catch (error) {
     if (!(error instanceof SqlError)) throw error;
     return { executionPlan: error.message };

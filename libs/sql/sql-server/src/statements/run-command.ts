@@ -177,7 +177,10 @@ async function launchOf(
   const startedInputs = await commitStartOffsets(store.admin, { ...query, applicationId }, start);
   const shortened = await captures.findShortened(query.sources);
   const shortenedInputs = shortened.length > 0 ? shortened : undefined;
-  return { applicationId, startedInputs, topicIds: await topicIdsOf(store.admin, query), createdMs, shortenedInputs };
+  const { view } = query.sink;
+  const recordsFirstBuild = (view && !view.followsCommits && !view.generation) || undefined;
+  const topicIds = await topicIdsOf(store.admin, query);
+  return { applicationId, startedInputs, topicIds, createdMs, shortenedInputs, recordsFirstBuild };
 }
 
 async function grantsFor(node: SqlNode, caller: Caller, query: PersistentQuery, command: Command): Promise<Grant[]> {

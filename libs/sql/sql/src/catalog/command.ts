@@ -31,6 +31,8 @@ export type CatalogChange =
     }
   /** Computes a view again with its stored definition. */
   | { readonly kind: "rebuildView"; readonly queryId: string; readonly followsCommits: boolean }
+  /** Moves views to the shared graph. Their queries keep their ids and their groups. */
+  | { readonly kind: "shareViews"; readonly queryIds: readonly string[] }
   | ({
       readonly kind: "dropSource";
       /** CASCADE: the INSERT queries that are terminated, and the sources that are dropped first, in this order. */
@@ -60,7 +62,8 @@ export function commandOf(change: CatalogChange, statement: string): Command {
 }
 
 function versionOf(change: CatalogChange): Command["version"] {
-  if (change.kind === "createQuery" && change.query.hasExtendedForms) return 5;
+  if (change.kind === "shareViews") return 5;
+  if (change.kind === "createQuery" && (change.query.hasExtendedForms || change.query.sink.view?.isShared)) return 5;
   if (change.kind === "rebuildView" || (change.kind === "dropSource" && change.cascade)) return 4;
   if (change.kind === "createQuery" && isLaterView(change.query)) return 4;
   if (change.kind === "createSource" && change.source.changeFormat) return 3;
@@ -102,6 +105,8 @@ export function applyCommand(catalog: Catalog, command: Command): Applied {
       return createQuery(catalog, command);
     case "rebuildView":
       return rebuildView(catalog, command);
+    case "shareViews":
+      return shareViews(catalog, command);
     case "dropSource":
       return dropWithDependents(catalog, command);
     case "createType": {
@@ -198,8 +203,24 @@ function rebuildView(catalog: Catalog, { queryId, followsCommits }: ChangeOf<"re
   const former = catalog.queries.get(queryId);
   if (!former?.sink.view) throw new SqlError(`Query ${queryId} does not exist.`);
   const { view } = former.sink;
-  const sink = { ...former.sink, view: { ...view, followsCommits, generation: (view.generation ?? 0) + 1 } };
+  const generation = (view.generation ?? 0) + 1;
+  const sink = { ...former.sink, view: { ownsTopic: view.ownsTopic, followsCommits, generation } };
   return withNewView(withSource(catalog, sink, sink.statement), { ...former, sink }, former);
+}
+
+function shareViews(catalog: Catalog, { queryIds }: ChangeOf<"shareViews">): Applied {
+  const [queries, sources] = [new Map(catalog.queries), new Map(catalog.sources)];
+  const shared = (source: Source): Source => ({
+    ...source,
+    view: { ...source.view!, followsCommits: true, isShared: true },
+  });
+  for (const id of queryIds) {
+    const query = queries.get(id);
+    if (!query?.sink.view) throw new SqlError(`Query ${id} does not exist.`);
+    queries.set(id, { ...query, sink: shared(query.sink) });
+    sources.set(query.sink.name, shared(sources.get(query.sink.name)!));
+  }
+  return { catalog: { ...catalog, queries, sources }, message: "Moved the views to the shared graph.", stopped: [] };
 }
 
 /** An id is part of the names of internal topics, which limits its characters and its length. */

@@ -53,6 +53,8 @@ export interface Source {
         readonly ownsTopic: boolean;
         /** It runs as one task, which withholds its results until it has reached a commit of the database. */
         readonly followsCommits?: boolean | undefined;
+        /** It follows commits in the service's shared graph, which has no changelogs and computes it again after a restart. */
+        readonly isShared?: true | undefined;
         /** How often it was computed again. Its topic then has the rows of the earlier queries. */
         readonly generation?: number | undefined;
       }

@@ -1,4 +1,6 @@
 // The whole path: PostgreSQL, a capture or else a connector with another converter for each table, a broker, and SQL servers that are killed.
+// The seed also decides whether the tables' topics are compacted meanwhile, whether the shared graph is on disk, and whether the views begin
+// with changelogs.
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -24,6 +26,7 @@ const CONVERTERS = [undefined, "avro.AvroConverter", "protobuf.ProtobufConverter
 
 /** Without it, the views would skip most commits. */
 const COMMIT_GAP_MS = 60;
+const EAGER_COMPACTION = { "cleanup.policy": "compact", "segment.ms": "200", "min.cleanable.dirty.ratio": "0" };
 
 export class OnServers implements Subject {
   readonly patienceMs = 90_000;
@@ -35,7 +38,6 @@ export class OnServers implements Subject {
   private isClosed = false;
   /** Of the server that is read continually. */
   private postgresPort = 0;
-  /** It survives the crash, so it takes the tasks over. */
   private second: ServerProcess | undefined;
   private readonly folder = mkdtempSync(join(tmpdir(), "moldau-sql-views-"));
   private cluster: LocalCluster | undefined;
@@ -47,10 +49,14 @@ export class OnServers implements Subject {
     private readonly seed: number,
   ) {}
 
+  private get migrates(): boolean {
+    return this.seed % 4 < 2;
+  }
+
   async capture(tables: readonly Table[]): Promise<void> {
     const cluster = (this.cluster = await startLocalCluster({
       args: ["--no-sql", "--no-rest", "--registry-port", "0", "--connect-port", "0"],
-      config: QUICK_CLUSTER,
+      config: { ...QUICK_CLUSTER, "log.cleaner.backoff.ms": 200 },
     }));
     const admin = (this.admin = createAdmin({ bootstrap: cluster.bootstrap }));
     const registry = await cluster.serviceUrl("registry");
@@ -80,6 +86,9 @@ export class OnServers implements Subject {
     const start = async (name: string) =>
       ServerProcess.start(cluster.bootstrap, join(this.folder, name), {
         KSQL_KSQL_SCHEMA_REGISTRY_URL: registry,
+        KSQL_MOLDAU_VIEWS_SHARED: String(!this.migrates),
+        KSQL_KSQL_STREAMS_COMMIT_INTERVAL_MS: "100",
+        ...(this.seed % 5 < 2 && { KSQL_MOLDAU_VIEWS_MEMORY_BYTES: "20000" }),
         KSQL_MOLDAU_POSTGRES_LISTENER: `127.0.0.1:${(this.postgresPort = await freePort())}`,
       });
     this.server = await start("first");
@@ -90,6 +99,7 @@ export class OnServers implements Subject {
         (await connect.healthyStatus(connectorOf(name))) &&
         (await readCommitted(admin, topic).catch(() => [])).length > 0;
       await until(`${topic} has records`, hasRecords, { intervalMs: 500, timeoutMs: this.patienceMs });
+      if (!this.migrates) await admin.alterConfigs({ type: "topic", name: topic }, EAGER_COMPACTION);
       await this.server.run(`CREATE TABLE ${name} WITH (KAFKA_TOPIC='${topic}', CHANGE_FORMAT='debezium');`);
     }
   }
@@ -105,14 +115,44 @@ export class OnServers implements Subject {
   }
 
   async write(writes: readonly Write[]): Promise<void> {
-    await this.postgres.query(`BEGIN; ${writes.map(({ sql }) => sql).join(";\n")}; COMMIT;`);
+    // The truncate event of a connector that is not a capture has no key, so a compacted topic would reject it.
+    const needsKeys = !this.migrates && this.unmarkedTables.size > 0;
+    const statements = writes.map(({ sql }) => (needsKeys ? sql.replace(/^TRUNCATE/, "DELETE FROM") : sql));
+    await this.postgres.query(`BEGIN; ${statements.join(";\n")}; COMMIT;`);
     await delay(COMMIT_GAP_MS);
   }
 
+  /** The leader is killed, because it owns the shared graph. Another server takes over before it returns. */
   async crash(): Promise<void> {
-    await this.server!.program.stop("SIGKILL");
-    this.server!.deleteState();
-    await this.server!.restart();
+    const leads = async (server: ServerProcess) => (await server.metric("moldau_sql_is_leader")) > 0;
+    const { server, second } = this;
+    const [leader, other] = second && (await leads(second)) ? [second, server] : [server!, second];
+    await leader.program.stop("SIGKILL");
+    leader.deleteState();
+    if (other) await until("the other server is the leader", () => leads(other));
+    await leader.restart();
+  }
+
+  async migrate(): Promise<void> {
+    if (!this.migrates) return;
+    const admin = this.admin!;
+    const sizes = async () =>
+      String(await Promise.all(this.views.map(async (name) => (await readCommitted(admin, name)).length)));
+    const before = await sizes();
+    for (const server of this.second ? [this.second, this.server!] : [this.server!]) {
+      await server.program.stop();
+      server.env.KSQL_MOLDAU_VIEWS_SHARED = "true";
+      await server.restart();
+    }
+    const moving = this.unmarkedTables.size > 0 ? [] : await this.followingViews();
+    const hasChangelogs = async () =>
+      (await admin.listTopics()).some(({ name }) => moving.some((view) => name.includes(`query_CVAS_${view}_`)));
+    await until("the changelogs are deleted", async () => !(await hasChangelogs()), {
+      intervalMs: 500,
+      timeoutMs: this.patienceMs,
+    });
+    const after = await sizes();
+    if (after !== before) throw new Error(`the move has changed the numbers of records from ${before} to ${after}`);
   }
 
   async observe(name: string): Promise<Observed> {
@@ -152,14 +192,18 @@ export class OnServers implements Subject {
     }
   }
 
-  /** One query over all views that claim to follow commits. It may mix commits only if it says so. */
-  private async countTogether(): Promise<void> {
+  private async followingViews(): Promise<string[]> {
     const response = await fetch(`${(this.second ?? this.server!).url}/ksql`, {
       method: "POST",
       body: '{"ksql":"SHOW VIEWS;"}',
     });
     const [{ views }] = (await response.json()) as [{ views: { name: string; followsCommits: boolean }[] }];
-    const names = views.flatMap(({ name, followsCommits }) => (followsCommits ? name : []));
+    return views.flatMap(({ name, followsCommits }) => (followsCommits ? name : []));
+  }
+
+  /** One query over all views that claim to follow commits. It may mix commits only if it says so. */
+  private async countTogether(): Promise<void> {
+    const names = await this.followingViews();
     if (names.length < 2) return;
     const client = new Client({ host: "127.0.0.1", port: this.postgresPort, user: "model" }).on("error", () => {});
     let isExcused = false;

@@ -47,6 +47,8 @@ export interface Subject {
   write(writes: readonly Write[]): Promise<void>;
   /** Loses all local state, in the middle of the work. */
   crash(): Promise<void>;
+  /** Moves the views to the shared graph, if they began with changelogs. The database is quiet, so no topic may change. */
+  migrate?(): Promise<void>;
   observe(name: string): Promise<Observed>;
   /** All states that these views have had for their readers and in their topics. */
   sightings(names: readonly string[]): Promise<Sighting[]>;

@@ -1,0 +1,169 @@
+// Views of compacted tables, which run in the shared graph. Each test has a service of its own.
+import { eventually } from "@moldau/e2e-support";
+import type { SqlServerOptions } from "@moldau/sql-server";
+import { committedRecords, Database } from "./testing/database";
+import { Fixture, SqlCaller } from "./testing/fixture";
+
+const fixture = new Fixture({ registry: true });
+const configs = { "cleanup.policy": "compact" };
+
+const returns = (sql: SqlCaller, query: string, rows: unknown[]) =>
+  eventually(async () => expect(await sql.rows(query)).toEqual(rows));
+const warns = (sql: SqlCaller, name: string, text: string | undefined) =>
+  eventually(async () =>
+    expect(await sql.warningOf(`SELECT * FROM ${name};`)).toEqual(text && expect.stringContaining(text)),
+  );
+const valuesOf = async (topic: string) => (await committedRecords(fixture, topic)).map(([, value]) => value);
+const changelogsOf = async (serviceId: string) =>
+  (await fixture.topics()).filter((name) => name.startsWith(`_moldau-sql-${serviceId}-query`));
+
+async function setFinalized(isFinalized: boolean): Promise<void> {
+  const name = "moldau.queue.version";
+  await fixture.admin.updateFeatures([
+    { name, level: Number(isFinalized), type: isFinalized ? "upgrade" : "safe_downgrade" },
+  ]);
+  const isOn = async () => (await fixture.admin.describeFeatures()).finalized.some((each) => each.name === name);
+  await eventually(async () => expect(await isOn()).toBe(isFinalized));
+}
+
+async function open(serviceId: string, tables: string[], options: Partial<SqlServerOptions> = {}) {
+  const start = async (name: string) => {
+    const server = await fixture.start(`${serviceId}-${name}`, { serviceId, ...options });
+    return Object.assign(new SqlCaller(server.url), { close: () => server.close() });
+  };
+  const sql = await start("a");
+  return { sql, start, database: await new Database(fixture, sql, serviceId).create(tables, { configs }) };
+}
+
+it("publishes views and their dependents at commits, and holds back only those of a stale table", async () => {
+  const { sql, database } = await open("shop", ["orders", "lines"]);
+  await sql.run(`
+    CREATE VIEW total AS SELECT COUNT(*) AS n FROM orders;
+    CREATE VIEW filled WITH (format='AVRO') AS SELECT n AS id, COUNT(*) AS size FROM lines GROUP BY n;
+    CREATE VIEW unfilled AS SELECT o.id, 0 AS zero FROM orders o LEFT JOIN filled f ON f.id = o.id WHERE f.id IS NULL;`);
+  await returns(sql, "SELECT * FROM total;", [[0]]);
+  await database.write("orders", [1, 10], [2, 20]);
+  await database.write("lines", [1, 1], [2, 2]);
+  await database.commit();
+  await returns(sql, "SELECT size FROM filled WHERE id = 2;", [[1]]);
+
+  await database.write("lines", [2]);
+  await database.write("orders", [3, 30]);
+  await database.commit({ "shop.lines": "lines was truncated." });
+  await returns(sql, "SELECT * FROM total;", [[3]]);
+  expect(await sql.rows("SELECT * FROM unfilled;")).toEqual([]);
+  await database.commit();
+  await returns(sql, "SELECT id FROM unfilled ORDER BY id;", [[2], [3]]);
+  expect([await valuesOf("TOTAL"), await valuesOf("UNFILLED")]).toEqual([
+    ['{"N":0}', '{"N":2}', '{"N":3}'],
+    ['{"ZERO":0}', '{"ZERO":0}'],
+  ]);
+
+  // The tables that are in use lack this column.
+  await sql.run("CREATE VIEW worth AS SELECT SUM(n) AS n FROM orders;");
+  expect(await sql.rows("SELECT * FROM worth;")).toEqual([[60]]);
+  await sql.run(
+    "CREATE OR REPLACE VIEW filled WITH (format='AVRO') AS SELECT n + 1 AS id, COUNT(*) AS size, 7 AS more FROM lines GROUP BY 1;",
+  );
+  await returns(sql, "SELECT * FROM filled;", [[2, 1, 7]]);
+  await returns(sql, "SELECT id FROM unfilled ORDER BY id;", [[1], [3]]);
+  expect([(await valuesOf("UNFILLED")).length, await changelogsOf("shop")]).toEqual([4, []]);
+});
+
+it("continues beside a view that is paused or cannot be written, also with its state on disk", async () => {
+  const { sql, database } = await open("faults", ["items"], { viewMemoryBytes: 0 });
+  await fixture.admin.createTopic({
+    name: "NARROW",
+    partitions: 1,
+    configs: { ...configs, "max.message.bytes": "300" },
+  });
+  await database.write("items", [1, 1]);
+  await database.commit();
+  await sql.run(`
+    CREATE VIEW narrow AS SELECT id, REPEAT('x', n) AS text FROM items;
+    CREATE VIEW longest AS SELECT MAX(LENGTH(text)) AS n FROM narrow;
+    CREATE VIEW resting AS SELECT id, n FROM items;
+    CREATE VIEW largest AS SELECT MAX(n) AS n FROM items;`);
+  await returns(sql, "SELECT * FROM longest;", [[1]]);
+  await returns(sql, "SELECT * FROM resting;", [[1, 1]]);
+  const { id } = await sql.writerOf("RESTING");
+  await sql.run(`PAUSE ${id};`);
+  await database.write("items", [1], [2, 1000]);
+  await database.commit();
+  await returns(sql, "SELECT * FROM largest;", [[1000]]);
+  await warns(sql, "narrow", "NARROW");
+  expect(JSON.stringify(await sql.run(`EXPLAIN ${(await sql.writerOf("NARROW")).id};`))).toContain("cannot be written");
+  expect([await sql.rows("SELECT * FROM resting;"), await sql.rows("SELECT * FROM longest;")]).toEqual([
+    [[1, 1]],
+    [[1]],
+  ]);
+
+  await database.write("items", [2, 5]);
+  await database.commit();
+  await sql.run(`RESUME ${id};`);
+  await returns(sql, "SELECT * FROM resting;", [[2, 5]]);
+  await returns(sql, "SELECT * FROM longest;", [[5]]);
+  expect(await valuesOf("LONGEST")).toEqual(['{"N":1}', '{"N":5}']);
+});
+
+it("serves the last commit while a new owner waits for a mark, and then publishes only the differences", async () => {
+  const { sql, start, database } = await open("failover", ["stock"]);
+  await database.write("stock", [1, 1], [2, 2], [3, 3]);
+  await database.commit();
+  await sql.run("CREATE VIEW kept AS SELECT n FROM stock; CREATE VIEW none AS SELECT id, n FROM stock WHERE n > 9;");
+  const other = await start("b");
+  await returns(other, "SELECT * FROM kept ORDER BY n;", [[1], [2], [3]]);
+  await returns(other, "SELECT * FROM none;", []);
+  await database.write("stock", [2], [4, 4]);
+  await sql.close();
+  await warns(other, "kept", "has not caught up");
+  expect([await other.rows("SELECT * FROM kept ORDER BY n;"), await other.rows("SELECT * FROM none;")]).toEqual([
+    [[1], [2], [3]],
+    [],
+  ]);
+  await database.commit();
+  await returns(other, "SELECT * FROM kept ORDER BY n;", [[1], [3], [4]]);
+  expect((await valuesOf("KEPT")).slice(3)).toEqual(['{"N":4}', null]);
+});
+
+it("moves a view with changelogs to the graph once the cluster is finalized, without a change of its topic, and back if a source gains partitions", async () => {
+  await setFinalized(false);
+  const { sql, start, database } = await open("moving", ["parts"]);
+  await database.write("parts", [1, 5], [2, 5]);
+  await database.commit();
+  await sql.run("CREATE VIEW copies AS SELECT n FROM parts; CREATE VIEW summed AS SELECT SUM(n) AS n FROM copies;");
+  await returns(sql, "SELECT * FROM summed;", [[10]]);
+  const before = [await committedRecords(fixture, "COPIES"), await sql.writerOf("COPIES").then(({ id }) => id)];
+  expect(await changelogsOf("moving")).not.toEqual([]);
+  await sql.close();
+
+  await setFinalized(true);
+  const upgraded = await start("a");
+  await eventually(async () => expect(await changelogsOf("moving")).toEqual([]));
+  expect([await committedRecords(fixture, "COPIES"), (await upgraded.writerOf("COPIES")).id]).toEqual(before);
+  await fixture.admin.createPartitions("moving.parts", 2);
+  const value = '{"op":"c","after":{"id":9,"n":1}}';
+  await fixture.producer.send({ topic: "moving.parts", partition: 1, key: '{"id":9}', value });
+  await returns(upgraded, "SELECT * FROM summed;", [[11]]);
+});
+
+it("returns no rows of an ordinary view whose first build a restart has interrupted", async () => {
+  const { sql, start } = await open("first", []);
+  const properties = "kafka_topic='clicks', partitions=1, format='JSON'";
+  await sql.run(
+    `CREATE STREAM clicks (n INT) WITH (${properties}); CREATE VIEW early AS SELECT COUNT(*) AS n FROM clicks;`,
+  );
+  await fixture.producer.send({ topic: "clicks", value: '{"n":1}' });
+  await returns(sql, "SELECT * FROM early;", [[1]]);
+  await sql.run(`PAUSE ${(await sql.writerOf("EARLY")).id};`);
+  // The next view cannot get past this record, and its topic has the rows of a part of its input.
+  await fixture.producer.send({ topic: "clicks", value: "invalid" });
+  sql.properties["ksql.fail.on.deserialization.error"] = "true";
+  await sql.run("CREATE VIEW late AS SELECT COUNT(*) AS n FROM clicks; PAUSE ALL;");
+  await fixture.producer.send({ topic: "LATE", key: '{"ROWKEY":""}', value: '{"N":1}' });
+  await sql.close();
+
+  const restarted = await start("a");
+  await expect(restarted.rows("SELECT * FROM late;")).rejects.toThrow("has no result");
+  await returns(restarted, "SELECT * FROM early;", [[1]]);
+});

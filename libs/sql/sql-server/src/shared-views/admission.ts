@@ -1,0 +1,120 @@
+// Which views run in the shared graph. It has no changelogs, so it must be able to compute a view again from the topics alone.
+import { hasCode, KafkaError, timerMs } from "@moldau/base";
+import { commandOf, type Source } from "@moldau/sql";
+import { keepsEarlierFormat } from "@moldau/sql-engine";
+import type { CommitMarks } from "../captures/commit-marks";
+import type { CommandStore } from "../commands/command-store";
+import { formatLimitsOf } from "../commands/format-limits";
+import type { StoredQuery } from "../commands/service-state";
+import type { NodeSettings } from "../options";
+import type { Incidents } from "../persistent/incidents";
+import { describeExisting } from "../persistent/start-offsets";
+
+const SHARING_VERSION = 5;
+const CHECK_MS = 10_000;
+/** A view gets the rows of another view before these have a place in a topic. */
+const RECORD_COLUMN = /\bROW(?:TIME|PARTITION|OFFSET)\b/;
+
+interface Candidate {
+  readonly select: string;
+  readonly sources: readonly Source[];
+  /** The view's own topic, if it exists. */
+  readonly topic?: string | undefined;
+}
+
+export class Admission {
+  private readonly timer = setInterval(() => this.startMove(), timerMs(CHECK_MS)).unref();
+  private moving: Promise<void> | undefined;
+
+  constructor(
+    private readonly store: CommandStore,
+    private readonly marks: CommitMarks,
+    private readonly incidents: Incidents,
+    private readonly settings: Pick<NodeSettings, "sharesViews" | "log">,
+  ) {}
+
+  /** For a new view that follows commits. */
+  readonly canShare = async (view: Candidate): Promise<boolean> =>
+    this.hasFittingSources(view, new Set()) && (await this.isOpen()) && this.hasFittingTopics(view);
+
+  /** On the leader, moves the stored views that can move. */
+  startMove(): void {
+    this.moving ??= this.move()
+      .catch(({ message }: Error) => this.settings.log("debug", `cannot move views yet, and will retry: ${message}`))
+      .finally(() => (this.moving = undefined));
+  }
+
+  close(): void {
+    clearInterval(this.timer);
+  }
+
+  private async move(): Promise<void> {
+    const { store } = this;
+    const { sequence, queries } = store.state;
+    const logged = [...queries.values()].filter(({ sink }) => sink.view && !sink.view.isShared);
+    const names = new Set(logged.map(({ sink }) => sink.name));
+    const candidates = logged.filter((query) => query.sink.partitions === 1 && this.hasFittingSources(query, names));
+    if (!store.election.isLeader || candidates.length === 0 || !(await this.isOpen())) return;
+    for (const query of logged)
+      if (!candidates.includes(query) || !(await this.keepsItsRows(query))) names.delete(query.sink.name);
+    // A view moves only with the views that it reads, and with those that follow its commits.
+    const staysBehind = (query: StoredQuery): boolean =>
+      !this.hasFittingSources(query, names) ||
+      logged.some(
+        ({ sink, sources }) =>
+          sink.view!.followsCommits && !names.has(sink.name) && sources.some(({ name }) => name === query.sink.name),
+      );
+    const remaining = () => logged.filter(({ sink }) => names.has(sink.name));
+    for (let query; (query = remaining().find(staysBehind));) names.delete(query.sink.name);
+    const queryIds = remaining().map(({ id }) => id);
+    if (queryIds.length === 0) return;
+    await store.change(async (append) => {
+      if (store.state.sequence !== sequence) return;
+      await append({ commandId: "share/views/execute", command: commandOf({ kind: "shareViews", queryIds }, "") });
+      this.settings.log("info", `these views move to the shared graph: ${[...names].join(", ")}`);
+    });
+  }
+
+  /** The server must not end a rollback by itself, and Apache Kafka does not know when an upgrade has ended. */
+  private async isOpen(): Promise<boolean> {
+    const { store, settings } = this;
+    if (settings.sharesViews === false || (await keepsEarlierFormat(formatLimitsOf(store), SHARING_VERSION)))
+      return false;
+    if (settings.sharesViews) return true;
+    return (await store.admin.describeFeatures()).supported.some(({ name }) => name.startsWith("moldau."));
+  }
+
+  /** `moving` are the views that count as shared. */
+  private hasFittingSources({ select, sources }: Candidate, moving: ReadonlySet<string>): boolean {
+    const isShared = (name: string) => moving.has(name) || this.store.state.catalog.sources.get(name)?.view?.isShared;
+    return (
+      sources.some(({ changeFormat, view }) => changeFormat?.name === "DEBEZIUM" || view) &&
+      sources.every(
+        ({ name, kind, window, view }) =>
+          kind === "TABLE" && !window && (!view || (isShared(name) && !RECORD_COLUMN.test(select))),
+      )
+    );
+  }
+
+  private async hasFittingTopics({ sources, topic }: Candidate): Promise<boolean> {
+    const { admin } = this.store;
+    const names = [...sources.map((source) => source.topic), ...(topic === undefined ? [] : [topic])];
+    const topics = await describeExisting(admin, names);
+    if (topics.length < names.length || topics.some(({ partitions }) => partitions > 1)) return false;
+    const policies = await admin.topicConfigValues(names, "cleanup.policy").catch((error: unknown) => {
+      if (!hasCode(error, KafkaError.TOPIC_AUTHORIZATION_FAILED)) throw error;
+    });
+    return names.every((name) => policies?.get(name) === "compact");
+  }
+
+  /** A stored view can have rows whose records are gone, from a time before their topic was compacted or recreated. */
+  private async keepsItsRows(query: StoredQuery): Promise<boolean> {
+    if (query.pauseReason !== undefined || this.incidents.find(query, "lost_input")) return false;
+    if (!(await this.hasFittingTopics({ ...query, topic: query.sink.topic }))) return false;
+    const topics = query.sources.flatMap(({ topic, view }) => (view ? [] : topic));
+    await this.marks.search(topics);
+    const unmarked = topics.filter((topic) => !this.marks.markOf(topic)).map((topic) => ({ topic, partition: 0 }));
+    if (unmarked.length === 0) return true;
+    return [...(await this.store.admin.listOffsets(unmarked, "earliest")).values()].every((start) => start === 0);
+  }
+}

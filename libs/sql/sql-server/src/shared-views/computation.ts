@@ -1,0 +1,285 @@
+// One graph with its views, and what feeds its tables. All of it can be discarded, and computed again from the topics.
+import { isNativeError } from "node:util/types";
+import { createPartitionReaders, type IncomingRecord, type PartitionReaders } from "@moldau/client";
+import { type GraphTable, type TableEvent, ViewGraph } from "@moldau/sql";
+import type { ScratchStore } from "@moldau/state-store";
+import { SILENCE_MS_MAX } from "../captures/capture-watch";
+import type { CommitMarks } from "../captures/commit-marks";
+import type { NodeSettings } from "../options";
+import { Member } from "./member";
+import type { Pace } from "./pace";
+import { bytesOf, type ViewRecord } from "./published-rows";
+import type { SharedView } from "./shared-view";
+import { TopicFeed } from "./topic-feed";
+import type { InputTopic } from "./topic-watch";
+import type { Cut, Stage, ViewOutput } from "./view-output";
+
+/** The changes of one view beyond this take several transactions. */
+const STAGE_MAX = { records: 128 * 1024, bytes: 32 << 20 };
+const FETCH_WAIT_MS = 500;
+
+/** The state has outgrown its budget on the heap. */
+export class OverBudget extends Error {}
+
+export interface ComputationServices {
+  readonly settings: Pick<NodeSettings, "client">;
+  readonly marks: CommitMarks;
+  readonly outputs: ReadonlyMap<string, ViewOutput>;
+  readonly pace: Pace;
+  /** Whether the view has neither failed nor been removed. */
+  isRunning(view: SharedView): boolean;
+  fail(view: SharedView, error: Error): void;
+  publish(): Promise<void>;
+  /** A temporary store that the caller closes. */
+  scratch(this: void): ScratchStore;
+  wake(this: void): void;
+}
+
+export class Computation {
+  readonly members = new Map<SharedView, Member>();
+  readonly feeds = new Map<GraphTable, TopicFeed>();
+  /** The tables that have the rows of a shared view, including those that are staged. */
+  private readonly derived = new Map<GraphTable, ViewOutput>();
+  private readonly graph: ViewGraph;
+  /** A group of readers has each partition only once. */
+  private readonly readers: { readonly group: PartitionReaders; readonly topics: Set<string> }[] = [];
+  private nowMs = 0;
+
+  /** Without `store`, the state is on the heap, up to `bytesMax`. */
+  constructor(
+    private readonly state: { readonly store?: ScratchStore | undefined; readonly bytesMax: number },
+    private readonly services: ComputationServices,
+  ) {
+    this.graph = new ViewGraph({ store: state.store });
+  }
+
+  /** `topics` has the sources that are not shared views. Call `connect` after the last one. @throws SqlError */
+  add(view: SharedView, topics: ReadonlyMap<string, InputTopic>): void {
+    const { outputs } = this.services;
+    const { query, options } = view;
+    const output = outputs.get(query.sink.topic)!;
+    const computed = this.graph.add(options.plan(output.stored.positions), query.sink, options);
+    for (const table of computed.tables) {
+      const { topic } = table.source;
+      if (!topics.has(topic)) this.derived.set(table, outputs.get(topic)!);
+      else if (!this.feeds.has(table)) this.feeds.set(table, this.feedOf(table, topics.get(topic)!));
+    }
+    const feeds = computed.tables.flatMap((table) => this.feeds.get(table) ?? []);
+    const upstream = computed.tables.flatMap((table) => this.derived.get(table) ?? []);
+    this.members.set(view, new Member(view, computed, output, { feeds, upstream }));
+  }
+
+  /** Gives the tables the columns that new views need. */
+  async connect(): Promise<void> {
+    for (const feed of this.feeds.values()) feed.onFields();
+    for (const [table, output] of this.derived) {
+      if (table.isComplete) continue;
+      const hasRows = this.readersOf(table).some(({ phase }) => phase !== "new");
+      await this.guarded(table, async () => {
+        await this.derive(table, output.rows.all(), (event) => (hasRows ? table.fill(event) : table.apply(event)));
+        table.complete();
+      });
+    }
+  }
+
+  /** Removes these views, and those whose input has changes that will not be published. */
+  async remove(isUnwanted: (member: Member) => boolean): Promise<void> {
+    const gone = [...this.members.values()].filter((member) => this.isLost(member) || isUnwanted(member));
+    for (const { view, computed } of gone) {
+      this.members.delete(view);
+      await this.services.pace.exhaust(this.graph.remove(computed));
+    }
+    const tables = new Set(this.graph.tables);
+    for (const table of this.derived.keys()) if (!tables.has(table)) this.derived.delete(table);
+    for (const [table, feed] of this.feeds) {
+      if (tables.has(table)) continue;
+      feed.close();
+      this.feeds.delete(table);
+    }
+  }
+
+  /** Applies some records of the table that is closest to its target. Returns whether there were any. @throws OverBudget */
+  async step(): Promise<boolean> {
+    this.checkState();
+    const feeds = [...this.feeds.values()].sort((a, b) => a.remaining - b.remaining);
+    for (const feed of feeds) if (await this.guarded(feed.table, () => feed.step())) return true;
+    for (const feed of feeds) if (await this.guarded(feed.table, () => feed.fill())) return true;
+    return false;
+  }
+
+  /** The topics that have records after their targets, or have no target yet. */
+  async changedTopics(): Promise<string[]> {
+    const topics = [];
+    for (const feed of this.feeds.values())
+      if (await this.guarded(feed.table, () => feed.needsCut || !feed.target)) topics.push(feed.topic);
+    return topics;
+  }
+
+  /** Publishes the views whose inputs are at a cut, each after those that it reads. @throws OverBudget */
+  async commit(current: Cut): Promise<void> {
+    this.nowMs = Math.max(this.nowMs, Date.now());
+    const visited = new Set<Member>();
+    const visit = async (member: Member): Promise<void> => {
+      if (visited.has(member)) return;
+      visited.add(member);
+      for (const writer of this.writersOf(member)) await visit(writer);
+      const cut = this.isLost(member) ? undefined : member.reachedCut(current);
+      if (cut === undefined) return;
+      await this.stage(member, cut);
+      const stages = [...this.services.outputs.values()].flatMap(({ stage }) => stage ?? []);
+      if (exceedLimit(stages)) await this.services.publish();
+    };
+    for (const member of this.members.values()) await visit(member);
+    await this.services.publish();
+    for (const member of visited) if (member.phase === "computed" && !this.isLost(member)) member.phase = "published";
+  }
+
+  async close(): Promise<void> {
+    this.state.store?.close();
+    await Promise.all(this.readers.map(({ group }) => group.close()));
+  }
+
+  private async stage(member: Member, cut: Cut): Promise<void> {
+    const { services } = this;
+    const { view, output, headers } = member;
+    const begin = (): Stage => ({
+      records: [],
+      bytes: 0,
+      headers,
+      positions: member.positions(),
+      cut: undefined,
+      isWithdrawn: () => this.isLost(member),
+      onRejected: (error) => this.reject(view, error),
+    });
+    const dependents = [...this.derived].flatMap(([table, writer]) => (writer === output ? table : []));
+    const differences = member.differences(this.nowMs, services.scratch)[Symbol.iterator]();
+    try {
+      for (output.stage = begin(); ;) {
+        const next = await attempt(async () => {
+          const result = differences.next();
+          if (!result.done && result.value.length > 0)
+            await output.current!.codec.learn(result.value.find(({ value }) => value) ?? result.value[0]!);
+          return result;
+        });
+        if (isNativeError(next)) return services.fail(view, next);
+        if (next.done) break;
+        const stage: Stage = output.stage!;
+        for (const record of next.value) {
+          stage.records.push(record);
+          stage.bytes += record.key.length + (record.value?.length ?? 0);
+        }
+        for (const table of next.value.length > 0 ? dependents : []) {
+          await this.guarded(table, () => this.derive(table, next.value, (event) => table.apply(event)));
+          for (const reader of this.readersOf(table)) reader.onRecords([{ headers: [...headers] }], next.value.length);
+        }
+        this.checkState();
+        if (exceedLimit([stage])) await services.publish().then(() => (output.stage = begin()));
+        if (services.pace.isDue) await services.pace.pause();
+      }
+      output.stage!.cut = cut;
+      member.headers = [];
+    } finally {
+      differences.return?.();
+    }
+  }
+
+  private reject(view: SharedView, cause: Error): void {
+    const error = new Error(`The view cannot be written to topic ${view.query.sink.topic}: ${cause.message}`, {
+      cause,
+    });
+    this.services.fail(view, error);
+  }
+
+  /** Passes the records of a shared view to a table that reads it, as if they came from its topic. */
+  private async derive(
+    table: GraphTable,
+    records: Iterable<ViewRecord>,
+    use: (event: TableEvent) => unknown,
+  ): Promise<void> {
+    const { pace } = this.services;
+    const { topic, end: offset } = this.derived.get(table)!;
+    let count = 0;
+    for (const { key, value, timestampMs } of records) {
+      const bytes = { key: bytesOf(key), value: value === null ? null : bytesOf(value) };
+      const event = table.decode({ topic, partition: 0, offset, timestampMs, headers: [], ...bytes });
+      use(event instanceof Promise ? await event : event);
+      if (++count % 256 === 0 && pace.isDue) await pace.pause();
+    }
+  }
+
+  /** An error of a table stops only the views that read it. */
+  private async guarded<T>(table: GraphTable, work: () => T | Promise<T>): Promise<T | undefined> {
+    const readers = this.readersOf(table);
+    if (!readers.some(({ view }) => this.services.isRunning(view))) return undefined;
+    const result = await attempt(work);
+    if (!isNativeError(result)) return result;
+    this.services.pace.signal.throwIfAborted();
+    for (const { view } of readers) this.services.fail(view, result);
+    return undefined;
+  }
+
+  private checkState(): void {
+    const { store, bytesMax } = this.state;
+    if (store?.failure) throw store.failure;
+    if (store === undefined && this.graph.bytes > bytesMax) throw new OverBudget();
+  }
+
+  private isLost(member: Member): boolean {
+    return !this.services.isRunning(member.view) || this.writersOf(member).some((writer) => this.isLost(writer));
+  }
+
+  private writersOf({ inputs: { upstream } }: Member): Member[] {
+    return upstream.length === 0 ? [] : [...this.members.values()].filter(({ output }) => upstream.includes(output));
+  }
+
+  private readersOf(table: GraphTable): Member[] {
+    return [...this.members.values()].filter(({ computed }) => computed.tables.includes(table));
+  }
+
+  private feedOf(table: GraphTable, described: InputTopic): TopicFeed {
+    const { marks, pace, wake } = this.services;
+    const { topic } = table.source;
+    return new TopicFeed(table, described, {
+      pace,
+      wake,
+      open: () => this.open(topic, described),
+      onRecords: (records: readonly IncomingRecord[]) => {
+        for (const member of this.readersOf(table)) member.onRecords(records);
+      },
+      isSilent: () => (marks.markOf(topic)?.ageMs ?? 0) > SILENCE_MS_MAX,
+    });
+  }
+
+  private open(topic: string, { topicId, start }: InputTopic) {
+    const { settings, wake } = this.services;
+    const options = {
+      ...settings.client,
+      isolation: "read_committed",
+      maxWaitMs: FETCH_WAIT_MS,
+      onReadable: wake,
+    } as const;
+    if (this.readers.every(({ topics }) => topics.has(topic)))
+      this.readers.push({ group: createPartitionReaders(options), topics: new Set() });
+    const { group, topics } = this.readers.find((each) => !each.topics.has(topic))!;
+    const reader = group.open({ topic, partition: 0, offset: start, topicId });
+    topics.add(topic);
+    const close = (): void => {
+      reader.close();
+      topics.delete(topic);
+    };
+    return { reader, close };
+  }
+}
+
+function exceedLimit(stages: readonly Stage[]): boolean {
+  const sum = (of: (stage: Stage) => number) => stages.reduce((total, stage) => total + of(stage), 0);
+  return sum(({ records }) => records.length) > STAGE_MAX.records || sum(({ bytes }) => bytes) > STAGE_MAX.bytes;
+}
+
+async function attempt<T>(work: () => T | Promise<T>): Promise<T | Error> {
+  try {
+    return await work();
+  } catch (error) {
+    return isNativeError(error) ? error : new Error(String(error));
+  }
+}

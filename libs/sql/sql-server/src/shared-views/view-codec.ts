@@ -1,0 +1,76 @@
+// The records of a view's topic as rows, and back. Readers cannot wait for a schema, so it is loaded when a record first names it.
+import { formatTraits, type Row, type Value } from "@moldau/rows";
+import { columnsOf, type Source } from "@moldau/sql";
+import { formatOfRole, type RegistryPort, type Role, rowSerde } from "@moldau/sql-engine";
+import { binaryOf, bytesOf, type StoredRow, type ViewRecord } from "./published-rows";
+
+/** The magic byte and the id of a schema. */
+const FRAME_BYTES = 5;
+
+class Part {
+  /** A record for each schema that has occurred. Undefined if the format has no schemas. */
+  readonly samples: Map<string, string> | undefined;
+  private readonly serde: ReturnType<typeof rowSerde>;
+  private readonly context: { readonly topic: string; readonly isKey: boolean };
+
+  constructor(sink: Source, role: Role, registry: RegistryPort | undefined) {
+    this.serde = rowSerde(sink, role, columnsOf(sink, role), registry);
+    this.context = { topic: sink.topic, isKey: role === "key" };
+    this.samples = formatTraits[formatOfRole(sink, role).name].schemaType === undefined ? undefined : new Map();
+  }
+
+  async prepare(former: Part | undefined): Promise<void> {
+    await this.serde.prepare?.({ ...this.context, use: "sink" });
+    for (const sample of former?.samples?.values() ?? []) await this.learn(sample);
+  }
+
+  learn(binary: string | null): Promise<void> | undefined {
+    if (binary === null || !this.samples || this.samples.has(binary.slice(0, FRAME_BYTES))) return undefined;
+    return Promise.resolve(this.serde.deserialize(bytesOf(binary), this.context)).then(
+      () => void this.samples!.set(binary.slice(0, FRAME_BYTES), binary),
+    );
+  }
+
+  encode(row: Row): string {
+    return binaryOf(this.serde.serialize(row, this.context) as Uint8Array | string);
+  }
+
+  decode(binary: string): Row {
+    return this.serde.deserialize(bytesOf(binary), this.context) as Row;
+  }
+}
+
+export class ViewCodec {
+  readonly keys: Part;
+  readonly values: Part;
+  private readonly isKey: readonly boolean[];
+
+  private constructor(sink: Source, registry: RegistryPort | undefined) {
+    this.keys = new Part(sink, "key", registry);
+    this.values = new Part(sink, "value", registry);
+    this.isKey = sink.columns.map(({ role }) => role === "key");
+  }
+
+  /** It can read all records that `former` could. */
+  static async open(sink: Source, registry: RegistryPort | undefined, former?: ViewCodec): Promise<ViewCodec> {
+    const codec = new ViewCodec(sink, registry);
+    await codec.keys.prepare(former?.keys);
+    await codec.values.prepare(former?.values);
+    return codec;
+  }
+
+  /** Returns a promise if the record has a new schema. */
+  learn({ key, value }: ViewRecord): Promise<unknown> | undefined {
+    const [ofKey, ofValue] = [this.keys.learn(key), this.values.learn(value)];
+    return (ofKey ?? ofValue) && Promise.all([ofKey, ofValue]);
+  }
+
+  /** In the order of `rowFieldsOf`. A stored row has no position in its topic. */
+  rowOf(stored: StoredRow): Row {
+    const [key, value] = [this.keys.decode(stored.key), this.values.decode(stored.value)];
+    let [inKey, inValue] = [0, 0];
+    const row: Value[] = this.isKey.map((isKey) => (isKey ? key[inKey++]! : value[inValue++]!));
+    row.push(stored.timestampMs, null, null);
+    return row;
+  }
+}

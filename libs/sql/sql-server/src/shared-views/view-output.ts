@@ -1,0 +1,165 @@
+// The topic of a shared view on the server that owns the graph: what it has, and what the next transaction writes to it.
+import { setTimeout as delay } from "node:timers/promises";
+import { hasCode, KafkaError, timerMs } from "@moldau/base";
+import type { Admin, Header, IncomingRecord } from "@moldau/client";
+import type { RegistryPort } from "@moldau/sql-engine";
+import type { StoredQuery } from "../commands/service-state";
+import type { Pace } from "./pace";
+import { binaryOf, type PublishedRows, type ViewRecord } from "./published-rows";
+import { ViewCodec } from "./view-codec";
+
+/** The ends of the topics at one commit of their databases. A stale topic has none. */
+export interface Cut {
+  readonly number: number;
+  readonly ends: ReadonlyMap<string, number>;
+}
+
+/**
+ * What a view's topic has: the newest commit that any view has, an earlier one, or a part of a change that takes several transactions.
+ * It is stored as the metadata of the query's offsets, in the transaction that changes it, so that the next owner knows it.
+ */
+export type Standing = (typeof STANDINGS)[number];
+
+const STANDINGS = ["current", "behind", "partial"] as const;
+
+export const metadataOf = (standing: Standing): string => `moldau-view-${standing}`;
+
+/** The commit of the views that were current under the previous owner. */
+const INHERITED: Cut = { number: 0, ends: new Map() };
+const READ = { bytesMax: 1 << 20, isolation: "read_committed" } as const;
+const OPEN_TRANSACTION_POLL_MS = 100;
+
+export interface StagedRecord extends ViewRecord {
+  readonly isPresent: boolean;
+}
+
+/** The part of the next transaction that belongs to one view. */
+export interface Stage {
+  readonly records: StagedRecord[];
+  bytes: number;
+  readonly headers: readonly Header[];
+  /** The offsets of the view's sources. */
+  readonly positions: ReadonlyMap<string, number>;
+  /** The commit that the topic has after these records. Undefined while more records follow. */
+  cut: Cut | undefined;
+  /** The view is no longer computed, so the records must not be written. */
+  isWithdrawn(): boolean;
+  onRejected(error: Error): void;
+}
+
+export interface OutputServices {
+  readonly admin: Admin;
+  readonly registry: RegistryPort | undefined;
+  readonly pace: Pace;
+}
+
+export class ViewOutput {
+  readonly topic: string;
+  /** Undefined until the rows are loaded. */
+  current: { readonly query: StoredQuery; readonly codec: ViewCodec } | undefined;
+  topicId: string | undefined;
+  /** The offset after the last record. */
+  end = 0;
+  /** Undefined before the view's first result. */
+  standing: Standing | undefined;
+  /** Undefined if it is unknown, or if the rows are not those of a commit. */
+  cut: Cut | undefined;
+  positions: ReadonlyMap<string, number> = new Map();
+  /** What the query's group has. */
+  stored: Pick<ViewOutput, "standing" | "positions"> = { standing: undefined, positions: new Map() };
+  stage: Stage | undefined;
+  /** The latest timestamp of the view's input. */
+  timestampMs = 0;
+
+  constructor(
+    readonly firstQuery: StoredQuery,
+    readonly rows: PublishedRows,
+    private readonly services: OutputServices,
+  ) {
+    this.topic = firstQuery.sink.topic;
+  }
+
+  get isWhole(): boolean {
+    return this.standing === "current" || this.standing === "behind";
+  }
+
+  /** The commit that the view's dependents have been given, if this owner has computed it. */
+  get latestCut(): Cut | undefined {
+    const { cut } = this.stage ?? this;
+    return cut === INHERITED ? undefined : cut;
+  }
+
+  /** Loads the rows, or passes them on to a query that has replaced the view's query. The former writer must have stopped. */
+  async open(query: StoredQuery): Promise<void> {
+    const codec = await ViewCodec.open(query.sink, this.services.registry, this.current?.codec);
+    if (this.current === undefined) await this.load(query, codec);
+    else {
+      this.positions = new Map(query.sources.map(({ topic }) => [topic, 0]));
+      this.stored = { standing: undefined, positions: new Map() };
+    }
+    this.current = { query, codec };
+  }
+
+  /** The records of the stage have been committed, and end before `end`. */
+  settle(end: number): void {
+    const { records, cut, positions } = this.stage!;
+    for (const record of records) this.rows.apply(record, record.isPresent);
+    this.stage = undefined;
+    this.cut = cut;
+    this.positions = positions;
+    this.end = Math.max(this.end, end);
+  }
+
+  /** The offset of the last committed record, if it is after `end`. */
+  async lastUnknownOffset(): Promise<number | undefined> {
+    let last: number | undefined;
+    try {
+      for await (const records of this.unknownRecords()) last = records.at(-1)?.offset ?? last;
+    } catch (error) {
+      // The view fails when its topics are checked.
+      if (!hasCode(error, KafkaError.UNKNOWN_TOPIC_OR_PARTITION, KafkaError.TOPIC_AUTHORIZATION_FAILED)) throw error;
+    }
+    return last;
+  }
+
+  /** The committed records after `end`. It waits for open transactions, such as that of a server that was killed. */
+  private async *unknownRecords(): AsyncIterable<readonly IncomingRecord[]> {
+    const { admin, pace } = this.services;
+    const at = { topic: this.topic, partition: 0 };
+    const offsetOf = async (end: "earliest" | "latest") => (await admin.listOffsets([at], end)).get(`${at.topic}-0`)!;
+    const highWatermark = await offsetOf("latest");
+    for (let offset = Math.max(this.end, await offsetOf("earliest")); offset < highWatermark;) {
+      const { records, nextOffset } = await admin.readRecords({ ...at, offset }, READ);
+      pace.signal.throwIfAborted();
+      yield [...records];
+      if (nextOffset <= offset) await delay(timerMs(OPEN_TRANSACTION_POLL_MS), undefined, { signal: pace.signal });
+      offset = Math.max(offset, nextOffset);
+    }
+  }
+
+  private async load({ applicationId }: StoredQuery, codec: ViewCodec): Promise<void> {
+    const { admin, pace } = this.services;
+    const { rows } = this;
+    this.topicId = (await admin.describeTopics([this.topic]))[0]!.topicId;
+    for await (const records of this.unknownRecords()) {
+      for (const { key, value, timestampMs, offset } of records) {
+        this.end = offset + 1;
+        if (key === null) continue;
+        const record = { key: binaryOf(key), value: value && binaryOf(value), timestampMs };
+        const learning = codec.learn(record);
+        if (learning) await learning;
+        rows.apply(record, rows.get(record.key) !== undefined);
+      }
+      await pace.pause();
+    }
+    const offsets = (await admin.committedOffsets(applicationId, { requireStable: true })).filter(
+      ({ offset }) => offset >= 0,
+    );
+    const standing = STANDINGS.find((each) => offsets.some(({ metadata }) => metadata === metadataOf(each)));
+    this.positions = new Map(offsets.map(({ topic, offset }) => [topic, offset]));
+    this.stored = { standing, positions: this.positions };
+    // The rows are otherwise those of a query with changelogs, or of the query that this one has replaced.
+    this.standing = standing ?? (this.end > 0 ? "behind" : undefined);
+    this.cut = standing === "current" ? INHERITED : undefined;
+  }
+}
