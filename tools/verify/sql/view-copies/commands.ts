@@ -1,8 +1,8 @@
 // What a user does with a copy of views, in order: its types, real tools, views that stand still, a dead database, and its removal.
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
-import { writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { realpathSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
 import { promisify } from "node:util";
 import { openIncidents, remedied } from "@moldau/e2e-support";
 import { until } from "../../../support/cluster";
@@ -34,7 +34,9 @@ const COLUMNS = {
 const NAMES = Object.keys(COLUMNS);
 const valuesAt = (index: 2 | 3) => Object.values(COLUMNS).map((column) => column[index]);
 
-const tool = (name: string, ...args: string[]) => promisify(execFile)(join(findPostgres()!, name), args);
+/** pg_dump must have the server's version, and the server's program on PATH can be a link. */
+const tool = (name: string, ...args: string[]) =>
+  promisify(execFile)(join(dirname(realpathSync(join(findPostgres()!, "postgres"))), name), args);
 const statusOf = async ({ target }: Site) =>
   Object.fromEntries(
     (await target.query<Record<string, string>>("SELECT * FROM moldau_views.moldau_view_status")).map(
@@ -78,7 +80,7 @@ export const commandChecks: Checks<Site> = {
   async "psql, pg_dump and postgres_fdw read the tables, where the SQL server's port names the command"(site) {
     const [target, port] = [urlOf(site.target), `postgresql://any@127.0.0.1:${site.serverPort}/moldau`];
     assert.match((await tool("psql", target, "-c", "\\d+ moldau_views.counts")).stdout, /moldau_view_key_\w+" UNIQUE/);
-    await assert.rejects(tool("psql", port, "-c", "SELECT * FROM pg_trigger"), /moldau view-copy create/);
+    await assert.rejects(tool("psql", port, "-c", "SELECT * FROM pg_hba_file_rules"), /moldau view-copy create/);
     await assert.rejects(tool("pg_dump", port, "-t", "typed"));
     assert.match(
       (await tool("pg_dump", target, "-t", "moldau_views.typed")).stdout,
@@ -153,7 +155,10 @@ export const commandChecks: Checks<Site> = {
     );
     const file = join(site.folder, "applied.yaml");
     writeFileSync(file, printed.replace(/^warning: .*\n/m, ""));
-    await site.moldau(0, "apply", "-f", file);
+    await site.moldau(0, "apply", "-f", file, "--yes");
     await until("the copy continues", async () => (await countOf(site)) === 4, WAIT);
+    await site.target.kill();
+    assert.match(await site.moldau(1, "view-copy", "remove", "applied"), /pass --force/);
+    await site.moldau(0, "view-copy", "remove", "applied", "--force");
   },
 };

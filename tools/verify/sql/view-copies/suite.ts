@@ -1,14 +1,16 @@
 // Copies of views in PostgreSQL. tools/verify/sql/README.md describes the model.
 import { SeededRandom } from "@moldau/base";
-import { findPostgres } from "../../../support/connect/postgres-server";
+import { findPostgres, PostgresServer } from "../../../support/connect/postgres-server";
 import { argumentsOf, check, checkEach, describeUnless, includesLong, isBrief } from "../../../support/suites";
 import { commandChecks } from "./commands";
 import { type Event, EVENTS, Life } from "./life";
+import { checkSecured } from "./secured";
 import { Site } from "./site";
 
-const { values } = argumentsOf("npm run verify -- sql view-copies [--brief] [--seeds=N] [--first=SEED]", {
+const { values } = argumentsOf("npm run verify -- sql view-copies [--brief] [--seeds=N] [--first=SEED] [--rows=N]", {
   seeds: { type: "string", default: isBrief ? "1" : "4" },
   first: { type: "string", default: "1" },
+  rows: { type: "string", default: "20000" },
 });
 const BRIEF_EVENTS: readonly Event[] = ["connection", "migration", "compaction"];
 
@@ -37,6 +39,10 @@ describeUnless(!findPostgres() && "PostgreSQL is not installed")("view-copies", 
     check(`seed ${seed}`, () => live(seed));
   }
   if (!includesLong) return;
+  check("a secured cluster", async () => {
+    const postgres = await PostgresServer.start();
+    return checkSecured(postgres, Number(values.rows)).finally(() => postgres.stop());
+  });
   describe("commands", () => {
     const site = new Site({ isSplit: false, sharesDatabase: false });
     beforeAll(() => site.start());
