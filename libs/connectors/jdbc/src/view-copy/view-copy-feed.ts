@@ -89,10 +89,13 @@ export class ViewCopyFeed implements SinkFeed {
   }
 
   lagSeconds(): number {
-    const sinceMs = performance.now() - (this.written?.latestMs ?? this.startedMs);
-    const isIdle = this.written && !this.waiting && this.transfers.length === 0 && sinceMs < 2 * IDLE_MS;
-    if (isIdle) return 0;
-    return (this.waiting || this.transfers.length === 0 ? sinceMs : performance.now() - this.found!.latestMs) / 1000;
+    const { written, waiting, found } = this;
+    const secondsSince = (timeMs: number) => (performance.now() - timeMs) / 1000;
+    if (waiting || !written) return secondsSince(written?.latestMs ?? this.startedMs);
+    if (this.transfers.length > 0) return secondsSince(found!.latestMs);
+    // The server would have ended the wait if the views had changed, unless the task is paused.
+    const isIdle = performance.now() - written.latestMs < 2 * IDLE_MS;
+    return isIdle ? 0 : secondsSince(written.latestMs);
   }
 
   close(): void {
