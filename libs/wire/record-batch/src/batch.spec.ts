@@ -150,6 +150,13 @@ describe("build and read", () => {
     expect(readRecords(batch)[0]!.value!.buffer).toBe(batch.buffer);
   });
 
+  it("tells similar header keys of neighbouring records apart", () => {
+    // The bytes of "é" are the character codes of "Ã©".
+    const keys = ["trace", "trace", "track", "trac", "", "Ã©", "é", "é"];
+    const batch = buildBatch({ records: keys.map((key) => ({ headers: [{ key, value: null }] })) });
+    expect(readRecords(batch).map(({ headers }) => headers[0]!.key)).toEqual(keys);
+  });
+
   it("keeps gaps and an empty range, as compaction leaves them", () => {
     const batch = buildBatch({
       records: [

@@ -138,7 +138,7 @@ export class RecordCursor {
       let value: Uint8Array | null = null;
       if (valueLength > 0) value = this.bytes.subarray(valueStart, valueStart + valueLength);
       else if (valueLength === 0) value = EMPTY;
-      headers.push({ key: utf8(this.bytes, keyStart, keyLength), value });
+      headers.push({ key: headerKeyOf(this.bytes, keyStart, keyLength, i), value });
     }
     if (this.at !== this.recordEnd) {
       throw new CorruptBatchError(`record ${this.index}: ${this.recordEnd - this.at} bytes remain after its headers`);
@@ -206,6 +206,23 @@ export class RecordCursor {
 export function recordTooLarge(what: string, maxRecordBytes: number, cause?: unknown): CorruptBatchError {
   const message = `${what}; max.decompressed.message.bytes is ${maxRecordBytes}`;
   return new CorruptBatchError(message, KafkaError.INVALID_RECORD, { cause });
+}
+
+/** The short ASCII keys that were read last, by their position in the record. Neighbouring records usually have the same headers. */
+const recentKeys = new Array<string>(8).fill("");
+const RECENT_KEY_MAX = 64;
+
+function headerKeyOf(bytes: Uint8Array, start: number, length: number, position: number): string {
+  const recent = recentKeys[position];
+  if (recent?.length === length) {
+    let at = 0;
+    while (at < length && bytes[start + at] === recent.charCodeAt(at)) at++;
+    if (at === length) return recent;
+  }
+  const key = utf8(bytes, start, length);
+  // Only ASCII has one character for each byte, apart from replacement characters, which equal no byte.
+  if (recent !== undefined && key.length === length && length <= RECENT_KEY_MAX) recentKeys[position] = key;
+  return key;
 }
 
 function utf8(bytes: Uint8Array, start: number, length: number): string {
