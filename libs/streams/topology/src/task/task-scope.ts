@@ -1,7 +1,7 @@
 import { recordKeyOf } from "../bytes/text";
 import { errorOf, messageOf, StreamsError, UsageError } from "../errors";
 import type { Step, TaskContext } from "../graph/step";
-import type { Header, InputRecord, OutputRecord, RecordFailure, TaskHost, TaskOptions } from "../ports";
+import type { Header, InputRecord, OutputRecord, StoreKey, RecordFailure, TaskHost, TaskOptions } from "../ports";
 import type { Codec, Format, TopicRef } from "../serdes/codec";
 import {
   type CacheBudget,
@@ -48,6 +48,8 @@ export class TaskScope implements TaskContext {
   private readonly laneTimes: number[] = [];
   private lastLate: InputRecord | undefined;
   private readonly stores = new Map<StoreDefinition, OpenStore>();
+  private lastLoggedId: StoreKey = "";
+  private lastLoggedKey: OutputRecord["key"] = "";
   private readonly sharedState = new Map<unknown, unknown>();
 
   constructor(
@@ -223,6 +225,12 @@ export class TaskScope implements TaskContext {
     const topic = this.topicName(changelogOf(name));
     const { partition } = this;
     return (key, value, timestampMs, headers) =>
-      take({ topic, partition, timestampMs, key: recordKeyOf(key), value, headers });
+      take({ topic, partition, timestampMs, key: this.changelogKeyOf(key), value, headers });
+  }
+
+  /** A store admits each write before it logs it, with the same id. */
+  private changelogKeyOf(id: StoreKey): OutputRecord["key"] {
+    if (id !== this.lastLoggedId) this.lastLoggedKey = recordKeyOf((this.lastLoggedId = id));
+    return this.lastLoggedKey;
   }
 }
