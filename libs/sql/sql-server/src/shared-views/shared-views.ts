@@ -26,8 +26,7 @@ export class SharedViews {
   private readonly host: ViewHost = {
     onChanged: () => this.reconcile(),
     progressOf: (view) =>
-      this.owner?.progressOf(view) ??
-      (this.services.store.election.isLeader ? { lag: 0, hasCaughtUp: false, outage: undefined } : undefined),
+      this.owner?.progressOf(view) ?? (this.mayOwn ? { lag: 0, hasCaughtUp: false, outage: undefined } : undefined),
   };
 
   constructor(private readonly services: Services) {}
@@ -82,6 +81,12 @@ export class SharedViews {
     this.isClosed = true;
     clearInterval(this.timer);
     await this.owner?.close();
+  }
+
+  /** A query that arrives during an election may be served by this server before it has computed the views. */
+  private get mayOwn(): boolean {
+    const { leader, url } = this.services.store.election;
+    return leader === undefined || leader === url;
   }
 
   private outputOf({ id, sink }: StoredQuery): ViewOutput | undefined {
