@@ -64,7 +64,10 @@ export async function mistypedBrokerKeys(keys: readonly string[]): Promise<strin
   });
 }
 
-/** Without a list there is no suggestion; nor for names of one or two letters, to which every short name is similar. */
+/**
+ * Suggests a similar name. There is no suggestion if the names cannot be listed, or for a name of one or two letters, to
+ * which every short name is similar.
+ */
 async function nearestOf(name: string, names: () => Promise<string[]>): Promise<string | undefined> {
   if (name.length < 3) return undefined;
   const { nearestName } = await import("@moldau/config");

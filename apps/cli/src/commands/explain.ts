@@ -39,7 +39,10 @@ export async function pointToExplain(
   if (ids.size > 0) await session.note(`For causes and remedies, run moldau explain with: ${[...ids].join(", ")}`);
 }
 
-/** The key of an incident has its subject after a colon. */
+/**
+ * Finds the catalog's entries by their id or another name. An incident's key is accepted too: its subject, after the colon,
+ * is ignored.
+ */
 function select(all: readonly CatalogEntry[], given: string): CatalogEntry[] {
   const wanted = given.split(":")[0]!.toLowerCase();
   for (const namesOf of [({ id }: CatalogEntry) => [id], otherNamesOf]) {

@@ -48,7 +48,10 @@ export function offerCommands(program: Command, session: Session): void {
 type CreateOptions = { to: string; as?: string };
 type AcceptOptions = { tenant?: string; as?: string };
 
-/** A name without an owner is that of the caller's own topic, or a full name. */
+/**
+ * Resolves a topic's name to its owner. A name without an owner means the caller's own topic if the caller has a tenant, and
+ * is otherwise a full name.
+ */
 async function ownedTopic(admin: Admin, text: string): Promise<OwnedTopic> {
   const named = parseOwnedTopic(text);
   if (named.owner !== undefined) return named;

@@ -125,7 +125,7 @@ async function settingsOf(session: Session, options: SaveOptions): Promise<[key:
   return [["security.protocol", protocol], ...settings];
 }
 
-/** Java has to be told that a file is PEM; other types it finds out itself. */
+/** Returns the settings for a key store or trust store. Java detects the file's type by itself, except for PEM. */
 async function storeOf({ terminal }: Session, name: string, path: string): Promise<[key: string, value: string][]> {
   const isPem = await terminal.readFile(path).then(
     (text) => text.includes("-----BEGIN "),

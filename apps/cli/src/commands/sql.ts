@@ -59,7 +59,7 @@ export function sqlCommands(program: Command, session: Session): void {
   sql.allowExcessArguments();
 }
 
-/** A second value would replace the first one, whose statements would not run. */
+/** Rejects a repeated option, because the second value would replace the first one, whose statements would not run. */
 function once(value: string, earlier: string | undefined): string {
   if (earlier === undefined) return value;
   throw new InvalidArgumentError(

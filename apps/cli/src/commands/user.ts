@@ -98,7 +98,10 @@ async function create(
   });
 }
 
-/** A user can belong to a tenant by its name, or by an assignment that has outlasted an earlier user of that name. */
+/**
+ * Prints a note if the user is a member of a tenant. A user can belong to a tenant by its name, or by an assignment that has
+ * outlasted an earlier user of that name.
+ */
 async function noteMembership(session: Session, admin: Admin, user: string): Promise<void> {
   for (const { name, users, isDeleted } of await admin.listTenants().catch(() => [])) {
     const member = users.find(({ principal }) => principal === `User:${user}`);

@@ -60,7 +60,10 @@ function foldersIn(folder: string): string[] {
   return paths.filter(isReadableFolder);
 }
 
-/** A project may contain broken links, or another user's folder, such as a container's volume. No code is loaded from these. */
+/**
+ * Whether a folder can be listed. A project may contain broken links, or another user's folder, such as a container's
+ * volume. No code is loaded from these.
+ */
 function isReadableFolder(path: string): boolean {
   try {
     opendirSync(path).closeSync();

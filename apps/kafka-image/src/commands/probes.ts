@@ -35,7 +35,7 @@ export async function openConnection(host: string, port: number, timeoutMs?: num
   }
 }
 
-/** Node's `fetch` would take longer to load than the whole check. */
+/** Sends a request with `node:http` or `node:https`, because Node's `fetch` would take longer to load than the whole check. */
 export async function send({ url, body, isInsecure, timeoutMs, ...options }: HttpRequest): Promise<HttpResponse> {
   const target = new URL(url.includes("://") ? url : `http://${url}`);
   const { request } = target.protocol === "https:" ? await import("node:https") : await import("node:http");

@@ -54,7 +54,10 @@ export function mayMissOtherBrokers(surroundings: Surroundings, interBroker: Hos
   return !surroundings.interfaces.some(({ address }) => address === interBroker.address);
 }
 
-/** Each Compose project has a network of its own. Brokers of two projects meet in a further one, for example that of a proxy. */
+/**
+ * Whether two brokers belong to different Compose projects. Each Compose project has a network of its own. Brokers of two
+ * projects meet in a further one, for example that of a proxy.
+ */
 export function areOfDifferentProjects(one: Location, other: Location): boolean {
   if (one.zooKeeper !== undefined && one.zooKeeper === other.zooKeeper) return false;
   const hasOwnNetwork = (a: Location, b: Location) => a.networks.some((network) => !b.networks.includes(network));

@@ -20,7 +20,10 @@ export interface EnsembleSocket {
   close(): void;
 }
 
-/** The socket does not keep the process alive. `receive` also gets the messages of this process. */
+/**
+ * Opens the UDP socket on which the brokers announce themselves. The socket does not keep the process alive. `receive` also
+ * gets the messages of this process.
+ */
 export async function openEnsemble(
   ensemble: Ensemble,
   receive: (from: Announcement | undefined) => void,

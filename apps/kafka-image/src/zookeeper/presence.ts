@@ -40,7 +40,10 @@ export async function stayPresent(ensemble: Ensemble, listener: Listener): Promi
   }
 }
 
-/** A broker lists the nodes after it has created its own, so of two brokers at least one sees the other at once. */
+/**
+ * Publishes this broker's announcement in ZooKeeper, and keeps reading the announcements of the others. A broker lists the
+ * nodes after it has created its own, so of two brokers at least one sees the other at once.
+ */
 async function exchange(session: Session, chroot: string, listener: Listener): Promise<never> {
   const ownName = NODE_PREFIX + listener.own().token;
   const ownText = () => JSON.stringify({ ensemble: [chroot], from: listener.own() } satisfies Message);

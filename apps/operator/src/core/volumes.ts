@@ -34,7 +34,10 @@ export function decideVolumes(observation: Observation): Step[] {
 
 const hasClaim = (member: Member): member is Claimed => member.claim !== undefined && !isTerminating(member.claim);
 
-/** This does not depend on health, because a full disk may be what makes the cluster unhealthy. */
+/**
+ * Returns the next step in enlarging a volume, if it needs one. This does not depend on health, because a full disk may be
+ * what makes the cluster unhealthy.
+ */
 function growth({ size }: ObservedSet, { claim }: Claimed): Step | undefined {
   if (claim.status.phase !== "Bound") return undefined;
   if (bytesOf(claim.spec.resources.requests.storage) >= bytesOf(size!)) {

@@ -36,7 +36,10 @@ export async function prepareUpgrade(
     await releaseClaimTemplates(new KubernetesApi(env), settings, say);
 }
 
-/** A StatefulSet's claim template cannot change. Its pods keep running without it, and the new StatefulSet adopts them. */
+/**
+ * Deletes the StatefulSets whose claim template has another size, but keeps their pods. A StatefulSet's claim template
+ * cannot change. Its pods keep running without it, and the new StatefulSet adopts them.
+ */
 async function releaseClaimTemplates(
   api: KubernetesApi,
   { sets, namespace }: UpgradeSettings,

@@ -61,7 +61,10 @@ export class Lease {
     return this.held !== undefined;
   }
 
-  /** A killed pod cannot release its lease, and a successor that restarts often would never see it expire. */
+  /**
+   * Whether a pod still exists. A killed pod cannot release its lease, and a successor that restarts often would never see
+   * it expire.
+   */
   private async podExists(name: string): Promise<boolean> {
     return named(await this.api.list(coreKind("Pod"), this.reference.metadata.namespace!), name) !== undefined;
   }

@@ -71,7 +71,10 @@ export class NamespaceWatch {
     });
   }
 
-  /** The oldest resource is first, because it wins a conflict. Nothing may be revoked for lack of the `unlistedKinds`. */
+  /**
+   * Lists a namespace's resources. The oldest resource is first, because it wins a conflict. Nothing may be revoked for lack
+   * of the `unlistedKinds`.
+   */
   async resourcesIn(namespace: string): Promise<{ resources: CustomResource[]; unlistedKinds: string[] }> {
     const lists = await Promise.all(
       this.kinds.map(({ watched }) =>

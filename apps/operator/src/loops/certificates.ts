@@ -83,7 +83,10 @@ async function currentAuthority(secret: OpenSecret, name: string, announce: Anno
   return authority;
 }
 
-/** Clients may use host names of the former certificate that the chart does not know, so those stay. */
+/**
+ * Returns the names for a new certificate. The former certificate's host names stay, because clients may use names that the
+ * chart does not know.
+ */
 function namesOf({ dnsNames = [], ipAddresses = [], uris }: WantedCertificate, former: CertificateAndKey | undefined) {
   const entries = (former && new X509Certificate(former.certificate).subjectAltName?.split(", ")) ?? [];
   const of = (type: string) => entries.flatMap((entry) => (entry.startsWith(type) ? entry.slice(type.length) : []));

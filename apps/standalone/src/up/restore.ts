@@ -29,7 +29,7 @@ export function restoreSettings(options: UpArguments, said: Config): Map<string,
     .set(BROKERS_KEY, said.text(BROKERS_KEY) || brokers.join(","));
 }
 
-/** A restore can take minutes, and the admin port may open only afterwards. */
+/** Prints a notice before a restore, which can take minutes. The admin port may open only afterwards. */
 export function announceRestore(controller: Config): void {
   const url = controller.string("moldau.remote.storage.url");
   const overlay = controller.string(OVERLAY_KEY);

@@ -339,7 +339,10 @@ function nodesIn(dataDir: string): string[] {
   return isDirectory ? readdirSync(dataDir).map((name) => join(dataDir, name)) : [];
 }
 
-/** Kafka's default of one replica would leave the state of a query less safe than its replicated input. */
+/**
+ * Returns a default replication factor for state topics. Kafka's default of one replica would leave the state of a query
+ * less safe than its replicated input.
+ */
 function replicatedState({ brokers }: { brokers: number }, given: ReadonlyMap<string, string>): [string, string][] {
   if (brokers === 1 || given.has("default.replication.factor")) return [];
   return [["moldau.state.topic.replication.factor", String(Math.min(3, brokers))]];

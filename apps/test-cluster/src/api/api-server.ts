@@ -57,8 +57,9 @@ function httpErrorOf({ code, message }: NodeJS.ErrnoException): HttpError {
 }
 
 /**
- * Every operation is a POST, to which a browser always adds `Origin` (Fetch standard, "append a request Origin header"). That
- * also holds for a page that has pointed its own host name at this port, so the check needs no list of this machine's names.
+ * Rejects requests that a web page has made. Every operation is a POST, to which a browser always adds `Origin` (Fetch
+ * standard, "append a request Origin header"). That also holds for a page that has pointed its own host name at this port,
+ * so the check needs no list of this machine's names.
  */
 function rejectWebPages({ headers }: IncomingMessage): void {
   const { origin, "sec-fetch-site": site = "none" } = headers;

@@ -27,7 +27,10 @@ const describe: ApiOperation = {
   },
 };
 
-/** A fault is an object in the testkit, and an id here. `hits` becomes `faultHits`. */
+/**
+ * Adapts a method of the testkit's fault objects to the HTTP API, which names a fault by its id. For example, `hits` becomes
+ * `faultHits`.
+ */
 function withFaultId(method: Operation): ApiOperation {
   const faultId: Schema = { type: "integer", description: "The result of `failRequests` or `delayRequests`." };
   return {

@@ -26,7 +26,7 @@ export class RemoteCluster {
     return { apiUrl, bootstrapServers: cluster.bootstrap.join(), ...Object.fromEntries(properties) };
   }
 
-  /** The request must be valid under the operation's schema. */
+  /** Runs an operation, and returns its result as JSON. The request must be valid under the operation's schema. */
   async call(operation: ApiOperation, request: unknown): Promise<unknown> {
     const result = await this.#resultOf(operation, fromJson(operation.request, request) as Fields);
     if (!isFault(result)) return toJson(result);

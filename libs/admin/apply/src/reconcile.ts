@@ -131,7 +131,10 @@ export async function executeChanges(
   problems.throwIfAny();
 }
 
-/** The changes of one stage are independent of each other. The services get one change at a time. */
+/**
+ * Divides the changes into stages, which are applied in order. The changes of one stage are independent of each other. The
+ * services get one change at a time.
+ */
 function stagesOf(changes: readonly Change[]): Change[][] {
   const stages: Change[][] = [];
   for (const [index, change] of changes.entries()) {

@@ -5,7 +5,7 @@ import { identityOf } from "./duckdb/topic-view";
 import type { TopicPlan } from "./options";
 import type { Spool } from "./records/spool-topic";
 
-/** The view of the topic must exist. */
+/** Returns a warning if a topic is read in a way that shows outdated versions of its rows. The view of the topic must exist. */
 export async function oldVersionsWarning(
   { topic, isLatest, formats }: TopicPlan,
   spool: Spool,

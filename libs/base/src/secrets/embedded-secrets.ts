@@ -45,7 +45,10 @@ export function replaceEmbedded(
     .replace(PARAMETER, field);
 }
 
-/** A string is a secret if it looks generated, or if its field or any field around it has the name of one. */
+/**
+ * Replaces the secrets in a JSON text. A string is a secret if it looks generated, or if its field or any field around it
+ * has the name of one.
+ */
 function replaceInJson(json: string, replace: (secret: string) => string): string {
   const around: boolean[] = [];
   let isSecret = false;

@@ -23,7 +23,10 @@ export class WorkerApi {
     private readonly options: { headers: Record<string, string>; stallMs: number },
   ) {}
 
-  /** The credentials for the cluster are sent under the same conditions as to a schema registry. */
+  /**
+   * Creates the client of a worker. The credentials for the cluster are sent under the same conditions as to a schema
+   * registry.
+   */
   static async of(session: Session, given: string | undefined): Promise<WorkerApi> {
     const { url, auth, tls } = await registryOptions(await session.target(), given, session.terminal, CONNECT_WORKER);
     const headers = await authorizationHeader(auth);

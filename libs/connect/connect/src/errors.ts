@@ -34,7 +34,10 @@ export class ConfigError extends Error {
   }
 }
 
-/** A plug-in has its own copy of this library, so `instanceof` would not recognize its errors. */
+/**
+ * Returns the kind of a Connect error. A plug-in has its own copy of this library, so `instanceof` would not recognize its
+ * errors.
+ */
 export function errorKindOf(error: unknown): ErrorKind | undefined {
   return (error as { connectErrorKind?: ErrorKind } | null | undefined)?.connectErrorKind;
 }

@@ -69,7 +69,7 @@ export function asStruct(value: Value): Struct {
   throw unexpected("a struct", value);
 }
 
-/** An object is accepted too, since it is what a custom connector would write first. */
+/** Returns the entries of a map. A plain object is accepted too, because custom connectors often write one. */
 export function asEntries(value: Value): (readonly [Value, Value])[] {
   if (isMap(value)) return [...value];
   if (isStruct(value)) return Object.keys(value).map((key) => [key, fieldOf(value, key)]);

@@ -113,7 +113,10 @@ function parseSchema(text: string): AvroType {
   }
 }
 
-/** Each record has its own sequence (a Weyl sequence with Murmur3's finalizer), so that a restart repeats it exactly. */
+/**
+ * Returns the random generator for a record. Each record has its own sequence (a Weyl sequence with Murmur3's finalizer), so
+ * that a restart repeats it exactly.
+ */
 function randomOf(seed: number, index: number): Random {
   let state = mix(mix(seed ^ Math.floor(index / 2 ** 32)) + index);
   return () => mix((state = (state + 0x9e3779b9) | 0)) / 2 ** 32;

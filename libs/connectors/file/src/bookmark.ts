@@ -21,7 +21,10 @@ export function checksumOf({ head, tail }: Sample): number {
   return crc32(tail, crc32(head));
 }
 
-/** It is shorter if the file ends before the position. */
+/**
+ * Reads the bytes at the start of the file and before `position`. The sample is shorter if the file ends before that
+ * position.
+ */
 export async function sampleAt(file: FileHandle, position: number): Promise<Sample> {
   const length = Math.min(position, SAMPLE_BYTES);
   const read = async (start: number) => {
@@ -31,7 +34,10 @@ export async function sampleAt(file: FileHandle, position: number): Promise<Samp
   return { head: await read(0), tail: await read(position - length) };
 }
 
-/** The last bookmark is that of the current file. `position` is all that Kafka's connector and release 0.4 read. */
+/**
+ * Converts bookmarks to a source offset. The last bookmark is that of the current file. `position` is all that Kafka's
+ * connector and release 0.4 read.
+ */
 export function offsetOf(bookmarks: readonly Bookmark[]): Position {
   const files = bookmarks.map(({ inode, position, checksum }) => `${inode}:${position}:${checksum}`).join();
   return { position: bookmarks.at(-1)!.position, __state: files };

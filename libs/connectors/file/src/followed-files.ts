@@ -83,7 +83,10 @@ export class FollowedFiles {
     return this.readers.some(({ bookmark }) => bookmark.inode === inode);
   }
 
-  /** The file itself is preferred to a copy of it, which the rotation `copytruncate` or an editor makes. */
+  /**
+   * Opens the file that a bookmark belongs to. The file itself is preferred to a copy of it, which the rotation
+   * `copytruncate` or an editor makes.
+   */
   private async find(bookmark: Bookmark): Promise<LineReader | undefined> {
     const { config, access } = this.context;
     const siblings = (await siblingsOf(config.file, access)).filter(({ inode }) => !this.has(inode)).reverse();

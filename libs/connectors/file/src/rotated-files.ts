@@ -36,7 +36,7 @@ export function successorsOf(inode: string, siblings: readonly Sibling[]): Sibli
   return index < 0 ? [] : siblings.slice(index + 1).filter((each) => patternOf(each) === patternOf(siblings[index]!));
 }
 
-/** A later date is newer, and a higher counter is older. */
+/** Orders rotated files from old to new by their suffixes. A later date is newer, and a higher counter is older. */
 function byName(a: Sibling, b: Sibling): number {
   return a.suffix.localeCompare(b.suffix, "en", { numeric: true }) * (/\d{4}/.test(a.suffix) ? 1 : -1);
 }

@@ -131,7 +131,10 @@ function positionOf(stored: Position, config: SourceSettings): PagePosition {
   return { ...details, offset: String(offset), skip: Number(skip) };
 }
 
-/** The details are valid only with this offset, so they must not survive a user's edit. */
+/**
+ * Converts a position to the offset that is stored. The details are valid only with this offset, so they must not survive a
+ * user's edit.
+ */
 function storedOf({ offset, skip, ...details }: PagePosition): Position {
   const state = new URLSearchParams(details).toString();
   return state === "" ? { offset, skip } : { offset, skip, __state: state };
@@ -160,7 +163,10 @@ function pageReader(
   };
 }
 
-/** A cursor in Base64 can start with a slash, so a relative URL needs a query, or a request that has no place for a cursor. */
+/**
+ * Whether a cursor is the URL of the next page. A cursor in Base64 can start with a slash, so a relative URL needs a query,
+ * or a request that has no place for a cursor.
+ */
 function isUrl(cursor: string, config: SourceSettings): boolean {
   return /^https?:\/\/|^(\/[^?]*)?\?/.test(cursor) || (cursor.includes("/") && !variablesOf(config).has("offset"));
 }

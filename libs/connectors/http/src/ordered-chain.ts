@@ -180,7 +180,10 @@ export class OrderedChain {
     return wasVolatile && this.isVolatile ? group.slice(skip) : unread;
   }
 
-  /** A page without new records either is the end, or is filled by one time. Only a request for a later time can tell. */
+  /**
+   * Continues after a page that is filled by records with the same time. A page without new records either is the end, or is
+   * filled by one time. Only a request for a later time can tell.
+   */
   private async passFullPage(items: readonly Item[], position: PagePosition): Promise<Page | undefined> {
     const { offset, from = offset } = position;
     if ((items.length === 1 && from === offset) || !rankOf(offset)) return undefined;
@@ -198,7 +201,10 @@ export class OrderedChain {
     return { records: [], next: { offset: later, skip: 0, from: later }, hasMore: true };
   }
 
-  /** A page of the newest records must reach back to those that were read, unless these have changed or the page has room. */
+  /**
+   * Reports a gap if records may have been missed. A page of the newest records must reach back to those that were read,
+   * unless these have changed or the page has room.
+   */
   private async checkOverlap(items: readonly Item[], { offset, from, skip }: PagePosition): Promise<void> {
     if (from === undefined || skip === 0 || compare(items[0]!, offset) <= 0) return;
     const widest = await this.api.request(this.settings["http.initial.offset"]).catch(() => undefined);
@@ -219,7 +225,7 @@ export class OrderedChain {
   }
 }
 
-/** Every record is after an initial offset that has no rank. */
+/** Compares a record with an offset. Every record is after an initial offset that has no rank. */
 function compare({ rank }: Item, offset: string): number {
   const other = rankOf(offset);
   return other ? rank.compare(other) : 1;

@@ -44,7 +44,10 @@ const TYPES = {
 
 type Form = keyof typeof TYPES.postgresql | "text";
 
-/** A conversion of unknown bytes to text could make different values equal. */
+/**
+ * Returns the form in which a column's values enter the checksum. A conversion of unknown bytes to text could make different
+ * values equal.
+ */
 function formOf(dialect: Dialect, { typeName }: SummedColumn): Form {
   const found = Object.entries(TYPES[dialect]).find(([, names]) => names.split(" ").includes(typeName));
   return (found?.[0] as Form | undefined) ?? (dialect === "mysql" ? "bytes" : "text");
@@ -73,12 +76,15 @@ function textOf(dialect: Dialect, column: SummedColumn): string {
   return (dialect === "mysql" ? mysqlText : postgresqlText)(formOf(dialect, column), column.quoted);
 }
 
-/** The result is null if a part is, as after MySQL's max_allowed_packet. */
+/** Returns the SQL for a concatenation. Its result is NULL if a part is NULL, as after exceeding MySQL's max_allowed_packet. */
 function concat(dialect: Dialect, parts: readonly string[]): string {
   return dialect === "mysql" ? `CONCAT(${parts.join(", ")})` : `(${parts.join(" || ")})`;
 }
 
-/** Only text can contain the separator, so it has its length before it. */
+/**
+ * Returns the SQL that encodes a column for the checksum. Text is preceded by its length, because only text can contain the
+ * separator.
+ */
 function fieldOf(dialect: Dialect, column: SummedColumn): string {
   const form = formOf(dialect, column);
   const text = textOf(dialect, column);

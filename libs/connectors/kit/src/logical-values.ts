@@ -126,7 +126,10 @@ export const logicalTypesKey = {
   },
 } as const;
 
-/** This function is for a sink that writes values with `formatJson`. The returned function throws a `DataError`. */
+/**
+ * Returns a function that converts a record's logical types, for a sink that writes values with `formatJson`. That function
+ * throws a `DataError`.
+ */
 export function withJsonTypes({
   config,
   log,

@@ -36,7 +36,10 @@ export function lacksAnyField({ headers }: ConnectRecord): boolean {
   return headers?.some(({ key }) => key === FIELD_HEADER) ?? false;
 }
 
-/** The values could not be read again because the row no longer has this key. An event that deletes the key follows. */
+/**
+ * Whether an event's values could not be read again because the row no longer has this key. An event that deletes the key
+ * follows.
+ */
 export function isSuperseded({ headers }: ConnectRecord): boolean {
   return headers?.some(({ key }) => key === SUPERSEDED_HEADER) ?? false;
 }

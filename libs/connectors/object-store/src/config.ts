@@ -14,7 +14,7 @@ const PARTITIONERS = [
 export type FormatName = (typeof FORMATS)[number];
 export type PartitionerName = (typeof PARTITIONERS)[number];
 
-/** Each of Confluent's connectors has these classes in a package of its own. */
+/** Removes Confluent's package from a class name, because each of its connectors has these classes in a package of its own. */
 export function simpleName(className: string): string {
   return className.replace(/^io\.confluent\..*\./, "");
 }

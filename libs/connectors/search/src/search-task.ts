@@ -122,7 +122,10 @@ export class SearchTask implements SinkTask {
     this.held.advance(records, performance.now());
   }
 
-  /** The end offsets are requested each time, so a task that is cut off from Kafka overwrites nothing. */
+  /**
+   * Writes the held operations that are due. The end offsets are requested each time, so a task that is cut off from Kafka
+   * overwrites nothing.
+   */
   async flush(): Promise<PartitionOffset[]> {
     const endOffsets = new Map<TopicPartition, number | undefined>();
     const nowMs = performance.now();

@@ -35,7 +35,10 @@ export async function reviewTakenIds(client: SearchClient, rejected: readonly Op
   }
 }
 
-/** An ingest pipeline may have added, removed or parsed fields. */
+/**
+ * Whether two documents have a scalar field with different values. Other differences are ignored, because an ingest pipeline
+ * may have added, removed or parsed fields.
+ */
 function differs(given: Source, stored: Source = {}): boolean {
   return Object.entries(given).some(
     ([name, value]) => typeof value !== "object" && typeof value === typeof stored[name] && value !== stored[name],

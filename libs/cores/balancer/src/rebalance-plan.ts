@@ -68,9 +68,9 @@ export function planRebalance(
 }
 
 /**
- * A move can make another one possible that the search has already rejected, so the search is repeated until it finds none.
- * Otherwise a rebalance would leave work for the next one. This ends, because each move improves one goal and worsens no
- * earlier one.
+ * Returns the partitions with their replicas after a complete rebalance. A move can make another one possible that the
+ * search has already rejected, so the search is repeated until it finds none. Otherwise a rebalance would leave work for the
+ * next one. This ends, because each move improves one goal and worsens no earlier one.
  */
 function balanced(
   partitions: readonly SizedPartition[],

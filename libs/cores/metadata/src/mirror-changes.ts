@@ -112,7 +112,7 @@ export type MirrorChange =
 /** A controller reports the revision of the changes that it knows. Release 0.4 has revision 0, and 0.5 has 1. */
 export const MIRROR_CHANGES_REVISION = 2;
 
-/** A controller of a lower revision would fail at this change, or misread it. */
+/** Returns the revision that a change requires. A controller of a lower revision would fail at this change, or misread it. */
 export function revisionOf(change: MirrorChange, mirror: Mirror | undefined): number {
   switch (change.kind) {
     case "hand-back":

@@ -37,7 +37,7 @@ export function isPromoted({ promotion }: Mirror, topic: string): boolean {
   return promotion?.topics?.some((pattern) => matchesPattern(pattern, topic)) ?? true;
 }
 
-/** The promotion of some topics does not hold the writes to the others. */
+/** Returns the mirror's phase for one topic. The promotion of some topics does not hold the writes to the others. */
 export function phaseOfTopic(mirror: Mirror, topic: string): MirrorPhase {
   return mirror.phase === "draining" && !isPromoted(mirror, topic) ? mirror.promotion!.from : mirror.phase;
 }

@@ -46,7 +46,10 @@ export function retainedTopicsOf(image: MetadataImage): RetainedTopic[] {
   });
 }
 
-/** The length of a value is limited, so each partition and each setting has its own record. */
+/**
+ * Returns the records that store a retained topic. The length of a value is limited, so each partition and each setting has
+ * its own record.
+ */
 export function retainTopicRecords(topic: RetainedTopic): MetadataRecord[] {
   const { id, leaders } = topic;
   return [

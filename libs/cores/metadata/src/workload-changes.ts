@@ -48,7 +48,10 @@ export function withoutDamageIn(record: WorkloadRecord, deleted: ReadonlySet<str
   return record.hasEnded && incidents.length === 0 ? undefined : { ...record, incidents };
 }
 
-/** The damage of a query is only in its topics. That of a connector can be in another system. */
+/**
+ * Returns the record of a workload that has ended. A query keeps only the incidents that concern topics. A connector keeps
+ * all incidents, because its damage can be in another system.
+ */
 function ended(record: WorkloadRecord): WorkloadRecord {
   const incidents = openIncidentsOf(record).filter(
     ({ topics = record.outputs }) => record.kind !== "query" || topics.length > 0,
@@ -94,7 +97,10 @@ function apply(
   }
 }
 
-/** A declaration with fewer topics must not lower the permissions that the text of an incident needs. */
+/**
+ * Keeps the topics of the previous declaration in the record. A declaration with fewer topics must not lower the permissions
+ * that the text of an incident needs.
+ */
 function withFormerTopics(record: WorkloadRecord, before: WorkloadRecord): WorkloadRecord {
   const declared = new Set(quotedTopicsOf(record));
   const former = [...new Set(quotedTopicsOf(before).reverse())].filter((name) => !declared.has(name));
@@ -150,7 +156,10 @@ function declarationOf(declaration: WorkloadDeclaration): WorkloadDeclaration {
   return { groups, inputs, outputs, stateTopics, contents, replicationFactor, isPartial, isStandalone, offsetsTarget };
 }
 
-/** The owner is left out, because the processes of one workload may have different principals. */
+/**
+ * Returns a text for comparing two records. The owner is left out, because the processes of one workload may have different
+ * principals.
+ */
 function contentOf(record: WorkloadRecord): string {
   return JSON.stringify([declarationOf(record), record.target, record.incidents, record.isCopy, record.hasEnded]);
 }

@@ -5,7 +5,7 @@ import { storedDocuments } from "./stored/stored-documents";
 
 const { workload } = storedDocuments;
 
-/** The result is the same object until the record changes, and must not be modified. */
+/** Returns a workload's record. The result is the same object until the record changes, and must not be modified. */
 export function workloadOf(image: Pick<MetadataImage, "configs">, id: WorkloadId): WorkloadRecord | undefined {
   return workload.record.readShared(image, workloadKeyOf(id));
 }

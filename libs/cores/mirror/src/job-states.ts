@@ -63,7 +63,10 @@ export function isFinishedJob({ deliveryState }: JobRange): boolean {
   return deliveryState === ACKNOWLEDGED || deliveryState === ARCHIVED;
 }
 
-/** A delivery count has 15 bits. */
+/**
+ * Returns a number that grows as a job advances. A delivery count has 15 bits, so a job that is being archived ranks above
+ * every count.
+ */
 function progressOf(range: JobRange): number {
   return isFinishedJob(range) ? Infinity : range.deliveryCount + (range.deliveryState === ARCHIVING ? 2 ** 15 : 0);
 }

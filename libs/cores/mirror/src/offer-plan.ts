@@ -18,8 +18,9 @@ type MirrorScope = Pick<Mirror, "name" | "options" | "isFailback">;
 const copies = storedDocuments.mirroredTenancy;
 
 /**
- * An offer is copied if its topic is a copy, and the mirror may select the reader's topics too. A failback also removes this
- * cluster's own offers and aliases that the source has ended. `conflicts` are the aliases that differ from this cluster's own.
+ * Plans the changes that copy the source's offers and aliases. An offer is copied if its topic is a copy, and the mirror may
+ * select the reader's topics too. A failback also removes this cluster's own offers and aliases that the source has ended.
+ * `conflicts` are the aliases that differ from this cluster's own.
  */
 export function planOffers(
   image: Image,

@@ -17,8 +17,9 @@ type MirrorScope = Pick<Mirror, "name" | "options" | "isFailback">;
 const { mirroredTenancy: copies, tenantMembers, topicPolicies } = storedDocuments;
 
 /**
- * A tenant is copied if the mirror may select one of its topics. If the changes are applied in order, no member becomes a
- * user of the cluster unless the source has released it. `conflicts` are the tenants that differ from this cluster's own.
+ * Plans the changes that copy the source's tenants. A tenant is copied if the mirror may select one of its topics. If the
+ * changes are applied in order, no member becomes a user of the cluster unless the source has released it. `conflicts` are
+ * the tenants that differ from this cluster's own.
  */
 export function planTenants(
   image: Image,

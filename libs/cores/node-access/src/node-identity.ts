@@ -22,7 +22,7 @@ export function identityUri({ clusterId, roles, nodeId }: NodeIdentity): string 
   return `${SCHEME}${clusterId === undefined ? ANY : encodeClusterId(clusterId)}/${ordered.join(",")}/${nodeId ?? ANY}`;
 }
 
-/** A cluster id may be any text. It is percent-encoded, and so is the first letter of an id that would mean all clusters. */
+/** Percent-encodes a cluster id, which may be any text. If the id would mean all clusters, its first letter is encoded too. */
 function encodeClusterId(id: string): string {
   return id === ANY ? "%61ny" : encodeURIComponent(id).replaceAll("'", "%27");
 }

@@ -153,7 +153,7 @@ export class StreamWindow {
     this.#takenBytes += sizeBytes;
   }
 
-  /** The next push is sent. Returns the bytes that the follower will release for it. */
+  /** Notes that the next push is sent. Returns the bytes that the follower will release for it. */
   send(): number {
     const bytes = this.unsentBytes === 0 ? 0 : Math.max(this.unsentBytes, PUSH_BYTES_MIN);
     this.#takenBytes = this.#sentBytes += bytes;

@@ -101,9 +101,9 @@ export abstract class LeaderSteps extends ReplicaView {
   }
 
   /**
-   * The nodes have changed. `nodeEpochOf` returns the epoch of a node that may be in the ISR, and -1 for others (fenced, shutting
-   * down, unknown). Followers that cannot join no longer hold back the high watermark, not even until their next fetch. Source:
-   * Partition.isReplicaIsrEligible.
+   * Updates which followers may be in the ISR, after the nodes have changed. `nodeEpochOf` returns the epoch of a node that
+   * may be in the ISR, and -1 for others (fenced, shutting down, unknown). Followers that cannot join no longer hold back
+   * the high watermark, not even until their next fetch. Source: Partition.isReplicaIsrEligible.
    */
   onNodesChanged(nodeEpochOf: (nodeId: NodeId) => number, nowMs: number): void {
     const state = this.current;

@@ -33,7 +33,7 @@ export class OwnerFence {
     return true;
   }
 
-  /** The marker of a claim is in the log. */
+  /** Notes that the marker of a claim is in the log. */
   note(marker: ClaimMarker, { offset, timestamp }: { offset: number; timestamp: number }): void {
     if (marker.ownerEpoch < this.#claimed) return;
     this.#claimed = marker.ownerEpoch;

@@ -120,7 +120,7 @@ export class PartitionReplica extends LeaderSteps {
   }
 
   /**
-   * This replica is the leader of the epoch, but first has to take records from remote storage. It follows no broker
+   * Delays the leadership of an epoch while the replica takes records from remote storage. The replica follows no broker
    * until `assign` is called, and accepts those records through `appendAsFollower`.
    */
   awaitLeadership(leaderEpoch: number, nowMs: number): void {
@@ -167,7 +167,7 @@ export class PartitionReplica extends LeaderSteps {
     else this.log.raiseHighWatermark(Math.min(this.leaderHighWatermark, upTo));
   }
 
-  /** The caller has stopped waiting. */
+  /** Cancels a wait that the caller has given up. */
   cancelWait(waitId: number): void {
     this.log.cancelWait(waitId);
   }
@@ -214,7 +214,7 @@ export class PartitionReplica extends LeaderSteps {
     this.leaderHighWatermark = Math.min(this.leaderHighWatermark, logEndOffset);
   }
 
-  /** The log start has moved: by retention, DeleteRecords, or the leader's log start on a follower. */
+  /** Notes a new log start offset, which comes from retention, from DeleteRecords, or on a follower from the leader. */
   onLogStartOffset(logStartOffset: number): void {
     this.log.moveStart(logStartOffset);
   }

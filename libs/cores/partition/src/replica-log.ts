@@ -68,7 +68,7 @@ export class ReplicaLog {
 
   // ---- records -------------------------------------------------------------------------------------------------------
 
-  /** A batch has got its offsets and is being written. */
+  /** Notes that a batch has got its offsets and is being written. */
   assign(header: BatchHeader): void {
     assert(header.baseOffset >= this.assignedEnd, "a batch must not overlap the log");
     this.assignedEnd = lastOffset(header) + 1;

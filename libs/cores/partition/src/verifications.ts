@@ -61,7 +61,7 @@ export class Verifications {
     };
   }
 
-  /** The producer has written a transactional batch, or its transaction has ended. */
+  /** Forgets a producer's verification, once it has written a transactional batch or its transaction has ended. */
   forget(producerId: number): void {
     this.#pending?.delete(producerId);
   }

@@ -46,9 +46,9 @@ function seekLeader(state: RaftState): void {
 }
 
 /**
- * The leader's process has ended, so the others need not wait for their timeouts. They stand for election in the order of their ids, two
- * ticks apart, so that they do not split the vote; random short timeouts would, with two voters left. A voter that does not know yet that
- * the leader has ended refuses, and is asked again soon. A false report costs only a pre-vote.
+ * Starts an election early when the leader's process has ended. The voters stand for election in the order of their ids, two
+ * ticks apart, so that they do not split the vote; random short timeouts would, with two voters left. A voter that does not
+ * know yet that the leader has ended rejects the request, which is repeated soon. A false report costs only a pre-vote.
  */
 export function onLeaderLost(state: RaftState, leaderId: NodeId): void {
   if (state.role.kind === "leader" || state.leaderId !== leaderId || leaderId === NO_NODE) return;
@@ -161,9 +161,10 @@ export function onPreVoteAck(state: RaftState, message: PreVoteAck): void {
 }
 
 /**
- * A voter cannot know that it has started on an outdated copy of its disk, so a majority of restarted voters may lack committed entries.
- * A node that has had no leader since its start therefore gives the remaining voters the longest election timeout to stand themselves. The
- * most complete log gets all pre-votes, and does not wait.
+ * Whether a candidate must still wait for the pre-votes of all voters. A voter cannot know that it has started on an
+ * outdated copy of its disk, so a majority of restarted voters may lack committed entries. A node that has had no leader
+ * since its start therefore gives the remaining voters the longest election timeout to stand themselves. The most complete
+ * log gets all pre-votes, and does not wait.
  */
 function awaitsAllVoters(state: RaftState, votes: ReadonlyMap<NodeId, boolean>): boolean {
   const { electionTicks, candidateTicks = electionTicks } = state.settings;

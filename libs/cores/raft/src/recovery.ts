@@ -75,7 +75,7 @@ export function reinstate(state: RaftState): void {
   state.hardStateChanged = true;
 }
 
-/** A recovering member has answered: tells it, if that is certain, that it has all entries again. */
+/** Handles a recovering member's response, and tells the member once it certainly has all entries again. */
 export function helpRecover(state: RaftState, leader: Leader, to: NodeId, progress: Progress): void {
   if (voterProgress(state, leader, to) !== progress) return;
   if (progress.recoverIndex === undefined) {

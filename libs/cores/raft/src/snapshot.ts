@@ -140,7 +140,7 @@ function accept(state: RaftState, to: NodeId, index: number): void {
 
 // ---- own snapshots
 
-/** The driver has saved a snapshot: removes the log before it, except for `trailingEntries`. */
+/** Removes the log before a snapshot that the driver has saved, except for `trailingEntries`. */
 export function onSnapshotSaved(state: RaftState, snapshot: SnapshotMetadata): void {
   if (snapshot.index <= (state.snapshot?.index ?? 0)) return;
   assert(snapshot.index <= state.applied, `snapshot at ${snapshot.index}, but only ${state.applied} is applied`);

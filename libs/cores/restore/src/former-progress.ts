@@ -100,7 +100,10 @@ export function compareWithProgress(
   return { topics: new Map(topics.map((topic) => [topic.name, topicOf(topic)])), groups: new Map(groups) };
 }
 
-/** A deposed leader may have reported later than its successor. */
+/**
+ * Returns the most advanced report of each partition. The leader epoch counts first, because a deposed leader may have
+ * reported later than its successor.
+ */
 function latestOf(reports: readonly ProgressReport[]): Map<string, PartitionProgress & { atMs: number }> {
   const all = reports.flatMap(({ atMs, partitions }) => partitions.map((each) => ({ atMs, ...each })));
   all.sort((a, b) => a.leaderEpoch - b.leaderEpoch || a.endOffset - b.endOffset || a.atMs - b.atMs);

@@ -62,7 +62,10 @@ export function checkFeatures(former: MetadataImage): void {
   }
 }
 
-/** The records have no cluster id and no nodes. A partition gets its leader when the broker of its first replica registers. */
+/**
+ * Returns the metadata records of a restored cluster. The records have no cluster id and no nodes. A partition gets its
+ * leader when the broker of its first replica registers.
+ */
 export function restoredMetadata(
   former: MetadataImage,
   { brokers, foundOf, isReadOnly = false, ...target }: RestoredMetadataOptions,
@@ -143,7 +146,10 @@ export function restoredMetadata(
   return { records, brokers: keepsPlacement ? formerBrokers : [...brokers], notes: [...notes] };
 }
 
-/** Only the first replica is in sync, so that no follower can be elected before it has copied the leader's log. */
+/**
+ * Returns the record of a restored partition. Only the first replica is in sync, so that no follower can be elected before
+ * it has copied the leader's log.
+ */
 export function partitionRecord(
   partition: {
     topicId: Uuid;

@@ -183,7 +183,7 @@ function isForAllNames(acl: AclEntry): boolean {
   return acl.resourceName === WILDCARD && !isPrefix(acl);
 }
 
-/** A single host is compared as text. */
+/** Whether an ACL applies to a client's address. A single host is compared as text. */
 function isForHost({ host }: AclEntry, requester: string): boolean {
   return host === WILDCARD || host === requester || (isRange(host) && isInRange(requester, host));
 }

@@ -168,7 +168,7 @@ export class Shard<Request, Reply, Entry, Event> {
     }
   }
 
-  /** The append under way is committed. */
+  /** Handles the commit of the append in progress. */
   onAppended(): ShardEffect<Reply, Entry, Event>[] {
     const last = this.appending[this.appending.length - 1];
     assert(this.phaseNow === "active" && last !== undefined, `onAppended in phase ${this.phaseNow}`);
@@ -210,7 +210,7 @@ export class Shard<Request, Reply, Entry, Event> {
     return this.takeEffects();
   }
 
-  /** The append under way may or may not be written: the shard claims the partition again and replays the log. */
+  /** Handles an append that may or may not be written. The shard claims the partition again and replays the log. */
   onUnknownOutcome(error: KafkaErrorCode): ShardEffect<Reply, Entry, Event>[] {
     assert(this.phaseNow === "active", `onUnknownOutcome in phase ${this.phaseNow}`);
     this.forgetState();

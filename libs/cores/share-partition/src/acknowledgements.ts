@@ -65,7 +65,10 @@ export function checkHolder(window: Window, holder: string, acknowledgement: Ack
   return undefined;
 }
 
-/** A worker can announce that a job runs alone even if the group forbids renewals. */
+/**
+ * Whether an acknowledgement renews a lock. The announcement that a job runs alone does not count, so it works even if the
+ * group forbids renewals.
+ */
 export function hasRenewal({ types, runsAlone }: Acknowledgement): boolean {
   return runsAlone !== true && Array.prototype.includes.call(types, AcknowledgeType.renew);
 }

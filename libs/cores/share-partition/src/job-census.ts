@@ -47,7 +47,7 @@ export class JobCensus {
     private readonly owner: JobsOwner,
   ) {}
 
-  /** The group's isolation level or delivery delay may have changed. */
+  /** Restarts the census, because the group's isolation level or delivery delay may have changed. */
   reset(): void {
     this.#unseen = new UnseenJobs();
     this.#examinedOffset = 0;

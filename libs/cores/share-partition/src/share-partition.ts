@@ -289,7 +289,10 @@ export class SharePartition {
     order.knownOffset = lastOffset + 1;
   }
 
-  /** The log has no deliverable record in the interval. Acquired records stay with their holder, and dead letters stay due. */
+  /**
+   * Skips an interval in which the log has no deliverable record. Acquired records stay with their holder, and dead letters
+   * stay due.
+   */
   #skip(firstOffset: number, lastOffset: number): void {
     const window = this.#window;
     const { order } = this.#transitions;
@@ -457,7 +460,7 @@ export class SharePartition {
     return dropped;
   }
 
-  /** The dead-letter topic has the record. */
+  /** Archives a record once the dead-letter topic has it. */
   onDeadLetterWritten(offset: number): void {
     const [range] = this.#window.isolate(offset, offset);
     if (range?.state === "archiving") this.#transitions.finish(range, DeliveryState.archived);

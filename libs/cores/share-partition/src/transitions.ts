@@ -132,7 +132,10 @@ export class Transitions {
     this.#finishedKeys = this.#finishedKeys.filter(({ writeNumber }) => writeNumber > number);
   }
 
-  /** An attempt is stored only when it has ended, so taking it back needs no write unless the lock is stored. */
+  /**
+   * Takes back a delivery attempt. An attempt is stored only when it has ended, so taking it back needs no write unless the
+   * lock is stored.
+   */
   undoDelivery(range: Range, delayMs: number, now: Now): void {
     if (range.member !== "") this.changes.noteUnfinished(range);
     range.deliveryCount--;

@@ -34,7 +34,7 @@ export class UnseenJobs {
   #blocks: Block[] = [];
   runCount = 0;
 
-  /** The ranges must be ascending, and follow the earlier ones. */
+  /** Appends ranges, which must be ascending and follow the earlier ones. */
   add(ranges: readonly JobRange[]): void {
     const last = (this.#blocks.at(-1)?.runCount ?? Infinity) < BLOCK_RUNS_MAX ? this.#blocks.pop() : undefined;
     const runs = last === undefined ? [] : runsOf(last);

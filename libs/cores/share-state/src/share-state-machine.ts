@@ -249,7 +249,10 @@ export class ShareStateMachine implements ShardMachine<
   }
 }
 
-/** Kafka's tools can skip a job only by a reset to the offset after it, which must not repeat the finished jobs that follow. */
+/**
+ * Whether a reset skips exactly the first unfinished job. Kafka's tools can skip a job only by a reset to the offset after
+ * it, which must not repeat the finished jobs that follow.
+ */
 function skipsOne({ startOffset }: StoredState["snapshot"], batches: BatchList, newOffset: number): boolean {
   let unfinished = startOffset;
   for (const batch of batches.page(startOffset, PAGE_BYTES).stateBatches) {
@@ -282,7 +285,10 @@ function nextSnapshot({ key, snapshot, batches }: Omit<StoredState, "updateCount
   return { record: { kind: "snapshot", key, value }, nextOffset };
 }
 
-/** A partial snapshot would keep the former ranges, so the first page replaces them, and the further pages follow at once. */
+/**
+ * Writes the whole state again. A partial snapshot would keep the former ranges, so the first page replaces them, and the
+ * further pages follow at once.
+ */
 function replaceState(state: StoredState, step: Step): void {
   const { key, batches } = state;
   const snapshot = { ...state.snapshot, snapshotEpoch: state.snapshot.snapshotEpoch + 1, writeTimestamp: step.nowMs };

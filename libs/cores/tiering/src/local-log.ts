@@ -17,7 +17,7 @@ export interface LocalLog {
   readonly segments: readonly LocalSegment[];
 }
 
-/** A segment with timestamps in the future must not stay on the disk until then. */
+/** Returns a local segment's age. A segment with timestamps in the future must not stay on the disk until then. */
 export function localAgeOf({ maxTimestamp, modifiedMs }: LocalSegment, nowMs: number): number {
   return nowMs - (maxTimestamp >= 0 && maxTimestamp <= nowMs ? maxTimestamp : modifiedMs);
 }

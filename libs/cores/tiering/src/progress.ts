@@ -33,7 +33,7 @@ export interface ProgressReport {
   readonly partitions: readonly PartitionProgress[];
 }
 
-/** The key of a report is this prefix, the broker's id and `.json`. */
+/** Returns the prefix of the progress reports. A report's key is this prefix, the broker's id and `.json`. */
 export function progressPrefix(generation: number): string {
   return `cluster/progress/${generation}-`;
 }

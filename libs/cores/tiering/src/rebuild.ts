@@ -90,7 +90,10 @@ function previousOf(next: FoundSegment, adjacent: readonly FoundSegment[]): Foun
   return adjacent.find((each) => claimOf(each) <= claimOf(next));
 }
 
-/** It has the lost segment's name if that is known, so that its objects can be put back. */
+/**
+ * Returns a placeholder for the lost segment before `next`. It has the lost segment's name if that is known, so that its
+ * objects can be put back.
+ */
 function lostBefore(next: FoundSegment, gapOffset: number): FoundSegment {
   const name = next.previous ?? objectName({ baseOffset: gapOffset, claimNumber: claimOf(next), random: 0 });
   const { baseOffset } = parseObjectName(name)!;

@@ -42,7 +42,7 @@ export function isPrepared({ status }: TransactionValue): boolean {
   return status === "PrepareCommit" || status === "PrepareAbort";
 }
 
-/** No transaction is open or ending. */
+/** Whether no transaction is open or ending. */
 export function isIdle({ status }: TransactionValue): boolean {
   return status !== "Ongoing" && status !== "PrepareCommit" && status !== "PrepareAbort";
 }
@@ -65,7 +65,7 @@ export function isSame(a: Producer, b: Producer | undefined): boolean {
   return a.producerId === b?.producerId && a.producerEpoch === b.producerEpoch;
 }
 
-/** The next epoch needs a new producer id. */
+/** Whether the next epoch needs a new producer id. */
 export function isExhausted({ producerEpoch }: TransactionValue): boolean {
   return producerEpoch >= LAST_CLIENT_EPOCH;
 }
@@ -90,7 +90,10 @@ export function valueVersionOf(config: TransactionConfig): 0 | 1 {
   return config.transactionVersion() === 0 ? 0 : 1;
 }
 
-/** The greatest epoch is not raised: a log written by Kafka may have a producer there, and its transaction still has to end. */
+/**
+ * Returns the next producer epoch. The greatest epoch is not raised: a log written by Kafka may have a producer there, and
+ * its transaction still has to end.
+ */
 export function nextEpoch(producerEpoch: number): number {
   return Math.min(producerEpoch + 1, MAX_EPOCH);
 }

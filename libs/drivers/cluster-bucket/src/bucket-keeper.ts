@@ -257,7 +257,7 @@ export class BucketKeeper {
     );
   }
 
-  /** The claim is in the metadata before it is in the bucket, so that a successor recognizes it. */
+  /** Claims an unused bucket. The claim is in the metadata before it is in the bucket, so that a successor recognizes it. */
   private async claim(id: string, signal: AbortSignal) {
     await this.requireUnused(signal);
     signal.throwIfAborted();

@@ -16,7 +16,10 @@ function isOfZooKeeper(directory: string): boolean {
   }
 }
 
-/** Every node of Kafka has the cluster's metadata as a log with segments; Moldau's have another ending. */
+/**
+ * Whether a directory has Kafka's metadata log. Every Kafka node has it in `.log` segments, and Moldau's files have another
+ * extension.
+ */
 function hasMetadataOfKafka(directory: string): boolean {
   try {
     return readdirSync(join(directory, "__cluster_metadata-0")).some((name) => /^\d{20}\.log$/.test(name));

@@ -6,12 +6,12 @@ export function errnoOf(error: unknown): string | undefined {
   return typeof error.code === "string" ? error.code : undefined;
 }
 
-/** The file or directory does not exist. */
+/** Whether an error means that the file or directory does not exist. */
 export function isMissing(error: unknown): boolean {
   return errnoOf(error) === "ENOENT";
 }
 
-/** The file system is full, or this user's quota on it is used up. */
+/** Whether an error means that the file system is full, or this user's quota on it is used up. */
 export function isOutOfSpace(error: unknown): boolean {
   const errno = errnoOf(error);
   // Older versions of libuv have no name for EDQUOT.

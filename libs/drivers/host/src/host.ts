@@ -401,7 +401,7 @@ class Host implements RunningHost {
     return (this.controllerImage?.offset ?? -1) > (image?.offset ?? -1) ? this.controllerImage : image;
   }
 
-  /** The nodes of a process may share a file. */
+  /** Opens each audit log file only once, because the nodes of a process may share a file. */
   private auditLogFor(config: Config, nodeId: NodeId): AuditLog | undefined {
     const file = config.string("moldau.audit.log.file");
     if (!this.auditLogs.has(file)) this.auditLogs.set(file, openAuditLog(config, nodeId));

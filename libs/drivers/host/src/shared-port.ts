@@ -27,7 +27,7 @@ export class SharedPort {
     this.#take = (socket) => void socket.destroy();
   }
 
-  /** A client has connected. */
+  /** Passes a new connection on, or queues it until there is a taker. */
   arrived(socket: Socket): void {
     if (this.#take !== undefined) this.#take(socket);
     else if (this.#waiting.length < WAITING_MAX) this.#waiting.push(socket);

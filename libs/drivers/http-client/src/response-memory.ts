@@ -28,7 +28,7 @@ export class ResponseBody {
     this.memory = into && Buffer.from(into);
   }
 
-  /** The chunk must not be used afterwards. */
+  /** Appends a chunk, which the caller must not use afterwards. */
   add(chunk: Buffer): void {
     this.sizeBytes += chunk.length;
     if (!this.memory || this.sizeBytes > this.memory.length) return void this.rest.push(chunk);

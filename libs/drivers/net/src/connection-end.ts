@@ -74,7 +74,7 @@ export class ConnectionEnd {
     this.why ??= { reason, endedBy };
   }
 
-  /** The connection is gone: returns why, and who ended it. */
+  /** Handles the end of the connection. Returns why it has ended, and which side has ended it. */
   gone(): Reason {
     clearTimeout(this.lingerTimer);
     this.because("the client closed the connection");
@@ -105,7 +105,7 @@ export class ConnectionEnd {
     return closed;
   }
 
-  /** An answer has left. */
+  /** Continues the shutdown of the connection after a response has been sent. */
   afterAnswer(): void {
     this.leaveIfIdle();
     const { connection, state } = this;

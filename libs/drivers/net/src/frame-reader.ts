@@ -152,7 +152,7 @@ export class FrameReader implements StreamReader {
     return true;
   }
 
-  /** The stream has ended: releases all memory. */
+  /** Releases all memory when the stream has ended. */
   close(): void {
     this.returnAhead();
     if (this.frame !== undefined) this.options.memory?.give(this.frame);

@@ -313,7 +313,7 @@ class KafkaTcpServer<D> implements KafkaServer<D> {
     this.release(remoteAddress);
   }
 
-  /** An address has a connection less. */
+  /** Counts the end of a connection from this address. */
   private release(address: string): void {
     const left = (this.perIp.get(address) ?? 1) - 1;
     if (left === 0) this.perIp.delete(address);

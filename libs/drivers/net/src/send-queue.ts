@@ -92,7 +92,7 @@ export class SendQueue {
     this.options.emptied();
   }
 
-  /** The connection is gone. */
+  /** Discards the queue when the connection has ended. */
   close(): void {
     this.isClosed = true;
     this.queue = [];

@@ -45,7 +45,7 @@ export class SharedTurn {
     return this.beganMs !== undefined && this.nowMs() - this.beganMs >= TURN_MS;
   }
 
-  /** A client has connected. */
+  /** Notes that a client has connected. */
   arrived(): void {
     this.arrivalsInRow = this.isBehindArrival(this.number) ? this.arrivalsInRow + 1 : 1;
     this.lastArrival = this.number;

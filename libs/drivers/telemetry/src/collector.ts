@@ -28,7 +28,10 @@ export class Delivery {
     this.collector = origin + pathname;
   }
 
-  /** The collector has accepted a request, perhaps without some of its items. These must not be sent again. */
+  /**
+   * Counts a request that the collector has accepted, perhaps without some of its items. The rejected items must not be sent
+   * again.
+   */
   accepted(items: number, { rejected, message }: PartialSuccess): void {
     const { what, log } = this.options;
     if (rejected > 0) {

@@ -96,8 +96,8 @@ export class LogFile {
   }
 
   /**
-   * If files cannot be renamed (a read-only directory, a file that is a mount), a single file is used and truncated when it is
-   * full.
+   * Starts a new file, and renames the older ones. If files cannot be renamed (a read-only directory, a file that is a
+   * mount), a single file is used and truncated when it is full.
    */
   private rotate(): void {
     const { path, maxBytes, maxFiles } = this.options;

@@ -77,8 +77,9 @@ export class OtelVariables {
   }
 
   /**
-   * The default is JSON, but clients' metrics arrive as protobuf and are passed on as such. Platforms set `grpc` for all their programs,
-   * so it does not apply to a URL that evidently names an OTLP/HTTP receiver.
+   * Chooses the protocol for a signal. The default is JSON, but clients' metrics arrive as protobuf and are passed on as
+   * such. Platforms set `grpc` for all their programs, so it does not apply to a URL that evidently names an OTLP/HTTP
+   * receiver.
    */
   protocol(signal: Signal, url: string): (typeof PROTOCOLS)[number] {
     const [name, chosen] = this.#chosenProtocol(signal);
@@ -95,7 +96,10 @@ export class OtelVariables {
     return own === undefined ? ([common, this.choice(common, PROTOCOLS)] as const) : ([name, own] as const);
   }
 
-  /** A gRPC endpoint may be HOST:PORT. It then uses TLS, unless OTEL_EXPORTER_OTLP_INSECURE is true. */
+  /**
+   * Completes an endpoint without a scheme. A gRPC endpoint may be HOST:PORT. It then uses TLS, unless
+   * OTEL_EXPORTER_OTLP_INSECURE is true.
+   */
   #withScheme(signal: Signal, endpoint: string): string {
     if (!/^[^/]+:\d+$/.test(endpoint) || this.#chosenProtocol(signal)[1] !== "grpc") return endpoint;
     const insecure =

@@ -91,7 +91,7 @@ export function openOtlpTransport<Request>(options: OtlpTransportOptions<Request
   };
 }
 
-/** The SDK's error for exhausted retries does not name the HTTP status. */
+/** Adds the HTTP status to the SDK's error for exhausted retries, which lacks it. */
 function withStatus(error: (Error & { code?: unknown }) | undefined, status: number | undefined): Error {
   if (error === undefined) return new Error("unknown");
   const lacksStatus = error.name === "OTLPExporterError" && error.code === undefined;

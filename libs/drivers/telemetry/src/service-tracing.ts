@@ -11,7 +11,7 @@ const FAILURES_PER_SECOND = 20;
 /** Why a request is recorded. `watch`: only because `moldau trace` or the console is sampling. */
 export type SamplingReason = "parent" | "ratio" | "watch";
 
-/** A service is not a node of the cluster. */
+/** Returns the span sink of a service, which has no node id. */
 export function serviceSink(service: string, ended: (span: FinishedSpan) => void): SpanSink {
   return { service, nodeId: -1, ended };
 }

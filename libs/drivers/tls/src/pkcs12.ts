@@ -140,7 +140,7 @@ function certificateIn({ value }: Bag): X509Certificate {
   return new X509Certificate(octetsOf(readDer(explicit!.content)));
 }
 
-/** A key may have another password than its store, though most tools do not make such files. */
+/** Decrypts a private key. It may have another password than its store, although most tools do not create such files. */
 async function privateKeyIn(bag: Bag, { store, key = store }: StorePasswords): Promise<KeyObject> {
   if (isOf("keyBag")(bag)) return createPrivateKey({ key: bag.value.whole, format: "der", type: "pkcs8" });
   if (key === undefined) throw new StoreError("no-password");

@@ -23,7 +23,7 @@ function read(type: DataType, payload: Uint8Array): Value {
   return Number.isSafeInteger(value) ? value : checkedInteger(type, int64(bufferOf(payload).readBigInt64BE()));
 }
 
-/** A Buffer around a small array would move its bytes off the heap. */
+/** Reads an int32 without a Buffer, because wrapping a small array in one would move its bytes off the heap. */
 function int32At(bytes: Uint8Array, at: number): number {
   return (bytes[at]! << 24) | (bytes[at + 1]! << 16) | (bytes[at + 2]! << 8) | bytes[at + 3]!;
 }

@@ -52,7 +52,7 @@ export function charLengthOf(type: DataType): number | undefined {
 
 const textMeanings = new WeakMap<DataType, "citext" | "unordered">();
 
-/** This function needs a connector with `column.propagate.source.type`. */
+/** Returns the special meaning of a text column. It is known only from a connector with `column.propagate.source.type`. */
 export function textMeaningOf(type: DataType): "citext" | "unordered" | undefined {
   return textMeanings.get(type);
 }

@@ -129,7 +129,10 @@ export function asDouble(value: Numeric): number {
   return converted(double, `a double cannot hold ${shortened(String(value), 40)}; it would become ${double}`);
 }
 
-/** A fraction is rounded to 24 bits, since few fractions have an exact float. Overflow, underflow and lost integer digits are rejected. */
+/**
+ * Converts a number to a 32-bit float. A fraction is rounded to 24 bits, since few fractions have an exact float. Overflow,
+ * underflow and lost integer digits are rejected.
+ */
 export function asFloat(value: Numeric): number {
   const double = asDouble(value);
   const float = Math.fround(double);

@@ -49,7 +49,7 @@ function hasGetters(object: Fields): boolean {
   return Object.values(Object.getOwnPropertyDescriptors(prototype)).some((each) => each.get) || hasGetters(prototype);
 }
 
-/** An assignment to `__proto__` would change the object's prototype. */
+/** Sets a field with any name, including `__proto__`, for which an assignment would change the object's prototype. */
 export function put(object: Fields, key: string, value: unknown): void {
   if (key !== "__proto__") object[key] = value;
   else Object.defineProperty(object, key, { value, enumerable: true, writable: true, configurable: true });

@@ -317,7 +317,10 @@ export class MetadataApplier {
     });
   }
 
-  /** A replica in a failed directory must not fetch either: its leader would count it as in sync. */
+  /**
+   * Whether a partition's directory is offline. A replica in a failed directory must not fetch either: its leader would
+   * count it as in sync.
+   */
   #isOffline({ log }: HostedPartition): boolean {
     return this.#options.store
       .directories()

@@ -428,7 +428,10 @@ function controllerService(
   };
 }
 
-/** A broker in the same process may use the same directory for its logs, with a lock of its own. */
+/**
+ * Locks the directory for the metadata log. A broker in the same process may use the same directory for its logs, with a
+ * lock of its own.
+ */
 function lockDirectory(disk: Disk, directory: string): Promise<HeldLock> {
   return disk.lock(directory, "metadata").catch((error: unknown) => {
     throw new DataDirectoryError((error as Error).message, { cause: error });

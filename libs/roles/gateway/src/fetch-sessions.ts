@@ -144,7 +144,10 @@ export class FetchContext {
     return this.session?.include(partition, result, recordBytes) !== false || this.increment === undefined;
   }
 
-  /** The answer is empty: nothing counts as sent, and a new session is not created. Returns the session id for the answer. */
+  /**
+   * Notes that the response is empty, so nothing counts as sent and no new session is created. Returns the response's
+   * session id.
+   */
   emptyAnswer(): number {
     this.discardSession?.();
     return this.increment === undefined ? 0 : this.sessionId;

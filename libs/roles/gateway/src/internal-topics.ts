@@ -150,7 +150,7 @@ function lacksOwners(image: MetadataImage, name: string): boolean {
   return topic?.partitions.some((_, shard) => (image.shardOwner(topic.id, shard)?.ownerId ?? -1) < 0) ?? false;
 }
 
-/** The settings are Kafka's. */
+/** Creates the internal topic of a coordinator, with the same settings as Kafka. */
 function createShardTopic(gateway: Gateway, name: string): Promise<number> {
   const { config } = gateway;
   if (name === SHARE_GROUP_STATE_TOPIC) return createShareStateTopic(gateway);

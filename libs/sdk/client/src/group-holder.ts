@@ -151,7 +151,7 @@ class Holder implements GroupHolder {
     return this.holds.get(groupId) === hold && this.holds.delete(groupId);
   }
 
-  /** An empty member id removes whichever member has the instance id. */
+  /** Leaves a group. An empty member id removes whichever member has the instance id. */
   private leave(groupId: string, memberId: string): Promise<void> {
     const members = [{ memberId, groupInstanceId: this.options.groupInstanceId }];
     return this.cluster.withCoordinator(groupId, async (ask) => {

@@ -224,8 +224,9 @@ export function readOptions<O extends object>(options: O): O {
 }
 
 /**
- * A name with dots is meant for a Kafka client. Other unknown names may be the program's own, in an object that it uses for more.
- * Only security settings are errors, since a connection must not be less protected than its program believes.
+ * Reports unknown options. A name with dots is meant for a Kafka client. Other unknown names may be the program's own, in an
+ * object that it uses for more. Only security settings are errors, since a connection must not be less protected than its
+ * program believes.
  */
 function reportUnknown(read: Readonly<Record<string, unknown>>): void {
   for (const [name, given] of Object.entries(read)) {
@@ -262,7 +263,7 @@ export function readOption(
   throw new KafkaClientError(`${name}: expected ${rule.expected}, not ${shown}`, KafkaError.INVALID_REQUEST);
 }
 
-/** A trace must not keep a record from being sent: an error of the program's function is a warning, once. */
+/** Wraps the `traceparent` function, so that its errors cause one warning and never keep a record from being sent. */
 function harmless(traceparent: () => unknown): () => string | undefined {
   let isWarned = false;
   return () => {

@@ -97,7 +97,10 @@ export function typedProducer<K = Uint8Array | string | null, V = Uint8Array | s
   };
 }
 
-/** A serializer may reuse its buffer for the next call, which can come before this record reaches the producer. */
+/**
+ * Copies a serializer's result. The serializer may reuse its buffer for the next call, which can come before this record
+ * reaches the producer.
+ */
 function copyOf(data: ReturnType<Serde<unknown>["serialize"]>): typeof data {
   if (data instanceof Promise) return data.then(copyOf);
   const view = viewOf(data);

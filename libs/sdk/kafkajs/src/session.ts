@@ -47,7 +47,10 @@ export class Session {
     this.clientId = String(context.config.clientId ?? "kafkajs");
   }
 
-  /** The methods do not use `this`, because programs destructure clients, and instrumentations replace their methods. */
+  /**
+   * Returns the methods that all kafkajs clients share. The methods do not use `this`, because programs destructure clients,
+   * and instrumentations replace their methods.
+   */
   facade<Names>(): Connectable<Names> {
     return {
       events: this.events.names as Names,

@@ -159,8 +159,9 @@ export function createAuthenticator(options: AuthenticatorOptions): Authenticato
 }
 
 /**
- * A user may have a password for only one of the cluster's mechanisms, so each is tried, the `likely` one first. After
- * a change for one mechanism, another one may still have the old password, which must not be accepted.
+ * Returns the first SASL credentials that the cluster accepts. A user may have a password for only one of the cluster's
+ * mechanisms, so each is tried, the `likely` one first. After a change for one mechanism, another one may still have the old
+ * password, which must not be accepted.
  */
 async function firstAccepted(
   client: ClientOptions,

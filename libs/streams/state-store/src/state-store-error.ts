@@ -30,7 +30,10 @@ export function ioError(path: string, cause: unknown): StateStoreError {
   return new StateStoreError("IO", `Cannot use ${path}: ${messageOf(cause)}. ${remedyFor(cause)}`, { cause });
 }
 
-/** The errors of Node have the name of an errno as their code. Those of LMDB have its number, or a negative number of their own. */
+/**
+ * Returns the remedy for a storage error. The errors of Node have the name of an errno as their code. Those of LMDB have its
+ * number, or a negative number of their own.
+ */
 function remedyFor(cause: unknown): string {
   const { code } = cause as { code?: unknown };
   const is = (name: keyof typeof constants.errno): boolean =>

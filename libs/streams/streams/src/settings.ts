@@ -164,7 +164,7 @@ export function readStreamsOptions(given: KafkaStreamsOptions): {
   };
 }
 
-/** A misspelled `authenticate` must not leave the stores open. */
+/** Validates the options of the query handler, because a misspelled `authenticate` must not leave the stores open. */
 export function readQueryHandlerOptions<O extends object>(given: O): O {
   return read(given, queryHandlerRules);
 }

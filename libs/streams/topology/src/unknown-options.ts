@@ -16,7 +16,7 @@ export function unknownOptions(call: string, options: unknown, names: object): s
 
 const messages = new WeakMap<object, readonly string[]>();
 
-/** This function is for windows and stores, which are created before they belong to a topology. */
+/** Remembers the unknown options of a window or store, which is created before it belongs to a topology. */
 export function createdBy<T extends object>(call: string, options: object, names: object, created: T): T {
   messages.set(created, unknownOptions(call, options, names));
   return created;

@@ -13,7 +13,10 @@ export interface CommitMark {
 /** A running capture writes a mark at least this often, also while the database is idle. */
 export const MARK_INTERVAL_MS = 5_000;
 
-/** It has no dot after the prefix, so that a pattern for the topics of the tables does not match it. */
+/**
+ * Returns the name of a capture's commits topic. It has no dot after the prefix, so that a pattern for the topics of the
+ * tables does not match it.
+ */
 export function commitsTopicOf(topicPrefix: string): string {
   return `${topicPrefix}-commits`;
 }

@@ -173,7 +173,7 @@ export function withDerivedTopics(topics: readonly string[], records: readonly W
   return [...found];
 }
 
-/** The stored repair needs the workload, so it no longer applies when that has ended. */
+/** Returns an incident's repair. The stored repair needs the workload, so it no longer applies when that has ended. */
 export function repairOf({ hasEnded }: WorkloadRecord, { repair, topics = [] }: Incident): string {
   if (!hasEnded) return repair;
   const removal = topics.length > 0 ? `Delete ${topics.join(", ")}, or correct` : "Correct";

@@ -13,17 +13,17 @@ export type Draft<T> = T extends Uint8Array
         ? { [K in keyof T]?: Draft<T[K]> }
         : T;
 
-/** The codec of this message does not support the version. */
+/** Returns the error for a version that the codec of this message does not support. */
 export function versionError(message: string, version: number): ProtocolError {
   return new ProtocolError(`${message} has no version ${version}`);
 }
 
-/** The field has a value, but this version does not have the field, and omitting it would change the meaning. */
+/** Returns the error for a field that has a value but is not in this version, if omitting it would change the meaning. */
 export function notInVersion(field: string, version: number): ProtocolError {
   return new ProtocolError(`${field} is not supported in version ${version}`);
 }
 
-/** The field is null, but this version requires a value. */
+/** Returns the error for a field that is null although this version requires a value. */
 export function nullIn(field: string, version: number): ProtocolError {
   return new ProtocolError(`${field} must not be null in version ${version}`);
 }

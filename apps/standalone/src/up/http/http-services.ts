@@ -237,7 +237,10 @@ export class HttpServices {
     return { log, tracing: tracing && new ServiceTracing(tracing, `moldau-${name}`) };
   }
 
-  /** The password is read at each call, so a changed one needs no restart of the cluster. */
+  /**
+   * Returns the client options of the administrator. The password is read at each call, so a changed one needs no restart of
+   * the cluster.
+   */
   async administrator(clientId: string) {
     const { secure } = this.around;
     const sasl =

@@ -24,7 +24,7 @@ export class StoredWork {
     return logs.some((log) => !existsSync(this.idleFile) || this.hasLaterRecords(log));
   }
 
-  /** A mirror may bring work while the service is closed. */
+  /** Whether a log was written after the service became idle. A mirror may bring work while the service is closed. */
   private hasLaterRecords(log: string): boolean {
     try {
       const idleMs = statSync(this.idleFile).mtimeMs + LAST_WRITES_MS;

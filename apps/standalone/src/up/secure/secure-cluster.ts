@@ -102,7 +102,10 @@ function readPassword(folder: string): string {
   return readFileSync(passwordFile(folder), "utf8").trim();
 }
 
-/** It is kept beside the client files, which contain it too: a first start that was interrupted can go on. */
+/**
+ * Returns the administrator's password, and generates it at the first start. It is saved beside the client files, which also
+ * contain it, so that an interrupted first start can continue.
+ */
 function administratorsPassword(folder: string): string {
   const file = passwordFile(folder);
   if (existsSync(file)) return readPassword(folder);

@@ -22,7 +22,10 @@ export async function ownAliases(admin: Admin): Promise<Set<string>> {
   return new Set(aliases?.map(({ name }) => name));
 }
 
-/** The cluster cannot judge a change that needs a tenant, topic or offer which the same plan creates. */
+/**
+ * Returns an error handler that ignores RESOURCE_NOT_FOUND if the plan creates a tenant, topic or offer. The cluster cannot
+ * validate a change that depends on such a resource.
+ */
 function unlessCreated(plan: readonly Change[]): (error: unknown) => void {
   return (error) => {
     const creates = plan.some(({ type, action }) => action === "create" && ["tenant", "topic", "offer"].includes(type));

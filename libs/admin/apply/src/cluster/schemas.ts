@@ -181,7 +181,10 @@ export class SchemaDriver implements Driver {
     return this.registry().version(subject).catch(unlessNotFound);
   }
 
-  /** An invalid schema is not found either; `check` gives the reason. */
+  /**
+   * Returns the subject's version with this schema, or undefined if there is none or the schema is invalid. `check` reports
+   * why it is invalid.
+   */
   private async lookUp(subject: string, schema: Schema): Promise<SchemaVersion | undefined> {
     if (!isRegistered(schema)) return undefined;
     return this.registry()

@@ -72,7 +72,10 @@ export function tenantDriver(admin: Admin): Driver {
   };
 }
 
-/** A pruned member is blocked instead of released, because it would become a user of the cluster. */
+/**
+ * Returns the driver for the members of tenants. A pruned member is blocked instead of released, because it would become a
+ * user of the cluster.
+ */
 export function memberDriver(admin: Admin): Driver {
   const requireAlter = alterCheck(admin);
   const isMember = (user: TenantDescription["users"][number]) => user.isAssigned && !user.isBlocked;

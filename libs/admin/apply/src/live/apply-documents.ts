@@ -66,8 +66,9 @@ const ORDERED_TYPES = ["acl", "schema", "sql"];
 const PLACE = /^(Kafka\w+ \S+):\d+: /;
 
 /**
- * The client must be a super user, or the administrator of its tenant. Of two conflicting documents, the earlier one wins. `problems` are those that belong to
- * no document.
+ * Applies the documents to the cluster, and returns the outcome of each. The client must be a super user, or the
+ * administrator of its tenant. Of two conflicting documents, the earlier one wins. `problems` are those that belong to no
+ * document.
  */
 export async function applyDocuments(
   documents: readonly LiveDocument[],
@@ -231,7 +232,10 @@ async function execute({ connection, warn, onChange }: Run, plan: Plan, failures
   });
 }
 
-/** The consent has to outlive its document. A document that is paused or has failed gives none. */
+/**
+ * Stores each document's consent to deletion in the ownership records, because the consent has to outlive the document. A
+ * document that is paused or has failed gives no consent.
+ */
 async function recordConsents(
   { connection: { ownerships }, entries, owner, withdrawsConsents }: Run,
   declared: readonly Resource[],

@@ -107,7 +107,10 @@ async function applyAsTenant(pass: NamespacePass): Promise<LiveResult> {
   return { ...result, problems: [...result.problems, ...problems] };
 }
 
-/** A principal with a certificate does not begin with the prefix, and must be assigned to the tenant. */
+/**
+ * Returns the principal of a KafkaUser that authenticates with TLS. A principal with a certificate does not begin with the
+ * prefix, and must be assigned to the tenant.
+ */
 function certificateUserOf({ manifest: { kind, metadata, spec }, isForeign }: LiveDocument): { name: string }[] {
   const type = (spec as { authentication?: { type?: unknown } } | undefined)?.authentication?.type;
   const hasCertificate = kind === "KafkaUser" && !isForeign && String(type).startsWith("tls");

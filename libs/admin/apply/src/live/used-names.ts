@@ -8,7 +8,10 @@ export interface UsedName {
   readonly name: string;
 }
 
-/** The principal of an ACL is not among them, so the owner of a topic can share it with any user. */
+/**
+ * Returns the names that a resource uses. The principal of an ACL is not among them, so the owner of a topic can share it
+ * with any user.
+ */
 export function namesUsedBy({ type, name, fields, needs = [] }: Omit<Resource, "at">): UsedName[] {
   switch (type) {
     case "queue":

@@ -47,7 +47,7 @@ export function entityOf(name: string): QuotaEntity {
   );
 }
 
-/** A user has a resource for each mechanism, such as `alice (SCRAM-SHA-512)`. */
+/** Splits the name of a user's resource. A user has a resource for each mechanism, such as `alice (SCRAM-SHA-512)`. */
 export function credentialOf(name: string): { user: string; mechanism: ScramMechanism } {
   const at = name.lastIndexOf(" (");
   return { user: name.slice(0, at), mechanism: name.slice(at + 2, -1) as ScramMechanism };

@@ -30,7 +30,7 @@ export function shownInPlan(key: string, value: string, secretKeys?: readonly st
       );
 }
 
-/** A worker's message can quote the configuration. */
+/** Hides the configuration's secrets in a worker's message, which can quote them. */
 export function withoutSecrets(message: string, config: Fields): string {
   return Object.entries(config)
     .flatMap(([key, value]) => (redacted(key, value) === value ? [] : [value, ...(value.match(SECRET_PART) ?? [])]))

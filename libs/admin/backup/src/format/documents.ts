@@ -74,7 +74,7 @@ async function readDocument<T extends Checkpoint>(
   return content;
 }
 
-/** The numbers are in ascending order. */
+/** Returns the numbers of the store's snapshots, in ascending order. */
 export async function snapshotNumbers(store: ObjectStore, { signal }: CallOptions): Promise<number[]> {
   const numbers = [];
   for await (const { key } of store.list("snapshots/", { signal })) {

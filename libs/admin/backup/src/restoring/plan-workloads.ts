@@ -24,7 +24,7 @@ export function lostInputsOf({ topics, groups, shareGroups = [] }: Contents): Ma
   return lost;
 }
 
-/** The names in `restored` have the prefix already. */
+/** Returns the workload records to restore. The names in `restored` have the prefix already. */
 export function planWorkloads(
   { workloads = [], time }: Pick<Snapshot, "workloads" | "time">,
   restored: Contents,

@@ -141,7 +141,10 @@ function shapeOf({ name, partitions, replicationFactor, configs }: SavedTopic): 
   return { name, partitions: partitions.length, replicationFactor, configs };
 }
 
-/** A policy may accept the saved topics, but not the marker or the configuration that they have while they are filled. */
+/**
+ * Validates the temporary form of each topic. A policy may accept the saved topics, but not the marker or the configuration
+ * that they have while they are filled.
+ */
 async function checkTemporaryTopics(admin: Admin, topics: readonly NewTopic[], watcher: Watcher): Promise<void> {
   await forEachAbortable(topics, watcher, async (topic) => {
     const configs = { ...topic.configs, ...WHILE_FILLED };

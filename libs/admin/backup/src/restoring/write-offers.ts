@@ -28,7 +28,10 @@ export async function writeAliases(admin: Admin, { offers }: Snapshot, watcher: 
   });
 }
 
-/** Only the restored topics are offered, because a topic of the cluster with the same name may have other contents. */
+/**
+ * Restores the offers of topics. Only the restored topics are offered, because a topic of the cluster with the same name may
+ * have other contents.
+ */
 export async function writeOffers(
   admin: Admin,
   { offers, topics, tenants }: Snapshot,

@@ -9,7 +9,10 @@ import { forEachAbortable, type Watcher } from "../work";
 const { CLUSTER_AUTHORIZATION_FAILED, INVALID_REQUEST, RESOURCE_NOT_FOUND, SECURITY_DISABLED, UNSUPPORTED_VERSION } =
   KafkaError;
 
-/** A tenant cannot configure brokers and client metrics, which the backup of a team's former cluster may include. */
+/**
+ * Removes from the plan what a tenant cannot restore. A tenant cannot configure brokers and client metrics, which the backup
+ * of a team's former cluster may include.
+ */
 export async function withinOwnTenant(admin: Admin, plan: Snapshot, watcher: Watcher): Promise<Snapshot> {
   const configs = plan.configs.filter(({ resource }) => resource.type === "group");
   if (configs.length === plan.configs.length || !(await unless(admin.ownTenant(), UNSUPPORTED_VERSION))) return plan;

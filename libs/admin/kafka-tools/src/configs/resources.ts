@@ -100,7 +100,10 @@ async function namesOf(admin: Admin, type: string): Promise<string[]> {
   }
 }
 
-/** Kafka before 4.1 does not list configured groups: use the existing groups. */
+/**
+ * Lists the resources of a type. For groups, the list is empty with Kafka before 4.1, and the caller uses the existing
+ * groups.
+ */
 async function listed(admin: Admin, type: ConfigResourceType): Promise<string[]> {
   try {
     return (await admin.listConfigResources([type])).map(({ name }) => name);

@@ -129,7 +129,10 @@ async function deleteTopics(admin: Admin, topics: readonly string[]): Promise<un
   return outcomes.find((outcome) => outcome.status === "rejected")?.reason;
 }
 
-/** A topology can use a source topic as a changelog, or name any topic as internal. Neither is deleted. */
+/**
+ * Returns the internal topics that may be deleted with a group. A topology can use a source topic as a changelog, or name
+ * any topic as internal. Neither is deleted.
+ */
 function internalTopicsOf({ print }: ToolRun, { groupId, subtopologies }: StreamsGroupDescription): string[] {
   const sources = new Set(subtopologies.flatMap(({ sourceTopics }) => sourceTopics));
   const declared = subtopologies.flatMap((each) => [...each.repartitionSourceTopics, ...each.changelogTopics]);

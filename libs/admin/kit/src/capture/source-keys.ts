@@ -8,7 +8,7 @@ const MYSQL_TLS_MODES: Readonly<Keys> = { prefer: "preferred", require: "require
 
 const escaped = (name: string): string => name.replace(/[$()*+,.?[\\\]^{|}]/g, "\\$&");
 
-/** It is also the prefix of the topics, and a part of the slot's name. */
+/** Whether a name is valid for a capture. The name is also the prefix of the topics, and a part of the slot's name. */
 export function isCaptureName(name: string): boolean {
   return /^[\w-]{1,50}$/.test(name);
 }

@@ -8,7 +8,10 @@ export async function readClientFile(path: string, terminal: Terminal): Promise<
   return withProvidedValues(parseClientFile(await terminal.readFile(path)), terminal);
 }
 
-/** If a reference cannot be replaced, the providers stay in the result, so that the client reports the cause when it needs the setting. */
+/**
+ * Replaces the references to config providers with their values. If a reference cannot be replaced, the providers stay in
+ * the result, so that the client reports the cause when it needs the setting.
+ */
 export function withProvidedValues(
   settings: ReadonlyMap<string, string>,
   { env }: Pick<Terminal, "env">,

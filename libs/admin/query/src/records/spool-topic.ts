@@ -85,7 +85,10 @@ async function sample(spans: readonly Span[], reading: Reading): Promise<Incomin
   return samples;
 }
 
-/** A table without rows still needs columns. They come from records outside the time range, or else from the registry. */
+/**
+ * Finds the columns of a table that has no rows. A table without rows still needs columns. They come from records outside
+ * the time range, or else from the registry.
+ */
 async function describeEmpty(
   plan: TopicPlan,
   decoders: Record<Part, PartDecoder>,

@@ -78,7 +78,7 @@ export async function sinkOf(api: WorkerApi, name: string, source: Config): Prom
   return isSinkOfCopy(sink, source) ? sink : undefined;
 }
 
-/** A capture is also found by its prefix, which for that of a copy is the copy's name. */
+/** Finds a capture by its name or its topic prefix. The prefix of a copy's capture is the copy's name. */
 export async function find(call: CaptureCall): Promise<Capture> {
   const { api, name } = call;
   const captures = await allCaptures(api);
@@ -121,7 +121,7 @@ async function report(call: CaptureCall, name: string, done: string): Promise<vo
   await session.print({ data: { name, tables }, text: async () => `${await tablesText(tables)}\n\n${done}` });
 }
 
-/** It can be repeated, and then waits for the same capture. */
+/** Creates a capture. If the command is repeated, it waits for the same capture. */
 export async function create(call: CaptureCall): Promise<void> {
   const { session, api, options, name } = call;
   if (!isCaptureName(name)) throw usageError("the name must have 1 to 50 letters, digits, hyphens and underscores");

@@ -141,7 +141,10 @@ function checkSame(stored: Config, config: Config, given: Keys): void {
     );
 }
 
-/** A deleted sink has left its offsets, but its target may be empty now. A capture's topics have all rows, so it reads them again. */
+/**
+ * Creates a connector. With `startsOver`, it first deletes the offsets that a deleted sink has left, because the target may
+ * be empty now. The sink then reads all rows from the capture's topics again.
+ */
 async function createConnector(
   session: Session,
   api: WorkerApi,

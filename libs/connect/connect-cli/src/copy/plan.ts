@@ -21,7 +21,10 @@ export interface CopyRequest {
   readonly hasExactSchema?: boolean | undefined;
 }
 
-/** The source is an ordinary connector, and both lack their converters. `configsOf` completes them. */
+/**
+ * Returns the basic configurations of a copy's source and sink. The source is not a capture yet, and both lack their
+ * converters. `configsOf` completes them.
+ */
 export function planCopy(request: CopyRequest): Record<"source" | "sink", Config> {
   const { source, target } = request;
   const isFiles = target.kind === "files";

@@ -174,7 +174,7 @@ function stateOf(copy: Overview): string {
   return worst === undefined ? "starting" : STATES[worst]!;
 }
 
-/** The parameters of a URL can have a password. */
+/** Describes the target database without the parameters of its URL, which can contain a password. */
 function placeOf({ info: { config } }: Overview): string {
   const database = config["connection.url"]?.replace(/^jdbc:postgresql:\/\/|\?.*/g, "");
   return `${database}, schema ${config.schema ?? "moldau_views"}`;

@@ -26,7 +26,7 @@ export async function formatInTopics({
   return undefined;
 }
 
-/** Each step can be repeated, and the marks, which list the topics, go last. */
+/** Removes what a capture has created. Each step can be repeated, and the marks, which list the topics, go last. */
 export async function removeCapture(connector: Connector, request: RemovalRequest): Promise<CaptureRemoval> {
   const { admin, context, scope } = connector;
   const plugin = connector.plugin as SourceConnector;

@@ -61,7 +61,10 @@ export class CaptureTask implements TableTopics {
     return findDifference(this.task.connector, { ...known, name, stored, flush: () => commits.flush() });
   }
 
-  /** The topic is that before or after the transforms. After them, it may not identify the table. */
+  /**
+   * Reports a bad row to the table that the topic belongs to, and returns false unless exactly one table matches. The topic
+   * may be the name before or after the transforms.
+   */
   private noteBadRow(topic: string | undefined, message: string): boolean {
     const tablesIn = (topics: Iterable<[string, string]>) => [...topics].filter(([, each]) => each === topic);
     const tables = new Map([...tablesIn(this.tables?.topics() ?? []), ...tablesIn(this.topics)]);
@@ -157,7 +160,10 @@ export class CaptureTask implements TableTopics {
     );
   }
 
-  /** A table without rows has no event, from which SQL could learn its columns. */
+  /**
+   * Registers the schemas of the tables whose topics are empty. A table without rows has no event, from which SQL could
+   * learn its columns.
+   */
   private async registerSchemas(names: readonly string[]): Promise<void> {
     const { connector } = this.task;
     if (!connector.codec.steps.value.config?.["auto.register.schemas"]) return;

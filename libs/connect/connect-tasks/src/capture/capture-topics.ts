@@ -28,7 +28,10 @@ export function marksTopicOf({ context }: Connector): string {
   return commitsTopicOf(context.config["topic.prefix"] as string);
 }
 
-/** The connector's `topic.creation.*` keys can replace all settings but the cleanup policy. */
+/**
+ * Returns the settings for a table's topic. The connector's `topic.creation.*` keys can replace all settings but the cleanup
+ * policy.
+ */
 function settingsOf({ topicGroups }: Connector, name: string) {
   const { partitions = -1, replicationFactor = -1, configs } = topicGroups.find((each) => each.matches(name)) ?? {};
   return {

@@ -163,7 +163,7 @@ function checkInput({ openFeed }: SinkConnector, common: CommonConfig): void {
   if (key) throw new ConfigError(`This connector fetches its own input, so it cannot have ${key}.`, { key });
 }
 
-/** The first two messages are Kafka's. */
+/** Validates the topics of a sink. The first two messages are Kafka's. */
 function checkTopics(common: CommonConfig): void {
   const hasList = common.topics.length > 0;
   const hasPattern = common["topics.regex"] !== "";
@@ -209,7 +209,7 @@ function checkExactlyOnce(
   }
 }
 
-/** Kafka would abort every transaction. */
+/** Rejects a commit interval that is not shorter than the transaction timeout, because Kafka would abort every transaction. */
 function checkInterval(
   common: CommonConfig,
   { transactionTimeoutMs }: Clients,

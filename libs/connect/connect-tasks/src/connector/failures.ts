@@ -50,7 +50,10 @@ export class BadRecord extends Error {
   }
 }
 
-/** An outage or a wrong setting is never the record's fault. */
+/**
+ * Classifies the error of a step, and wraps it in `BadRecord` if the record has caused it. An outage or a wrong setting is
+ * never the record's fault.
+ */
 export function blame(step: Step, error: unknown): unknown {
   if (errorKindOf(error) === undefined && isOutage(error)) return new RetriableError(error.message, { cause: error });
   return (errorKindOf(error) ?? "data") === "data" ? new BadRecord(step, error) : error;
@@ -72,7 +75,7 @@ function excerptOf(value: Value): string {
   return (typeof value === "string" ? value : jsonOf(value)).slice(0, EXCERPT_LENGTH);
 }
 
-/** A plug-in's value may be circular. */
+/** Formats a plug-in's value as JSON, or returns a placeholder if that fails, as for a circular value. */
 export function jsonOf(value: Value | undefined): string {
   try {
     return formatJson(value);

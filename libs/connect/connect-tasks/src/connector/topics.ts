@@ -17,7 +17,7 @@ export async function partitionsOf(admin: Admin, topic: string): Promise<TopicPa
   }
 }
 
-/** An existing topic needs no permission to create topics. */
+/** Creates a topic unless it exists. It checks first, so that an existing topic needs no permission to create topics. */
 export async function ensureTopic(admin: Admin, topic: Parameters<Admin["createTopic"]>[0]): Promise<void> {
   if ((await partitionsOf(admin, topic.name)).length > 0) return;
   await admin.createTopic(topic).catch((error: unknown) => {

@@ -73,7 +73,10 @@ export async function resetOffsets(connector: Connector): Promise<void> {
   );
 }
 
-/** A consumer's permissions do not include Delete on its group. They do allow the commit of the offsets at which a new group starts. */
+/**
+ * Deletes a sink's group, or else resets its offsets. A consumer's permissions do not include Delete on its group. They do
+ * allow the commit of the offsets at which a new group starts.
+ */
 async function resetGroup({ admin, clients: { consumer } }: Connector): Promise<void> {
   try {
     await admin.deleteGroup(consumer.groupId);

@@ -206,7 +206,10 @@ class SchemaJob {
     });
   }
 
-  /** A migration is no reason to delete the rows that only the copy has. */
+  /**
+   * Compares a table with its copy. It never deletes the rows that only the copy has, because a migration is no reason for
+   * that.
+   */
   private async compare(name: string): Promise<void> {
     const { repair } = this.options;
     const end = await this.schemas.beginComparison(name);

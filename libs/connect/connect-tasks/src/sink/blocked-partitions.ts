@@ -55,7 +55,7 @@ export class BlockedPartitions {
     }
   }
 
-  /** The records before these offsets need no further attempt. */
+  /** Unblocks the partitions whose committed offsets have passed the blocking record. */
   committed(offsets: readonly PartitionOffset[]): void {
     for (const position of offsets) {
       const subject = partitionName(position);

@@ -5,7 +5,7 @@ import { incident } from "@moldau/problems";
 import type { Connector } from "../connector/connector";
 import { partitionName, partitionsOf } from "../connector/topics";
 
-/** The consumer has moved from `offset`, which is no longer in the log, to `nextOffset`. */
+/** Reports that the consumer has moved from `lost`, which is no longer in the log, to `nextOffset`. */
 export function reportReset({ name, scope, clients }: Connector, lost: PartitionOffset, nextOffset: number): void {
   const { topic, offset } = lost;
   const missed = incident("missed-records", {

@@ -30,7 +30,7 @@ export class RetentionWatch {
     });
   }
 
-  /** It never waits for the cluster. */
+  /** Returns the last known retention of a topic, and refreshes it in the background. */
   private retentionOf(topic: string): Retention {
     const known = this.topics.get(topic) ?? { retention: ASSUMED, refreshAtMs: 0 };
     if (performance.now() < known.refreshAtMs) return known.retention;

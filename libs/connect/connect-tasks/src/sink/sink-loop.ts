@@ -176,7 +176,7 @@ export class SinkLoop {
     await this.flush({ isFinal: false, expiring });
   }
 
-  /** The writer has written all records before the bad one. */
+  /** Blocks the partition of a bad record, and throws any other error. The writer has written all records before the bad one. */
   private isolate(error: unknown): void {
     if (!this.blocked || !(error instanceof BadRecord)) throw error;
     const place = error.record as PartitionOffset;
@@ -251,7 +251,10 @@ export class SinkLoop {
     });
   }
 
-  /** No record of these partitions is fetched until the sink has had the chance to choose their offsets. */
+  /**
+   * Pauses the consumer when it gets partitions. No record of these partitions is fetched until the sink has had the chance
+   * to choose their offsets.
+   */
   private onAssigned(partitions: readonly TopicPartition[]): void {
     if (partitions.length === 0) return;
     this.progress.assign(partitions);

@@ -41,7 +41,7 @@ export function convert(
   return isPromise(record) ? record.then((each) => transform(connector, each)) : transform(connector, record);
 }
 
-/** A transform need not keep the record's position, which the sink depends on. */
+/** Applies the transforms, and restores the record's position if a transform has dropped it, because the sink depends on it. */
 function transform(connector: Connector, record: SinkRecord): SinkRecord | null {
   const result = connector.transform(record) as SinkRecord | null;
   const { originalTopic, partition, offset } = record;
@@ -131,8 +131,8 @@ export class SinkWriter {
   }
 
   /**
-   * The records before a bad one are written first, so that a restart continues at that record.
-   * It ends early if the task stops, and starts no `put` after `limitMs`.
+   * Passes the buffered records to the sink. The records before a bad one are written first, so that a restart continues at
+   * that record. It ends early if the task stops, and starts no `put` after `limitMs`.
    */
   async drain(limitMs = Infinity): Promise<void> {
     const endMs = performance.now() + limitMs;

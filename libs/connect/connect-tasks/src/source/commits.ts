@@ -109,7 +109,10 @@ export class PeriodicCommits implements Commits {
     await this.commit();
   }
 
-  /** A barrier can arrive during a periodic commit, whose older offsets must not be written last. */
+  /**
+   * Stores the pending offsets after any commit in progress. A barrier can arrive during a periodic commit, whose older
+   * offsets must not be written last.
+   */
   private commit(): Promise<void> {
     return (this.committed = this.committed.then(() => this.storePending()));
   }
@@ -127,7 +130,10 @@ export class PeriodicCommits implements Commits {
     this.onCommitted(offsets);
   }
 
-  /** An idle source may repeat its checkpoint. A failed write ends the task, so it cannot leave a wrong entry. */
+  /**
+   * Whether an offset differs from the last one written, since an idle source may repeat its checkpoint. It notes the offset
+   * as written at once, which is safe because a failed write ends the task.
+   */
   private isNew({ partition, offset }: SourceOffset): boolean {
     const id = partitionId(partition);
     const text = formatJson(offset);

@@ -222,7 +222,10 @@ export class SourceWriter {
     this.task.skip(new BadRecord(PRODUCE, cause, placeOfSource(delivery)), () => letter);
   }
 
-  /** The size limit is checked here, because Kafka rejects a record only when its successors have been sent. */
+  /**
+   * Creates a topic if needed, and looks up its limits. The size limit is checked here, because Kafka rejects a record only
+   * when its successors have been sent.
+   */
   private async prepare(name: string): Promise<Topic> {
     const { admin, topicGroups, scope, clients } = this.task.connector;
     const group = scope.worker.config["topic.creation.enable"] && topicGroups.find((each) => each.matches(name));

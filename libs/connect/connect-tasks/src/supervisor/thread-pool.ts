@@ -21,7 +21,7 @@ export class ThreadPool {
 
   constructor(private readonly options: ThreadOptions) {}
 
-  /** The caller must end the thread. */
+  /** Returns an idle thread, or starts a new one. The caller must end the thread. */
   take(): Thread {
     if (this.isClosed) throw new Error("The worker is stopping.");
     for (const thread of this.threads) if (!thread.isAlive) this.threads.delete(thread);

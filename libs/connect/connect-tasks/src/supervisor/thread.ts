@@ -40,7 +40,7 @@ export class Thread {
     return this.ended === undefined;
   }
 
-  /** It never rejects. The end of the thread is a failure of the job. */
+  /** Runs a job, and never rejects. If the thread ends, the outcome is a failure of the job. */
   run<N extends JobName>(job: Job<N>, listener: JobListener): Promise<Outcome<ResultOf<N>>> {
     return new Promise((resolve) => {
       this.running = { listener, settle: (outcome) => resolve(outcome as Outcome<ResultOf<N>>) };

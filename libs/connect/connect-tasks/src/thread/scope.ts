@@ -124,7 +124,10 @@ export class Scope {
     });
   }
 
-  /** The job's result is known by then, so a resource that fails or stalls cannot change it. */
+  /**
+   * Stops the job and closes its resources. The job's result is known by then, so a resource that fails or stalls cannot
+   * change it.
+   */
   async close(): Promise<void> {
     this.stop();
     const closing = this.resources.map(async (resource) => resource.close?.());

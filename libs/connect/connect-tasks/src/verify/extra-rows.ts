@@ -92,7 +92,7 @@ export class ExtraRows {
   }
 }
 
-/** Each run has only tombstones, or none. */
+/** Splits records into consecutive runs, each of which has only tombstones or no tombstones. */
 function runsOf(records: readonly IncomingRecord[]): IncomingRecord[][] {
   const runs: IncomingRecord[][] = [];
   for (const record of records) {

@@ -81,7 +81,7 @@ export class KeyedFiles<Item extends readonly [string, ...unknown[]]> {
   }
 }
 
-/** It is removed when the job ends, at the latest. */
+/** Creates a temporary directory, which is removed at the latest when the job ends. */
 export async function temporaryDirectory(scope: Scope): Promise<{ path: string; close(): Promise<void> }> {
   const path = await mkdtemp(join(tmpdir(), "moldau-verify-"));
   const remove = (): Promise<void> => rm(path, { recursive: true, force: true });

@@ -108,7 +108,7 @@ export class RowFiles {
     );
   }
 
-  /** The copy's records before this one do not count. */
+  /** Notes a truncation. The copy's records before this place do not count. */
   truncate(place: Place): void {
     if (!isBefore(place, this.truncation)) this.truncation = place;
   }

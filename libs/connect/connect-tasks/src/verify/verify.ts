@@ -148,7 +148,10 @@ export async function* within<T>(
   for (const keys of ranges ?? [undefined]) yield* read(keys);
 }
 
-/** A database may lack a function, or reject the other's keys. If the error has another cause, reading the rows reports it. */
+/**
+ * Compares the table and the copy by checksums, or returns undefined if that is not possible. A database may lack a
+ * function, or reject the other's keys. If the error has another cause, reading the rows reports it.
+ */
 async function summedRanges(
   { scope }: Connector,
   { table, copy }: { table: TableReader; copy: Copy },

@@ -37,7 +37,7 @@ export class StandbyGate {
     this.reconciler = new Reconciler(() => this.check(), onError, SLOW_CHECK_MS);
   }
 
-  /** The standbys are asked only when a task is about to start. */
+  /** Whether a task may start now. The standbys are asked only when a task is about to start. */
   tryPass(): boolean {
     if (!this.round.isOpen) this.reconciler.wake();
     return this.round.isOpen;

@@ -55,7 +55,7 @@ export function connectorStatusView({ store }: Herder, { name, revision }: Pick<
   return viewOf(asOf(revision, store.statuses.connectors.get(name)));
 }
 
-/** A task's trace can quote a record. */
+/** Returns a task's status. Its trace can quote a record, so only a caller who may read the records sees it. */
 export async function visibleTaskStatus({ herder, permissions }: Call, connector: string, task: number) {
   const view = taskStatusView(herder, connector, task);
   if (

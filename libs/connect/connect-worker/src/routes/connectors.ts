@@ -84,7 +84,10 @@ function put(call: Call): Promise<Reply> {
   return change(call, name, (write) => store(call, write, given));
 }
 
-/** The patch is applied to the masked configuration, so the same rules protect its secrets as in a PUT request. */
+/**
+ * Changes some keys of a connector. The patch is applied to the masked configuration, so the same rules protect its secrets
+ * as in a PUT request.
+ */
 function patch(call: Call): Promise<Reply> {
   const changes = patchOf(settingsBody(call.body));
   const { name } = connectorOf(call);

@@ -91,7 +91,10 @@ async function taskView({ permissions }: Call, statistics: TaskStatistics) {
   };
 }
 
-/** The message about a record may quote it, so both are shown only to a caller who may read the record's topic. */
+/**
+ * Returns a task's error for a response. The message about a record may quote it, so both are shown only to a caller who may
+ * read the record's topic.
+ */
 export function errorView({ message, atMs, record }: TaskError, mayRead: boolean) {
   return {
     message: mayRead ? message : "A record failed. Its details need the read permission on its topic.",

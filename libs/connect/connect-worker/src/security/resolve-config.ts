@@ -74,7 +74,7 @@ function provide(reference: string, { providerKeys, env }: ResolveOptions): stri
   return values.get("")!;
 }
 
-/** A link in an allowed folder must not lead out of it. */
+/** Resolves the symbolic links in a path, because a link in an allowed folder must not lead out of it. */
 function withoutLinks(path: string): string {
   try {
     return realpathSync.native(path);

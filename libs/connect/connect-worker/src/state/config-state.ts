@@ -126,7 +126,7 @@ export class ConfigState {
   }
 }
 
-/** The message of JSON.parse would quote the text, which may contain a password. */
+/** Parses JSON, and replaces the error of `JSON.parse`, which would quote a text that may contain a password. */
 function parseFields(text: string): Fields | null {
   try {
     return JSON.parse(text) as Fields | null;

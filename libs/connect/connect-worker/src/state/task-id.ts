@@ -3,7 +3,10 @@ export type TaskId = string;
 
 export const taskIdOf = (connector: string, task: number): TaskId => `${connector}-${task}`;
 
-/** A connector's name may contain dashes. @throws if the text ends in no task number */
+/**
+ * Splits a task's id at its last dash, because a connector's name may contain dashes. @throws if the id ends in no task
+ * number
+ */
 export function parseTaskId(id: TaskId): { connector: string; task: number } {
   const match = /^(.*)-(\d+)$/s.exec(id);
   if (match === null) throw new Error(`${id} is not the name of a task`);

@@ -30,7 +30,10 @@ export interface Struct {
   readonly [field: string]: Value | undefined;
 }
 
-/** A plug-in has its own copy of this library, so `instanceof` would not recognize its decimals. */
+/**
+ * Recognizes a decimal by its methods. A plug-in has its own copy of this library, so `instanceof` would not recognize its
+ * decimals.
+ */
 export function isDecimal(value: unknown): value is Decimal {
   return typeof (value as Partial<Decimal> | null | undefined)?.withScale === "function";
 }
@@ -52,7 +55,7 @@ export function fieldOf(struct: Struct, name: string): Value {
   return Object.hasOwn(struct, name) ? (struct[name] ?? null) : null;
 }
 
-/** An assignment to `__proto__` would lose the value. */
+/** Sets a field with any name, including `__proto__`, for which an assignment would lose the value. */
 export function setField(struct: Record<string, Value>, name: string, value: Value): void {
   if (name !== "__proto__") struct[name] = value;
   else Object.defineProperty(struct, name, { value, enumerable: true, writable: true, configurable: true });

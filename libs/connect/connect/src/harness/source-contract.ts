@@ -69,7 +69,7 @@ class SourceRun<D extends ConfigDefinition> {
     this.stored = { offsets: this.task!.commit(), rows: this.rows.length };
   }
 
-  /** The records after the last commit never reach Kafka. */
+  /** Simulates a crash, in which the records after the last commit never reach Kafka. */
   async crash(): Promise<void> {
     const { task } = this;
     this.task = undefined;

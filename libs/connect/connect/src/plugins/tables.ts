@@ -79,7 +79,7 @@ export interface CopyReader {
   readonly name: string;
   /** The names of the cells. */
   readonly columns: readonly string[];
-  /** A range needs `checksums`. */
+  /** Reads the rows. The option `range` requires `checksums`. */
   rows(options?: {
     readonly withLocators?: boolean;
     readonly range?: KeyRange | undefined;

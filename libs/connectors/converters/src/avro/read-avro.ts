@@ -112,7 +112,10 @@ class ReaderCompiler {
     }
   }
 
-  /** An object literal is several times faster than assignments in a loop. Names enter the code only as JSON strings. */
+  /**
+   * Generates the code that reads a record. An object literal is several times faster than assignments in a loop. Names
+   * enter the code only as JSON strings.
+   */
   private recordReader(avro: RecordSchema, { fields }: StructSchema): Read {
     const readers = avro.fields.map(({ schema }) => this.reader(schema));
     const members = fields.map(

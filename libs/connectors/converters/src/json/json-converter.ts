@@ -100,7 +100,10 @@ export class JsonConverter implements Converter {
     return this.readUsualEnvelope(bufferOf(bytes)) ?? this.readEnvelope(parseBytes(bytes));
   }
 
-  /** The schema is most of a record. If the record is laid out as JsonConverter writes it, only the payload is parsed. */
+  /**
+   * Reads an envelope quickly, or returns undefined if it has an unusual layout. The schema is most of a record. If the
+   * record is laid out as JsonConverter writes it, only the payload is parsed.
+   */
   private readUsualEnvelope(bytes: Buffer): SchemaAndValue | undefined {
     if (bytes[bytes.length - 1] !== END) return undefined;
     let payload: Value;

@@ -66,7 +66,10 @@ class Template {
   }
 }
 
-/** An object may change, and 0 equals -0. */
+/**
+ * Whether a value can be remembered for a comparison with the next record. An object cannot, because it may change, and
+ * neither can 0, which equals -0.
+ */
 function isKept(value: Value): boolean {
   if (typeof value === "string") return value.length <= KEPT_LENGTH_MAX;
   return value === null || (typeof value !== "object" && value !== 0);

@@ -105,7 +105,10 @@ export function isObjectMap(keys: Schema, { isJsonSchema }: JsonDialect): boolea
   return keys.type === "string" && !(isJsonSchema && keys.optional);
 }
 
-/** A bigint is slow to print, and a time in nanoseconds is often that of the previous record. */
+/**
+ * Returns a writer that remembers the text of the last bigint. A bigint is slow to print, and a time in nanoseconds often
+ * repeats.
+ */
 function integerWriter(bits: 8 | 16 | 32 | 64): Write {
   let previous: Value = null;
   let text = "";

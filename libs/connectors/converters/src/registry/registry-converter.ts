@@ -172,7 +172,10 @@ function classified<T>(work: () => T): T {
   }
 }
 
-/** The registry's client is a bundle of its own, so its errors are recognized by their names. */
+/**
+ * Rethrows an error as a Connect error. The registry's client is a bundle of its own, so its errors are recognized by their
+ * names.
+ */
 function throwClassified(cause: unknown): never {
   const { name, message, status, code, retriable } = cause as SchemaRegistryError;
   if (errorKindOf(cause)) throw cause;

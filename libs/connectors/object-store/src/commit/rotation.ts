@@ -36,7 +36,10 @@ export class Rotation {
     );
   }
 
-  /** A late record does not end the span, so that records out of order do not cause many small files. */
+  /**
+   * Whether a span ends before this record. A late record does not end the span, so that records out of order do not cause
+   * many small files.
+   */
   endsBefore(span: Span, record: { readonly timeMs: number | undefined; readonly opensFolder: boolean }): boolean {
     const intervalMs = this.config["rotate.interval.ms"];
     const { timeMs, opensFolder } = record;

@@ -18,7 +18,7 @@ export class FolderTypes {
     private readonly options: { readonly convertsNewFolders: boolean },
   ) {}
 
-  /** The record must have been passed to `prepare`. */
+  /** Whether logical types are converted for the record's topic. The record must have been passed to `prepare`. */
   converts({ topic }: SinkRecord): boolean {
     return this.converted.get(topic) === true;
   }
@@ -29,7 +29,10 @@ export class FolderTypes {
     }
   }
 
-  /** Each marker is read after the files are listed, because another task writes it before its first file. */
+  /**
+   * Decides whether logical types are converted in a topic's folder. Each marker is read after the files are listed, because
+   * another task writes it before its first file.
+   */
   private async decide({ topic, originalTopic }: SinkRecord): Promise<boolean> {
     const { store, layout } = this;
     const isMarked = async (name: string) => (await store.getVersioned(layout.typesKey(name))) !== undefined;

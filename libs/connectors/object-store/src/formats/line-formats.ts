@@ -77,7 +77,7 @@ class LineWriter implements FileWriter<Uint8Array> {
     this.content.append(this.separator);
   }
 
-  /** The file is one gzip member, because some readers stop after the first. */
+  /** Returns the file's content. The file is one gzip member, because some readers stop after the first. */
   async finish(): Promise<Uint8Array> {
     const bytes = this.content.take();
     return this.gzipLevel === undefined ? bytes : promisify(gzip)(bytes, { level: this.gzipLevel });

@@ -59,7 +59,10 @@ export class Layout {
     return { folder: this.folderOf(record, this.partitioner.folderOf(record, timeMs ?? nowMs)), timeMs };
   }
 
-  /** The name has the topic that was read, because transforms can route equal offsets of two topics to one folder. */
+  /**
+   * Returns the name of a file. The name has the topic that was read, because transforms can route equal offsets of two
+   * topics to one folder.
+   */
   fileName({ topic, partition }: TopicPartition, offsets: { readonly first: number; readonly last: number }): string {
     const width = this.config["filename.offset.zero.pad.width"];
     const named = this.options.namesLastOffset ? [offsets.first, offsets.last] : [offsets.first];

@@ -26,7 +26,7 @@ export function checkedName(name: string): string {
   throw new DataError(`The name of the record's folder would have more than ${NAME_BYTES_MAX} bytes.`);
 }
 
-/** A transform can take the topic from a record's value. */
+/** Returns a safe folder name for a topic. The topic is not trusted, because a transform can take it from a record's value. */
 export function topicFolder(topic: string): string {
   if (topic === "") throw new DataError("The record's topic is empty.");
   const name = quoted(topic);

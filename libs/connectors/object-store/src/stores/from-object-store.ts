@@ -7,7 +7,7 @@ const DELETIONS_IN_FLIGHT_MAX = 8;
 /** The version of a document in a store without conditional writes. */
 const UNCHECKED = "unchecked";
 
-/** No failure of a store is the fault of a record. */
+/** Converts a store's error to a retriable error or a configuration error. It is never the fault of a record. */
 export function connectErrorOf(error: unknown): unknown {
   if (!(error instanceof ObjectStoreError)) return error;
   const isTransient = error.kind === "unavailable" || error.kind === "credentials";

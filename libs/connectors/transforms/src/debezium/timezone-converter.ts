@@ -17,7 +17,7 @@ type Convert = (value: Value, zone: Zone) => Value;
 
 const formatOffset = timeFormatter("XXX", "TIMESTAMP");
 
-/** The fraction is kept as text, because it may have more digits than milliseconds. */
+/** Returns a converter for times with a zone. The fraction is kept as text, because it may have more digits than milliseconds. */
 function zoned(pattern: string, date: string): Convert {
   const format = timeFormatter(pattern, "TIMESTAMP");
   return (value, zone) => {
@@ -28,7 +28,7 @@ function zoned(pattern: string, date: string): Convert {
   };
 }
 
-/** A timestamp without a zone is taken for a local time of the zone. */
+/** Returns a converter for timestamps without a zone. A timestamp without a zone is taken for a local time of the zone. */
 function local(unitsPerMs: bigint): Convert {
   return (value, zone) => {
     const units = BigInt(value as number);

@@ -83,7 +83,10 @@ function castSchema(schema: Schema, type: Target): Schema {
   return { type, optional: schema.optional, defaultValue };
 }
 
-/** A fraction is cut off, as in Java. A number that does not fit is rejected, where Java would wrap it. */
+/**
+ * Casts a value to a primitive type. A fraction is cut off, as in Java. A number that does not fit is rejected, where Java
+ * would wrap it.
+ */
 export function castValue(value: Value, schema: Schema | undefined, target: Exclude<PrimitiveType, "bytes">): Value {
   if (value === null) return null;
   if (target === "string") return textOf(value, schema);

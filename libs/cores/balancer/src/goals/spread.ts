@@ -45,7 +45,10 @@ export function* spreadReplicas(layout: Layout): Steps<void> {
   }
 }
 
-/** If all replicas are on different machines, their racks alone decide whether a safer placement exists. */
+/**
+ * Returns a key that is equal for partitions whose placement is equally safe. If all replicas are on different machines,
+ * their racks alone decide whether a safer placement exists.
+ */
 function patternOf(layout: Layout, { replicas }: Slot): string {
   const machines = new Set(replicas.map((id) => layout.broker(id).state.machine || id));
   return (machines.size < replicas.length ? replicas : replicas.map((id) => layout.domains.rackOf(id))).join("\n");

@@ -53,7 +53,7 @@ function isPerBroker(key: string): boolean {
   return base === undefined ? modeOf(key) === "per-broker" : !isClusterWideOfListener(base);
 }
 
-/** The limits for dynamic values are stricter than those for files. */
+/** Validates a dynamic broker setting. The limits for dynamic values are stricter than those for files. */
 function valueProblem(key: string, value: string): string | undefined {
   const wrong = brokerConfigDefinitions.has(key) ? validateBrokerConfig(key, value) : undefined;
   if (wrong !== undefined) return wrong;

@@ -8,7 +8,7 @@ export const authorizers: readonly string[] = [
   "kafka.security.auth.SimpleAclAuthorizer",
 ];
 
-/** Each principal must include its type, because a name alone matches no principal. */
+/** Validates a list of principals. Each principal must include its type, because a name alone matches no principal. */
 function principals(value: string): string | undefined {
   const wrong = value
     .split(";")

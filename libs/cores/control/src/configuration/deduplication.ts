@@ -3,7 +3,7 @@ import { DEDUPLICATION_KEY } from "@moldau/extensions";
 import { ConfigResourceType, type MetadataImage, QUEUE_FEATURE } from "@moldau/metadata";
 import { type ApiError, apiError } from "../decision";
 
-/** A leader of an older release would write duplicates. */
+/** Rejects deduplication until the cluster is finalized, because a leader of an older release would write duplicates. */
 export function deduplicationUnavailable(
   image: MetadataImage,
   values: ReadonlyMap<string, string>,

@@ -10,7 +10,10 @@ import {
 import { type ApiError, apiError } from "../decision";
 import { type ControlSettings, topicConfig } from "./settings";
 
-/** A broker of an older release would delete a tiered topic's segments without uploading them. */
+/**
+ * Rejects tiered storage until the cluster is finalized. A broker of an older release would delete a tiered topic's segments
+ * without uploading them.
+ */
 export function tieringUnavailable(image: MetadataImage, values: ReadonlyMap<string, string>): ApiError | undefined {
   const isTiered = isTrue(values.get("remote.storage.enable"));
   if (!isTiered || (image.features.get(TIERING_FEATURE) ?? 0) > 0) return undefined;

@@ -39,7 +39,10 @@ export function copyPolicy(
   return reply.errorCode === KafkaError.NONE ? [...records, mark] : reply;
 }
 
-/** The source has already enforced the policies that a mirror has copied, and may have topics that are older than they. */
+/**
+ * Returns the policies that apply to a mirror's topics, which excludes the policies that it has copied. The source has
+ * already enforced those, and may have topics that predate them.
+ */
 export function policiesForMirror(image: MetadataImage, mirror: string): TopicPolicy[] {
   return [...policiesOf(image).values()].filter(({ name }) => !copies.policy.read(image, mirror, name));
 }

@@ -78,7 +78,10 @@ export function writerRecords(context: MirrorContext, topics: readonly TopicOfMi
     ]);
 }
 
-/** A target may not have seen the previous term, so the new one also replaces the clusters that it replaced. */
+/**
+ * Returns the record that begins a new term of a topic's connector writers. A target may not have seen the previous term, so
+ * the new one also replaces the clusters that it replaced.
+ */
 function termRecord(
   { image, nowMs }: MirrorContext,
   topicId: Uuid,

@@ -6,7 +6,10 @@ import { withLeaderEpoch } from "../replicas/leader-epoch";
 /** Far more than the lost entries can have allocated. */
 const SKIPPED_PRODUCER_IDS = 1_000_000_000;
 
-/** The metadata is older than a broker's logs. Skips the leader epochs and producer ids that those logs may already contain. */
+/**
+ * Skips the leader epochs and producer ids that a broker's logs may already contain, if the metadata is older than those
+ * logs.
+ */
 export function continueAboveLogs(
   image: MetadataImage,
   logs: readonly { topicId: Uuid; partition: number; leaderEpoch: number }[],

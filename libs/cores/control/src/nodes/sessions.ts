@@ -56,7 +56,7 @@ export class NodeSessions {
     for (const node of image.brokers.values()) this.assume(node.nodeId, node.epoch, nowMs);
   }
 
-  /** The node has sent a heartbeat or registered. */
+  /** Renews a node's session when it has sent a heartbeat or registered. */
   touch(nodeId: NodeId, epoch: number, nowMs: number): void {
     this.sessions.set(nodeId, { epoch, expiresMs: nowMs + this.timeoutMs, state: { at: "heard" } });
   }

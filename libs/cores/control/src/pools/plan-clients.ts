@@ -77,7 +77,10 @@ function shedBehindLoadBalancers({ gateways, isUneven }: Pool): Pick<ClientPlan,
   return sheds.length === 0 ? undefined : { sheds: Object.fromEntries(sheds) };
 }
 
-/** Only the gateways of one rack are compared, since a load balancer may keep clients in their zone. */
+/**
+ * Returns the gateways that share a load balancer's address and a rack with the given one. Only the gateways of one rack are
+ * compared, since a load balancer may keep clients in their zone.
+ */
 function behindSameAddress(
   gateways: readonly LoadedGateway[],
   { sharedAddress, rack }: LoadedGateway,

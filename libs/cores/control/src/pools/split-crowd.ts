@@ -24,7 +24,10 @@ interface Move {
   readonly squares: number;
 }
 
-/** A plan has only one target, because the clients of a crowd cannot be told apart when they request their new addresses. */
+/**
+ * Plans to move a part of one route's clients to another gateway. A plan has only one target, because the clients of a crowd
+ * cannot be told apart when they request their new addresses.
+ */
 export function splitCrowd(
   pool: Pool,
   isSplittable: (route: RouteLoad) => boolean,

@@ -25,8 +25,8 @@ interface ReportedLoss {
 }
 
 /**
- * A broker has found that the leader lacks committed records, or has aborted a transaction whose outcome is lost; or a coordinator
- * has found a group that had read lost records.
+ * Records a loss. Either a broker has found that the leader lacks committed records, or has aborted a transaction whose
+ * outcome is lost, or a coordinator has found a group that had read lost records.
  */
 export function reportRecordLoss(image: MetadataImage, loss: ReportedLoss, nowMs: number): Decision<undefined> {
   const { topicId, partition, from, to, isAborted = false, groupId } = loss;

@@ -32,7 +32,10 @@ const { alias: storedAlias } = storedDocuments.topicAliases;
 const OFFERS_MAX = 2_000;
 const ALIASES_MAX = 2_000;
 
-/** The gateway has authorized the change for the side that it concerns. Adding what exists already succeeds. */
+/**
+ * Decides a change of an offer or an alias. The gateway has authorized the change for the side that it concerns. Adding what
+ * exists already succeeds.
+ */
 export function changeOffer(image: MetadataImage, change: OfferChange): Outcome {
   const unavailable = offersUnavailable(image);
   if (unavailable !== undefined) return unavailable;

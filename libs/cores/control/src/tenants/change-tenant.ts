@@ -51,7 +51,10 @@ const TENANTS_MAX = 10_000;
 const MEMBERS_MAX = 50_000;
 const ANONYMOUS = "User:ANONYMOUS";
 
-/** The gateway has authorized the change, and has checked its types. A change that has no effect succeeds. */
+/**
+ * Decides a change of a tenant or an offer. The gateway has authorized the change, and has checked its types. A change that
+ * has no effect succeeds.
+ */
 export function changeTenant(image: MetadataImage, change: TenantChange | OfferChange): Decision<ApiError> {
   const outcome = isOfferChange(change) ? changeOffer(image, change) : outcomeOf(image, change);
   return Array.isArray(outcome) ? { records: outcome, reply: noError } : { records: [], reply: outcome };

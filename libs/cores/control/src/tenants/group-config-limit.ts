@@ -7,8 +7,9 @@ import { apiError } from "../decision";
 const { GROUP } = ConfigResourceType;
 
 /**
- * A group's configuration needs no group, and every node keeps it in memory. A tenant's users can therefore configure only as many
- * groups as the tenant may have. `requestingTenant` is undefined for a user of the cluster.
+ * Wraps an authorizer so that it limits the number of groups that a tenant configures. A group's configuration needs no
+ * group, and every node keeps it in memory. A tenant's users can therefore configure only as many groups as the tenant may
+ * have. `requestingTenant` is undefined for a user of the cluster.
  */
 export function withGroupConfigLimit(
   image: MetadataImage,

@@ -41,7 +41,7 @@ export function startRebalance(group: ClassicGroup, config: GroupConfig, step: S
   else step.scheduleIn(joinKey(group.groupId), group.rebalanceTimeoutMs);
 }
 
-/** The initial delay or the rebalance timeout is over. */
+/** Handles the end of the initial delay or of the rebalance timeout. */
 export function onJoinTimer(group: ClassicGroup, config: GroupConfig, step: Step): void {
   if (group.state !== "PreparingRebalance") return;
   if (group.previousState === "Empty" && group.newMemberAdded) {

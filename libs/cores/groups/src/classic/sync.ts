@@ -50,8 +50,8 @@ export function onSyncTimer(state: GroupState, group: ClassicGroup, step: Step):
 }
 
 /**
- * The leader's assignment can never be written, for example because it is too large for a record. All waiting members get the error, and
- * a new rebalance starts. Source: GroupMetadataManager.resetAndPropagateAssignmentWithError.
+ * Handles a leader's assignment that can never be written, for example because it is too large for a record. All waiting
+ * members get the error, and a new rebalance starts. Source: GroupMetadataManager.resetAndPropagateAssignmentWithError.
  */
 export function refuseAssignment(
   state: GroupState,

@@ -189,7 +189,10 @@ function isClassic(member: ConsumerMember): member is ClassicMemberOfGroup {
   return member.classic !== null;
 }
 
-/** The member must be of type `consumer` and have a protocol in common with the other classic members. */
+/**
+ * Whether a classic member may join the group. The member must be of type `consumer` and have a protocol in common with the
+ * other classic members.
+ */
 function fits(group: ConsumerGroup, body: JoinAsk["body"]): boolean {
   if (body.protocolType !== CONSUMER || body.protocols.length === 0) return false;
   const others = [...group.members.values()].filter(isClassic).filter(({ memberId }) => memberId !== body.memberId);

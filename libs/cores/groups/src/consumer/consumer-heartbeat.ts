@@ -105,7 +105,10 @@ function checkBody(state: GroupState, body: Body, apiVersion: number): Refusal |
   return checkExpression(state, expression ?? "");
 }
 
-/** An expression passes while its result is unknown, so that a slow matcher does not hold up heartbeats. */
+/**
+ * Rejects an invalid regular expression. An expression passes while its result is unknown, so that a slow matcher does not
+ * hold up heartbeats.
+ */
 function checkExpression(state: GroupState, expression: string): Refusal | undefined {
   const matched = expression === "" ? undefined : state.cluster.topicsMatching(expression);
   if (matched === undefined || "topics" in matched) return undefined;

@@ -21,7 +21,7 @@ export class OwnedPartitions {
     return this.counts.get(topicId)?.has(partition) === true;
   }
 
-  /** A member has changed, joined (`before` is undefined) or left (`after` is undefined). */
+  /** Updates the ownership when a member has changed, joined (`before` is undefined) or left (`after` is undefined). */
   replace(before: Held | undefined, after: Held | undefined): void {
     if (before?.assigned === after?.assigned && before?.pendingRevocation === after?.pendingRevocation) return;
     const topicIds = new Set<Uuid>();

@@ -11,7 +11,10 @@ export function keepShareSession(state: GroupState, { groupId }: ShareGroup, mem
   step.scheduleIn(sessionKey(groupId, memberId), timeoutMs);
 }
 
-/** The member's records are not released here: its share sessions and record locks belong to the leaders. */
+/**
+ * Removes a member from a share group. The member's records are not released here: its share sessions and record locks
+ * belong to the leaders.
+ */
 export function removeShareMember(
   state: GroupState,
   group: ShareGroup,

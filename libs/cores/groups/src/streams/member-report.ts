@@ -43,7 +43,7 @@ function placementOf({ processId, rackId, clientTags, topologyEpoch }: MemberMet
   return JSON.stringify([processId, rackId, clientTags, topologyEpoch]);
 }
 
-/** Only the offsets of existing tasks are kept, which bounds their memory. */
+/** Stores the task offsets that a member reports. Only the offsets of existing tasks are kept, which bounds their memory. */
 export function recordTaskOffsets(group: StreamsGroup, body: Body, { taskCounts }: ConfiguredTopology): void {
   if (body.taskOffsets === null && body.taskEndOffsets === null) return;
   const byTask = (reported: Body["taskOffsets"], before: ReadonlyMap<TaskId, number> = new Map()) => {

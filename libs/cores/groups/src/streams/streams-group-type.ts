@@ -70,8 +70,9 @@ function checkOffsetCommit(group: StreamsGroup, committer: Committer): KafkaErro
 }
 
 /**
- * A commit can overtake the heartbeat response with a new epoch. It is accepted if the member has had the tasks of all
- * its partitions since the commit's epoch; otherwise every rebalance could abort transactions (KAFKA-19779).
+ * Whether a commit with an older epoch is acceptable. A commit can overtake the heartbeat response with a new epoch. It is
+ * accepted if the member has had the tasks of all its partitions since the commit's epoch; otherwise every rebalance could
+ * abort transactions (KAFKA-19779).
  */
 function hasOwnedSince({ topology }: StreamsGroup, { current }: StreamsMember, committer: Committer): boolean {
   const readers = new Map(

@@ -18,7 +18,7 @@ function* findingsOf(mirror: MirrorStatus): Generator<HealthFinding> {
     if (note.affectsData) yield finding("mirror-data-affected", { subject: mirror.name, notes: [note] });
 }
 
-/** The source may be gone by now, so only its writes matter. */
+/** Reports a mirror's problems after a takeover. The source may be gone by then, so only late writes to it matter. */
 function* afterTakeover(mirror: MirrorStatus): Generator<HealthFinding> {
   const writes = lateWritesOf(mirror);
   if (writes.length > 0) yield finding("mirror-late-writes", { subject: mirror.name, notes: writes });

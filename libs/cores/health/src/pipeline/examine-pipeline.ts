@@ -158,7 +158,10 @@ function awaitsTakeover(image: MetadataImage, groupId: string): boolean {
   return isGroupHeld(image, groupId) || (commands !== undefined && isReadOnly(mirroredTopicOf(image, commands.id)));
 }
 
-/** The group of a topology in a `StreamsRuntime` has only offsets. The instances are members of its second group. */
+/**
+ * Gives the group of a topology the member count of its runtime. The group of a topology in a `StreamsRuntime` has only
+ * offsets. The instances are members of its second group.
+ */
 function withRuntimeMembers(
   group: GroupFacts,
   groups: ReadonlyMap<string, GroupFacts>,
@@ -178,7 +181,10 @@ function checkInputs(stage: Stage, { topicsByName }: MetadataImage): void {
   stage.cause = absent.join(", ");
 }
 
-/** The incidents are findings of their own, which also cover workloads without a stage. */
+/**
+ * Marks a stage as failed if its workload has open incidents. The incidents are findings of their own, which also cover
+ * workloads without a stage.
+ */
 function showIncidents(stage: Stage, image: MetadataImage): void {
   const record = stage.workload && workloadOf(image, stage.workload);
   const open = record ? openIncidentsOf(record) : [];

@@ -63,7 +63,10 @@ function forgetMatch(progress: Progress, lastIndex: number): void {
   if (progress.phase.kind !== "snapshot") becomeProbe(progress, lastIndex + 1);
 }
 
-/** The member is alive: sends again what it lacks, since earlier messages may have been lost. */
+/**
+ * Handles a member's response to a heartbeat. It sends again what the member lacks, since earlier messages may have been
+ * lost.
+ */
 export function onHeartbeatAck(state: RaftState, leader: Leader, message: HeartbeatAck): void {
   const progress = progressOf(state, leader, message);
   if (progress === undefined) return;

@@ -67,7 +67,7 @@ export function becomeReplicate(progress: Progress): void {
   progress.next = progress.match + 1;
 }
 
-/** The member has accepted everything up to `index`: removes these appends from the in-flight ones. */
+/** Notes that the member has accepted everything up to `index`, and removes these appends from those in flight. */
 export function acknowledge(progress: Progress, index: number): void {
   if (index > progress.match) progress.match = index;
   if (progress.next <= progress.match) progress.next = progress.match + 1;

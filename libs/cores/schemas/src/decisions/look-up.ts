@@ -63,7 +63,7 @@ export function matchAmong(
   return versions.findLast((known) => hasSameContent(candidate, known)) ?? versions.findLast(isEquivalent);
 }
 
-/** The version property may be missing on one side. */
+/** Whether two schemas have equal metadata. The version property may be missing on one side. */
 function hasEquivalentMetadata({ metadata }: Candidate, known: RegisteredSchema): boolean {
   const [given, stored] = [metadata, known.metadata].map((each) => each?.properties?.[VERSION_PROPERTY]);
   if (given === stored) return isEqual(metadata, known.metadata);

@@ -61,7 +61,7 @@ export function needsKms(what: string): RegistryError {
   );
 }
 
-/** A soft-deleted key may return as it was. It is never replaced: records may be encrypted with it. */
+/** Creates a key. A soft-deleted key may return as it was. It is never replaced: records may be encrypted with it. */
 function create<Key extends Kek | Dek>(key: Key, old: Key | undefined): Decision<undefined> {
   const isReturn = old?.deleted && isEqual(keyRecord({ ...old, deleted: false }), keyRecord(key));
   if (old === undefined || isReturn) return put([key]);

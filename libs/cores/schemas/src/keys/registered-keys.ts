@@ -87,7 +87,7 @@ export class RegisteredKeys {
     return [...this.deks.values()].filter((dek) => dek.kekName === kekName && (deleted || !dek.deleted));
   }
 
-  /** The result is in ascending version order. */
+  /** Returns the data encryption keys that match a filter, in ascending version order. */
   deksOf({ kekName, subject, algorithm = DEFAULT_ALGORITHM, version, deleted }: DekFilter): Dek[] {
     const all = this.deksUnder(kekName, { deleted })
       .filter((dek) => dek.subject === subject && dek.algorithm === algorithm)

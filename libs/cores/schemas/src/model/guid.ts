@@ -38,7 +38,7 @@ export function guidOfMd5(base64: string | undefined): string | undefined {
   return uuidOf((i) => bytes.charCodeAt(i));
 }
 
-/** Clients may write a GUID in capitals, or without hyphens. */
+/** Normalizes a GUID, which clients may write in capitals or without hyphens. */
 export function canonicalGuid(guid: string): string {
   return guid.toLowerCase().replace(/^(\w{8})(\w{4})(\w{4})(\w{4})(\w{12})$/, "$1-$2-$3-$4-$5");
 }

@@ -104,7 +104,7 @@ export class RegisteredSchemas {
     return { subjects: this.bySubject.groups.size, schemas: this.byId.groups.size };
   }
 
-  /** The default context is the first. */
+  /** Returns the contexts' names in order, which puts the default context first. */
   contextNames(): string[] {
     return [...this.contexts].sort();
   }

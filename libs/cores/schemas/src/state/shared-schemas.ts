@@ -30,7 +30,7 @@ export function sharedTopicOf(subject: string): string | undefined {
 
 export const isReferencedSubject = (subject: string): boolean => subject.includes(SEPARATOR);
 
-/** The result is a copy, which does not follow later changes. */
+/** Returns a shared topic's schemas under the reader's names. The result is a copy, which does not follow later changes. */
 export function sharedSchemas(owner: RegisteredSchemas, { topic, name }: TopicNames): RegisteredSchemas {
   const shared = new RegisteredSchemas();
   shared.apply({ type: "mode", scope: "", mode: "READONLY" });

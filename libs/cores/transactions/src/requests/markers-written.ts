@@ -7,7 +7,7 @@ import type { TransactionCalls } from "../transaction-calls";
 import type { TransactionState } from "../transaction-state";
 
 /**
- * Some partitions have the marker of a prepared transaction. With the last one the transaction is complete.
+ * Notes that some partitions have the marker of a prepared transaction. With the last one the transaction is complete.
  * Source: TransactionMarkerRequestCompletionHandler, TransactionMarkerChannelManager.maybeWriteTxnCompletion.
  */
 export function markersWritten(

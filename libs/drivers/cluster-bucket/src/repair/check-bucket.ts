@@ -84,7 +84,10 @@ export async function checkBucket(check: BucketCheck): Promise<CheckReport> {
   };
 }
 
-/** The segments of earlier releases do not show their mode. A wrong `true` would have a restore compact a history. */
+/**
+ * Guesses from a topic's settings whether the bucket holds a copy of it, instead of tiered segments. The segments of earlier
+ * releases do not show their mode. A wrong `true` would have a restore compact a history.
+ */
 export function isCopied(topic: string, configs: ReadonlyMap<string, string>): boolean {
   return isInternalTopic(topic) || configs.get("cleanup.policy")?.includes("compact") === true;
 }

@@ -149,7 +149,7 @@ async function describe(
   return { segment: { ...known, endOffset: baseOffset + 1, sizeBytes: 0, maxTimestamp: -1 }, epochs: [], isLost: true };
 }
 
-/** Most segments have one epoch, which their first and last chunks show. */
+/** Reads where each leader epoch starts in a segment. Most segments have one epoch, which their first and last chunks show. */
 async function epochsOf(reader: PartitionReader, { name, chunks }: SegmentIndex): Promise<EpochStart[]> {
   async function epochsIn(some: Iterable<Chunk>): Promise<EpochStart[]> {
     const epochs: EpochStart[] = [];

@@ -14,7 +14,10 @@ export function applyImageQuorum(setup: ImageSetup): void {
   applyDefaultProtocol(setup);
 }
 
-/** The directory ids are left out, because a controller creates its own. */
+/**
+ * Applies the list of initial controllers from the image's variables. The directory ids are left out, because a controller
+ * creates its own.
+ */
 function applyInitialControllers(setup: ImageSetup): void {
   const { env, findings } = setup;
   const variable = env[INITIAL_CONTROLLERS] ? INITIAL_CONTROLLERS : FORMAT_ARGS;
@@ -40,8 +43,8 @@ function applyStandalone(setup: ImageSetup): void {
 }
 
 /**
- * The separate controllers in the examples of apache/kafka have no protocol map, which means PLAINTEXT. An explicit map lets such a node
- * start without certificates, with the usual warning.
+ * Adds a protocol map for a controller that has none. The separate controllers in the examples of apache/kafka have no
+ * protocol map, which means PLAINTEXT. An explicit map lets such a node start without certificates, with the usual warning.
  */
 function applyDefaultProtocol(setup: ImageSetup): void {
   if (setup.env["KAFKA_PROCESS_ROLES"]?.trim() !== "controller") return;

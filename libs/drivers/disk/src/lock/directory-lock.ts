@@ -112,8 +112,8 @@ async function isAt(file: fs.FileHandle, path: string): Promise<boolean> {
 }
 
 /**
- * The existence of the file is the lock. It appears together with its content (link), so that no reader finds half of it. It
- * survives a process that is killed.
+ * Takes the lock by creating a file. The existence of the file is the lock. It appears together with its content (link), so
+ * that no reader finds half of it. It survives a process that is killed.
  */
 async function takeByName(directory: string, path: string): Promise<Release> {
   const me = await thisProcess(false);

@@ -73,7 +73,10 @@ export class DiskReserve {
     return this.#usableBytes > (kind === "replica" ? this.#reserveBytes / 2 : this.#fileBytes / 4);
   }
 
-  /** A fast writer can use up the reserve between two periodic checks, so writes also cause measurements. */
+  /**
+   * Counts a write against the free space. A fast writer can use up the reserve between two periodic checks, so writes also
+   * cause measurements.
+   */
   noteWrite(sizeBytes: number): void {
     this.#usableBytes -= sizeBytes;
     this.#bytesUntilMeasurement -= sizeBytes;

@@ -87,7 +87,7 @@ export class InlineReadPolicy {
     if (nowMs - this.#sweptAtMs > FRESH_MS) this.#sweep(nowMs);
   }
 
-  /** The descriptor was closed and may be reused for another file. */
+  /** Forgets a closed descriptor, whose number may be reused for another file. */
   forget(descriptor: number): void {
     this.#files.delete(descriptor);
   }

@@ -163,7 +163,10 @@ export class ClusterView {
     await this.ownObserver?.stop();
   }
 
-  /** A controller gets an observer only once its console is used, and one of its own, so that its role is not affected. */
+  /**
+   * Returns the metadata observer. A controller gets an observer only once its console is used, and one of its own, so that
+   * its role is not affected.
+   */
   private async observer(): Promise<MetadataObserver | undefined> {
     const shared = this.parts.observer();
     if (shared !== undefined || this.isStopped) return shared;

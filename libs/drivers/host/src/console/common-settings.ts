@@ -48,7 +48,10 @@ export function settingDigests(
   return values.map(([key, value]) => [nodeId, key, digestOf(value).slice(0, DIGEST_DIGITS)]);
 }
 
-/** The value is null where the node's own applies, so that a difference in that one is reported only once. */
+/**
+ * Returns each listener's security settings. A value is null where it equals the node's setting, so that a difference in
+ * that setting is reported only once.
+ */
 function listenerOverrides(config: Config): [string, unknown][] {
   return parseListeners("listeners", config.list("listeners")).flatMap(({ name }) =>
     OF_LISTENER.map(([key, mechanism]): [string, unknown] => {

@@ -56,8 +56,8 @@ export function decideProtection(config: ConfigReader, { hasEarlierData }: { has
 }
 
 /**
- * This function is for a node without certificates whose configuration asks for TLS or SASL between nodes. It is never
- * open. @throws ConfigError
+ * Chooses the protection of a node without certificates whose configuration requires TLS or SASL between nodes. The node is
+ * never left open. @throws ConfigError
  */
 function protectSecuredListener(
   config: ConfigReader,

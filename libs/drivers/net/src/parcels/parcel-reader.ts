@@ -62,7 +62,7 @@ export class ParcelReader implements StreamReader {
     }
   }
 
-  /** The stream has ended: frees an incomplete parcel. */
+  /** Frees an incomplete parcel when the stream has ended. */
   close(): void {
     if ("parcel" in this.state) this.state.parcel.giveBack();
     this.state = { at: "closed" };

@@ -50,7 +50,7 @@ export function credentialsOf(
   return { accessKeyId: id, secretAccessKey: secret, sessionToken: token, expiresMs, source };
 }
 
-/** A parser's message would quote the text, which may be secret. */
+/** Parses a JSON object, and replaces the parser's error, which would quote a text that may be secret. */
 export function jsonOf(source: string, text: Buffer | string): Record<string, unknown> {
   try {
     const value: unknown = JSON.parse(text.toString().trim());

@@ -23,9 +23,9 @@ const LOCK_WAIT_MS = 30_000;
 const LOCK_PAUSE_MS = 10;
 
 /**
- * Each object is a file whose path is its key. Only the owner can read the files, because Kafka's ACLs do not apply
- * to them. With `isShared`, the files are meant for other programs: the umask decides who can read them, names keep
- * their case, and the names of temporary files start with a dot.
+ * Returns an object store in a local directory. Each object is a file whose path is its key. Only the owner can read the
+ * files, because Kafka's ACLs do not apply to them. With `isShared`, the files are meant for other programs: the umask
+ * decides who can read them, names keep their case, and the names of temporary files start with a dot.
  *
  * `swap` is atomic only in relation to other calls of `swap`, in any process. `put` and `delete` take no lock, so they
  * must not run concurrently with a `swap` of the same key.
@@ -43,7 +43,10 @@ export function directoryStore(location: string, disk: Disk = nodeDisk, { isShar
     return join(root, key);
   }
 
-  /** The check does not depend on this machine's operating system, so that the directory can be copied to any other. */
+  /**
+   * Returns a key's path, and rejects a key that is not a safe file name. The check does not depend on this machine's
+   * operating system, so that the directory can be copied to any other.
+   */
   function writablePathOf(key: string): string {
     const path = pathOf(key);
     if (key.split("/").every((name) => isAllowed(name) && !isTemporary(name) && name !== LOCK_FOLDER)) return path;
@@ -62,7 +65,10 @@ export function directoryStore(location: string, disk: Disk = nodeDisk, { isShar
     return new ObjectStoreError(kind, `${location}: ${(error as Error).message}`, { cause: error, reason });
   }
 
-  /** A file operation cannot be interrupted, so a cancelled call returns without waiting for it. */
+  /**
+   * Runs a file operation, and explains its errors. A file operation cannot be interrupted, so a cancelled call returns
+   * without waiting for it.
+   */
   async function call<T>(options: CallOptions, work: () => Promise<T>): Promise<T> {
     try {
       options.signal?.throwIfAborted();
@@ -72,7 +78,7 @@ export function directoryStore(location: string, disk: Disk = nodeDisk, { isShar
     }
   }
 
-  /** The chunks are consecutive views of `memory`, if that is given. */
+  /** Reads an object in chunks. The chunks are consecutive views of `memory`, if that is given. */
   async function* read(key: string, options: ReadOptions = {}, memory?: Buffer): AsyncGenerator<Buffer> {
     const { start, end } = boundsOf(options.range);
     const missing = () => new ObjectStoreError("missing", `${location} has no object ${key}`);

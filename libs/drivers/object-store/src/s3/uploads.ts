@@ -163,7 +163,10 @@ class MultipartUpload {
       throw client.error("unavailable", `the store discarded the upload of ${key}`);
   }
 
-  /** The parts of an unfinished upload are invisible, but they are billed. A lifecycle rule has to remove those that remain. */
+  /**
+   * Tries to abort the upload. The parts of an unfinished upload are invisible, but they are billed. A lifecycle rule has to
+   * remove those that remain.
+   */
   async abort(): Promise<void> {
     const { client, key, uploadId } = this;
     const signal = AbortSignal.timeout(ABORT_TIMEOUT_MS);

@@ -87,7 +87,7 @@ async function* bodyOf(channel: Channel, id: number, inspector?: Inspector<unkno
   }
 }
 
-/** A range is in the page cache, so the thread pool would cost more than the read. */
+/** Reads a range synchronously. It is in the page cache, so the thread pool would cost more than the read. */
 function readRange({ descriptor, position, length }: FileRange, memory: ArrayBuffer): Uint8Array {
   const bytes = new Uint8Array(memory, 0, length);
   if (readSync(descriptor, bytes, 0, length, position) === length) return bytes;

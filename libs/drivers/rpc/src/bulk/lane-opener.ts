@@ -37,7 +37,7 @@ export class LaneOpener {
     this.ticket = ticket;
   }
 
-  /** A message has passed that a lane would have carried. */
+  /** Opens a lane if one is due. Call it when a message has passed that a lane would have carried. */
   wanted(): void {
     const { ticket, wire, ticks: begunTick } = this;
     if (ticket === undefined || this.isBusy || this.ticks < this.notBeforeTick) return;
@@ -70,7 +70,7 @@ export class LaneOpener {
     this.lane?.tick(isPingDue);
   }
 
-  /** The pipe has closed. */
+  /** Closes the lane when its pipe has closed. */
   close(): void {
     const { lane } = this;
     this.ticket = this.lane = undefined;

@@ -175,7 +175,7 @@ export class PipeResponder {
     return this.quietTicks >= silentTicksOf(pingTicks);
   }
 
-  /** The stream is gone; calls in progress need no answer. */
+  /** Handles the end of the stream, and cancels the calls in progress, which need no response. */
   closed(): void {
     if (this.over) return;
     this.over = true;

@@ -29,7 +29,7 @@ export class KnownSchemas {
     return nextOffset;
   }
 
-  /** A subject may be an alias of another. */
+  /** Resolves a subject that is an alias of another. */
   targetOf(subject: string): string {
     return this.#registered.settings.targetOf(subject);
   }

@@ -131,7 +131,7 @@ export class TailOfLog {
     this.#first = 0;
   }
 
-  /** The log below `offset` has changed. */
+  /** Drops the cached batches below `offset`, where the log has changed. */
   dropBelow(offset: number): void {
     for (;;) {
       const oldest = this.#entries[this.#first];

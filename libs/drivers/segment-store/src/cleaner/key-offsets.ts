@@ -28,7 +28,7 @@ export class KeyOffsets {
   readonly #digest = new Int32Array(4);
   #size = 0;
 
-  /** The table has room for as many keys as fit into `memoryBytes`, or for `keys` if that is less. */
+  /** The table holds as many keys as fit into `memoryBytes`, or for `keys` if that is less. */
   constructor(limits: { memoryBytes: number; loadFactor: number; keys?: number }) {
     const most = Math.min(MAX_SLOTS, Math.floor(limits.memoryBytes / BYTES_PER_ENTRY));
     const wanted = Math.ceil(Math.max(1, limits.keys ?? Infinity) / limits.loadFactor) + 1;

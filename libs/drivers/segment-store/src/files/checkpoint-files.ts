@@ -130,7 +130,7 @@ export function writeMetaProperties(meta: MetaProperties, writtenOn: string): st
   ].join("\n");
 }
 
-/** The directory id is undefined in files of Kafka before 3.7; the caller assigns one. */
+/** Parses meta.properties. The directory id is undefined in files of Kafka before 3.7; the caller assigns one. */
 export function readMetaProperties(
   text: string,
 ): (Omit<MetaProperties, "directoryId"> & { directoryId?: Uuid }) | undefined {

@@ -50,7 +50,10 @@ export class LeaderEpochs {
     return true;
   }
 
-  /** A repair has inserted a batch at [from, to). Another replica has confirmed its epoch, so entries that contradict it give way. */
+  /**
+   * Records the epoch of a batch that a repair has inserted at [from, to). Another replica has confirmed its epoch, so
+   * entries that contradict it give way.
+   */
   include(epoch: number, from: number, to: number): void {
     const known = this.epochForOffset(from) ?? -1;
     if (epoch < 0 || epoch === known) return;

@@ -164,7 +164,7 @@ export class LogWriter {
     return parts;
   }
 
-  /** The first `count` batches of the queue are written. */
+  /** Notes that the first `count` batches of the queue are written. */
   #written(count: number): void {
     const queue = this.#queue;
     const { segment, position, bytes, endOffset } = queue[count - 1]!;

@@ -409,7 +409,7 @@ export class PartitionLog {
     return this.#log.inventory.purgedOffset ?? 0;
   }
 
-  /** This log is about to copy one with that `purgedOffset`. */
+  /** Adopts the `purgedOffset` of the log that this log is about to copy. */
   async notePurged(offset: number): Promise<void> {
     if (offset <= this.purgedOffset) return;
     this.#log.inventory.purgedOffset = offset;
@@ -506,7 +506,7 @@ export class PartitionLog {
     this.#log.flusher.directoryDirty = true;
   }
 
-  /** The store calls this method before the directory is renamed and deleted. Later calls fail; reads under way finish. */
+  /** Ends the use of the log before the directory is renamed and deleted. Later calls fail; reads in progress finish. */
   async retire(): Promise<void> {
     this.#log.io.end("was deleted");
     await this.#idle();

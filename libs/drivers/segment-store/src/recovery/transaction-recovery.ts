@@ -79,9 +79,9 @@ export async function loadTransactions(
 }
 
 /**
- * The inventory has no CRC, and counts no entries, for an index that was not durable when it was written. Its count is
- * therefore a minimum, and a missing CRC matches any file. The CRC of the active segment is exact only after a clean
- * stop; after a crash, recovery has read that segment instead.
+ * Whether a segment's transaction index agrees with the inventory. The inventory has no CRC, and counts no entries, for an
+ * index that was not durable when it was written. Its count is therefore a minimum, and a missing CRC matches any file. The
+ * CRC of the active segment is exact only after a clean stop; after a crash, recovery has read that segment instead.
  */
 function matchesInventory({ segments, read, listed, stored }: LoadedSegments, segment: Segment): boolean {
   const { count, fileCrc } = segment.transactions;

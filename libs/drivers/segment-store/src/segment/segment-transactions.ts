@@ -130,7 +130,7 @@ export class SegmentTransactions {
     if (options.sync && count === this.#count) this.#isDurable = true;
   }
 
-  /** The segment is closed and its file synced: from now on the cache keeps the index while it is used. */
+  /** Hands the index to the cache, which keeps it while it is used. Call it once the segment is closed and its file is synced. */
   release(environment: Environment): void {
     if (this.#held && this.#isDurable && this.#count > 0)
       environment.transactions.set(this, this.#held, cachedBytes(this.#held));

@@ -118,7 +118,10 @@ async function loadOne(options: LogStoreOptions, store: OpeningStore, found: Fou
   store.admit(directory, new PartitionLog(environment, directory, loaded));
 }
 
-/** If a partition has two copies, because a directory was offline for a time, the longer one is kept. */
+/**
+ * Keeps or drops a future log that was found at startup. If a partition has two copies, because a directory was offline for
+ * a time, the longer one is kept.
+ */
 async function admitFuture(store: OpeningStore, directory: LogDirectory, log: PartitionLog): Promise<void> {
   const { futures } = store;
   const other = futures.of(log.topic, log.partition);

@@ -291,7 +291,7 @@ export class LogDirectory implements LogHome {
     }
   }
 
-  /** If there are partitions but no meta.properties, the cluster that they belong to is unknown. */
+  /** Rejects a directory with partitions but no meta.properties, because their cluster is unknown. */
   async #refuseWithoutIdentity(): Promise<void> {
     const entries = await this.#environment.disk.list(this.path);
     const orphan = entries.find(

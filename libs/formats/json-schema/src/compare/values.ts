@@ -11,7 +11,7 @@ import {
 import type { Shape } from "../shape";
 import { allRules, differs, finding, type Rule, upperCase } from "./rule";
 
-/** A reader's bounds may be wider than the writer's, or absent. */
+/** Returns the rule for keywords such as `minimum`. A reader's bounds may be wider than the writer's, or absent. */
 export function bounds(...keywords: string[]): Rule {
   return (reader, writer, { sides }) =>
     keywords.flatMap((keyword) => {

@@ -92,7 +92,10 @@ class DescriptorBuilder {
     });
   }
 
-  /** An optional field of proto3 is the only member of a oneof, whose name nothing else has. */
+  /**
+   * Returns the oneofs that protoc adds for optional fields. An optional field of proto3 is the only member of a oneof,
+   * whose name nothing else has.
+   */
   private syntheticOneofs(message: Message): Message["oneofs"] {
     const taken = new Set([...fieldsOf(message), ...message.oneofs].map(({ name }) => name));
     return message.fields

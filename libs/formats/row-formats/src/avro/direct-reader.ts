@@ -37,7 +37,7 @@ export function directReader(
   };
 }
 
-/** Each item must have a byte, which bounds the work for a record. */
+/** Visits the items of an array or a map. Each item must have a byte, which bounds the work for a record. */
 function eachItem(reader: ByteReader, visit: Skip): void {
   for (let count = reader.int(); count !== 0; count = reader.int()) {
     // A negative count precedes the size of its block, which few writers use.

@@ -65,7 +65,7 @@ function resolveBranch(type: DataType, writer: AvroSchema, reader: AvroSchema): 
   );
 }
 
-/** A map is Avro's own, or Kafka Connect's list of entries. */
+/** Returns the schema of a map's values. The map may be Avro's own, or Kafka Connect's list of entries. */
 function mapValuesOf(schema: AvroSchema): AvroSchema | undefined {
   if (schema.type === "map") return schema.values;
   return schema.type === "array" && schema.items.type === "record" ? schema.items.fields[1]?.schema : undefined;

@@ -169,7 +169,10 @@ function startsNumber(byte: number): boolean {
 
 type Scan = (scanner: Scanner) => Value;
 
-/** The result is undefined for a payload that `jsonReader` must read, and otherwise equal to that reader's. */
+/**
+ * Returns a fast reader of JSON rows. The result is undefined for a payload that `jsonReader` must read, and otherwise equal
+ * to that reader's.
+ */
 export function jsonScanner(
   fields: readonly Field[],
   options: JsonOptions = {},

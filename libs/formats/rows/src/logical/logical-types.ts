@@ -192,7 +192,7 @@ export function logicalText(type: LogicalType, value: unknown): string {
   }
 }
 
-/** The bytes are in little-endian order. A varying length is the largest int32. */
+/** Returns the logical type of a bit string. The bytes are in little-endian order. A varying length is the largest int32. */
 function bits(length: number): LogicalType {
   const read = (value: unknown): string => {
     const digits = Array.from(bytesOf(value), (byte) => byte.toString(2).padStart(8, "0"));

@@ -178,7 +178,10 @@ export class AvroReader extends ByteReader {
     return choice;
   }
 
-  /** A negative count is followed by the size of its block. Other readers skip by that size, so it must be true. */
+  /**
+   * Reads the items of an array or a map. A negative count is followed by the size of its block. Other readers skip by that
+   * size, so it must be true.
+   */
   private eachItem(readItem: () => void): void {
     let index = 0;
     for (let count = this.int(); count !== 0; count = this.int()) {

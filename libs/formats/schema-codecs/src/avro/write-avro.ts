@@ -148,7 +148,10 @@ class AvroWriter {
     }
   }
 
-  /** A branch is chosen by the outside of the value: trying whole values would take exponential time for unions in unions. */
+  /**
+   * Writes a union's value. Only the value's top level selects the branch, because trying whole values would take
+   * exponential time for unions in unions.
+   */
   private writeUnion(union: UnionSchema, value: unknown, depth: number): void {
     const { branches } = union;
     const writeAs = (branch: AvroSchema, content: unknown) => {

@@ -10,7 +10,10 @@ const DAY_MS = 86_400_000;
 const FIXED_BYTES_MAX = 1024;
 const unitsPerMs: Readonly<Record<string, bigint>> = { millis: 1n, micros: 1_000n, nanos: 1_000_000n };
 
-/** A field has its default if that is a scalar, and a union has its first branch that is not null. */
+/**
+ * Builds an example value for a schema. A field has its default if that is a scalar, and a union has its first branch that
+ * is not null.
+ */
 export function avroExample(root: AvroSchema, expansion: Expansion): unknown {
   const valueOf = (schema: AvroSchema): unknown => {
     const logical = logicalTypeOf(schema);

@@ -12,7 +12,7 @@ const wellKnown = new Map<string, unknown>([
   ["google.protobuf.Value", ""],
 ]);
 
-/** A `oneof` has its first field. */
+/** Builds an example value for a message. A `oneof` gets its first field. */
 export function protobufExample(root: DescMessage, expansion: Expansion): unknown {
   const messageOf = (message: DescMessage): unknown => {
     if (message.typeName === "google.protobuf.Timestamp") return expansion.nowText;

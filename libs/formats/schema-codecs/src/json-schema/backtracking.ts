@@ -88,7 +88,7 @@ class Compiler {
     this.first = this.compile(pattern.root, accept, false);
   }
 
-  /** A lookbehind is matched backward, as ECMAScript specifies. */
+  /** Compiles a term to a step of the matcher. A lookbehind is matched backward, as ECMAScript specifies. */
   private compile(term: Term, next: Step, isBackward: boolean): Step {
     switch (term.kind) {
       case "assertion":

@@ -13,9 +13,10 @@ export function messageAt(file: DescFile, path: readonly number[], counting: Mes
 }
 
 /**
- * A record does not say how its writer counted. Confluent's way applies, unless it names no message. The record is rejected if
- * its fields or the reader's message point to the other way. If it is valid in both ways, rejecting it would make the records of
- * every other writer unreadable, so it is only reported.
+ * Finds the message that a record's indexes name. The record does not show whether its writer counted map entries.
+ * Confluent's way applies, unless it names no message. The record is rejected if its fields or the reader's message point to
+ * the other way. If it is valid in both ways, rejecting it would make the records of every other writer unreadable, so it is
+ * only reported.
  */
 export function messageOfRecord(
   file: DescFile,

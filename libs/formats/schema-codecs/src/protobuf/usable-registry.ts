@@ -73,7 +73,7 @@ function separateNames({ members, oneofs, fields }: DescMessage): void {
   separate(fields, "jsonName");
 }
 
-/** A default is never written, so one that names no valid value changes no record. */
+/** Ignores a field's invalid default. A default is never written, so one that names no valid value changes no record. */
 function dropInvalidDefault(field: DescField): void {
   if (field.fieldKind !== "scalar" && field.fieldKind !== "enum") return;
   try {

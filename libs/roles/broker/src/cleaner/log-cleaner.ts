@@ -194,7 +194,7 @@ export class LogCleaner {
     return candidates;
   }
 
-  /** The log is being copied to another directory. Compaction would make the two differ. */
+  /** Whether the log is being copied to another directory. Compaction would make the two copies differ. */
   #isMoving(topicId: Uuid, partition: number): boolean {
     return this.#store.futureLog(topicId, partition) !== undefined;
   }

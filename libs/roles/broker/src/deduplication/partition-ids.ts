@@ -197,7 +197,10 @@ export class PartitionIds {
     return offset < 0 ? endOffset : offset;
   }
 
-  /** An id of an aborted transaction is free again. */
+  /**
+   * Looks up the outcomes of the ended transactions that have written these ids. An id of an aborted transaction is free
+   * again.
+   */
   async #learnOutcomes(records: readonly RecordId[]): Promise<Rejection | undefined> {
     const { core, hosted } = this;
     const nowMs = core.clock.nowMs();

@@ -89,7 +89,7 @@ export class AppliedMetadata {
     return { logEpochs: { logs } };
   }
 
-  /** The controller has accepted a registration that named `position`. */
+  /** Handles the controller's acceptance of a registration that named `position`. */
   onAccepted(position: MetadataPosition | undefined, isProven: boolean): void {
     const former = this.#former;
     this.#former = undefined;

@@ -30,7 +30,7 @@ export class MirroredPartition {
     });
   }
 
-  /** Another leader may append batches that this replica does not examine. */
+  /** Forgets what this replica has observed as the leader, because another leader may append batches that it does not examine. */
   forgetLeadership(): void {
     this.#watch = undefined;
     this.lastCopied = undefined;

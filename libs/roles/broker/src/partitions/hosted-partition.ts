@@ -195,7 +195,7 @@ export class HostedPartition {
     this.#appendWaits.set(waitId, waiter);
   }
 
-  /** The client's timeout has passed. */
+  /** Cancels the wait of an append whose client has timed out. */
   cancelAppendWait(waitId: number): void {
     this.#appendWaits.delete(waitId);
     this.replica.cancelWait(waitId);
@@ -343,7 +343,7 @@ export class HostedPartition {
     return this.#unreported > 0;
   }
 
-  /** An append has begun; call the returned function when its end is reported. */
+  /** Notes that an append has begun. Call the returned function when its end is reported. */
   noteAppend(): () => void {
     this.#unreported++;
     return () => {
@@ -391,7 +391,7 @@ export class HostedPartition {
     this.#goOffline(KafkaError.KAFKA_STORAGE_ERROR);
   }
 
-  /** The replica is removed from this broker, or the broker stops. */
+  /** Takes the replica offline when it is removed from this broker, or when the broker stops. */
   remove(error: KafkaErrorCode): void {
     this.#removed = true;
     this.#goOffline(error);

@@ -144,7 +144,10 @@ export class Housekeeping {
     for (const { replica } of this.#partitions.all()) replica.expireProducers(nowMs);
   }
 
-  /** A follower without disk space would hold back all commits until `replica.lag.time.max.ms` is over. */
+  /**
+   * Tells the led partitions which followers have full disks. A follower without disk space would hold back all commits
+   * until `replica.lag.time.max.ms` is over.
+   */
   #watchFullFollowers(): void {
     const { image } = this.#context.observer;
     const hadDemotions = this.#hadDemotions;

@@ -36,7 +36,7 @@ export class IsrChanges {
     this.#registration = registration;
   }
 
-  /** This partition may have a change to propose. */
+  /** Schedules a check whether this partition has an ISR change to propose. */
   note(hosted: HostedPartition): void {
     if (this.#stopped || this.#retries.has(hosted)) return;
     this.#due.add(hosted);

@@ -20,7 +20,10 @@ export class LossReports {
     return this.#repeat((call) => this.context.peers.controller().reportRecordLoss(loss, call));
   }
 
-  /** A new leader has taken from the bucket what it can. The election has left it the offset up to which records were committed. */
+  /**
+   * Reports the committed records that a new leader lacks after it has taken what it can from the bucket. The election has
+   * stored the offset up to which records were committed.
+   */
   noteLeader(hosted: HostedPartition): void {
     const { observer, nodeId } = this.context;
     const { topicId, partition } = hosted;

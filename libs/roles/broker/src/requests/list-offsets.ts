@@ -103,7 +103,10 @@ async function listOne(core: BrokerCore, request: Lookup, asked: OffsetsPartitio
   }
 }
 
-/** A marker is small, so a batch that exceeds the limit of the read has records. */
+/**
+ * Returns the offset at which the transaction markers before `end` begin. A marker is small, so a batch that exceeds the
+ * limit of the read has records.
+ */
 async function offsetBeforeMarkers(
   log: PartitionLog,
   { floor, end }: Record<"floor" | "end", number>,

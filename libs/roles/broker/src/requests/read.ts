@@ -278,8 +278,9 @@ function checkOffset(one: PartitionRead): StepResult {
 }
 
 /**
- * The leader epochs below the local log start offset are not cached, so a log that ends exactly there cannot be checked for
- * divergence. Its producers' state may then be wrong. The log of an in-sync replica is committed up to that offset.
+ * Whether a follower must restart its log from the bucket. The leader epochs below the local log start offset are not
+ * cached, so a log that ends exactly there cannot be checked for divergence. Its producers' state may then be wrong. The log
+ * of an in-sync replica is committed up to that offset.
  */
 function mustRestartFromBucket({
   request: { replicaId },

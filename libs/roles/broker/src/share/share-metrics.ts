@@ -6,7 +6,10 @@ type Labels = [group: string, topic: string, partition: string];
 /** Kafka's names of the acknowledge types, by their codes. */
 const ACKNOWLEDGE_TYPES = ["Gap", "Accept", "Release", "Reject", "Renew"];
 
-/** The names are those that Kafka's JMX exporter rules produce for ShareGroupMetrics and SharePartitionMetrics. */
+/**
+ * Registers the metrics of share groups. The names are those that Kafka's JMX exporter rules produce for ShareGroupMetrics
+ * and SharePartitionMetrics.
+ */
 export function shareMetrics(metrics: Metrics, loaded: () => Iterable<[Labels, SharePartition]>) {
   const partitionLabels = ["group", "topic", "partition"];
   const gauge = (name: string, help: string, read: (records: SharePartition) => number) =>

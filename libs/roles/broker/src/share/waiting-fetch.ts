@@ -186,7 +186,7 @@ export class WaitingFetch {
     return bytes.length;
   }
 
-  /** The partition cannot serve the fetch. Records that it has already added stay in the response. */
+  /** Ends a partition's part of the fetch with an error. Records that it has already added stay in the response. */
   fail(part: FetchPart, { error, message }: Rejection): void {
     part.fromOffset = Infinity;
     this.#isOverdue = true;

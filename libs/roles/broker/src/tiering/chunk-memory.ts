@@ -45,7 +45,10 @@ export class ChunkMemory {
     this.#chunkBytes = chunkBytes;
   }
 
-  /** A failed download may still write to its memory, which is therefore not reused. */
+  /**
+   * Downloads a chunk, into reusable memory if its size fits. A failed download may still write to its memory, which is
+   * therefore not reused.
+   */
   async fill(sizeBytes: number, download: (into?: ArrayBuffer) => Promise<Uint8Array>): Promise<CachedChunk> {
     if (!this.#fits(sizeBytes)) return new CachedChunk(await download());
     const bytes = await download(this.#spares.pop() ?? new ArrayBuffer(this.#chunkBytes));
@@ -60,7 +63,7 @@ export class ChunkMemory {
     return this.#fits(sizeBytes) ? this.#chunkBytes : sizeBytes;
   }
 
-  /** A smaller chunk would waste too much of the cache. */
+  /** Whether a chunk's size suits the reusable memory. A smaller chunk would waste too much of the cache. */
   #fits(sizeBytes: number): boolean {
     return sizeBytes > this.#chunkBytes / 2 && sizeBytes <= this.#chunkBytes;
   }

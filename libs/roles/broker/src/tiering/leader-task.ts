@@ -163,7 +163,7 @@ export class LeaderTask {
       .finally(() => (this.#running = undefined));
   }
 
-  /** The next round is due at once. */
+  /** Makes the next round due at once. */
   wake(): void {
     this.#dueMs = 0;
   }
@@ -213,7 +213,7 @@ export class LeaderTask {
     }
   }
 
-  /** A follower is about to read the index before the local log. Only the leader repairs it. */
+  /** Checks the last index before the local log, which a follower is about to read. Only the leader repairs it. */
   async checkIndexForFollower(): Promise<void> {
     const to = this.hosted.log.logStartOffset;
     await this.#repairs

@@ -68,7 +68,7 @@ export class ReadCache {
     return this.get(item) ?? this.#download(item, false);
   }
 
-  /** A failure is left to the reader that needs the value. */
+  /** Starts a download in the background. A failure is left to the reader that needs the value. */
   prefetch<T>(item: Cacheable<T>): void {
     if (!this.#entries.has(item.key)) this.#download(item, true).catch(() => undefined);
   }

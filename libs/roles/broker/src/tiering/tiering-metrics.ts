@@ -21,7 +21,10 @@ export interface TieringCounters {
 
 const BROKER_TOPIC = "kafka_server_brokertopicmetrics";
 
-/** The names with `kafka_` are those that Kafka's JMX exporter rules produce. Source: KIP-963. */
+/**
+ * Registers the counters of tiered storage. The names with `kafka_` are those that Kafka's JMX exporter rules produce.
+ * Source: KIP-963.
+ */
 export function tieringCounters(metrics: Metrics): TieringCounters {
   const perTopic = (name: string, help: string) => metrics.counter(`${BROKER_TOPIC}_${name}_total`, help, ["topic"]);
   const copiedBytes = perTopic("remotecopybytes", "Bytes of segments uploaded to remote storage.");

@@ -232,7 +232,7 @@ export class Tiering {
     return this.#tasks.has(hosted);
   }
 
-  /** The topic's settings have changed. Returns whether the partition has to be assigned again. */
+  /** Handles a change of the topic's settings. Returns whether the partition has to be assigned again. */
   noteSettings(hosted: HostedPartition): boolean {
     const task = this.#tasks.get(hosted);
     const mode = this.#modeOf(hosted);
@@ -375,7 +375,10 @@ export class Tiering {
     return this.#isEnabled && isState && topic !== TRANSACTION_STATE_TOPIC ? "copy" : undefined;
   }
 
-  /** The log and the bucket may disagree until the next leader epoch, which the end of the truncation begins. */
+  /**
+   * Whether a mirror is about to truncate the partition. The log and the bucket may disagree until the next leader epoch,
+   * which the end of the truncation begins.
+   */
   #awaitsTruncation({ topicId, partition }: HostedPartition): boolean {
     return (mirroredTopicOf(this.#context.observer.image, topicId)?.truncationOffsets?.[partition] ?? -1) >= 0;
   }
@@ -415,7 +418,10 @@ export class Tiering {
     await task?.stop();
   }
 
-  /** The topic may have left the bucket while another broker led the partition. */
+  /**
+   * Starts the removal of a led partition's objects if it is not tiered. The topic may have left the bucket while another
+   * broker led the partition.
+   */
   #emptyIfDisabled({ topicId, partition }: { topicId: Uuid; partition: number }): void {
     const hosted = this.#partitions.get(topicId, partition);
     if (!hosted?.replica.isLeader || this.#tasks.has(hosted) || this.#modeOf(hosted) || this.#abort.signal.aborted)

@@ -116,7 +116,7 @@ async function uploadBatches(
   return indexed;
 }
 
-/** Only overlays and the stores of tests have none. */
+/** Whether the store works in a thread of its own. Only overlays and the stores of tests do not. */
 function hasThread(store: ObjectStore): store is ThreadedStore {
   return "putInspected" in store;
 }
@@ -128,7 +128,7 @@ async function* inspected(body: AsyncIterable<Piece>, inspector: Inspector<unkno
   }
 }
 
-/** Each piece is valid until the next one is requested. */
+/** Reads the batches in [from, to). Each piece is valid until the next one is requested. */
 async function* batchesIn(
   hosted: HostedPartition,
   { from, to, acceptsFileRanges }: { from: number; to: number; acceptsFileRanges: boolean },

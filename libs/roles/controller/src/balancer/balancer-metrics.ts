@@ -8,7 +8,10 @@ export interface BalancerCounters {
   noteMove(goal: BalancerGoal, event: MoveEvent["event"]): void;
 }
 
-/** Only the active controller has a status, so the sum of a gauge over all controllers is right. */
+/**
+ * Registers the balancer's metrics. Only the active controller has a status, so the sum of a gauge over all controllers is
+ * right.
+ */
 export function registerBalancerMetrics(
   metrics: Metrics,
   statusOf: () => BalancerStatus | undefined,

@@ -66,7 +66,10 @@ function withoutConfigs(topic: Omit<CreatedTopic, "configs">) {
   return { ...topic, numPartitions: -1, replicationFactor: -1, configs: [], topicConfigErrorCode };
 }
 
-/** The request does not concern a certain broker, so there is no dynamic configuration of a single broker. */
+/**
+ * Describes a new topic's configuration for the response. The request does not concern a certain broker, so there is no
+ * dynamic configuration of a single broker.
+ */
 function effectiveConfig(context: ControllerContext, image: MetadataImage, configs: ReadonlyMap<string, string>) {
   const layers = {
     dynamic: nothing,

@@ -103,7 +103,7 @@ function byName(policies: TopicPolicy[]): TopicPolicy[] {
   return policies.sort((a, b) => (a.name < b.name ? -1 : 1));
 }
 
-/** The reply has the policies that the request concerns. */
+/** Decides a request about topic policies. The reply has the policies that the request concerns. */
 function decide(
   image: MetadataImage,
   request: PolicyRequest,

@@ -212,7 +212,7 @@ export class ControllerQueue {
     );
   }
 
-  /** A proposal is committed, or was rejected. */
+  /** Counts the end of a proposal, which is committed or was rejected. */
   private leaveFlight(generation: number): void {
     if (this.generation !== generation) return;
     assert(this.inFlight > 0, "more proposals have ended than were made");

@@ -90,7 +90,10 @@ export async function* watchMetadata(
   }
 }
 
-/** An active controller may have been replaced without knowing it, and a follower may have applied an entry before it. */
+/**
+ * Whether this controller is certain to have all committed metadata. An active controller may have been replaced without
+ * knowing it, and a follower may have applied an entry before it.
+ */
 async function hasAllCommitted({ quorum, metadata }: WatchSource): Promise<boolean> {
   if (!quorum.isActive || metadata.image.offset < 0) return false;
   return quorum.readBarrier().then(

@@ -24,8 +24,9 @@ export function isOlderNode(image: MetadataImage, { shareVersion = 0 }: Register
 }
 
 /**
- * A node of an older release must never own a share group or its state. While share groups are unused, the node is
- * admitted and the feature is lowered to its level, as during an upgrade. After that the reply is why it is rejected.
+ * Decides whether a node of an older release may register. A node of an older release must never own a share group or its
+ * state. While share groups are unused, the node is admitted and the feature is lowered to its level, as during an upgrade.
+ * After that the reply is why it is rejected.
  */
 export function admitOlderNode(image: MetadataImage, node: Registering): Decision<string | undefined> {
   const streamsOff = record("FeatureLevelRecord", { name: STREAMS_FEATURE, featureLevel: 0 });

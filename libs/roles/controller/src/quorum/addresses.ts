@@ -33,7 +33,7 @@ export class ControllerAddresses {
     return this.#all().get(nodeId);
   }
 
-  /** A controller has announced its address. */
+  /** Notes the address that a controller has announced. */
   announce(address: ControllerAddress): void {
     const known = this.#announced.get(address.id);
     if (known !== undefined && known.host === address.host && known.port === address.port) return;

@@ -18,7 +18,7 @@ export class WaitingCallers {
   readonly #reads = new Map<number, Waiting<void>>();
   #nextRead = 1;
 
-  /** The caller's entry is in the leader's log, and waits for the majority. */
+  /** Registers a caller whose entry is in the leader's log, and waits for the majority. */
   proposed({ index, epoch }: LogPosition, caller: Waiting<LogPosition>): void {
     this.#proposals.set(index, { ...caller, epoch });
   }

@@ -62,7 +62,10 @@ export function withHolds(
   return Object.create(shards, { ask: { value: ask } }) as GroupShards;
 }
 
-/** Java applications do not look for the marker topic, but stop after GROUP_AUTHORIZATION_FAILED. */
+/**
+ * Rejects a group that a restore has stopped. Java applications do not look for the marker topic, but stop after
+ * GROUP_AUTHORIZATION_FAILED.
+ */
 function restoreHold(image: MetadataImage, groupId: string): Refusal | undefined {
   const marker = groupId + STOPPED_BY_RESTORE;
   if (!image.topicsByName.has(marker)) return undefined;

@@ -136,7 +136,7 @@ export class ClientMetrics {
     }
   }
 
-  /** The client has disconnected. */
+  /** Forgets the client instances of a connection that has ended. */
   disconnected(connection: object): void {
     for (const [id, { owner }] of this.#instances) if (owner === connection) this.#instances.delete(id);
   }

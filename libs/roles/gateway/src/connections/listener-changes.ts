@@ -26,7 +26,8 @@ const JAAS = "sasl.jaas.config";
 const protective = ["ssl.client.auth", "ssl.enabled.protocols", "ssl.cipher.suites", "sasl.enabled.mechanisms", JAAS];
 
 /**
- * The TLS settings of open listeners are checked by their `ListenerCertificates`, which know the current certificate.
+ * Validates a dynamic change of the listeners. The TLS settings of open listeners are checked by their
+ * `ListenerCertificates`, which know the current certificate.
  * @throws ConfigError, TlsError
  */
 export async function checkListenerChange(

@@ -124,7 +124,7 @@ export class Redirects {
     return true;
   }
 
-  /** The client's name is known only after the handler has run. */
+  /** Holds a handshake's response after its handler has run, because only then is the client's name known. */
   private async inPairs(call: Call, handled: Promise<ResponseFrame> | ResponseFrame): Promise<ResponseFrame> {
     const response = await handled;
     await this.holdHandshake(call);

@@ -47,7 +47,7 @@ export class ListenerLogins extends LoginSettings {
     }
   }
 
-  /** An OAuth token cannot be revoked; its session ends when it expires. */
+  /** Whether a session's account has been removed. An OAuth token cannot be revoked; its session ends when it expires. */
   isRevoked(account: Account, mechanism: string): boolean {
     if (mechanism === "OAUTHBEARER" || this.options.accounts.exists(account)) return false;
     try {

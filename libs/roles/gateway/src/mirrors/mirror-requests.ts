@@ -28,7 +28,7 @@ export async function handleMirrorRequest(call: Call, gateway: Gateway, request:
   return { unknownTags: [responseTag("mirror", outcome.response)] };
 }
 
-/** A cluster without mirrors of its own does not load the agent. */
+/** Handles a mirror request. A cluster without mirrors of its own does not load the agent. */
 async function outcomeOf(call: Call, gateway: Gateway, request: MirrorRequest): Promise<MirrorOutcome> {
   const { action, name } = request;
   if (action === "check") return checkService(call, gateway, request);

@@ -57,7 +57,7 @@ export class PipelineMonitor {
     );
   }
 
-  /** The controller has no room for a workload's record or incident, so the health checks may miss something. */
+  /** Notes that the controller has no space for a workload's record or incident, so the health checks may miss something. */
   noteUnstored(message: string): void {
     this.unstored = { message, atMs: this.context.clock.monotonicMs() };
   }
@@ -82,7 +82,10 @@ export class PipelineMonitor {
     return this.current;
   }
 
-  /** A scrape must not wait for other processes, so it starts the examination that the next scrape reports. */
+  /**
+   * Returns the gauges of the health checks. A scrape must not wait for other processes, so it starts the examination that
+   * the next scrape reports.
+   */
   private scrape(): GaugeReading[] {
     const { observer, nodeId, clock, telemetry } = this.context;
     const lower = [...observer.image.brokers.values()].filter(

@@ -141,7 +141,10 @@ class Permissions {
     });
   }
 
-  /** The cause of a failure may quote records, so it needs Read on all of the stage's topics, which must all be known. */
+  /**
+   * Whether the caller may see the cause of a stage's failure. The cause of a failure may quote records, so it needs Read on
+   * all of the stage's topics, which must all be known.
+   */
   private maySeeRecords({ guard, view, isPartial }: Stage): boolean {
     if (this.isAdministrator) return true;
     if (isPartial) return false;

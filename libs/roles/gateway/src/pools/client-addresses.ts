@@ -50,7 +50,10 @@ export class ClientAddresses {
     this.#placeOf = placement([...image.brokers.values()]);
   }
 
-  /** Most changes of the metadata are about topics. */
+  /**
+   * Whether these addresses are still valid for an image. They usually are, because most changes of the metadata concern
+   * topics.
+   */
   holdFor(image: MetadataImage): boolean {
     return this.#nodes === image.brokers && this.#storedPlans === storedClientPlans(image);
   }

@@ -36,7 +36,7 @@ function describe(call: Call, span: Span): void {
   if (heldSinceMs > 0) span.child("quota wait", { startMs: heldSinceMs }).end(undefined, startedMs);
 }
 
-/** The request is answered. Its spans end when the system has taken the answer. */
+/** Ends the spans of a request once the operating system has taken its response. */
 export function endWithResponse(call: Call, span: Span): void {
   const { otherSpans, failure, memory } = call;
   describe(call, span);

@@ -96,7 +96,7 @@ export class BrokerSubscription {
     return added;
   }
 
-  /** A consumer has reached the partition's end, and wants its new records. Call `flush` afterwards. */
+  /** Follows a partition for a consumer that has reached its end. Call `flush` afterwards. */
   follow(partition: CachedPartition, isolation: Isolation): void {
     if (partition.follow(isolation)) this.#refollowed.add(partition);
   }

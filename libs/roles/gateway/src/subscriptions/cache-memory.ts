@@ -103,7 +103,7 @@ export class CacheMemory {
     return () => this.#release(block);
   }
 
-  /** The owner has forgotten its ranges in the block. */
+  /** Removes an owner that has no ranges in the block any more. The block is evicted with its last owner. */
   leave(owner: BlockOwner, block: Block): void {
     if (block.owners.delete(owner) && block.owners.size === 0) this.#evict(block);
   }

@@ -131,7 +131,7 @@ export class CachedPartition {
       this.#sharing = { state: "likely", untilMs: nowMs + UNUSED_MS };
   }
 
-  /** A consumer has reached the end. Returns true if the broker has to be told. */
+  /** Notes that a consumer has reached the end. Returns true if the broker has to be told. */
   follow(isolation: Isolation): boolean {
     this.#reachedEnd[isolation] = true;
     this.#followedOffset = this.endOffset(isolation);

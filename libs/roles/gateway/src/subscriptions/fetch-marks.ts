@@ -34,7 +34,7 @@ export class MarkAnnouncements {
   #score = 0;
   #left = 0;
 
-  /** A waiting fetch has new records. `isConfirmed`: their update was recent enough for it. */
+  /** Notes that a waiting fetch has new records. `isConfirmed` tells whether their update was recent enough for the fetch. */
   noteWakeUp(isConfirmed: boolean): void {
     if (this.#left > 0) return;
     this.#score = Math.max(0, this.#score + (isConfirmed ? -1 : MISS_SCORE));

@@ -204,7 +204,7 @@ export class Subscriptions {
     subscription.flush();
   }
 
-  /** The connection's next fetch has to be routed again. */
+  /** Releases a connection's consumer, so that its next fetch is routed again. */
   release(client: ClientInformation): void {
     this.#consumers.get(client)?.close();
     this.#consumers.delete(client);
@@ -341,8 +341,9 @@ function subscribeTo(subscription: BrokerSubscription, read: PartitionRead, imag
 }
 
 /**
- * Each rack has its own subscription, because a leader may serve a partition to one rack and send another to a follower
- * (KIP-392). Racks without nodes share one, since clients choose the names.
+ * Returns the rack whose subscription a consumer uses. Each rack has its own subscription, because a leader may serve a
+ * partition to one rack and send another to a follower (KIP-392). Racks without nodes share one, since clients choose the
+ * names.
  */
 function subscribedRack({ rackId }: Consumer, image: MetadataImage): string {
   if (rackId === "") return "";

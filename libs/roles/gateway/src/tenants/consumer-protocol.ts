@@ -33,7 +33,10 @@ export function toLocalName(names: TenantNames): MapName {
   };
 }
 
-/** The layout is the version, the topics, the assignor's data and, from version 1 on, the owned partitions. */
+/**
+ * Maps the topic names in a consumer's subscription. The layout is the version, the topics, the assignor's data and, from
+ * version 1 on, the owned partitions.
+ */
 export function mapSubscription(data: Uint8Array, map: MapName): Uint8Array {
   const bytes = bufferOf(data);
   const topics = mapList(bytes, VERSION_BYTES, map, { hasPartitions: false });
@@ -46,7 +49,7 @@ export function mapSubscription(data: Uint8Array, map: MapName): Uint8Array {
   return Buffer.concat([...head, bytes.subarray(topics.end, ownedAt), owned.bytes, bytes.subarray(owned.end)]);
 }
 
-/** The layout is the version, the partitions, and the assignor's data. */
+/** Maps the topic names in a consumer's assignment. The layout is the version, the partitions, and the assignor's data. */
 export function mapAssignment(data: Uint8Array, map: MapName): Uint8Array {
   const bytes = bufferOf(data);
   const topics = mapList(bytes, VERSION_BYTES, map, { hasPartitions: true });

@@ -68,7 +68,10 @@ export class NameMapping {
     return true;
   }
 
-  /** The id of a topic outside the tenant is replaced by one that no topic has, so it gets the response to an unknown id. */
+  /**
+   * Maps a topic id in a tenant's request. The id of a topic outside the tenant is replaced by one that no topic has, so it
+   * gets the response to an unknown id.
+   */
   fullTopicId(id: Uuid): Uuid {
     const name = this.gateway.image.topicsById.get(id)?.name;
     if (name === undefined ? !this.options.hidesUnknownIds || id === ZERO_UUID : this.names.namesTopic(name)) return id;

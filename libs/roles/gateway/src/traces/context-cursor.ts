@@ -97,7 +97,7 @@ export class ContextCursor {
     return length;
   }
 
-  /** The value is meaningful up to 32 bits; longer ones are only skipped. */
+  /** Reads a zigzag varint. The value is meaningful up to 32 bits; longer ones are only skipped. */
   private varint(): number {
     const { bytes, end } = this;
     let value = 0;

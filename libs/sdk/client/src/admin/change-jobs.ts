@@ -47,7 +47,7 @@ export async function changeJobs(
   return totals;
 }
 
-/** A misspelt selection must not change all jobs. */
+/** Parses a selection of jobs strictly, because a misspelled selection must not change all jobs. */
 function readStates(selection: unknown): JobState[] {
   const { state, ...others } = (selection ?? {}) as { state?: unknown };
   if (Object.keys(others).length === 0) {
@@ -103,7 +103,7 @@ async function positionsOf(cluster: Cluster, groupId: string, jobs: readonly Job
   return { positions, missingIds: missing.size };
 }
 
-/** The result of `send` has no topic. */
+/** Returns the only topic of a share group, for a job that names none, such as the result of `send`. */
 async function onlyTopicOf(cluster: Cluster, groupId: string): Promise<string> {
   const topics = [...new Set((await describeShareGroupOffsets(cluster, groupId)).map(({ topic }) => topic))];
   if (topics.length === 1) return topics[0]!;

@@ -84,7 +84,10 @@ export function alterConfigs(
   });
 }
 
-/** Only a broker itself can answer for its own configuration; any node answers for everything else. */
+/**
+ * Sends a configuration request to the right node. Only a broker itself knows its own configuration, and any node knows the
+ * rest.
+ */
 function callOwner<T>(cluster: Cluster, resource: Resource, work: (ask: Cluster["callAny"]) => Promise<T>): Promise<T> {
   const ofNode = resource.type === "broker" || resource.type === "broker-logger";
   const nodeId = ofNode && resource.name !== "" ? Number(resource.name) : undefined;

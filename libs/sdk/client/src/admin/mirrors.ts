@@ -5,7 +5,7 @@ import { calls } from "../calls";
 import { check, KafkaClientError } from "../client-error";
 import type { Cluster } from "../cluster";
 
-/** Every action can be repeated, so retries are safe. */
+/** Sends a mirror request. Every action can be repeated, so retries are safe. */
 export function mirror(cluster: Cluster, request: MirrorRequest): Promise<MirrorResponse> {
   return cluster.retry(async () => {
     const response = await cluster.callAny(calls.describeCluster, { unknownTags: [callTag("mirror", request)] });

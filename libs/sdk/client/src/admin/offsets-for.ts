@@ -21,7 +21,7 @@ const since: Readonly<Partial<Record<OffsetSpec, number>>> = {
   "earliest-pending-upload": 11,
 };
 
-/** The request's version must be high enough for all of the special times in it. */
+/** Looks up offsets by time. The request's version must be high enough for all of the special times in it. */
 export function offsetsFor(
   cluster: Cluster,
   queries: Parameters<Admin["offsetsFor"]>[0],

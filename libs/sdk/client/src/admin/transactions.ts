@@ -187,7 +187,7 @@ export function fenceProducer(
   );
 }
 
-/** Only the partition's leader can write the marker. */
+/** Aborts a transaction in one partition, by having its leader write the marker. */
 export async function abortTransaction(
   cluster: Cluster,
   { topic, partition, producerId, producerEpoch, coordinatorEpoch }: Parameters<Admin["abortTransaction"]>[0],

@@ -195,7 +195,7 @@ export class ConsumerMember {
     return "ok";
   }
 
-  /** The cluster does not support this member; its partitions are lost. */
+  /** Ends a membership that the cluster does not support. Its partitions are lost. */
   giveUp(): void {
     this.#forget("failed");
   }
@@ -217,7 +217,7 @@ export class ConsumerMember {
     return { kind: "assign", partitions: added.map(([, at]) => at) };
   }
 
-  /** A step has been carried out. If the assignment has changed meanwhile, the next step corrects it. */
+  /** Notes that a step has been carried out. If the assignment has changed meanwhile, the next step corrects it. */
   stepDone({ kind, partitions }: MemberStep): void {
     for (const [key, at] of keyed(partitions)) {
       if (kind === "assign") this.#owned.set(key, at);

@@ -37,7 +37,10 @@ export class RoundRobin {
 
   constructor(private readonly unreadable: Unreadable) {}
 
-  /** If there are records before unreadable data, it returns them, and the next call throws. */
+  /**
+   * Takes records from the partitions in turn. If there are records before unreadable data, it returns them, and the next
+   * call throws.
+   */
   take(partitions: readonly AssignedPartition[], demand: Demand): IncomingRecord[] {
     const records: IncomingRecord[] = [];
     let open: { index: number; left: number }[] = [];

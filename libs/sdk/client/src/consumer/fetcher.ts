@@ -50,7 +50,7 @@ export function fetcherOptionsOf(options: ConsumerOptions): FetcherOptions {
   };
 }
 
-/** Kafka's Fetch request does not identify its reader, which the traces of the records should name. */
+/** Returns the tags that identify the reader for the traces of records. Kafka's Fetch request has no such field. */
 function tagsOf({ groupId, isInspection }: FetcherOptions): TaggedField[] {
   if (isInspection) return [callTag("inspection", true)];
   return groupId === undefined ? [] : [callTag("consumerGroup", groupId)];

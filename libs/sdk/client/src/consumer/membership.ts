@@ -146,7 +146,7 @@ export class Membership implements GroupMembership {
     this.holding = false;
   }
 
-  /** Another member has taken this static member's name: joining again would fence that one. */
+  /** Ends the membership when another member has taken this static member's name. Joining again would fence that member. */
   private expel(): void {
     if (this.left) return;
     this.left = true;

@@ -121,13 +121,13 @@ export class Delivery {
     this.source.rewind([...first.values()]);
   }
 
-  /** The program has chosen another position in this partition. */
+  /** Restarts the work of a partition in which the program has chosen another position. */
   moved(at: TopicPartition): void {
     this.free(this.work.restart(at));
     this.committed.delete(partitionName(at));
   }
 
-  /** The log has lost its records from this offset on, and the consumer continues there. */
+  /** Handles a log that has lost its records from this offset on. The consumer continues there. */
   truncated(at: HandledOffset): void {
     this.free(this.work.truncate(at));
     this.committed.delete(partitionName(at));
@@ -175,7 +175,10 @@ export class Delivery {
     if (this.isEnding && this.work.size === 0) for (const tell of this.asking.splice(0)) tell(undefined);
   }
 
-  /** Each partition has its own limit: a slow one cannot use up the room of the others. */
+  /**
+   * Returns how many records may be fetched. Each partition has its own limit, so that a slow one cannot use up the share of
+   * the others.
+   */
   private demand(): Demand {
     // Handlers that are idle get a record in any case, if a partition has none waiting.
     if (this.waitingBytes >= AHEAD_BYTES) return { total: this.asking.length, of: (at) => 1 - this.work.sizeOf(at) };

@@ -122,7 +122,7 @@ export class Accumulator {
     return recordBytes < LARGE_RECORD_BYTES ? batchBytesMax : largeBatchBytesMax;
   }
 
-  /** The current batches need not linger. */
+  /** Ends the linger time of the current batches. */
   flush(nowMs: number): void {
     this.flushedMs = nowMs;
   }
@@ -206,7 +206,7 @@ export function packedOf({ records }: Batch): PackedRecords | undefined {
   return records[0] instanceof PackedRecords ? records[0] : undefined;
 }
 
-/** A batch of packed records must be replaced by the result. */
+/** Returns a batch's records. If they were packed, the caller must replace them with the result. */
 export function recordsOf(batch: Batch): PendingRecord[] {
   return packedOf(batch)?.unpack() ?? (batch.records as PendingRecord[]);
 }

@@ -216,7 +216,7 @@ export class BufferedProducer implements Producer, ProducerQueue {
     ];
   }
 
-  /** The transaction's state has changed: records may be sent now, or have to fail. */
+  /** Handles a change of the transaction's state, after which records may be sent or have to fail. */
   wake(): void {
     const over = this.transaction?.over;
     if (over !== undefined) {
@@ -320,7 +320,7 @@ export class BufferedProducer implements Producer, ProducerQueue {
     if (this.queued.length === 0) clearTimeout(this.queueTimer);
   }
 
-  /** A record larger than the whole buffer is sent alone. */
+  /** Whether a record fits into the buffer. A record larger than the whole buffer is sent alone. */
   private hasRoom({ bytes }: ProducerRecord): boolean {
     return this.accumulator.bytes === 0 || this.accumulator.bytes + bytes <= this.bufferBytesMax;
   }

@@ -166,12 +166,12 @@ export class TransactionCore {
     return operation;
   }
 
-  /** Every record of the transaction is written or has failed: the transaction may end. */
+  /** Notes that every record of the transaction is written or has failed, so the transaction may end. */
   recordsSettled(): void {
     this.flushed = true;
   }
 
-  /** A record has failed. `inDoubt`: it may have been written nevertheless. */
+  /** Handles a failed record. `inDoubt` means that it may have been written nevertheless. */
   recordFailed(error: Error, inDoubt = false): void {
     const code = codeOf(error);
     // Its sequence number may or may not be used up, so the next batch needs a new epoch.

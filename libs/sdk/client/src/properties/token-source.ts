@@ -88,7 +88,7 @@ async function issue(
   return { token: answer.access_token, untilMs: performance.now() + lifetimeMs };
 }
 
-/** An application may have given the global `fetch` a dispatcher with its own proxy or CA. */
+/** Sends a request with the global `fetch`, to which an application may have given a dispatcher with its own proxy or CA. */
 async function fetchAsApplication({ url, method, headers, body }: TextRequest) {
   const response = await fetch(url.href, { method, headers, body, signal: AbortSignal.timeout(REQUEST_MS) });
   return { status: response.status, text: await response.text() };

@@ -41,7 +41,10 @@ export function afterClaim(
   return precedes ? { ...replying, silentRounds: 0, lastSignMs: monotonicMs - ROUND_MS } : replying;
 }
 
-/** The instance publishes its claim in this round unless the result is undefined. */
+/**
+ * Returns the state of the contest after a round. The instance publishes its claim in this round unless the result is
+ * undefined.
+ */
 export function afterRound(contest: Contest | undefined, standing: Standing): Contest | undefined {
   if (standing === "own" && !contest?.replyRounds) return undefined;
   const { replyRounds, silentRounds, lastSignMs } = contest ?? NEW_CONTEST;

@@ -132,7 +132,7 @@ async function change(
   return untilNotOvertaken(() => transact(target, ({ nowMs }) => decide(log, { nowMs, writer })));
 }
 
-/** The log is empty if its topic does not exist. */
+/** Reads the whole schedule log, which is empty if its topic does not exist. */
 async function readLog(cluster: Cluster, topic: string): Promise<ScheduleLog> {
   const log = new ScheduleLog(cluster, topic);
   if (await log.exists()) await log.readAll();

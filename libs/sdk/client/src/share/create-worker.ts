@@ -310,7 +310,7 @@ class ShareWorker<K, V> implements Worker<K, V> {
     }
   }
 
-  /** A reclaimed job needs no slot of its own, because it waits for its first run. */
+  /** Handles the jobs of a reclaimed lease. A reclaimed job needs no slot of its own, because it waits for its first run. */
   private onReclaimed(lease: Lease): void {
     for (let record; (record = lease.take()) !== undefined;) {
       const taken = { record, lease, interruptions: lease.interruptions };

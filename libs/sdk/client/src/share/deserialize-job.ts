@@ -41,7 +41,7 @@ function read<T>(record: ShareRecord, serde: Serde<T> | undefined, isKey: boolea
 /** A deserializer depends on a service that is not working, which says nothing about the job. */
 export class DeserializerUnavailableError extends Error {}
 
-/** A deserializer may reject or postpone a job, as a handler does. */
+/** Converts a deserializer's error to the job's error. A deserializer may reject or postpone a job, as a handler does. */
 function failure(record: ShareRecord, isKey: boolean, cause: unknown): Error {
   if (isRejectedJob(cause) || isRetryLater(cause)) return cause as Error;
   if (isOutage(cause)) return new DeserializerUnavailableError(cause.message, { cause });

@@ -38,7 +38,10 @@ export function isRejectedJob(error: unknown): boolean {
   return kindOf(error) === "RejectedJobError";
 }
 
-/** An application may have an error of its own with this name. */
+/**
+ * Recognizes a `RetryLaterError`. It checks the delay too, because an application may have an error of its own with this
+ * name.
+ */
 export function isRetryLater(error: unknown): error is RetryLaterError {
   const { delayMs = NaN } = (error ?? {}) as Partial<RetryLaterError>;
   return kindOf(error) === "RetryLaterError" && Number.isInteger(delayMs) && delayMs >= 0 && delayMs <= DELAY_MS_MAX;

@@ -66,7 +66,7 @@ export class JobRunner {
     for (const job of this.parked) this.abandon(job);
   }
 
-  /** The job's lock is lost. */
+  /** Aborts a job whose lock is lost. */
   abort(job: RunningJob, reason: Error): void {
     if (this.parked.has(job)) this.abandon(job);
     else job.abort(reason);

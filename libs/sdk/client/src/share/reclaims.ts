@@ -22,7 +22,7 @@ export class Reclaims {
     private readonly lostJobsOf: (at: SharePartition) => number[],
   ) {}
 
-  /** The broker may have locks of the partition that this worker does not know, or no longer counts on. */
+  /** Notes that the broker may have locks of the partition that this worker does not know, or no longer counts on. */
   doubt({ key }: SharePartition): void {
     if (this.isOrdered) this.#inDoubt.add(key);
   }

@@ -49,7 +49,7 @@ export class SendResult implements DeliveryListener {
   }
 }
 
-/** The records of a large call are in several batches for each partition. */
+/** Keeps one result for each partition, since the records of a large call are in several batches. */
 function firstOfEachPartition(results: RecordMetadata[]): RecordMetadata[] {
   if (results.length < 2) return results;
   const compare = (a: RecordMetadata, b: RecordMetadata) =>

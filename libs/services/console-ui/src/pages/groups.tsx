@@ -27,7 +27,7 @@ function behindBy({ lag, lagSeconds }: Lag) {
   return <span class={(lagSeconds ?? 0) >= NOTABLE_LAG_SECONDS ? "late" : undefined}>{seconds(lagSeconds)}</span>;
 }
 
-/** The long names of a query's internal topics would hide those that the reader knows. */
+/** Lists a group's first topics. It omits repartition topics, whose long names would hide the topics that the user knows. */
 function topicsOf({ id, topics }: GroupRow): string {
   const known = topics.filter((name) => !(name.startsWith(`${id}-`) && name.endsWith("-repartition")));
   return known.slice(0, 3).join(", ") + (known.length > 3 ? ", …" : "");

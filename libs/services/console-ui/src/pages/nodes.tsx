@@ -20,7 +20,10 @@ function rolesOf({ roles, isActiveController }: NodeRow): string {
   return roles.map((role) => (role === "controller" && isActiveController ? "active controller" : role)).join(", ");
 }
 
-/** A percentage would differ from the balancer's, which omits the blocks that the file system reserves. */
+/**
+ * Shows a node's free disk space in bytes. A percentage would differ from the balancer's, which omits the blocks that the
+ * file system reserves.
+ */
 function Disk({ process }: NodeRow) {
   if (!process?.disk) return <>{UNKNOWN}</>;
   const { freeBytes, sizeBytes } = process.disk;

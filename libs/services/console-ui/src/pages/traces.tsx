@@ -88,7 +88,7 @@ export function TracesPage() {
   );
 }
 
-/** Only the name of a Kafka request is one word, and lacks its subject. */
+/** Returns a trace's title. A Kafka request has a one-word name, to which its topic or group is added. */
 function titleOf({ request, subject }: Trace): string {
   return request.includes(" ") ? request : `${request} ${subject}`;
 }

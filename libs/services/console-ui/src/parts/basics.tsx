@@ -100,7 +100,7 @@ export function Tabs({
   );
 }
 
-/** A missing or unauthorized resource is not shown as a failure. */
+/** Shows the error of a request. A missing or unauthorized resource is not shown as a failure. */
 export function Problem({ error }: { error: ApiError | undefined }) {
   if (error === undefined) return null;
   const isCalm = error.status === 403 || error.status === 404;

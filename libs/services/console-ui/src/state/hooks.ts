@@ -78,7 +78,7 @@ export function useStored<T>(key: string, initial: T): [T, (value: T) => void] {
 
 const TYPING_MS = 150;
 
-/** A text once the typing has paused. */
+/** Returns the text as it was at the last pause in typing. */
 export function useSettled(text: string): string {
   const [settled, setSettled] = useState(text);
   useEffect(() => {

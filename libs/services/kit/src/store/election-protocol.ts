@@ -36,7 +36,7 @@ export const stickyElection: ElectionProtocol = {
   },
 };
 
-/** A member with unreadable metadata must not prevent the election. */
+/** Parses a member's metadata, and returns it if the member is eligible. Unreadable metadata must not prevent the election. */
 function eligibleIn(metadata: string): Candidate[] {
   try {
     const candidate = JSON.parse(metadata) as Candidate;

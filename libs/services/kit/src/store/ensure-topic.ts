@@ -54,7 +54,10 @@ async function partitionCount({ admin, name }: TopicLayout): Promise<number | un
   return (await admin.listTopics()).find((topic) => topic.name === name)?.partitions;
 }
 
-/** The cluster or another node may have chosen the number, and a broker learns of a new topic with a delay. */
+/**
+ * Waits until the cluster lists a new topic, and returns its number of partitions. The cluster or another node may have
+ * chosen the number, and a broker learns of a new topic with a delay.
+ */
 async function awaitPartitionCount(layout: TopicLayout): Promise<number> {
   for (let attempt = 0; attempt < METADATA_ATTEMPTS; attempt++) {
     const count = await partitionCount(layout);

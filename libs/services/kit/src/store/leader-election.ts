@@ -57,7 +57,7 @@ export class LeaderElection {
     if (!options.isDeferred) this.join();
   }
 
-  /** It has no effect on a node that has joined or left. */
+  /** Joins the election, unless the node has already joined or left. */
   join(): void {
     if (this.member !== undefined || this.hasLeft) return;
     const { options, protocol } = this;

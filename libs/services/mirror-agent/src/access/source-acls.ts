@@ -106,7 +106,10 @@ export function textOf(acl: MirrorAcl): string {
   return `${permission} ${acl.principal} ${wordOfCode(AclOperation, acl.operation)} on ${resource}`;
 }
 
-/** An ACL for a prefix or for `*` cannot be limited to the mirror's topics. */
+/**
+ * Returns the notes about copied ACLs that also cover local topics. An ACL for a prefix or for `*` cannot be limited to the
+ * mirror's topics.
+ */
 function widerNotes(copied: readonly MirrorAcl[], { options, localTopics }: AclScope): MirrorNote[] {
   const ofTopics = copied.filter(({ resourceType }) => resourceType === AclResourceType.TOPIC);
   const prefixes = [...new Set(ofTopics.flatMap((acl) => aclPrefixOf(acl) ?? []))];

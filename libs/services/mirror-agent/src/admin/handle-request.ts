@@ -64,7 +64,7 @@ async function respond(local: LocalCluster, request: MirrorRequest): Promise<Mir
   return { mirrors: mirror ? [await describeMirror(local, mirror)] : [], ...(preview && { preview }) };
 }
 
-/** Another gateway may have created it a moment ago. */
+/** Finds a mirror, and synchronizes the metadata before it fails, because another gateway may have just created the mirror. */
 async function mirrorNamed(local: LocalCluster, name: string): Promise<Mirror> {
   if (!mirrorsOf(local.image).has(name)) await local.synchronize(name);
   const mirror = mirrorsOf(local.image).get(name);
@@ -152,7 +152,7 @@ async function update(local: LocalCluster, { name, source, options }: Request<"u
   await local.change(name, { kind: "update", source: source && (await toStoredSource(local, source)), options });
 }
 
-/** The source's connectors would otherwise wait for this standby at their next start. */
+/** Deletes a mirror and tells its source, whose connectors would otherwise wait for this standby at their next start. */
 async function remove(local: LocalCluster, name: string, deletesTopics: boolean): Promise<void> {
   const mirror = mirrorsOf(local.image).get(name);
   const reports = mirror ? standbyReports(local.image, mirror).filter(({ state }) => state === "following") : [];

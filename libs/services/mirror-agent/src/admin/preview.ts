@@ -123,7 +123,10 @@ function definitionNotes({ image }: LocalCluster, source: Source, wanted: Wanted
   return error === undefined ? [] : [mirrorNote("mirror-rejected", { message: error.message })];
 }
 
-/** The request needs DescribeConfigs on the cluster, which a mirror does not need otherwise. */
+/**
+ * Returns a note if the source has quotas. Errors are ignored, because the request needs DescribeConfigs on the cluster,
+ * which a mirror does not need otherwise.
+ */
 async function quotaNotes(source: Source): Promise<MirrorNote[]> {
   const { length } = await source.admin.describeClientQuotas({}).catch(() => []);
   const message = `The source has ${countText(length, "client quota")}. Quotas are not copied; set them here with moldau quota set.`;

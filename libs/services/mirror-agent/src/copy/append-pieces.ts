@@ -49,7 +49,7 @@ async function raiseEpochs(local: LocalCluster, name: string, pieces: readonly P
   if (partitions.length > 0) await local.change(name, { kind: "raise-epochs", partitions });
 }
 
-/** A call has at most one piece of each partition. */
+/** Divides pieces into calls of a limited size. A call has at most one piece of each partition. */
 function* callsOf(pieces: readonly PartitionPiece[]): Generator<PartitionPiece[], void> {
   let call: PartitionPiece[] = [];
   let sizeBytes = 0;

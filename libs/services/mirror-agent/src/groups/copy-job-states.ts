@@ -133,7 +133,10 @@ function statesOf({ local, source }: Session, groupId: string, { topic, partitio
   };
 }
 
-/** The start offset may move between two requests, so the records below it are returned as finished. */
+/**
+ * Reads all pages of a share-partition's state. The start offset may move between two requests, so the records below it are
+ * returned as finished.
+ */
 async function readPages(read: (pageOffset: number) => Promise<ReadShareGroupStateResponse>) {
   const ranges: JobRange[] = [];
   for (let firstOffset = 0; ; firstOffset = ranges.at(-1)!.lastOffset + 1) {

@@ -45,7 +45,10 @@ function counterpartOf({ local: { image }, source }: Session, at: SourcePartitio
   return atSource?.errorCode === KafkaError.NONE && atSource.topicId !== mirrored.sourceTopicId ? undefined : ref;
 }
 
-/** A high watermark is unknown if its leader is unavailable, or the partition is not a copy of the source's. */
+/**
+ * Reads the local high watermarks of the source's partitions. A high watermark is unknown if its leader is unavailable, or
+ * the partition is not a copy of the source's.
+ */
 export async function readHighWatermarks(
   session: Session,
   partitions: readonly SourcePartition[],

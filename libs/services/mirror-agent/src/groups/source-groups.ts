@@ -109,7 +109,10 @@ function usageOf(all: readonly GroupOffset[], membership: Membership | undefined
   return { offsets, usesMirror: topics.length > 0 || isUndecided, topics };
 }
 
-/** Each type of group has its own request, and is unknown to the others. Undefined if the group does not exist. */
+/**
+ * Describes a group's members at the source. Each type of group has its own request, and is unknown to the others. Undefined
+ * if the group does not exist.
+ */
 async function membershipAt({ admin }: Source, groupId: string, type = ""): Promise<Membership | undefined> {
   const lookups = [
     { types: ["classic", "consumer"], describe: () => admin.describeGroups([groupId]) },
@@ -164,7 +167,7 @@ async function fetchInBulk(source: Source, groups: readonly ListedGroup[]): Prom
   return found;
 }
 
-/** The source rejects this while the group has members there. */
+/** Commits a group's offsets at the source, which rejects that while the group has members there. */
 export async function writeOffsetsAt(
   source: Source,
   { groupId, isShareGroup }: GroupRef,

@@ -17,7 +17,7 @@ export function standbyReports(image: MetadataImage, { name, options }: Mirror):
   });
 }
 
-/** It also runs while the mirror is paused, and after a takeover. */
+/** Sends this standby's reports to the source, also while the mirror is paused and after a takeover. */
 export async function reportToSource(session: Session): Promise<MirrorNote[]> {
   const { local, name, source } = session;
   const reports = standbyReports(local.image, session.mirror);

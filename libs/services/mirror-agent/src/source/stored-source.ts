@@ -8,7 +8,10 @@ import { MirrorError } from "../mirror-error";
 
 const KEY = "moldau.mirror.encryption.key";
 
-/** The addresses are authenticated, so that no change of the metadata sends the credentials elsewhere. */
+/**
+ * Encrypts a source's credentials for storage, if the node has a key. The addresses are authenticated, so that no change of
+ * the metadata sends the credentials elsewhere.
+ */
 export async function toStoredSource({ context }: LocalCluster, source: MirrorSource): Promise<StoredMirrorSource> {
   const { bootstrap, ...secret } = source;
   const key = context.config.string(KEY);

@@ -55,7 +55,10 @@ export async function uncopiedReasons({ local, name, mirror, source }: Session):
     : [`These topics are not being copied: ${listed(uncopied)}. See moldau mirror status ${name}.`];
 }
 
-/** A workload needs all its state in one cluster. A service would start its work here while it still runs at the source. */
+/**
+ * Returns the reasons for which workloads prevent a promotion. A workload needs all its state in one cluster. A service
+ * would start its work here while it still runs at the source.
+ */
 export async function workloadReasons({ local, name, mirror, source }: Session): Promise<string[]> {
   const records = (await source.admin.describeWorkloads())?.workloads ?? [];
   const following = new Set(followingTopics(local.image, name).map(({ topic }) => topic.name));

@@ -20,7 +20,10 @@ interface Verdict {
   readonly finding: "nothing" | "later-records" | "other-records";
 }
 
-/** Each note has the topic as its subject, by which the health check recognizes it. */
+/**
+ * Returns the task that detects writes to the source after a takeover. Each note has the topic as its subject, by which the
+ * health check recognizes it.
+ */
 export function watchLateWrites(session: Session): Task {
   const verdicts = new Map<string, Verdict>();
   let { returnedMs } = session.mirror;

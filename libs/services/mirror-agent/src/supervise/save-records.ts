@@ -153,7 +153,10 @@ async function hasRecordsIn(
   return false;
 }
 
-/** A power failure can leave a gap inside a log. A copy that continued at the log's end would never fill it. */
+/**
+ * Whether a leader reports damage in its log of the topic. A power failure can leave a gap inside a log. A copy that
+ * continued at the log's end would never fill it.
+ */
 async function isDamaged({ local }: Session, { id, partitions }: TopicImage): Promise<boolean> {
   for (const leaderId of new Set(partitions.map(({ leader }) => leader))) {
     const { dirs } = await local.context.peers.broker(leaderId).describeLogDirs({ topicIds: [id] }, local.call());

@@ -180,7 +180,10 @@ class LockedDirectory implements StateDirectory {
   }
 }
 
-/** A missing or damaged file is replaced. The group then sees a new process, which still reports its tasks. */
+/**
+ * Reads the process id from the state directory. A missing or damaged file is replaced. The group then sees a new process,
+ * which still reports its tasks.
+ */
 async function readProcessId(directory: string): Promise<string> {
   const path = join(directory, METADATA_FILE);
   const stored = (await readJson(path)) as { version?: unknown; processId?: unknown } | null;

@@ -175,7 +175,7 @@ export class OpenTaskState implements TaskState {
     this.#scheduleWrite();
   }
 
-  /** The file must hold the commit that has let the entries expire. */
+  /** Deletes up to `countMax` expired entries of a store. The file must hold the commit that has let the entries expire. */
   #deleteExpired(name: string, countMax: number): void {
     const store = this.store(name);
     const table = this.#tables.get(name)!;

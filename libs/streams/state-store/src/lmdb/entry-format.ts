@@ -35,7 +35,7 @@ const scratch = Buffer.allocUnsafeSlow(1024);
 /** Views of `scratch`, by their length. */
 const scratchViews = new Array<Buffer | undefined>(scratch.length).fill(undefined);
 
-/** The result is valid until the next call. */
+/** Encodes a value for the file, in a buffer that is valid until the next call. */
 export function encodeValue(key: StoreKey, storedKey: string, value: Uint8Array): Buffer {
   const restBytes = key.length - SHORT_KEY_BYTES_MAX;
   const start = CHECKSUM_BYTES + (restBytes > 0 ? 4 + restBytes : 0);

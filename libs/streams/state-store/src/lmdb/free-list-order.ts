@@ -38,8 +38,8 @@ interface NativeEnvironment {
 export type OrderFreeList = () => void;
 
 /**
- * The environment must have been opened with `FREE_LIST_OPTIONS`, and be outside of a transaction. Undefined if its
- * structures are unknown.
+ * Returns a function that orders LMDB's free list. The environment must have been opened with `FREE_LIST_OPTIONS`, and be
+ * outside of a transaction. Undefined if its structures are unknown.
  */
 export function findFreeListOrder(lmdb: LmdbModule, environment: Environment): OrderFreeList | undefined {
   const { nativeAddon } = lmdb as unknown as NativeModule;

@@ -37,7 +37,7 @@ export class MirroredTable implements ReadableStore {
     return this.#source().approximateCount();
   }
 
-  /** The changes have been written to the table. */
+  /** Updates the in-memory copy and the key filter after changes have been written to the table. */
   onWritten(changes: readonly Change[]): void {
     if (this.#filter === undefined) {
       const count = changes.filter(([, value]) => value).length;
@@ -48,7 +48,7 @@ export class MirroredTable implements ReadableStore {
     this.#mirror(changes);
   }
 
-  /** The table has been emptied. */
+  /** Drops the in-memory copy and the key filter after the table has been emptied. */
   onCleared(): void {
     this.#copy = this.#filter = undefined;
   }

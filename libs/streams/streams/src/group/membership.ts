@@ -72,7 +72,10 @@ export class Membership {
     return (this.settings.sessionTimeoutMs - this.settings.heartbeatIntervalMs) / 6;
   }
 
-  /** The monotonic clock stands still while a machine is suspended, which shows as a jump of the wall clock. */
+  /**
+   * Returns the time since the membership was confirmed, or Infinity if the machine was suspended since. The monotonic clock
+   * stands still while a machine is suspended, which shows as a jump of the wall clock.
+   */
   private ageMs(): number {
     const nowMs = performance.now();
     const offsetMs = Date.now() - nowMs;

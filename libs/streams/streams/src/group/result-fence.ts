@@ -27,7 +27,10 @@ export class ResultFence {
     this.fenced = undefined;
   }
 
-  /** A topology without state does not depend on transactions. The tasks of one assignment share the requests. */
+  /**
+   * Waits for the fence that a topology's tasks need before they start. A topology without state does not depend on
+   * transactions. The tasks of one assignment share the requests.
+   */
   async before(topology: HostedTopology): Promise<void> {
     if (!this.services.output.holdsState || !hasState(topology)) return;
     await (this.fenced ??= this.fence().catch((error: unknown) => {

@@ -117,7 +117,7 @@ export class Engine {
     return member;
   }
 
-  /** The outcome is reported through the topology. */
+  /** Adds a topology. The outcome is reported through the topology. */
   add(topology: HostedTopology): void {
     this.topologies.set(topology.plan.applicationId, topology);
     this.dispatch(topology, "add");
@@ -247,7 +247,10 @@ export class Engine {
     if (tasks.length > 0) await this.exclusively(() => Promise.resolve(tasks.forEach((task) => task.requestCommit())));
   }
 
-  /** An outage must not delay the stop. If offsets are missing after all, the next start reports it. */
+  /**
+   * Restores missing offsets before a stop, within a time limit. An outage must not delay the stop. If offsets are missing
+   * after all, the next start reports it.
+   */
   private async restoreOffsetsBeforeStop(topologies: readonly HostedTopology[]): Promise<void> {
     const restored = this.restoreOffsets(topologies).catch(() => undefined);
     await within(LAST_OFFSET_CHECK_MS, restored, undefined);

@@ -74,7 +74,7 @@ export class Lockstep {
     this.followers.delete(follower);
   }
 
-  /** The follower has committed all results of its cut. */
+  /** Notes that the follower has committed all results of its cut. */
   onCommitted(follower: Follower, outputEnd: number): void {
     const progress = this.followers.get(follower)!;
     progress.outputEnd = outputEnd;
@@ -159,7 +159,10 @@ export class Lockstep {
     return inputs.some((topic) => this.current.ends.get(topic)! < target.ends.get(topic)!);
   }
 
-  /** The writer of an input may have been left behind at an earlier cut. */
+  /**
+   * Returns the newest cut that has the ends of all inputs of a follower. The writer of an input may have been left behind
+   * at an earlier cut.
+   */
   private newestCutFor({ inputs }: Follower, after: number): Cut | undefined {
     const ofWriters = [...this.followers].flatMap(([{ output }, { published }]) =>
       published && inputs.includes(output) ? [published] : [],

@@ -52,7 +52,7 @@ export function periodicJobsOf(engine: EngineAccess): PeriodicJob[] {
   ];
 }
 
-/** A rate needs two samples, so the first is taken at once. */
+/** Returns a function that samples the topologies' rates. A rate needs two samples, so the first is taken at once. */
 function rateSampler({ topologies }: EngineAccess): () => void {
   const sample = (): void => topologies.forEach((topology) => topology.sampleRate(performance.now()));
   sample();

@@ -49,7 +49,10 @@ export class Rebalances {
     );
   }
 
-  /** Only a rebalance can change the session timeout, or move a task to the standby that has caught up. */
+  /**
+   * Rejoins the group if a rebalance is needed. Only a rebalance can change the session timeout, or move a task to the
+   * standby that has caught up.
+   */
   rejoinIfDue(): void {
     const { membership, timeouts, member } = this.parts;
     if (!membership.isAssigned) return;
@@ -68,7 +71,7 @@ export class Rebalances {
     this.rejoining ??= setTimeout(rejoin, timerMs(Math.min(1000, REJOIN_MS_PER_TOPOLOGY * topologies.size))).unref();
   }
 
-  /** A topology is REBALANCING until none of its tasks is still moving or restoring. */
+  /** Updates the state of each topology. A topology is REBALANCING until none of its tasks is still moving or restoring. */
   updateStates(): void {
     const { topologies, membership } = this.parts;
     for (const topology of topologies.values()) {

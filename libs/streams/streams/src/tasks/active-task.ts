@@ -160,7 +160,7 @@ export class ActiveTask extends LocalTask {
     });
   }
 
-  /** The cluster has committed `positions`. */
+  /** Handles the successful commit of `positions`. */
   onCommitted(positions: readonly (InputPosition & OffsetToCommit)[]): void {
     this.context.inputs.onCommitted(positions);
     this.stores.commit();
@@ -177,7 +177,7 @@ export class ActiveTask extends LocalTask {
       this.context.lockstep!.onCommitted(this.follower, Math.max(this.outputStart, this.writer!.outputEnd));
   }
 
-  /** Another task has written the results of its initial input to these topics. */
+  /** Extends the initial input after another task has written the results of its own initial input to these topics. */
   extendInitialInput(topics: readonly string[]): void {
     const { partition, context } = this;
     for (const { topic } of this.committed.filter((at) => topics.includes(at.topic)))

@@ -15,7 +15,7 @@ export class CommitQuota {
     this.taken += count;
   }
 
-  /** The commit has waited long for this task. */
+  /** Notes that the commit has waited long for this task. */
   markSlow(): void {
     this.wasSlow = true;
   }

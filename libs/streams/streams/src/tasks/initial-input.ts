@@ -35,7 +35,7 @@ export class InitialInput {
       .finally(() => this.lookups--);
   }
 
-  /** It is at least 1 while an end is being looked up. */
+  /** Returns the remaining initial input, which is at least 1 while an end is being looked up. */
   lagAt(positions: readonly Position[]): number {
     return Math.max(Math.min(this.lookups, 1), this.remainingAt(positions));
   }

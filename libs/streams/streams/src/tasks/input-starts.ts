@@ -166,7 +166,10 @@ export class InputStarts {
     return plan.offsetResets.get(topic) ?? options.offsetReset ?? "earliest";
   }
 
-  /** The lost offsets are unknown, so only a start at offset 0 is certain to skip nothing. */
+  /**
+   * Returns the topics in which a reset of the offsets may skip records. The lost offsets are unknown, so only a start at
+   * offset 0 is certain to skip nothing.
+   */
   private async topicsThatMaySkip(inputs: readonly TopicPartitionName[]): Promise<string[]> {
     const ranges = await Promise.all(inputs.map((at) => this.services.offsets.range(at)));
     return inputs.flatMap(({ topic }, index) => {

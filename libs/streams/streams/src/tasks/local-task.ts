@@ -21,7 +21,7 @@ export interface EndObserver extends TopicPartitionName {
   observeEnd(end: number, timeMs: number): void;
 }
 
-/** A topic may have fewer partitions than its subtopology has tasks. */
+/** Returns the input partitions of a task. A topic may have fewer partitions than its subtopology has tasks. */
 export function inputsOf(
   { sourceTopics }: SubtopologyPlan,
   partition: number,

@@ -125,7 +125,7 @@ function writeData(bytes: Buffer, at: number, data: Data): number {
   return bytes.writeInt32LE(length, at) + length;
 }
 
-/** A serializer in plain JavaScript may return any typed array. */
+/** Views any typed array as bytes. A serializer in plain JavaScript may return any of them. */
 function bytesOfView({ buffer, byteOffset, byteLength }: ArrayBufferView): Uint8Array {
   return new Uint8Array(buffer, byteOffset, byteLength);
 }

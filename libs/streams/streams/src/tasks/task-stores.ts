@@ -115,7 +115,10 @@ export class TaskStores {
     }));
   }
 
-  /** An open transaction in a changelog may be the last commit of the previous owner. One in a global table's topic is unrelated. */
+  /**
+   * Looks up how far each changelog must be read. An open transaction in a changelog may be the last commit of the previous
+   * owner. One in a global table's topic is unrelated.
+   */
   lookUpRanges(): Promise<ChangelogRange[]> {
     const { offsets, topics } = this.context;
     return Promise.all(

@@ -49,7 +49,7 @@ export class TaskWriter implements DeliveryListener {
     }
   }
 
-  /** The held records are about to be sent. */
+  /** Notes that the held records are about to be sent. */
   onRelease(): void {
     this.unacknowledged += this.held;
     this.held = 0;

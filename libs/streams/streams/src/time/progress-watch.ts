@@ -83,7 +83,7 @@ export class ProgressWatch {
     });
   }
 
-  /** The order must have the same signature. */
+  /** Replaces the time order with one that has the same signature. */
   reorder(order: TimeOrder): void {
     this.order = order;
     this.alarm.wake();
@@ -100,7 +100,7 @@ export class ProgressWatch {
     };
   }
 
-  /** A record has begun to wait for an upstream task. */
+  /** Wakes the watch when a record has begun to wait for an upstream task. */
   hurry(): void {
     if (!this.isHurrying) this.alarm.wake();
   }

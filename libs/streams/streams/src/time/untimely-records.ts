@@ -71,7 +71,10 @@ export class UntimelyRecords {
     };
   }
 
-  /** The grace period does not select this loss, because the application itself may have reordered the records. */
+  /**
+   * Reports a late record of a topic that has too many writers to be merged. The grace period does not select this loss,
+   * because the application itself may have reordered the records.
+   */
   private reportIfUnmerged(late: UntimelyRecord): void {
     const topic = late.record?.topic;
     if (topic === undefined || !this.hasTooManyWriters(topic)) return;

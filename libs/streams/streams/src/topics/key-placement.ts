@@ -28,7 +28,7 @@ export class KeyPlacement {
     }
   }
 
-  /** The records must be from one partition. */
+  /** Checks whether the keys of some records are in the expected partition. The records must be from one partition. */
   inspect(records: readonly Pick<InputRecord, "topic" | "partition" | "offset" | "key">[]): void {
     const evidence = records[0] && this.inputs.get(records[0].topic);
     if (evidence === undefined || evidence.misplaced !== undefined) return;

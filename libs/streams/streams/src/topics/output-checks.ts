@@ -32,7 +32,10 @@ export class OutputChecks {
     return objection;
   };
 
-  /** A broker has rejected a record of this size. Returns false if knowing that has not helped the task the last time. */
+  /**
+   * Notes that a broker has rejected a record of this size. Returns false if knowing that has not helped the task the last
+   * time.
+   */
   onTooLarge(topic: string, bytes: number, taskId: string): boolean {
     if (this.lastRejected.get(taskId) === bytes && this.rejectedSizes.has(topic)) return false;
     this.lastRejected.set(taskId, bytes);

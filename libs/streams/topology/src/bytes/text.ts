@@ -59,7 +59,7 @@ export function toBytes(data: Uint8Array | string): Uint8Array {
   return typeof data === "string" ? encodeUtf8(data) : data;
 }
 
-/** A copy of a Buffer is a Buffer, although Buffer's own `slice` returns a view. */
+/** Copies bytes, and keeps a Buffer a Buffer. Buffer's own `slice` would return a view. */
 export function copyOf(bytes: Uint8Array): Uint8Array {
   return Uint8Array.prototype.slice.call(bytes);
 }

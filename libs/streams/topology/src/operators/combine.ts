@@ -57,8 +57,9 @@ function slicingOf(windows: TimeWindows | SessionWindows | undefined): Slicing {
 }
 
 /**
- * A merged record has the highest timestamp of its parts. A session also needs its start, so the earliest record of each slice stays
- * separate. A record that is late or ahead of time is forwarded as it is.
+ * Returns the operator that merges records of the same key. A merged record has the highest timestamp of its parts. A
+ * session also needs its start, so the earliest record of each slice stays separate. A record that is late or ahead of time
+ * is forwarded as it is.
  */
 export function combine({ name, identify, merge, windows }: Combining<unknown, unknown>): Operator {
   const { sliceMs, deadlineOf } = slicingOf(windows);

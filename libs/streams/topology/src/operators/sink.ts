@@ -48,7 +48,10 @@ function serialize(serde: BuiltInSerde<unknown>, value: unknown, context: SerdeC
   return isPromise(data) ? keptLater(serde, data) : data;
 }
 
-/** This is a function of its own, because a closure in `serialize` would cost every record an allocation. */
+/**
+ * Works like `kept`, for a result that is still pending. This is a function of its own, because a closure in `serialize`
+ * would cost every record an allocation.
+ */
 function keptLater(serde: BuiltInSerde<unknown>, data: PromiseLike<Data>): Promise<Data> {
   return Promise.resolve(data).then((bytes) => kept(serde, bytes));
 }
@@ -228,7 +231,10 @@ class Sink {
     task.send({ topic, partition: this.partitionBySerde(topic, key), timestampMs, key, value, headers });
   }
 
-  /** A serde may partition by a part of the key. Undefined leaves the choice to the hash of the whole key. */
+  /**
+   * Returns the partition if the serde partitions by a part of the key. Undefined leaves the choice to the hash of the whole
+   * key.
+   */
   private partitionBySerde(topic: string, key: Data): number | undefined {
     if (!this.keys.partitionKey || key === null) return undefined;
     // As in Java, a repartition topic is partitioned by the whole key, even a windowed one.

@@ -92,7 +92,10 @@ class SuppressionBuffer implements Timer {
     return this.slots.size > 0;
   }
 
-  /** A cache can deliver any number of records at once, so a limit on their number leaves no reserve. */
+  /**
+   * Tells the task whether this step's buffer is short of space. A cache can deliver any number of records at once, so a
+   * limit on their number leaves no reserve.
+   */
   private reportSpace(): void {
     const { recordsMax, bytesMax, emitsWhenFull } = this.options;
     const { crowded, cache } = this.step.task;
@@ -183,7 +186,7 @@ export function suppress(options: Suppression): Operator {
   };
 }
 
-/** A buffered key still has the value that was last emitted. */
+/** Returns the view of a suppressed table. A buffered key still has the value that was last emitted. */
 export function suppressedView(parent: TableView, definition: StoreDefinition<InternalRecords>): TableView {
   return {
     stores: [definition, ...parent.stores],

@@ -90,7 +90,10 @@ export function bytesNow<T>(serde: Serde<T>, value: T | null, context: SerdeCont
   return data === null ? null : toBytes(kept(serde, data));
 }
 
-/** The application may change the result in place, which must not change the stored bytes. */
+/**
+ * Deserializes bytes synchronously, from a copy unless the serde shares no bytes. The application may change the result in
+ * place, which must not change the stored bytes.
+ */
 export function deserializeNow<T>(serde: Serde<T>, bytes: Uint8Array | null, context: SerdeContext): T | null {
   if (bytes === null) return null;
   const result = serde.deserialize(serde.sharesBytes === false ? bytes : copyOf(bytes), context);

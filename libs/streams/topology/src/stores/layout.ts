@@ -52,7 +52,7 @@ export function horizonIn(headers: readonly Header[]): Horizon | undefined {
   return { horizonMs: last.value?.length === 8 ? readInt64(last.value, 0) : -1, usesWatermarks: true };
 }
 
-/** A stored value is the record's timestamp followed by its value. */
+/** Encodes a stored value: the record's timestamp, followed by its value. */
 export function stamp(timestampMs: number, value: Uint8Array | string | null): Uint8Array | undefined {
   if (value === null) return undefined;
   if (typeof value === "string" && !isShortAscii(value)) value = encodeUtf8(value);

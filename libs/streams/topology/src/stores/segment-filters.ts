@@ -76,7 +76,10 @@ function hasBits(filter: Filter, hash: number): boolean {
   return (filter.words[indexOf(filter, hash)]! & bits) === bits;
 }
 
-/** A key has bits in two words. One word alone is too often crowded by chance, and each false match costs a scan. */
+/**
+ * Derives a key's second hash. A key has bits in two words. One word alone is too often crowded by chance, and each false
+ * match costs a scan.
+ */
 function secondOf(hash: number): number {
   return Math.imul(hash ^ (hash >>> 15), 0xc2b2ae35);
 }

@@ -285,7 +285,10 @@ export class SegmentedLayout implements Layout {
     return this.locationOf(this.segmentOf(timeMs), this.keyOf(id), id.slice(-this.tailLength));
   }
 
-  /** A concatenation would return a tree of strings, which the store would keep, and which is slow to hash and compare. */
+  /**
+   * Builds a store key with `join`. A concatenation would return a tree of strings, which the store would keep, and which is
+   * slow to hash and compare.
+   */
   private locationOf(segment: number, key: StoreKey, tail: StoreKey): StoreKey {
     if (this.located.segment !== segment) this.located = { segment, prefix: DATA + int64Key(segment) };
     return [this.located.prefix, delimited(key), tail].join("");

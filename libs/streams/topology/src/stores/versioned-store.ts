@@ -188,7 +188,7 @@ export class VersionedRecords implements OpenStore {
     return this.layout.historyStartMs;
   }
 
-  /** The listener runs before a version is stored, and so before that makes older ones expire. */
+  /** Adds a listener that runs before a version is stored, and therefore before older versions expire. */
   beforeVersion(listener: (timestampMs: number) => void): void {
     this.listeners.push(listener);
   }

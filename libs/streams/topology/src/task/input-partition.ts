@@ -26,7 +26,10 @@ export interface Merging {
   readonly bytesMax: number;
 }
 
-/** A record is a view of a whole fetch response, which a few scattered records must not keep in memory. */
+/**
+ * Copies a record's bytes. A record is a view of a whole fetch response, which a few scattered records must not keep in
+ * memory.
+ */
 function copyRecord(record: InputRecord): InputRecord {
   const copy = (bytes: Uint8Array | null) => bytes && Uint8Array.prototype.slice.call(bytes);
   const headers = record.headers.map(({ name, value }) => ({ name, value: copy(value) }));

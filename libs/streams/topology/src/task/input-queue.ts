@@ -154,7 +154,10 @@ export class InputQueue {
     this.reported = undefined;
   }
 
-  /** An earlier report is kept until it is reached, because a reader that lags would never reach the latest. */
+  /**
+   * Notes a writer's progress. An earlier report is kept until it is reached, because a reader that lags would never reach
+   * the latest.
+   */
   report(progress: WriterProgress): void {
     this.reported ??= progress;
     this.advanceTo(this.nextOffset);

@@ -62,8 +62,9 @@ const prefixOf = (kind: "read" | "time" | "doubted" | "reached", reading: number
   `moldau.${kind}${reading || ""} `;
 
 /**
- * The committed offset of a partition is the lowest of all readings and writers. It is the value of a mark whose name lists their
- * distances from it, so the mark is ignored once another program has moved the offset.
+ * Encodes the positions of all readings as one offset and its marks. The committed offset of a partition is the lowest of
+ * all readings and writers. It is the value of a mark whose name lists their distances from it, so the mark is ignored once
+ * another program has moved the offset.
  */
 export function positionOfReadings(readings: readonly Reading[]): PositionMetadata & { readonly offset: number } {
   const offset = Math.min(...readings.flatMap(({ offsets }) => [...offsets.values()]));

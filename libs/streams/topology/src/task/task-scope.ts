@@ -107,7 +107,7 @@ export class TaskScope implements TaskContext {
     return (code) => (headers[code] ??= writerHeader(this.partition, code, output));
   }
 
-  /** A record is counted for each of its windows, as in Java, but reported once. */
+  /** Counts a late record. A record is counted for each of its windows, as in Java, but reported once. */
   dropLate(step: string, timestampMs: number): void {
     const { record } = this;
     const streamTimeMs = Math.max(this.streamTimeMs, this.watermark?.timeMs ?? -1);
@@ -210,7 +210,7 @@ export class TaskScope implements TaskContext {
     this.counters.droppedInvalid++;
   }
 
-  /** An error of the handler must not reach the handler again as the failure of an earlier step. */
+  /** Calls the failure handler. An error of the handler must not reach the handler again as the failure of an earlier step. */
   private decide(failure: RecordFailure): "fail" | "continue" {
     try {
       return this.options.onFailure(failure);

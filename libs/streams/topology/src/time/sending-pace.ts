@@ -17,7 +17,10 @@ const MEMORY_MS = 300_000;
 /** Timestamps that are further from the clock belong to a backlog. */
 const LIVE_MS = 60_000;
 
-/** An explicit `upstreamIdleMs` is a fixed time. The pace never delays a window that `closeWindowsAfterIdleMs` would close. */
+/**
+ * Returns the limits of the wait for an idle upstream task. An explicit `upstreamIdleMs` is a fixed time. The pace never
+ * delays a window that `closeWindowsAfterIdleMs` would close.
+ */
 export function idleLimitsOf(options: {
   readonly upstreamIdleMs?: number | undefined;
   readonly closeWindowsAfterIdleMs?: number | undefined;

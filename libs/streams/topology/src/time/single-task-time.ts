@@ -21,7 +21,7 @@ export class SingleTaskTime {
     this.lastInputMs.set(topic, nowMs);
   }
 
-  /** The host must have no input left. */
+  /** Lets the time of idle inputs follow the clock. Call it only when the host has no input left. */
   onIdle(nowMs: number): void {
     const { task } = this;
     const timeMs = nowMs - (this.options.closeWindowsAfterIdleMs ?? Infinity);

@@ -96,7 +96,10 @@ export class StepWatermarks {
     return this.loops.some(({ written, read }) => read.timeMs < written.timeMs || read.limitMs < written.limitMs);
   }
 
-  /** No record may be in one of those topics. */
+  /**
+   * Passes the watermark of each looping topic from its writer to its reader. Call it only while no record is in those
+   * topics.
+   */
   passLoops(): void {
     for (const { written, read } of this.loops) read.set(written.timeMs, written.limitMs);
   }
@@ -130,7 +133,10 @@ export class StepWatermarks {
     this.timers.set(node, timer);
   }
 
-  /** No step of the stage may be in the middle of a record. Later stages follow in the order of their records. */
+  /**
+   * Updates the watermarks of a stage. No step of the stage may be in the middle of a record. Later stages follow in the
+   * order of their records.
+   */
   update(stage: number): void {
     const updates = this.updates[stage]!;
     for (let i = 0; i < updates.length; i++) updates[i]!();
@@ -174,7 +180,10 @@ export class StepWatermarks {
     }
   }
 
-  /** The watermark of a stream can overtake updates of a table, which the stream's records cannot. A lookup must wait for them. */
+  /**
+   * Returns the time up to which a step may fire. The watermark of a stream can overtake updates of a table, which the
+   * stream's records cannot. A lookup must wait for them.
+   */
   private dueMsOf({ node, tableFeeds }: Firing): number {
     return Math.min(this.ownOf(node).timeMs, ...tableFeeds.map((feed) => this.wiring.processedUntilMs(...feed)));
   }

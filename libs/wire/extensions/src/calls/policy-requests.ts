@@ -12,7 +12,7 @@ const isTexts: Check = (value) => Array.isArray(value) && value.every(isText);
 const isObject = (value: unknown): value is Record<string, unknown> =>
   typeof value === "object" && value !== null && !Array.isArray(value);
 
-/** An unknown field is invalid too, because a rule that is stored must be enforced. */
+/** Returns the first invalid field. An unknown field is invalid too, because a rule that is stored must be enforced. */
 function invalidField(value: Record<string, unknown>, checks: Record<string, Check>): string | undefined {
   return Object.keys(value).find((key) => !Object.hasOwn(checks, key) || !checks[key]!(value[key]));
 }

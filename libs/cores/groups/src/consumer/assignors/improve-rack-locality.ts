@@ -12,10 +12,10 @@ const CANDIDATES_MAX = 100;
 type PartitionIndex = number;
 
 /**
- * A partition is local if it has a replica in the rack of its member. Moves partitions so that more of them are local, while loads stay as
- * even as they are. First, members with the same subscription redistribute their partitions in the best possible way. Then partitions move
- * between members with different subscriptions: to a subscriber with a lower load, or in exchange for a partition that stays local or was
- * not local either. Returns whether anything moved.
+ * Moves partitions so that more of them are local, while loads stay as even as they are. A partition is local if it has a
+ * replica in the rack of its member. First, members with the same subscription redistribute their partitions in the best
+ * possible way. Then partitions move between members with different subscriptions: to a subscriber with a lower load, or in
+ * exchange for a partition that stays local or was not local either. Returns whether anything moved.
  */
 export function improveRackLocality(ownership: Ownership, former: FormerOwners, racks: Racks): boolean {
   let moved = false;

@@ -129,7 +129,10 @@ export class StreamToFollower implements StreamReceiver, PushQueue {
     this.#pushes.request();
   }
 
-  /** The timer is not cancelled by a push: on a busy stream, that would cost a timer for each. */
+  /**
+   * Starts the delay before a new high watermark is sent. The timer is not cancelled by a push: on a busy stream, that would
+   * cost a timer for each.
+   */
   #startDelay(): void {
     this.#hasSentDuringDelay = false;
     const delayMs = this.#core.readsFromClosest ? AWAITED_HIGH_WATERMARK_DELAY_MS : HIGH_WATERMARK_DELAY_MS;

@@ -107,7 +107,10 @@ export const deleteAcls: Adapter<DeleteAclsRequest, DeleteAclsResponse> = (reque
   };
 };
 
-/** An administrator could otherwise lift a DENY that binds it. */
+/**
+ * Whether an ACL denies something to an administrator of a strict tenant. The administrator must not be able to lift such a
+ * DENY.
+ */
 function isReserved({ permissionType, principal }: AclBinding, { image, tenant }: Scope): boolean {
   if (permissionType !== AclPermission.DENY || !tenantNamed(image, tenant)?.isStrict) return false;
   return tenantOf(image, principal)?.admin === true;

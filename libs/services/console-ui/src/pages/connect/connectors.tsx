@@ -10,7 +10,10 @@ import { ConnectorPage } from "./connector";
 import { ConnectorForm } from "./form";
 import { lagOf, RunButton, shortName } from "./parts";
 
-/** A new connector has no path of its own, because any word could be the name of a connector. */
+/**
+ * Selects the page for a route below the connectors. A new connector has no path of its own, because any word could be the
+ * name of a connector.
+ */
 export function ConnectorsSection({ name, tab }: { name: string | undefined; tab: string | undefined }) {
   const { step, class: className } = useRoute().query;
   if (name) return tab === "edit" ? <EditPage name={name} /> : <ConnectorPage name={name} tab={tab} />;

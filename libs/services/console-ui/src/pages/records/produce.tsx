@@ -44,7 +44,7 @@ async function startOf(topic: string, from: string): Promise<Start> {
   };
 }
 
-/** It stays open after a record is produced, because the next one is often a variation. */
+/** The form that produces a record. It stays open after a record is produced, because the next one is often a variation. */
 function RecordForm({ topic, start }: { topic: string; start: Start }) {
   const [key, setKey] = useState(start.key);
   const [value, setValue] = useState(start.value);

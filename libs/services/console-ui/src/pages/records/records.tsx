@@ -116,7 +116,7 @@ export function Records({ topic, whyNoProduce }: { topic: string; whyNoProduce: 
   );
 }
 
-/** It is no live region, because a screen reader would speak without a pause. */
+/** The status of a live tail. It is not an ARIA live region, because a screen reader would speak without a pause. */
 function TailStatus({ tail: { found, skipped }, isPaused }: { tail: Tail; isPaused: boolean }) {
   return (
     <span>

@@ -70,7 +70,10 @@ function NewConfigs() {
   );
 }
 
-/** The button is separate, because the arrow keys change a closed list's value at each step. */
+/**
+ * A list of configuration keys, with a button that adds the chosen one. The button is separate, because the arrow keys
+ * change a closed list's value at each step.
+ */
 function AddKey({ names, onAdd }: { names: string[]; onAdd: (name: string) => void }) {
   const [chosen, setChosen] = useState("");
   const isValid = names.includes(chosen);
