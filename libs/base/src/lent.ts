@@ -1,5 +1,5 @@
 /**
- * Memory that is in use until something has ended: an answer was sent, or bytes were written. Each registered function is called
+ * Memory that is in use until something has ended: a response was sent, or bytes were written. Each registered function is called
  * exactly once, and at once if that end has already come.
  */
 export class Lent {

@@ -98,7 +98,7 @@ function messagesAt({ checks }: Health, wanted: "denied" | "unsupported"): Set<s
   return new Set(findings.map(({ message }) => message));
 }
 
-/** Returns the last answer. A cluster that cannot be reached may still be starting; a refused login ends the wait. */
+/** Returns the last response. A cluster that cannot be reached may still be starting; a rejected login ends the wait. */
 async function untilHealthy(session: Session, ask: () => Promise<Health>, waitMs: number): Promise<Health> {
   const { terminal } = session;
   const interrupted = terminal.interrupted();

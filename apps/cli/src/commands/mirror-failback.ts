@@ -152,7 +152,7 @@ async function createReverse({ session, here, source }: Failback, former: Mirror
   return name;
 }
 
-/** False if the user has interrupted it. */
+/** Returns false if the user has interrupted it. */
 async function takeBack(
   run: Failback,
   { former, name, interrupted }: { former: MirrorStatus; name: string; interrupted: AbortSignal },

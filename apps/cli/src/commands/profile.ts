@@ -87,7 +87,7 @@ async function save(session: Session, program: Command, name: string, options: S
   settings.set("bootstrap.servers", parseBootstrap(servers).join());
   for (const [key, value] of await settingsOf(session, options)) settings.set(key, value);
   for (const [key, value] of settings) if (paths.test(key) && isPath(value)) settings.set(key, resolve(value.trim()));
-  // Refuses what could not be used later.
+  // Rejects what could not be used later.
   await readSettings(settings, terminal);
   await terminal.saveFile(path, formatProperties(settings));
   if (settings.get("security.protocol") === "SASL_PLAINTEXT") {

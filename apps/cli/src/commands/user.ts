@@ -177,7 +177,7 @@ async function mechanismsOf(admin: Admin, user: string): Promise<ScramMechanism[
   return account?.credentials.map(({ mechanism }) => mechanism) ?? [];
 }
 
-/** One after the other: Kafka refuses two changes of one user in a request. */
+/** One after the other: Kafka rejects two changes of one user in a request. */
 async function apply(admin: Admin, changes: readonly ScramChange[]): Promise<void> {
   for (const change of changes) {
     const [result] = await admin.alterUserScramCredentials([change]);

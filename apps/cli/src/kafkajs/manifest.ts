@@ -22,7 +22,7 @@ export interface Manifest {
   pnpm?: { overrides?: Versions };
 }
 
-/** Undefined if the folder has no package.json. */
+/** Returns undefined if the folder has no package.json. */
 export function readManifest(folder: string): Manifest | undefined {
   const file = join(folder, "package.json");
   if (!existsSync(file)) return undefined;

@@ -20,7 +20,7 @@ function partsOf({ schema, keySchema }: SchemaFlags): ("key" | "value")[] {
   return [...(keySchema ? (["key"] as const) : []), ...(schema ? (["value"] as const) : [])];
 }
 
-/** Undefined without a schema. The function throws INVALID_RECORD for a record that does not fit. */
+/** Returns undefined without a schema. The function throws INVALID_RECORD for a record that does not fit. */
 export async function jsonEncoder(
   session: Session,
   topic: string,
@@ -65,7 +65,7 @@ export async function jsonEncoder(
   };
 }
 
-/** Undefined without a schema. A record that cannot be read stays as it is, with a note and exit status 1. */
+/** Returns undefined without a schema. A record that cannot be read stays as it is, with a note and exit status 1. */
 export async function jsonDecoder(
   session: Session,
   flags: SchemaFlags,

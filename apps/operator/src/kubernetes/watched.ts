@@ -35,7 +35,7 @@ export class Watched<T extends KubeObject> {
     void this.run();
   }
 
-  /** Waits for a list that is under way. @throws the error of the last list */
+  /** Waits for a list that is in progress. @throws the error of the last list */
   async in(namespace = ""): Promise<ReadonlyMap<string, T>> {
     await this.listing;
     return this.objects.get(namespace) ?? new Map();

@@ -20,7 +20,7 @@ export function writePem(path: string, text: string): void {
   renameSync(`${path}.new`, path);
 }
 
-/** The authority in a folder. @throws UsageError */
+/** The CA in a folder. @throws UsageError */
 export function readAuthority(folder: string): CertificateAndKey {
   const read = (name: string): string => {
     try {
@@ -35,7 +35,7 @@ export function readAuthority(folder: string): CertificateAndKey {
   return { certificate: read(authorityFiles.certificate), key: read(authorityFiles.key) };
 }
 
-/** The authority in a folder, which is made if there is none. */
+/** The CA in a folder, which is made if there is none. */
 export async function openAuthority(folder: string, name = "Moldau cluster"): Promise<CertificateAndKey> {
   if (existsSync(join(folder, authorityFiles.certificate))) return readAuthority(folder);
   const authority = await createAuthority(name);
@@ -77,7 +77,7 @@ export function isJoined(folder: string): boolean {
   return basename(folder).startsWith(JOINED_PREFIX) && !existsSync(join(folder, KEY));
 }
 
-/** The folders with certificates that an authority has issued. */
+/** The folders with certificates that a CA has issued. */
 export function issuedFolders(folder: string): string[] {
   return readdirSync(folder, { withFileTypes: true })
     .filter((entry) => entry.isDirectory() && existsSync(join(folder, entry.name, OWN)))

@@ -31,7 +31,7 @@ export interface JoinResponse {
 }
 
 /**
- * Waits for one new node that has the token, and certifies its key. The authority's key is needed only here, in the process of the person who invites; no port
+ * Waits for one new node that has the token, and certifies its key. The CA's key is needed only here, in the process of the person who invites; no port
  * of the cluster gives out certificates.
  */
 export async function invite(

@@ -53,7 +53,7 @@ function namesOf(hosts: readonly string[]): { dnsNames: string[]; addresses: str
   };
 }
 
-/** Makes a certificate in a folder of its own below the authority's, which is made if necessary. @throws UsageError */
+/** Makes a certificate in a folder of its own below the CA's, which is made if necessary. @throws UsageError */
 export async function issueInto(authorityFolder: string, name: string, request: CertificateRequest): Promise<string> {
   // Windows rejects some characters of host names, as in *.example.com and ::1, and drops trailing dots.
   const folder = join(authorityFolder, process.platform === "win32" ? name.replace(/[*:]|\.$/g, "_") : name);

@@ -10,7 +10,7 @@ import { parseToken, type Token } from "./token";
 
 const ANSWER_MS = 10_000;
 
-/** Makes a key, has it certified by the authority that the token names, and writes the folder. Returns what the certificate says. */
+/** Makes a key, has it certified by the CA that the token names, and writes the folder. Returns what the certificate says. */
 export async function join(text: string, folder: string): Promise<NodeIdentity> {
   const token = parseToken(text);
   if (existsSync(folder)) throw new UsageError(`${folder} already exists: choose another directory with --out`);
@@ -39,7 +39,7 @@ function notTrusted({ host, port }: Token): UsageError {
 function ask(token: Token, asked: JoinRequest): Promise<JoinResponse> {
   const { host, port } = token;
   return new Promise((resolve, reject) => {
-    // The authority is not known yet, only its fingerprint: it is checked below, before the secret is sent.
+    // The CA is not known yet, only its fingerprint: it is checked below, before the secret is sent.
     const sent = request({ host, port, method: "POST", rejectUnauthorized: false, agent: false, timeout: ANSWER_MS });
     sent.on("socket", (socket) => {
       socket.once("secureConnect", () => {
@@ -69,7 +69,7 @@ function ask(token: Token, asked: JoinRequest): Promise<JoinResponse> {
   });
 }
 
-/** Whether the server's certificate is the one that the token names, and was issued by its authority. */
+/** Whether the server's certificate is the one that the token names, and was issued by its CA. */
 function isTrusted(socket: TLSSocket, { authority, inviter }: Token): boolean {
   const own = socket.getPeerX509Certificate();
   const issuer = own?.issuerCertificate;

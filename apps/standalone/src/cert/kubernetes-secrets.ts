@@ -6,7 +6,7 @@ import { openAuthority, readCertificate, writeIssued } from "./certificate-folde
 import { nodeRequest, serverRequest } from "./issue";
 
 export interface SecretsRequest {
-  /** Folder of the authority, which is made if there is none. */
+  /** Folder of the CA, which is made if there is none. */
   readonly dir: string;
   /** Name of the Helm release. */
   readonly release: string;
@@ -23,7 +23,7 @@ export interface SecretsRequest {
 
 /**
  * The Secrets that the chart in deploy/helm mounts, as a manifest for kubectl. Certificates that are in the folder already are used as
- * they are, so that the same call hands out what `renew` and `rotate` have made. The authority's key is in none of the Secrets.
+ * they are, so that the same call hands out what `renew` and `rotate` have made. The CA's key is in none of the Secrets.
  * @throws UsageError
  */
 export async function kubernetesSecrets(request: SecretsRequest): Promise<string> {

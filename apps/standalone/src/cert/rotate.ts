@@ -11,7 +11,7 @@ import {
 } from "./certificate-folder";
 import { renew } from "./issue";
 
-/** The key of the authority that is trusted already and does not sign yet. */
+/** The key of the CA that is trusted already and does not sign yet. */
 const NEXT_KEY = "next-ca.key";
 
 /**

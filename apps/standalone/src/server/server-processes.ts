@@ -17,7 +17,7 @@ import { siblingId, siblingSettings, siblingsOnDisk } from "./sibling-nodes";
 const FLAG = "--processes";
 const PROCESSES_MAX = 64;
 const RESTART_MS = 1_000;
-/** Exit status of a process that refuses its configuration or data: a restart would not help. */
+/** Exit status of a process that rejects its configuration or data: a restart would not help. */
 const REFUSED = 2;
 
 /**

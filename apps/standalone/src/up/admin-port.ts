@@ -1,7 +1,7 @@
 import { type NodePlan, UsageError } from "@moldau/host";
 
 /**
- * Refuses an admin port that the cluster itself listens at; otherwise it would only be reported as taken.
+ * Rejects an admin port that the cluster itself listens at; otherwise it would only be reported as taken.
  * @throws UsageError
  */
 export function checkAdminPort(adminPort: number, plans: readonly NodePlan[]): void {

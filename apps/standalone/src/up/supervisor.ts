@@ -30,7 +30,7 @@ export interface SupervisorOptions {
 }
 
 /**
- * started -> stopped by the supervisor, or started -> dead -> (one second) -> started. A child that refuses its configuration or
+ * started -> stopped by the supervisor, or started -> dead -> (one second) -> started. A child that rejects its configuration or
  * data is not restarted.
  */
 type ChildState = "started" | "dead" | "stopped";
@@ -46,7 +46,7 @@ interface Child {
   restartTimer?: NodeJS.Timeout;
 }
 
-/** A status request without an answer yet. */
+/** A status request without a response yet. */
 interface Waiting {
   answer(status: ChildStatus): void;
   /** Parts of its metrics received so far. */
@@ -67,7 +67,7 @@ export class Supervisor {
   private stopDeadlineMs = 0;
   private stopping = false;
   private refuse!: (error: Error) => void;
-  /** Rejects when a child refuses its configuration or data (exit status 2), since a restart would not help. */
+  /** Rejects when a child rejects its configuration or data (exit status 2), since a restart would not help. */
   readonly refused: Promise<never>;
 
   constructor(private readonly options: SupervisorOptions) {
@@ -246,7 +246,7 @@ export class Supervisor {
     return [];
   }
 
-  /** Undefined if the child does not run, or does not answer in time. */
+  /** Returns undefined if the child does not run, or does not answer in time. */
   private async ask<Type extends "traces" | "report" | "nodes">(
     child: Child,
     question: FromParent & { type: Type; id: number },

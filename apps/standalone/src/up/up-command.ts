@@ -333,7 +333,7 @@ async function refuseNodesInUse(dataDir: string): Promise<void> {
   }
 }
 
-/** The directories of the cluster's nodes; none if `dataDir` is a file, which is refused later. */
+/** The directories of the cluster's nodes; none if `dataDir` is a file, which is rejected later. */
 function nodesIn(dataDir: string): string[] {
   const isDirectory = statSync(dataDir, { throwIfNoEntry: false })?.isDirectory();
   return isDirectory ? readdirSync(dataDir).map((name) => join(dataDir, name)) : [];

@@ -33,7 +33,7 @@ function callersOfNpx(parentId: number): number[] {
   return grandparent !== undefined && isNpx(grandparent) ? [parent.parentId, grandparent.parentId] : [];
 }
 
-/** Undefined if the process has ended, or the system has neither /proc nor ps. */
+/** Returns undefined if the process has ended, or the system has neither /proc nor ps. */
 function factsOf(id: number): ProcessFacts | undefined {
   try {
     if (existsSync("/proc/self/status")) {

@@ -36,7 +36,7 @@ export async function runCommand(
 ): Promise<number> {
   const child = spawn(program!, args, { env, stdio: "inherit" });
   cleanup.include(child);
-  // A terminal sends Ctrl-C to the command too. The command may handle it and go on, as a debugger does.
+  // A terminal sends Ctrl-C to the command too. The command may handle it and continue, as a debugger does.
   if (isatty(0)) lifetime.ignore("SIGINT");
   void lifetime.ended.then((signal = "SIGTERM") => {
     child.kill(signal);

@@ -3,7 +3,7 @@ import { forEachLimited } from "@moldau/timers";
 
 /** How a caller follows and stops long work. */
 export interface Watcher {
-  /** Ends the work with the signal's reason. The same call goes on from there. */
+  /** Ends the work with the signal's reason. The same call continues from there. */
   signal?: AbortSignal;
   /** Unit: records, or offsets where records are not counted yet. */
   onProgress?(done: number, total: number): void;

@@ -71,7 +71,7 @@ async function follow<Result>(
   return view;
 }
 
-/** Undefined after a 404 response. */
+/** Returns undefined after a 404 response. */
 export function optional<T>(response: Promise<T>): Promise<T | undefined> {
   return response.catch((error: unknown) => {
     if (error instanceof ResponseError && error.status === 404) return undefined;

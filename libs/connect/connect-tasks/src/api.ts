@@ -167,7 +167,7 @@ export interface SnapshotRequest {
 
 export interface RemovalRequest {
   readonly keepsTopics: boolean;
-  /** Whether the removal goes on if the database cannot be reached. */
+  /** Whether the removal continues if the database cannot be reached. */
   readonly isForced: boolean;
   /** The topics that the connector has written, also those of tables that it no longer captures. */
   readonly usedTopics: readonly string[];

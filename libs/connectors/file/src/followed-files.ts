@@ -46,7 +46,7 @@ export class FollowedFiles {
     else this.reportGap(position);
   }
 
-  /** Undefined if nothing has happened. */
+  /** Returns undefined if nothing has happened. */
   async next(): Promise<Step[] | undefined> {
     if (this.isOffsetStale) {
       this.isOffsetStale = false;

@@ -43,7 +43,7 @@ export class LineReader {
     this.position = bookmark.position;
   }
 
-  /** Undefined if the file does not exist, or ends before the position. */
+  /** Returns undefined if the file does not exist, or ends before the position. */
   static async open(path: string, position: number): Promise<LineReader | undefined> {
     let file: FileHandle | undefined;
     try {
@@ -73,7 +73,7 @@ export class LineReader {
     return this.file.close();
   }
 
-  /** Undefined at the end of the file. It is overwritten if it no longer has the bytes that were read. */
+  /** Returns undefined at the end of the file. It is overwritten if it no longer has the bytes that were read. */
   async read(): Promise<Line[] | "overwritten" | undefined> {
     this.encoding ??= await this.detectEncoding();
     const { buffer, bytesRead } = await this.file.read(Buffer.allocUnsafe(CHUNK_BYTES), 0, CHUNK_BYTES, this.position);
@@ -126,7 +126,7 @@ export class LineReader {
     }
   }
 
-  /** Undefined while the file could still be the start of a byte order mark. */
+  /** Returns undefined while the file could still be the start of a byte order mark. */
   private async detectEncoding(): Promise<LineReader["encoding"]> {
     const { buffer, bytesRead } = await this.file.read(Buffer.alloc(3), 0, 3, 0);
     const marked = ENCODINGS.find(({ mark }) => mark.every((byte, i) => i >= bytesRead || buffer[i] === byte));

@@ -61,7 +61,7 @@ export class OrderedChain {
     return page;
   }
 
-  /** Undefined if an offset is opaque. */
+  /** Returns undefined if an offset is opaque. */
   private itemsOf({ values }: Response): Item[] | undefined {
     const items = values.map((value) => {
       const offset = offsetIn(value, this.settings);

@@ -5,7 +5,7 @@ const NUMBER = /^-?\d+(\.\d+)?$/;
 const DATE = /^\d{4}-\d\d-\d\d$/;
 const TIMESTAMP = /^(\d{4}-\d\d-\d\d)([T ])(\d\d:\d\d:\d\d)(\.\d{1,9})?(Z|[+-][\d:]{2,5})?$/;
 
-/** Undefined for an opaque offset. */
+/** Returns undefined for an opaque offset. */
 export function rankOf(offset: string): Decimal | undefined {
   try {
     if (NUMBER.test(offset)) return Decimal.parse(offset);

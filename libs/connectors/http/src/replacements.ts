@@ -23,7 +23,7 @@ export function withKeyAndTopic(template: string, record: Named, escape = (value
   return template.replace(/\$\{(key|topic)\}/g, (_, name: keyof Named) => escape(textOf(record[name] ?? "")));
 }
 
-/** Undefined without patterns. @throws ConfigError */
+/** Returns undefined without patterns. @throws ConfigError */
 export function replacementsOf(config: ConfigOf<typeof replacementKeys>) {
   if (config["regex.patterns"] === "") return undefined;
   const sources = config["regex.patterns"].split(config["regex.separator"]);

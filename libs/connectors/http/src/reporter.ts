@@ -94,7 +94,7 @@ export function checkReporter(context: Context<Settings>): void {
   }
 }
 
-/** Undefined without a topic. The function writes one report for each record, however often it gets the record. */
+/** Returns undefined without a topic. The function writes one report for each record, however often it gets the record. */
 export async function openReporter(kind: Kind, context: SinkContext<Settings>) {
   const { config, log } = context;
   const name = topicOf(kind, context);

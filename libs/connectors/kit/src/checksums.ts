@@ -116,7 +116,7 @@ function boundOf({ dialect, keys }: SummedTable, operator: ">" | "<=", key: read
   return `(${alternatives.join(" OR ")})`;
 }
 
-/** Undefined for the whole table. */
+/** Returns undefined for the whole table. */
 export function rangeCondition(table: SummedTable, { after, last }: KeyRange): string | undefined {
   const bounds = [after && boundOf(table, ">", after), last && boundOf(table, "<=", last)];
   return bounds.filter(Boolean).join(" AND ") || undefined;

@@ -13,7 +13,7 @@ export function changeEventOf({ value }: ConnectRecord): Struct | undefined {
   return isStruct(value) && typeof value.op === "string" && isStruct(value.source) ? value : undefined;
 }
 
-/** Undefined for a deletion, also as ExtractNewRecordState rewrites it. */
+/** Returns undefined for a deletion, also as ExtractNewRecordState rewrites it. */
 function rowOf(record: ConnectRecord): Struct | undefined {
   const event = changeEventOf(record);
   const row = event ? event.after : record.value;

@@ -63,7 +63,7 @@ export class Placeholder {
     this.fragments = [JSON.stringify(this.text).slice(1, -1), this.texts[1]!, this.numbers.join(), this.uuid];
   }
 
-  /** Null if the schema cannot hold a placeholder. */
+  /** Returns null if the schema cannot hold a placeholder. */
   in(schema: Schema): Value {
     if (schema.type === "string") return this.text;
     if (schema.type === "bytes") return schema.name === undefined ? this.bytes : null;

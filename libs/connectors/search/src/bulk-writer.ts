@@ -101,7 +101,7 @@ export class BulkWriter {
   }
 }
 
-/** Undefined if the operation needs another attempt. */
+/** Returns undefined if the operation needs another attempt. */
 function outcomeOf({ action }: Operation, failure: Failure): Outcome | undefined {
   if (action === "delete" && failure.type === "index_not_found_exception") return APPLIED;
   switch (verdictOf(failure)) {

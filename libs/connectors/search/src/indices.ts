@@ -17,7 +17,7 @@ interface Index {
   hasPipeline?: boolean;
 }
 
-/** Routing by time produces new names for ever. */
+/** Routing by time produces new names forever. */
 const KNOWN_MAX = 1000;
 /** An alias or a data stream can move to another index. */
 const REFRESH_MS = 30_000;

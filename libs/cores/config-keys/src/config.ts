@@ -15,7 +15,7 @@ export type AnyNodeKey = NodeKey | `listener.name.${string}`;
 export interface Config {
   /** @throws InvariantError if the key has neither a value nor a default */
   number(key: NumberKey): number;
-  /** Empty if the key has neither a value nor a default. */
+  /** Returns an empty result if the key has neither a value nor a default. */
   string(key: StringKey): string;
   boolean(key: NodeKey<"boolean">): boolean;
   /** A comma-separated list; empty if the value is empty. */

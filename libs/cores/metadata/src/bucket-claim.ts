@@ -15,7 +15,7 @@ export interface BucketClaim {
 
 const { bucket } = storedDocuments;
 
-/** Undefined until the active controller has chosen a claim. */
+/** Returns undefined until the active controller has chosen a claim. */
 export function bucketClaimOf(image: Pick<MetadataImage, "configs">): BucketClaim | undefined {
   const id = bucket.claimId.read(image);
   return id === undefined ? undefined : { generation: bucket.generation.read(image)!, id };

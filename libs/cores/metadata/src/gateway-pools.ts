@@ -29,7 +29,7 @@ export function clientPlanRecords(image: MetadataImage, pool: string, plan: Clie
   return storedDocuments.gatewayPools.plan.records(image, plan, poolMarker(pool));
 }
 
-/** False while the pool has a gateway of an earlier release. */
+/** Returns false while the pool has a gateway of an earlier release. */
 function followsPlans(image: Pick<MetadataImage, "brokers">, pool: string): boolean {
   return runningGateways(image, pool).every(({ endpoints }) => endpoints.has(poolMarker(pool)));
 }

@@ -8,7 +8,7 @@ import { storedDocuments } from "./stored/stored-documents";
 
 const { quorum } = storedDocuments;
 
-/** Undefined for an empty image, and for one that only releases before 0.7 have written. */
+/** Returns undefined for an empty image, and for one that only releases before 0.7 have written. */
 export function historyIdOf(image: Pick<MetadataImage, "configs">): Uuid | undefined {
   return quorum.history.readShared(image)?.id;
 }

@@ -141,7 +141,7 @@ function diverged(difference: string): MirrorStop {
   return { kind: "diverged", message };
 }
 
-/** Undefined at the end, where a response may have a part of a batch. */
+/** Returns undefined at the end, where a response may have a part of a batch. */
 function headerAt(records: Uint8Array, at: number, offset: number): BatchHeader | MirrorStop | undefined {
   const magic = records[at + Layout.magic];
   if (magic !== undefined && magic < 2) {

@@ -31,7 +31,7 @@ export interface GroupFacts {
   readonly isForwarding: boolean;
 }
 
-/** Undefined if the mirror needs no entry for the group. */
+/** Returns undefined if the mirror needs no entry for the group. */
 export function nextGroupState(facts: GroupFacts): MirroredGroupState | undefined {
   const { state, source, local } = facts;
   switch (state) {

@@ -3,7 +3,7 @@ import { claimRefusal, methodRefusal } from "./may-call";
 import { ruleOf } from "./method-callers";
 import type { NodeIdentity } from "./node-identity";
 
-/** Begins the text of a refused call, so that the caller knows that nothing was done. */
+/** Begins the text of a rejected call, so that the caller knows that nothing was done. */
 export const REFUSED = "refused: ";
 
 /** The call is not open to the caller, by its certificate. */

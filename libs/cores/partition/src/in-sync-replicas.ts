@@ -87,7 +87,7 @@ function wantedIsr(leader: LeaderState, view: LeaderView): Set<NodeId> | undefin
 export function nextProposal(leader: LeaderState, view: LeaderView): ReadonlySet<NodeId> | undefined {
   const { inSync } = leader;
   if (inSync.kind === "pending") {
-    // The outcome of the last proposal is unknown, so nothing else may be proposed. The answer to the same proposal will tell.
+    // The outcome of the last proposal is unknown, so nothing else may be proposed. The response to the same proposal will tell.
     if (!inSync.unanswered) return undefined;
     inSync.unanswered = false;
     return inSync.proposed;

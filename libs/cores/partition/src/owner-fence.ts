@@ -26,7 +26,7 @@ export class OwnerFence {
     if (ownerEpoch > this.#granted) this.#granted = ownerEpoch;
   }
 
-  /** A claim begins, and older epochs are refused from now on. Returns false if the claim itself is too old. */
+  /** A claim begins, and older epochs are rejected from now on. Returns false if the claim itself is too old. */
   claim(ownerEpoch: number): boolean {
     if (ownerEpoch < Math.max(this.#claimed, this.#granted)) return false;
     this.#claimed = ownerEpoch;
@@ -41,7 +41,7 @@ export class OwnerFence {
     this.#claimTimestamp = timestamp;
   }
 
-  /** Why an owner's append is refused; undefined if it is accepted. A claim's own marker refers to no earlier one. */
+  /** Why an owner's append is rejected; undefined if it is accepted. A claim's own marker refers to no earlier one. */
   refusal(append: { ownerEpoch: number; claimOffset: number; isClaim: boolean }): string | undefined {
     const { ownerEpoch, claimOffset, isClaim } = append;
     const newest = Math.max(this.#claimed, this.#granted);

@@ -96,7 +96,7 @@ export class ProducerState {
 
   /**
    * Begins the verification of a client's transactional batch. Undefined: not needed, call `append` at once (the transaction
-   * is open here, or the batch is a duplicate or will be refused). Kafka asks the coordinator even then, and refuses a
+   * is open here, or the batch is a duplicate or will be rejected). Kafka asks the coordinator even then, and rejects a
    * duplicate from a transaction that has ended. Otherwise a guard: ask the transaction's coordinator whether this partition
    * is part of it, and if so, append with the guard. `beginsAtZero`: the client uses transactions v2. Source: KIP-890;
    * UnifiedLog.maybeStartTransactionVerification.

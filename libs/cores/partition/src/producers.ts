@@ -323,7 +323,7 @@ export class Producers {
   }
 }
 
-/** -1 for batches without a sequence, which coordinators write. */
+/** Returns -1 for batches without a sequence, which coordinators write. */
 function lastSequenceOf({ baseSequence, lastOffsetDelta }: BatchHeader): number {
   return baseSequence < 0 ? NO_SEQUENCE : addToSequence(baseSequence, lastOffsetDelta);
 }

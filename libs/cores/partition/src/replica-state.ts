@@ -45,8 +45,8 @@ export type ReplicaState =
 /**
  * The in-sync replicas as the leader knows them.
  * - settled -> pending: the leader proposes a change (one at a time).
- * - pending -> settled: by the controller's answer or a newer assignment. A definite refusal restores the previous ISR.
- * - pending stays pending while the outcome is unknown (no answer, or one that only newer metadata explain), since the controller
+ * - pending -> settled: by the controller's response or a newer assignment. A definite rejection restores the previous ISR.
+ * - pending stays pending while the outcome is unknown (no response, or one that only newer metadata explain), since the controller
  *   may have accepted the change. The same proposal is repeated (`unanswered`), or newer metadata settle it.
  */
 export type InSync =

@@ -7,7 +7,7 @@ export interface EpochEnd {
 /**
  * Where a follower truncates its log after the leader has reported a divergence. `diverging` is the leader's largest epoch not
  * above the follower's last one, `local` the follower's own end of the largest epoch not above that. It may take several rounds,
- * each with an answer of the leader. No round truncates records that both have. Source: KIP-101, KIP-279, KIP-595;
+ * each with a response of the leader. No round truncates records that both have. Source: KIP-101, KIP-279, KIP-595;
  * AbstractFetcherThread.getOffsetTruncationState.
  */
 export function truncationOffset(
@@ -20,7 +20,7 @@ export function truncationOffset(
 }
 
 /**
- * Whether a reader whose log ends with `lastFetchedEpoch` at `fetchOffset` has other records there than the leader, whose answer
+ * Whether a reader whose log ends with `lastFetchedEpoch` at `fetchOffset` has other records there than the leader, whose response
  * for that epoch is `ours`. Source: Partition.readRecords.
  */
 export function divergence(

@@ -21,7 +21,7 @@ export class UncommittedBytes {
     }
   }
 
-  /** False for batches from before the log was opened or truncated, and within a piece that was taken already. */
+  /** Returns false for batches from before the log was opened or truncated, and within a piece that was taken already. */
   hasSizesFrom(offset: number): boolean {
     return this.#head < this.#bytes.length && this.#startOffsets[this.#head]! <= offset;
   }

@@ -45,7 +45,7 @@ export function magnitudeOf(key: string, value: number): number {
   return value === -1 && UNLIMITED.test(key) ? Infinity : value;
 }
 
-/** Undefined for a key without a value, and for one of a later release. */
+/** Returns undefined for a key without a value, and for one of a later release. */
 export function effectiveValue(topic: Pick<EffectiveTopic, "configs" | "defaults">, key: string): string | undefined {
   const type = topicConfigDefinitions.get(key)?.type;
   const overriding = key === "segment.bytes" ? topic.configs.get("internal.segment.bytes") : undefined;

@@ -37,7 +37,7 @@ export function incidentKeyOf<Id extends IncidentId>(id: Id, { subject }: Subjec
   return subject === undefined ? id : `${id}:${subject}`;
 }
 
-/** Undefined for the key of a custom connector or application, or of a later release. */
+/** Returns undefined for the key of a custom connector or application, or of a later release. */
 export function incidentIdOf(key: string): IncidentId | undefined {
   const [id = ""] = key.split(":", 1);
   return Object.hasOwn(INCIDENT_PROBLEMS, id) ? (id as IncidentId) : undefined;

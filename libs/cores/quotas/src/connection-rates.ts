@@ -9,7 +9,7 @@ import { throttleTimeMs } from "./throttle-time";
 export type Admission =
   /** Accept it after this delay; later ones on its listener wait as well. */
   | { readonly kind: "accept"; readonly afterMs: number }
-  /** Close it after this delay, without an answer, to slow down clients that reconnect at once. */
+  /** Close it after this delay, without a response, to slow down clients that reconnect at once. */
   | { readonly kind: "close"; readonly afterMs: number };
 
 const atOnce: Admission = { kind: "accept", afterMs: 0 };

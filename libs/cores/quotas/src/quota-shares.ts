@@ -14,7 +14,7 @@ export class QuotaShares {
   private readonly byKey = new Map<string, ExpiringClients<QuotaShare>>();
   private reportedMs: number | undefined;
 
-  /** Undefined unless the client has a cluster-wide quota. */
+  /** Returns undefined unless the client has a cluster-wide quota. */
   of(key: string, quota: AppliedQuota, nowMs: number): QuotaShare | undefined {
     const { limit } = quota;
     return this.enabled && limit !== undefined ? this.divided(key, quota as LimitedQuota, nowMs) : undefined;

@@ -1,6 +1,6 @@
 import type { SampledSum } from "./sampled-sum";
 
-/** Fits into the field of an answer, and into a timer. Unit: ms. */
+/** Fits into the field of a response, and into a timer. Unit: ms. */
 export const THROTTLE_MS_MAX = 2 ** 31 - 1;
 
 /**

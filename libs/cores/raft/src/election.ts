@@ -119,7 +119,7 @@ function hasLiveLeader(state: RaftState): boolean {
 /**
  * If two nodes stand at the same time, they would split the votes. That is likely after the leader's process has ended. The node with the
  * longer log, or else the lower id, goes first then: the other one grants its vote and becomes a follower. This does not apply to a node
- * that has refused the other's pre-vote, and only while timeouts are short, since a quorum may reach only one of the two.
+ * that has rejected the other's pre-vote, and only while timeouts are short, since a quorum may reach only one of the two.
  */
 export function onPreVote(state: RaftState, message: PreVote): void {
   const { log, nodeId, role } = state;
@@ -137,13 +137,13 @@ export function onPreVote(state: RaftState, message: PreVote): void {
     !hasLiveLeader(state) &&
     hasAllEntries(state, message);
   if (granted && isRival) becomeFollower(state, state.term, NO_NODE);
-  // In term 0 the answer waits until it is on disk that this node may vote: see recovery.ts.
+  // In term 0 the response waits until it is on disk that this node may vote: see recovery.ts.
   const answer = state.term === 0 ? sendAfterWrite : send;
   answer(state, {
     type: "pre-vote-ack",
     from: state.nodeId,
     to: message.from,
-    // A refusal has this node's term, so that a node that is behind learns it.
+    // A rejection has this node's term, so that a node that is behind learns it.
     term: granted ? message.term : state.term,
     granted,
   });

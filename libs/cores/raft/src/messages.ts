@@ -57,7 +57,7 @@ interface Addressed {
   /** The id of the sender's disk, if it has one. */
   readonly fromDirectory?: Uuid;
   readonly to: NodeId;
-  /** The sender's term; in `pre-vote`, and in an answer that grants it, the term that the candidate would begin. */
+  /** The sender's term; in `pre-vote`, and in a response that grants it, the term that the candidate would begin. */
   readonly term: number;
 }
 
@@ -109,7 +109,7 @@ export interface AppendAck extends Addressed {
   readonly recovering?: true;
 }
 
-/** `commit` is at most what the receiver is known to have. `round` is returned in the answer, and confirms reads. */
+/** `commit` is at most what the receiver is known to have. `round` is returned in the response, and confirms reads. */
 export interface Heartbeat extends Addressed {
   readonly type: "heartbeat";
   readonly commit: number;

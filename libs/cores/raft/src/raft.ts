@@ -7,11 +7,11 @@
  *   follower      -> pre-candidate  no message from a leader for an election timeout, and it is a voter
  *   follower      -> pre-candidate  the driver reports that the leader's process has ended (`leader-lost`), and it is this node's turn
  *   pre-candidate -> candidate      a quorum would vote for it; or it is the only voter (then at `start`)
- *   pre-candidate -> follower       a quorum refused; a leader or a newer term appeared
+ *   pre-candidate -> follower       a quorum has rejected it; a leader or a newer term appeared
  *   pre-candidate -> pre-candidate  the timeout expired again
  *   follower      -> candidate      `timeout-now` from its leader, which transfers leadership; there is no pre-vote
  *   candidate     -> leader         a quorum voted for it; its own vote counts when it is on disk
- *   candidate     -> follower       a quorum refused; a leader of its term or a newer term appeared
+ *   candidate     -> follower       a quorum has rejected it; a leader of its term or a newer term appeared
  *   candidate     -> pre-candidate  the timeout expired
  *   leader        -> follower       a newer term appeared; no messages from a quorum for an election timeout
  *                                   (check-quorum); a configuration without this node is committed
@@ -214,7 +214,7 @@ function onMessage(state: RaftState, message: RaftMessage): void {
   }
 }
 
-/** A member's answer to its leader counts only in the leader's present term. */
+/** A member's response to its leader counts only in the leader's present term. */
 function onAnswer(state: RaftState, message: AppendAck | HeartbeatAck | SnapshotAck): void {
   if (message.term > state.term) return becomeFollower(state, message.term, NO_NODE);
   if (message.term < state.term || state.role.kind !== "leader") return;
@@ -301,7 +301,7 @@ function reportLeadership(state: RaftState): void {
 }
 
 /**
- * Numbers the write, and remembers what will be on disk after it. If there is nothing to write and no write is under way, the messages that
+ * Numbers the write, and remembers what will be on disk after it. If there is nothing to write and no write is in progress, the messages that
  * wait for it are sent at once.
  */
 function closeWrite(state: RaftState): void {

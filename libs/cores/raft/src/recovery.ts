@@ -1,7 +1,7 @@
 /**
  * A static voter (known only by its id) with an empty disk may have lost promises: votes, and entries that it accepted. If it voted at
  * once, as Kafka's static voters do, a term could have two leaders, and committed entries could be lost. So it starts as `recovering`,
- * which is stored on its disk: it does not vote or stand for election, and its answers count for no quorum, until one of two things is
+ * which is stored on its disk: it does not vote or stand for election, and its responses count for no quorum, until one of two things is
  * certain:
  *
  * - The cluster is new: all other voters answer this disk's `inquire` that they have never voted or accepted anything. Missing

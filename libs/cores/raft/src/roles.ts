@@ -10,7 +10,7 @@ export function enterTerm(state: RaftState, term: number): void {
   state.hardStateChanged = true;
 }
 
-/** Becomes a follower. A leader refuses its unanswered reads, so that callers ask the next leader. */
+/** Becomes a follower. A leader rejects its unanswered reads, so that callers ask the next leader. */
 export function becomeFollower(state: RaftState, term: number, leaderId: NodeId): void {
   enterTerm(state, term);
   if (state.role.kind === "leader") {

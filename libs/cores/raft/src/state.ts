@@ -16,7 +16,7 @@ export interface RaftSettings {
   /** Limits for unanswered appends to one member. */
   readonly inflightBytesMax: number;
   readonly inflightMessagesMax: number;
-  /** A leader refuses proposals beyond this much that is not committed yet. */
+  /** A leader rejects proposals beyond this much that is not committed yet. */
   readonly uncommittedBytesMax: number;
   readonly entryBytesMax: number;
   readonly snapshotChunkBytes: number;
@@ -108,7 +108,7 @@ export interface Effects {
   restored?: SnapshotMetadata;
   /** Entries to apply: committed, and on this node's disk. Each entry once, in order. */
   committed: Entry[];
-  /** The answer to `propose` and `change-configuration`. */
+  /** The response to `propose` and `change-configuration`. */
   proposal?: ProposalOutcome;
   /** Reads that may be answered now, and those that this node cannot answer. */
   reads: number[];

@@ -25,7 +25,7 @@ const patternTypes = known(AclPatternType);
 const operations = known(AclOperation);
 const permissions = known(AclPermission);
 
-/** Why Kafka refuses a filter, with INVALID_REQUEST; undefined if it does not. Source: AclControlManager.validateFilter. */
+/** Why Kafka rejects a filter, with INVALID_REQUEST; undefined if it does not. Source: AclControlManager.validateFilter. */
 export function filterProblem(filter: AclFilter): string | undefined {
   const { resourceType, patternType, operation, permissionType } = filter;
   if (!resourceTypes.has(resourceType) || !patternTypes.has(patternType)) return "Unknown patternFilter.";

@@ -9,7 +9,7 @@ export function isRange(host: string): boolean {
   return host.includes("/");
 }
 
-/** Undefined if the text is no valid range. */
+/** Returns undefined if the text is no valid range. */
 export function readRange(text: string): HostRange | undefined {
   const [address, length, ...more] = text.split("/");
   const bytes = bytesOf(address!);

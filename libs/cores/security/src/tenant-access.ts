@@ -131,7 +131,7 @@ export class TenantAccess implements Access {
     return this.#currentDenials()?.denies(asMember(who, member), operation, type, name, isNamedOnly) === true;
   }
 
-  /** Undefined while no ACL denies anything. */
+  /** Returns undefined while no ACL denies anything. */
   #currentDenials(): AclIndex | undefined {
     const { acls } = this.image();
     if (acls !== this.#denials?.acls) {

@@ -1,7 +1,7 @@
 import type { KafkaErrorCode } from "@moldau/base";
 import type { CallId } from "./shard-machine";
 
-/** What the driver has to do, in this order. At most one claim, read or append is under way. */
+/** What the driver has to do, in this order. At most one claim, read or append is in progress. */
 export type ShardEffect<Reply, Entry, Event> =
   /** Claim the partition at its leader, then call `onClaimed`. */
   | { readonly do: "claim" }

@@ -12,8 +12,8 @@ export interface ShardOptions<Entry> {
   rejectionOf?(entries: readonly Entry[]): KafkaErrorCode | undefined;
   /** Size limit of a batch. The entries of one step always stay together, even above the limit. */
   batchBytesMax: number;
-  /** While more bytes than this wait for an append, requests are refused with COORDINATOR_LOAD_IN_PROGRESS, which clients retry. */
+  /** While more bytes than this wait for an append, requests are rejected with COORDINATOR_LOAD_IN_PROGRESS, which clients retry. */
   waitingBytesMax: number;
-  /** No timer fires for this long after a refused append. */
+  /** No timer fires for this long after a rejected append. */
   refusedPauseMs: number;
 }

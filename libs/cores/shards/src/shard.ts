@@ -32,14 +32,14 @@ type PendingOutput<Reply, Event> =
  * - new → claiming: `start` asks for a claim, which fences older owners.
  * - claiming → loading: `onClaimed` begins to replay the log up to the claim's marker; → active if there is nothing.
  * - loading → loading: `onEntries` replays and asks for more; → active once the marker is reached. Requests that come
- *   before that are refused with COORDINATOR_LOAD_IN_PROGRESS.
+ *   before that are rejected with COORDINATOR_LOAD_IN_PROGRESS.
  * - active → active: a request or a timer is handled with the newest state. Its entries are replayed at once. They wait for
- *   the append under way and are then appended as one batch with the other waiting entries. `onAppended` releases the replies
+ *   the append in progress and are then appended as one batch with the other waiting entries. `onAppended` releases the replies
  *   and events that depend on them. `onRefused` (certainly nothing was written) rolls back everything since the last commit
- *   and refuses the calls made since then; calls that waited before keep waiting.
- * - active → claiming: `onUnknownOutcome` (the append may or may not be written) drops the state and refuses all calls. The
+ *   and rejects the calls made since then; calls that waited before keep waiting.
+ * - active → claiming: `onUnknownOutcome` (the append may or may not be written) drops the state and rejects all calls. The
  *   shard is claimed and loaded again, because only the log can tell.
- * - any → closed: `close`, when the shard moves away or failed. All calls are refused. A closed shard stays closed; a node
+ * - any → closed: `close`, when the shard moves away or failed. All calls are rejected. A closed shard stays closed; a node
  *   that owns the shard again creates a new `Shard`.
  *
  * Reads see the newest state and are answered once that state is committed. So a client never sees changes that are rolled
@@ -91,7 +91,7 @@ export class Shard<Request, Reply, Entry, Event> {
     return this.phaseNow === "active" ? this.timers.nextDeadlineMs() : Infinity;
   }
 
-  /** Committed entries from the beginning of the log up to `nextOffset` (exclusive), in order. Loading goes on behind them. */
+  /** Committed entries from the beginning of the log up to `nextOffset` (exclusive), in order. Loading continues after them. */
   replayAhead(entries: Iterable<Entry>, nextOffset: number): void {
     assert(this.phaseNow === "new", `replayAhead in phase ${this.phaseNow}`);
     for (const entry of entries) this.machine.replay(entry);
@@ -127,7 +127,7 @@ export class Shard<Request, Reply, Entry, Event> {
     return this.takeEffects();
   }
 
-  /** Handles a request. Its answer is an effect returned by this or a later method call. */
+  /** Handles a request. Its response is an effect returned by this or a later method call. */
   submit(call: CallId, request: Request, nowMs: number): ShardEffect<Reply, Entry, Event>[] {
     const refusal = this.refusal();
     if (refusal !== undefined) {
@@ -188,7 +188,7 @@ export class Shard<Request, Reply, Entry, Event> {
   }
 
   /**
-   * The append under way was refused, and certainly nothing was written. Its calls fail with `error`; later calls, which only
+   * The append in progress was rejected, and certainly nothing was written. Its calls fail with `error`; later calls, which only
    * depended on it, fail with `laterError`.
    */
   onRefused(error: KafkaErrorCode, nowMs: number, laterError = error): ShardEffect<Reply, Entry, Event>[] {

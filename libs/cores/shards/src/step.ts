@@ -21,7 +21,7 @@ export class Step<Calls extends ShardCalls<Calls>, Entry, Event> {
     this.replies.push({ call, reply });
   }
 
-  /** Schedules a timer at least 1 ms ahead: the shard fires timers until none is due, so a delay of 0 could go on forever. */
+  /** Schedules a timer at least 1 ms ahead: the shard fires timers until none is due, so a delay of 0 could continue forever. */
   scheduleIn(key: string, delayMs: number): void {
     this.timers.push({ key, atMs: this.nowMs + Math.max(delayMs, 1) });
   }

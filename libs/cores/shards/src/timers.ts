@@ -54,7 +54,7 @@ export class Timers {
 
   /**
    * Called after the timeline was reverted, with the deadlines from before. A postponed deadline stays postponed, because the
-   * heartbeat did arrive. Nothing fires before `notBeforeMs`, so that a timer whose append is always refused does not loop.
+   * heartbeat did arrive. Nothing fires before `notBeforeMs`, so that a timer whose append is always rejected does not loop.
    */
   settleAfterRevert(reverted: ReadonlyMap<string, number>, notBeforeMs: number): void {
     this.queued = new Map();

@@ -111,7 +111,7 @@ export class StateChanges {
     this.#hasChanges = true;
   }
 
-  /** Undefined if nothing has changed, or the previous write is not confirmed. */
+  /** Returns undefined if nothing has changed, or the previous write is not confirmed. */
   take(window: Window, now: Now): StateWrite | undefined {
     if (!this.#hasChanges || this.confirmedNumber < this.nextNumber - 1) return undefined;
     const { startOffset, endOffset, unfinished } = window;

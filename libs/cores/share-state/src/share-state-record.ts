@@ -43,7 +43,7 @@ export function encodeShareStateRecord(record: ShareStateRecord): EncodedRecord 
     : shareRecords.write("ShareUpdate", record.key, record.value);
 }
 
-/** Undefined for a type of a later release. Throws ProtocolError if the record is malformed. */
+/** Returns undefined for a type of a later release. Throws ProtocolError if the record is malformed. */
 export function decodeShareStateRecord(key: Uint8Array, value: Uint8Array | null): ShareStateRecord | undefined {
   const record = shareRecords.read(key, value);
   if (record?.name === "ShareSnapshot") return { kind: "snapshot", key: record.key, value: record.value };

@@ -14,7 +14,7 @@ import type {
 } from "@moldau/protocol";
 import type { TopicPartitions } from "./transaction-record";
 
-/** What an answer depends on besides the request's body. */
+/** What a response depends on besides the request's body. */
 export interface Caller {
   readonly apiVersion: number;
 }
@@ -92,7 +92,7 @@ export interface TransactionCalls {
   /**
    * These partitions have their marker, or need none because the topic was deleted or a newer epoch writes there. Id, epoch and
    * `decidedMs` are those of the "end transaction" event; reports for another transaction are ignored. `unmarked` is the number of
-   * partitions that still lack the marker, 0 once the transaction is complete. If the call is refused, call again: it is idempotent,
+   * partitions that still lack the marker, 0 once the transaction is complete. If the call is rejected, call again: it is idempotent,
    * even if it is late.
    */
   markersWritten: {

@@ -4,7 +4,7 @@ import { lz4CompressHigh } from "./lz4-high";
 import { loadNativeCodec } from "./native-codec";
 
 /**
- * LZ4 in its frame format. lz4-napi writes independent blocks without checksums, as Java's reader requires (it refuses dependent
+ * LZ4 in its frame format. lz4-napi writes independent blocks without checksums, as Java's reader requires (it rejects dependent
  * blocks), and reads the output of librdkafka, Java and kafkajs codecs. Source: KIP-57; the LZ4 frame format description 1.6.
  */
 type Lz4 = Record<"compressFrameSync" | "decompressFrameSync", (bytes: Buffer) => Uint8Array>;

@@ -6,7 +6,7 @@ import { CompressionError } from "./compression-error";
 
 /**
  * zstd compiled to WebAssembly, for Node versions without their own. The package (@bokuweb/zstd-wasm) has an asynchronous start,
- * trusts the frame's size when decompressing, and keeps its instance for ever. Therefore its binary is instantiated directly:
+ * trusts the frame's size when decompressing, and keeps its instance forever. Therefore its binary is instantiated directly:
  * synchronously (3 ms), with an output size that is checked here, and dropped when its memory has grown.
  *
  * Emscripten shortens the names of the binary's imports and exports. The ones below belong to the version that package.json pins

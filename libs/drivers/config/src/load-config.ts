@@ -47,7 +47,7 @@ export interface ConfigSources {
   overrides?: ReadonlyMap<string, string>;
   /** Where the data of the cluster are, if not where the configuration says. */
   directories?: readonly string[];
-  /** Refuses what `mistakes()` would report. */
+  /** Rejects what `mistakes()` would report. */
   strict?: boolean;
   /** The host's name, for `moldau.node.id.base`. Default: this machine's. */
   hostName?: string;
@@ -78,9 +78,9 @@ interface Findings {
 
 /**
  * Reads and validates the configuration of a process. `-o` takes precedence over the environment, that over the file, and that
- * over defaults. Invalid values, and those that would promise protection which does not exist, are refused, all at once, each with
+ * over defaults. Invalid values, and those that would promise protection which does not exist, are rejected, all at once, each with
  * its place. Unknown keys are ignored with a warning, as in Kafka; in `overrides`, which are typed for this start, they are
- * refused. Throws ConfigError.
+ * rejected. Throws ConfigError.
  */
 export function loadConfig(sources: ConfigSources = {}): LoadedConfig {
   const found: Findings = { problems: [], mistakes: [], notes: [] };

@@ -19,7 +19,7 @@ export interface AccessParts {
   readonly audit?: AuditLog | undefined;
 }
 
-/** Undefined if the configuration names no authorizer. */
+/** Returns undefined if the configuration names no authorizer. */
 export function configuredAclPolicy(config: AccessParts["config"]): AclPolicy | undefined {
   return config.string("authorizer.class.name") === "" ? undefined : aclSettingsOf(config);
 }

@@ -15,7 +15,7 @@ import type { ReadinessQuery } from "./role";
 
 /** What the admin port serves: the state of a process, or of all processes of a local cluster. */
 export interface AdminSource {
-  /** Empty when clients can be served; otherwise one line per reason. */
+  /** Returns an empty result when clients can be served; otherwise one line per reason. */
   notReady(query?: ReadinessQuery): Promise<string[]> | string[];
   /** Prometheus exposition text. */
   metrics(): Promise<string>;
@@ -33,7 +33,7 @@ export interface AdminServer {
 const CONNECTIONS_MAX = 64;
 /** How long a client may take to send its request. */
 const REQUEST_MS = 5_000;
-/** How long an answer may take, however slowly the client reads. */
+/** How long a response may take, however slowly the client reads. */
 const ANSWER_MS = 30_000;
 /** The longest pause between two renderings of the metrics. */
 const REST_MS_MAX = 2_000;

@@ -4,7 +4,7 @@ import { type FinishedSpan, querySpans, type SpanQuery, type Tracing } from "@mo
 
 const ANSWER_MS = 3_000;
 
-/** The spans of this process and of others. A node that does not answer, or whose release has no traces, is left out. */
+/** The spans of this process and of others. A node that does not respond, or whose release has no traces, is left out. */
 export async function clusterSpans(
   tracing: Tracing,
   others: readonly Pick<Service<typeof NodeDefinition>, "traces">[],

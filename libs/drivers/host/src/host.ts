@@ -65,7 +65,7 @@ export interface HostOptions {
 
 /** The running roles of a process. */
 export interface RunningHost {
-  /** Empty when every role can serve; otherwise one line per reason. */
+  /** Returns an empty result when every role can serve; otherwise one line per reason. */
   notReady(query?: ReadinessQuery): string[];
   /** The background work of the roles that is due and unfinished, with one line for each. */
   pendingWork(): Promise<string[]>;

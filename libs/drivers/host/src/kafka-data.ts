@@ -2,7 +2,7 @@ import { ConfigError, type Config } from "@moldau/config";
 import { holdsDataOfKafka } from "@moldau/container";
 
 /**
- * Refuses directories that a node of Apache Kafka has written, as they are in its own server.properties: a new cluster would set its
+ * Rejects directories that a node of Apache Kafka has written, as they are in its own server.properties: a new cluster would set its
  * partitions aside. @throws ConfigError
  */
 export function refuseDataOfKafka(config: Pick<Config, "list">): void {

@@ -8,7 +8,7 @@ import type { SharedPort } from "./shared-port";
 /** Room for what surrounds a client's request between processes: enough for 200,000 partitions. */
 const AROUND_REQUEST_BYTES = 16 * 1024 * 1024;
 
-/** The longest message from another process: a client's request or an answer with records, and what surrounds it. */
+/** The longest message from another process: a client's request or a response with records, and what surrounds it. */
 export function messageBytesMax(config: Pick<Config, "number">): number {
   const keys = ["socket.request.max.bytes", "fetch.max.bytes", "replica.fetch.response.max.bytes"] as const;
   return Math.max(...keys.map((key) => config.number(key))) + AROUND_REQUEST_BYTES;

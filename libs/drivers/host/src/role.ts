@@ -72,7 +72,7 @@ export interface ReadinessQuery {
 }
 
 export interface RunningRole {
-  /** Empty when the role can serve; otherwise what it waits for, in words ("no active controller yet"). */
+  /** Returns an empty result when the role can serve; otherwise what it waits for, in words ("no active controller yet"). */
   notReady(query?: ReadinessQuery): string[];
   /** The background work that is due and unfinished, in words, such as uploads. It does not affect readiness. */
   pendingWork?(): string[] | Promise<string[]>;

@@ -22,7 +22,7 @@ export class SharedPort {
     for (const socket of this.#waiting.splice(0)) take(socket);
   }
 
-  /** Refuses clients from now on. The other roles still reach the node. */
+  /** Rejects clients from now on. The other roles still reach the node. */
   close(): void {
     this.#take = (socket) => void socket.destroy();
   }

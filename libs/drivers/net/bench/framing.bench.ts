@@ -8,7 +8,7 @@ import { createKafkaServer, framed, FrameReader } from "../src/index";
 
 const secondsPerCase = Number(process.argv[2] ?? 2);
 
-/** The first four bytes of a request give the length of its answer. */
+/** The first four bytes of a request give the length of its response. */
 async function serve(): Promise<void> {
   const body = Buffer.alloc(1 << 20, 7);
   const server = createKafkaServer<undefined>({

@@ -99,7 +99,7 @@ export class ClientConnection<D> implements Connection<D>, MemoryHolder {
   private slots: Slot[] = [];
   /** What `pipeline` returned for the requests in flight. */
   private pipeline: number | undefined;
-  /** Sends answers that contain ranges of files, and all answers behind them. Created for the first such answer. */
+  /** Sends answers that contain ranges of files, and all responses after them. Created for the first such answer. */
   private sendQueue: SendQueue | undefined;
   /** Answers in the socket's buffers whose memory is lent. */
   private readonly lentSlots = new InFlightSet<Slot>();
@@ -215,14 +215,14 @@ export class ClientConnection<D> implements Connection<D>, MemoryHolder {
 
   close(reason: string, endedBy: EndedBy = "owner"): void {
     this.ending.because(reason, endedBy);
-    // The answers to earlier requests are not lost because they waited for this one.
+    // The responses to earlier requests are not lost because they waited for this one.
     this.socket.uncork();
     this.socket.destroy();
     this.gone();
   }
 
   leave(reason: string, endedBy: EndedBy = "moved"): void {
-    // Clients such as kafkajs take a connection that closes during the login for a refusal, and do not try again.
+    // Clients such as kafkajs take a connection that closes during the login for a rejection, and do not try again.
     if (this.login.at === "done" || endedBy === "refused_login") this.ending.leave(reason, endedBy);
     else if (this.login.leave === undefined)
       this.login = { at: "pending", leave: () => this.ending.leave(reason, endedBy) };
@@ -254,7 +254,7 @@ export class ClientConnection<D> implements Connection<D>, MemoryHolder {
     this.update();
   }
 
-  /** Called periodically: closes the connection if it is idle, or stalled in the middle of a request or an answer. */
+  /** Called periodically: closes the connection if it is idle, or stalled in the middle of a request or a response. */
   sweep(nowMs: number): void {
     const { maxIdleMs, maxStallMs, loginTimeoutMs } = this.options.limits;
     const queued = queuedInHandle(this.socket);
@@ -308,7 +308,7 @@ export class ClientConnection<D> implements Connection<D>, MemoryHolder {
     queueMicrotask(() => this.pump());
   }
 
-  /** Called after each read. Returns whether to go on reading. */
+  /** Called after each read. Returns whether to continue reading. */
   private read(arrived: Arrived): boolean {
     if (this.closed) return false;
     if (this.ending.lingers) return true;
@@ -409,7 +409,7 @@ export class ClientConnection<D> implements Connection<D>, MemoryHolder {
     );
   }
 
-  /** Sends the answers whose turn it is, in one write. */
+  /** Sends the responses whose turn it is, in one write. */
   private flush(): void {
     if (this.closed || this.slots[0]?.done !== true) return;
     let sent = 0;

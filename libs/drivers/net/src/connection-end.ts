@@ -15,9 +15,9 @@ const LINGER_MS = 500;
 export interface EndingConnection {
   readonly socket: Socket;
   readonly closed: boolean;
-  /** No request is under way or has arrived in part. */
+  /** No request is in progress or has arrived in part. */
   readonly isIdle: boolean;
-  /** Every request has its answer, and the answers are in the socket's buffers. */
+  /** Every request has its response, and the responses are in the socket's buffers. */
   readonly isAnswered: boolean;
   /** When the handler got the oldest unanswered request; undefined if there is none. Unit: ms of the server's clock. */
   readonly oldestMs: number | undefined;

@@ -40,8 +40,8 @@ export interface Connection<D = unknown> {
   /** Closes the connection; answers that have not been sent are lost. The reason goes to the log. */
   close(reason: string): void;
   /**
-   * Closes the connection between two requests, so that its client connects again without losing an answer; after two seconds behind
-   * the answers of the requests that it is sending without a pause. Default for `endedBy`: "moved".
+   * Closes the connection between two requests, so that its client connects again without losing a response; after two seconds behind
+   * the responses of the requests that it is sending without a pause. Default for `endedBy`: "moved".
    */
   leave(reason: string, endedBy?: EndedBy): void;
   /** `leave` was called. */
@@ -51,19 +51,19 @@ export interface Connection<D = unknown> {
 }
 
 /**
- * The memory of a request and its answer. Giving it back saves a third of the CPU at high rates, but is optional: memory that is
+ * The memory of a request and its response. Giving it back saves a third of the CPU at high rates, but is optional: memory that is
  * not given back is garbage collected.
  */
 export interface ExchangeMemory {
   /** Neither the frame nor a view of it is used any more. Its memory is reused once the request is answered. */
   frameIsFree(): void;
-  /** Calls `giveBack` exactly once: when the system has taken the answer, or when the connection is gone. */
+  /** Calls `giveBack` exactly once: when the system has taken the response, or when the connection is gone. */
   lend(giveBack: () => void): void;
-  /** Whether the answer may contain ranges of files. Use `lend` for what keeps the files open. */
+  /** Whether the response may contain ranges of files. Use `lend` for what keeps the files open. */
   readonly acceptsFileRanges: boolean;
 }
 
-/** Answers one request: the answer's pieces without length, null for none; a rejection closes the connection. */
+/** Answers one request: the response's pieces without length, null for none; a rejection closes the connection. */
 export type FrameHandler<D> = (
   frame: Uint8Array,
   connection: Connection<D>,
@@ -71,7 +71,7 @@ export type FrameHandler<D> = (
 ) => Promise<Piece[] | null>;
 
 /**
- * What ended a connection, for counters: its client (or the network), its owner, a refused request, bytes that are not Kafka's
+ * What ended a connection, for counters: its client (or the network), its owner, a rejected request, bytes that are not Kafka's
  * protocol, or one of the limits.
  */
 export type EndedBy =

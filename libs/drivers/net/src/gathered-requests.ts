@@ -8,7 +8,7 @@ const REQUESTS_MAX = 16;
 
 /**
  * Lets the requests that a turn of the event loop reads start together, in their order. Each step of the handler then runs for all of
- * them while its code is in the processor's cache, and their answers share a write.
+ * them while its code is in the processor's cache, and their responses share a write.
  */
 export class GatheredRequests {
   private readonly starts: (() => void)[] = [];

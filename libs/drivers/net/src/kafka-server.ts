@@ -78,7 +78,7 @@ export interface KafkaServer<D> {
   listen(options: ListenOptions): Promise<number>;
   /** Closes a port and ends its connections; connections that do not finish within `graceMs` are cut off. */
   unlisten(port: number, graceMs?: number): Promise<void>;
-  /** Closes every port, lets requests under way finish for at most `graceMs`, then cuts off. */
+  /** Closes every port, lets requests in progress finish for at most `graceMs`, then cuts off. */
   close(graceMs: number): Promise<void>;
   /**
    * Changes the limits. If more connections are open than `maxConnections`, the longest idle connections are closed.

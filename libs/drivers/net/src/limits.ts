@@ -35,11 +35,11 @@ export interface Limits extends ConnectionLimits {
   /** Bytes of the requests in flight. A single request may be longer. */
   maxInFlightBytes: number;
   /**
-   * While more bytes of answers than this wait in the process, no request of the connection is handed over. A single answer may
+   * While more bytes of responses than this wait in the process, no request of the connection is handed over. A single answer may
    * be longer.
    */
   maxUnsentBytes: number;
-  /** Size of the kernel's buffers for a connection's answers and requests (socket.send.buffer.bytes, …); -1: the system's default. */
+  /** Size of the kernel's buffers for a connection's responses and requests (socket.send.buffer.bytes, …); -1: the system's default. */
   sendBufferBytes: number;
   receiveBufferBytes: number;
   /** Takes the place of `sendBufferBytes` with TLS. */

@@ -2,7 +2,7 @@
 export interface MemoryHolder {
   /** The last value passed to `hold`. */
   heldBytes: number;
-  /** The holder may read on. Called once for each refused `mayRead`, never from within a call of the holder itself. */
+  /** The holder may read on. Called once for each denied `mayRead`, never from within a call of the holder itself. */
   onRoom(): void;
 }
 
@@ -23,7 +23,7 @@ const AHEAD_BYTES_MAX = 32 * 1024 * 1024;
  * The memory that all connections together may hold: requests, as far as they have arrived, until they are answered, and answers
  * that clients have not read. A length that is only announced does not count. A connection asks before it reads on, and waits if
  * there is no room. One connection at a time may exceed the budget to complete its request: otherwise requests that fill the
- * budget together, all half received, would wait for each other for ever. The total is therefore bounded by the budget, one
+ * budget together, all half received, would wait for each other forever. The total is therefore bounded by the budget, one
  * request, and what each connection receives in one read.
  */
 export class MemoryBudget {

@@ -45,7 +45,7 @@ const noRoom = new Uint8Array(0);
 
 const internalsOf = (socket: Socket): SocketInternals => socket as SocketInternals;
 
-/** Undefined if the socket is closed, or if the runtime does not have Node's handles. */
+/** Returns undefined if the socket is closed, or if the runtime does not have Node's handles. */
 function handleOf(socket: Socket): Handle | undefined {
   return isNode ? (internalsOf(socket)._handle ?? undefined) : undefined;
 }

@@ -5,7 +5,7 @@ export interface Progress {
   readonly receivedBytes: number;
   /** The time since which the connection has been read without a pause. Unit: ms. */
   readonly readSinceMs: number;
-  /** Bytes of answers that the client has not taken, and those that it has. */
+  /** Bytes of responses that the client has not taken, and those that it has. */
   readonly unsentBytes: number;
   readonly sentBytes: number;
   /** When the handler got the oldest unanswered request; undefined if there is none. Unit: ms. */

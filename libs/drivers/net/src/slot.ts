@@ -1,7 +1,7 @@
 import { Lent, type Piece } from "@moldau/base";
 import type { ExchangeMemory } from "./connection";
 
-/** A request's place in the order of answers. */
+/** A request's place in the order of responses. */
 export class Slot extends Lent implements ExchangeMemory {
   done = false;
   answer: Piece[] | null = null;

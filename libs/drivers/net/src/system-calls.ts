@@ -25,7 +25,7 @@ export interface SystemCalls {
   setBuffer(socket: number, which: "send" | "receive", sizeBytes: number): void;
   /** Like `sendFile`, from a socket to a pipe or from a pipe to a socket. "full" also if `from` has nothing. Source: splice(2). */
   splice(from: number, to: number, length: number): number | "full";
-  /** Undefined if the system refuses a pipe of that size. */
+  /** Returns undefined if the system rejects a pipe of that size. */
   openPipe(sizeBytes: number): KernelPipe | undefined;
   /** Returns whether the pipe had room. */
   writeByte(pipe: KernelPipe, byte: Uint8Array): boolean;
@@ -89,7 +89,7 @@ function load(): SystemCalls | undefined {
       isEmpty: ({ readEnd }) => ioctl(readEnd, FIONREAD, "void *", value) === 0 && value[0] === 0,
       setBuffer(socket, which, sizeBytes) {
         value[0] = sizeBytes;
-        // A refusal is ignored: only speed depends on the size.
+        // A failure is ignored: only speed depends on the size.
         setOption(socket, SOL_SOCKET, options[which], value, value.byteLength);
       },
     };

@@ -51,7 +51,7 @@ export interface LinkOptions extends WireOptions {
   lookup?: LookupFunction;
   /** Certificates; without them, calls are sent in plaintext. */
   tls?: ClusterTls | undefined;
-  /** A node refuses this process, or this process a node. Called for each attempt. */
+  /** A node rejects this process, or this process a node. Called for each attempt. */
   onRefused?: ((refusal: Refusal) => void) | undefined;
   /** A bulk lane could not be opened, or has closed before its pipe. `peer`: `host:port`. */
   onLaneFailure?: ((failure: { peer: string; reason: string }) => void) | undefined;

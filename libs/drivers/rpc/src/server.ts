@@ -32,7 +32,7 @@ export interface RpcServerOptions extends WireOptions {
   tls?: ClusterTls | undefined;
   /** Whether processes without certificates are rejected even though there is no `tls`. */
   isClosed?: boolean | undefined;
-  /** A connection or call was refused. Called for each. */
+  /** A connection or call was rejected. Called for each. */
   onRefused?: ((refusal: Refusal) => void) | undefined;
 }
 

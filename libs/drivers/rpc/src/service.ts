@@ -110,7 +110,7 @@ export type ProbeOutcome =
   | "alive"
   /** The machine refused the connection: the process has ended. */
   | "dead"
-  /** No answer within the time: the machine or the network is down. */
+  /** No response within the time: the machine or the network is down. */
   | "silent";
 
 /** The services of all nodes. Only this object knows their addresses. */

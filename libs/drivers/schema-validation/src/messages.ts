@@ -33,7 +33,7 @@ export interface Findings {
   readonly missesSchema: boolean;
   /** These schemas do not cover the topic: a subject does not exist, or an id that would determine the subject. */
   readonly missesSubject?: boolean;
-  /** Instead of the refusal: batches for the dead-letter topic, and the batch without their records. */
+  /** Instead of the rejection: batches for the dead-letter topic, and the batch without their records. */
   readonly diversion?: { readonly letters: Uint8Array[]; readonly rest: Uint8Array };
 }
 

@@ -37,7 +37,7 @@ const partKeys = [
 ] as const;
 const contextKeys = ["moldau.schema.validation.context.name", "confluent.schema.validation.context.name"] as const;
 
-/** Undefined for a topic without validation. A key of Moldau goes before Confluent's. */
+/** Returns undefined for a topic without validation. A key of Moldau goes before Confluent's. */
 export function readSchemaRules(value: (key: TopicKey) => string | undefined): SchemaRules | undefined {
   const either = ([own, confluent]: readonly [TopicKey, TopicKey]) => value(own) || value(confluent) || "";
   const parts = partKeys.flatMap(({ isKey, level, naming }): PartRule[] => {

@@ -14,7 +14,7 @@ interface Pending {
 
 /**
  * A thread that holds the registered schemas and checks batches. Clients write both, so the thread is ended when a batch takes too much
- * time or memory: that batch is refused, the other jobs are rejected, and the owner starts a new thread.
+ * time or memory: that batch is rejected, the other jobs are rejected, and the owner starts a new thread.
  */
 export class ValidatorThread {
   readonly #worker = startWorker();
@@ -45,7 +45,7 @@ export class ValidatorThread {
     return this.#ended !== undefined;
   }
 
-  /** Undefined if all records are valid. */
+  /** Returns undefined if all records are valid. */
   check(batch: BatchToCheck): Promise<Findings | undefined> {
     return this.#run({ kind: "check", ...batch });
   }

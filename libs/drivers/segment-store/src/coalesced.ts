@@ -1,5 +1,5 @@
 /**
- * Runs a task for many callers: at most one run is under way, and all callers in the meantime share the next one. So the run that a
+ * Runs a task for many callers: at most one run is in progress, and all callers in the meantime share the next one. So the run that a
  * caller waits for always includes the changes before its call.
  */
 export class Coalesced {

@@ -4,7 +4,7 @@ import { createLogger } from "./logging";
 
 /** What an audit log tells, a JSON line each. */
 export type AuditEvent =
-  /** A request was refused, or a part of it. `leftOut`: how often the same was denied since the last line about it. */
+  /** A request was rejected, or a part of it. `leftOut`: how often the same was denied since the last line about it. */
   | { event: "denied"; principal: string; host: string; operation: string; resource: string; leftOut?: number }
   /** A request has changed the cluster, or has read secrets. `names`: what it is about, the first ones of `count`. */
   | {

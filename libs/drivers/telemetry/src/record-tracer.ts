@@ -47,7 +47,7 @@ export class RecordTracer {
     this.#sink = serviceSink(service, (span) => spans.add(span));
   }
 
-  /** Undefined unless the record's producer has sampled it, or it is watched. */
+  /** Returns undefined unless the record's producer has sampled it, or it is watched. */
   process(record: {
     topic: string;
     partition: number;

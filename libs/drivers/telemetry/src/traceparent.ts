@@ -11,7 +11,7 @@ const NO_TRACE = "0".repeat(32);
 const NO_SPAN = "0".repeat(16);
 const PATTERN = /^[0-9a-f]{2}-([0-9a-f]{32})-([0-9a-f]{16})-([0-9a-f]{2})/;
 
-/** Undefined if it is empty or malformed: then a new trace begins, as specified. */
+/** Returns undefined if it is empty or malformed: then a new trace begins, as specified. */
 export function parseTraceparent(traceparent: string): TraceContext | undefined {
   if (traceparent === "") return undefined;
   const match = PATTERN.exec(traceparent);

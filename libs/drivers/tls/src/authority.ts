@@ -28,7 +28,7 @@ export interface CertificateRequest {
   dnsNames?: readonly string[];
   addresses?: readonly string[];
   uris?: readonly string[];
-  /** How long it is valid. Default: a year, but never longer than its authority. */
+  /** How long it is valid. Default: a year, but never longer than its CA. */
   days?: number;
   /** Default: an hour ago, since clocks differ. */
   validFromMs?: number;
@@ -39,7 +39,7 @@ export interface CertificateRequest {
 const DAY_MS = 86_400_000;
 const HOUR_MS = 3_600_000;
 
-/** Makes an authority of its own, valid for ten years if nothing else is said. EC P-256, as all keys made here. */
+/** Makes a CA of its own, valid for ten years if nothing else is said. EC P-256, as all keys made here. */
 export async function createAuthority(name: string, days = 3650): Promise<CertificateAndKey> {
   const { publicKey, key } = await newKey();
   const request = { subject: name, days, isAuthority: true };

@@ -79,7 +79,7 @@ async function trustedIn(content: Buffer, password: string | undefined, where: s
   const { bytes, format } = storeOf(content, where);
   if (format === "PEM") return certificatesFromPem(pemText(bytes), where);
   const { keys, trusted } = await openStore(bytes, { store: password }, { where, kind: "truststore", format });
-  // As in Java, beside a key only its own certificate is trusted, not the authority that issued it.
+  // As in Java, beside a key only its own certificate is trusted, not the CA that issued it.
   return [...trusted, ...keys.flatMap(({ own }) => own ?? [])];
 }
 

@@ -44,7 +44,7 @@ export class Documents {
     return typeof reference === "string" ? reference : undefined;
   }
 
-  /** Undefined if the reference leads nowhere. A meta-schema stands for a schema that allows everything. */
+  /** Returns undefined if the reference leads nowhere. A meta-schema stands for a schema that allows everything. */
   resolve(reference: string, from: Place): Json | undefined {
     const { document, fragment } = this.uri(reference, from.base);
     const resource =

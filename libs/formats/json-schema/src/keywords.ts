@@ -106,7 +106,7 @@ const byDraft = new Map(
   }),
 );
 
-/** Undefined for a keyword that restricts nothing in this draft. */
+/** Returns undefined for a keyword that restricts nothing in this draft. */
 export function formOf(keyword: string, draft: Draft): Form | undefined {
   return byDraft.get(draft)!.get(keyword);
 }

@@ -22,7 +22,7 @@ export class Patterns {
 
   constructor(private readonly budget: Budget) {}
 
-  /** Undefined if only backtracking could tell: for lookarounds and backreferences. */
+  /** Returns undefined if only backtracking could tell: for lookarounds and backreferences. */
   matches(pattern: string, name: string): boolean | undefined {
     if (!this.compiled.has(pattern)) this.compiled.set(pattern, this.compile(pattern));
     const program = this.compiled.get(pattern);

@@ -22,7 +22,7 @@ export interface RowFormat {
  * it in formats with a registry.
  */
 export interface RowCodec {
-  /** Null if the payload represents a null. */
+  /** Returns null if the payload represents a null. */
   read(payload: Uint8Array): Row | null;
   write(row: Row): Uint8Array | string | null;
 }

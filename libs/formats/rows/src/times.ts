@@ -121,7 +121,7 @@ export interface IsoParts {
   readonly zone: string | undefined;
 }
 
-/** Undefined unless the text is a whole date or a timestamp, as JavaScript, Go, Java, .NET, Python or PostgreSQL write them. */
+/** Returns undefined unless the text is a whole date or a timestamp, as JavaScript, Go, Java, .NET, Python or PostgreSQL write them. */
 export function isoPartsOf(text: string): IsoParts | undefined {
   const match = ISO_TIMESTAMP.exec(text);
   if (match === null) return undefined;

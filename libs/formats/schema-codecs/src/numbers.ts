@@ -63,7 +63,7 @@ function isPrintedDouble(text: string, double: number): boolean {
   return Number.isFinite(double) && double !== 0 && decimalOf(text).digits.length <= 17;
 }
 
-/** Undefined unless the string is a JSON number. */
+/** Returns undefined unless the string is a JSON number. */
 export function numberIn(text: string): Numeric | undefined {
   return decimalText.test(text) ? numberOf(text.replace(/^(-?)0+(?=\d)/, "$1")) : undefined;
 }
@@ -100,7 +100,7 @@ export function isMultiple(value: Numeric, divisor: Numeric): boolean {
   return (BigInt(x.digits) * 10n ** BigInt(shift)) % BigInt(y.digits) === 0n;
 }
 
-/** Undefined unless the value is an integer in the range. Rejects a `number` that may have been rounded already. */
+/** Returns undefined unless the value is an integer in the range. Rejects a `number` that may have been rounded already. */
 export function integerIn(value: unknown, [min, max]: readonly [bigint, bigint]): number | bigint | undefined {
   if (!isNumeric(value) || !isWhole(value)) return undefined;
   if (typeof value === "object") {

@@ -416,7 +416,7 @@ function registerGauges(
   };
 }
 
-/** The order matters: first everything that begins new work, then the work under way, then the logs. */
+/** The order matters: first everything that begins new work, then the work in progress, then the logs. */
 async function stopParts(parts: BrokerParts, onProgress: RoleContext["onStopProgress"]): Promise<void> {
   const { registration, applier, isrChanges, assignments, moves, fetchers, housekeeping, cleaner } = parts;
   const { partitions, store, timers } = parts;

@@ -12,7 +12,7 @@ export interface WantedPartition {
   partitionMaxBytes: number;
 }
 
-/** The last answer for a partition, so that the next one can omit it if nothing has changed. */
+/** The last response for a partition, so that the next one can omit it if nothing has changed. */
 interface Answered {
   highWatermark: number;
   lastStableOffset: number;
@@ -139,7 +139,7 @@ export class FetchContext {
     return this.increment === undefined ? this.request.wanted : this.session!.partitions();
   }
 
-  /** Whether a partition's result belongs in the answer. If so, remembers it as sent. */
+  /** Whether a partition's result belongs in the response. If so, remembers it as sent. */
   include(partition: WantedPartition, result: SessionResult, recordBytes: number): boolean {
     return this.session?.include(partition, result, recordBytes) !== false || this.increment === undefined;
   }

@@ -8,7 +8,7 @@ const elementsAtOnce = 100;
 /** Lists up to this length, the usual case, are written in one go. */
 const shortList = 8;
 
-/** An answer with a long list. */
+/** A response with a long list. */
 export interface LongResponse<Item, Element, Message> {
   readonly items: readonly Item[];
   /** Creates an element of the list. It must read immutable data, such as a metadata image. */
@@ -17,7 +17,7 @@ export interface LongResponse<Item, Element, Message> {
   messageWith(elements: Element[]): Message;
 }
 
-/** Encodes an answer element by element, without blocking the event loop. */
+/** Encodes a response element by element, without blocking the event loop. */
 export async function respondInSlices<Item, Element, Message>(
   call: Call,
   clock: Pick<Clock, "monotonicMs">,

@@ -124,7 +124,7 @@ export class Cluster {
     return this.topics.get(name);
   }
 
-  /** Takes over the leader and its address from an answer that refuses a request, if they are news (KIP-951). */
+  /** Takes over the leader and its address from a response that rejects a request, if they are news (KIP-951). */
   followHint({ topic, partition }: TopicPartition, hint: LeaderHint, endpoints: readonly NodeInfo[]): void {
     const known = this.topics.get(topic);
     const hinted = known && withLeader(known, partition, hint);
@@ -172,7 +172,7 @@ export class Cluster {
 
   /**
    * Fetches metadata of these topics (null: all) from any node and caches it. One attempt per address; errors of topics are in
-   * the answer.
+   * the response.
    */
   metadata(topics: readonly string[] | null, options: { autoCreate?: boolean } = {}): Promise<MetadataResponse> {
     const { autoCreate = false } = options;
@@ -229,7 +229,7 @@ export class Cluster {
     return this.pool.get(laneKey(lane, node, nodeId), node);
   }
 
-  /** Sends a request that has no answer; resolves when it was written to the socket. */
+  /** Sends a request that has no response; resolves when it was written to the socket. */
   async callWithoutAnswer<Q, S>(
     nodeId: number,
     call: Call<Q, S>,

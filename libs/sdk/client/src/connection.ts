@@ -27,7 +27,7 @@ import { refusedHandshake } from "./security/tls-failure";
 import { ThrottleQueue } from "./throttle-queue";
 import { Traffic } from "./traffic";
 
-/** Maximum size of an answer. A fetch answers with its byte limit or one batch, whichever is larger. */
+/** Maximum size of a response. A fetch answers with its byte limit or one batch, whichever is larger. */
 const ANSWER_BYTES_MAX = 128 * 1024 * 1024;
 const CONNECT_MS = 10_000;
 /** Load balancers forget a connection that is idle for a minute or more, and tell neither side. */
@@ -70,7 +70,7 @@ interface Waiting {
 }
 
 export class Connection {
-  /** The node's answer to ApiVersions. */
+  /** The node's response to ApiVersions. */
   apiVersions: ApiVersionsResponse | undefined;
   /** With TLS: what the node has shown, and was accepted. */
   certificate: NodeCertificate | undefined;
@@ -185,7 +185,7 @@ export class Connection {
     return isIdle && performance.now() - this.usedMs > RESTED_MS;
   }
 
-  /** Asks what a node answers at once. Without an answer the connection is closed, and this rejects like a request. */
+  /** Asks what a node answers at once. Without a response the connection is closed, and this rejects like a request. */
   async probe(): Promise<Connection> {
     this.usedMs = performance.now();
     await this.request(calls.apiVersions, versionsRequest, PROBE_MS).catch((error: unknown) => {
@@ -203,7 +203,7 @@ export class Connection {
   }
 
   /**
-   * Sends a request and returns its answer. Waits first while the node throttles the client. Rejects with UNSUPPORTED_VERSION;
+   * Sends a request and returns its response. Waits first while the node throttles the client. Rejects with UNSUPPORTED_VERSION;
    * REQUEST_TIMED_OUT, which also closes the connection, since later answers would have to wait as well;
    * THROTTLING_QUOTA_EXCEEDED if the throttling outlasts `timeoutMs`; or NETWORK_EXCEPTION.
    */
@@ -226,7 +226,7 @@ export class Connection {
     });
   }
 
-  /** Sends a request that has no answer (acks=0); resolves when it was written to the socket. */
+  /** Sends a request that has no response (acks=0); resolves when it was written to the socket. */
   requestWithoutAnswer<Q, S>(call: Call<Q, S>, request: RequestFor<Q>, traceparent?: string): Promise<void> {
     const version = this.versionOf(call);
     if (version === undefined) return Promise.reject(this.unsupported(call));
@@ -314,7 +314,7 @@ export class Connection {
     this.stage = "in use";
   }
 
-  /** A new connection helps, unless it is the account that is refused. */
+  /** A new connection helps, unless it is the account that is rejected. */
   private notRenewed(error: unknown): Error {
     if (isClientError(error, KafkaError.SASL_AUTHENTICATION_FAILED)) return error;
     return this.connectionError(`reauthentication failed: ${messageOf(error)}`, error);

@@ -38,7 +38,7 @@ function onlyOffer(protocol: GroupProtocol): GroupProtocols {
     },
     heartbeatIntervalMs,
     otherProtocolWaitMs,
-    // Longer than a session: dead members are gone before a generation is formed without their answer.
+    // Longer than a session: dead members are gone before a generation is formed without their response.
     get rebalanceTimeoutMs() {
       return SESSIONS_PER_REBALANCE * protocol.sessionTimeoutMs;
     },

@@ -13,19 +13,19 @@ interface Pausing {
 /** Asks for the leaders of topics, one request at a time. Topics that are wanted meanwhile share the next one. */
 export class LeaderRefresh {
   private topics = new Set<string>();
-  /** Partitions that wait for the next answer, and when their own back-off ends. */
+  /** Partitions that wait for the next response, and when their own back-off ends. */
   private held = new Map<Pausing, number>();
   private pauseMs = 0;
   private isRunning = false;
 
-  /** `onRefreshed` is called after each answer or failure, and again when its pause is over. */
+  /** `onRefreshed` is called after each response or failure, and again when its pause is over. */
   constructor(
     private readonly cluster: Pick<Cluster, "signal" | "metadata">,
     private readonly onRefreshed: () => void,
   ) {}
 
   /**
-   * Requests the metadata of partitions without a leader, unless a request is under way, and not again within
+   * Requests the metadata of partitions without a leader, unless a request is in progress, and not again within
    * `pauseMs`. Returns whether it asks.
    */
   ofLeaderless(topics: Iterable<string>, pauseMs: number): boolean {
@@ -37,8 +37,8 @@ export class LeaderRefresh {
   }
 
   /**
-   * Call this for a partition whose request failed. If its node is `unreachable`, the pause lasts until the answer: a
-   * second refusal costs more.
+   * Call this for a partition whose request failed. If its node is `unreachable`, the pause lasts until the response: a
+   * second rejection costs more.
    */
   afterFailure(partition: Pausing, unreachable: boolean): void {
     this.topics.add(partition.topic);
@@ -58,7 +58,7 @@ export class LeaderRefresh {
       this.topics = new Set();
       this.held = new Map();
       this.pauseMs = 0;
-      // No answer changes nothing; the time limits of the callers end their retries.
+      // No response changes nothing; the time limits of the callers end their retries.
       await this.cluster.metadata([...topics]).catch(() => undefined);
       for (const [partition, dueMs] of held) partition.notBeforeMs = Math.min(partition.notBeforeMs, dueMs);
       this.onRefreshed();

@@ -13,7 +13,7 @@ function openTelemetry(): OpenTelemetry | null {
 
 export const TRACER_NAME = "moldau-client";
 
-/** Null unless the application has registered a tracer provider. Many have the package only as a dependency of another. */
+/** Returns null unless the application has registered a tracer provider. Many have the package only as a dependency of another. */
 export function registeredOpenTelemetry(): OpenTelemetry | null {
   const api = openTelemetry();
   // The API returns a proxy until there is a provider.

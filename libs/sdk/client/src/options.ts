@@ -200,7 +200,7 @@ const knownNames = [rules, otherNames, otherFlags, absent].flatMap((table) => Ob
 
 /**
  * Reads the options of a client, which may come from plain JavaScript or from a configuration file. Kafka's own words and digits in text are
- * taken for what they mean; a value that means nothing is refused when the client is created, not after its first records. Options with
+ * taken for what they mean; a value that means nothing is rejected when the client is created, not after its first records. Options with
  * the value undefined count as absent; getters, methods and inherited fields count like own properties. @throws KafkaClientError
  */
 export function readOptions<O extends object>(options: O): O {

@@ -30,7 +30,7 @@ export class SendSpan {
     private readonly span: Span,
   ) {}
 
-  /** Undefined without OpenTelemetry. A record that is forwarded with its headers stays in the trace that they name. */
+  /** Returns undefined without OpenTelemetry. A record that is forwarded with its headers stays in the trace that they name. */
   static open(topic: string, headers?: DraftHeaders): SendSpan | undefined {
     const api = registeredOpenTelemetry();
     if (api === null) return undefined;

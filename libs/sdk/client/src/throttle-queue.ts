@@ -13,7 +13,7 @@ interface WaitingRequest {
 /**
  * Requests that wait while a node throttles this client. They are sent in order when the throttle time is over: the node would not
  * read them earlier, and their time limits would run. Nodes since Kafka 2.0 answer first and throttle afterwards, so the time
- * counts from the answer. Source: KIP-219.
+ * counts from the response. Source: KIP-219.
  */
 export class ThrottleQueue {
   private untilMs = 0;
@@ -24,7 +24,7 @@ export class ThrottleQueue {
     return this.timer !== undefined;
   }
 
-  /** Takes the throttle time of an answer. A shorter time does not end a longer one. */
+  /** Takes the throttle time of a response. A shorter time does not end a longer one. */
   throttle(throttleTimeMs: number): void {
     const untilMs = performance.now() + throttleTimeMs;
     if (throttleTimeMs <= 0 || (this.isThrottled && untilMs <= this.untilMs)) return;

@@ -23,7 +23,7 @@ export interface TopicInfo {
   deduplicationMs?: number;
 }
 
-/** The leader that a node names when it refuses a request for a partition (KIP-951); -1 if it names none. */
+/** The leader that a node names when it rejects a request for a partition (KIP-951); -1 if it names none. */
 export interface LeaderHint {
   leaderId: number;
   leaderEpoch: number;

@@ -22,7 +22,7 @@ export function ensureTopic(topic: unknown): void {
   ensure(topic && isString(topic), `Invalid topic ${String(topic)}`);
 }
 
-/** NaN unless the value is a safe integer, as a number, a bigint or digits. */
+/** Returns NaN unless the value is a safe integer, as a number, a bigint or digits. */
 export function integerOf(value: unknown): number {
   const number = Number(value);
   return value !== null && value !== "" && Number.isSafeInteger(number) ? number : NaN;

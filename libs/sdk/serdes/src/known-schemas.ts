@@ -19,7 +19,7 @@ export class KnownSchemas {
 
   constructor(private readonly registry: RegistryClient) {}
 
-  /** Undefined if `learn` must be called first. An error stands for a schema that does not exist or is invalid. */
+  /** Returns undefined if `learn` must be called first. An error stands for a schema that does not exist or is invalid. */
   find({ id, guid }: SchemaId): CompiledSchema | Error | undefined {
     const initial = this.initial.get(guid ?? id);
     const learned = initial ? undefined : this.learned.get(guid ?? id);

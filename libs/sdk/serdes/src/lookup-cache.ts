@@ -15,7 +15,7 @@ interface Entry {
 export interface Lookup<T> {
   ask(): Promise<T>;
   sizeOf(answer: T): number;
-  /** By default, a result is kept for ever. */
+  /** By default, a result is kept forever. */
   ttlMs?: number;
 }
 

@@ -43,7 +43,7 @@ export function encodingOf([first]: Uint8Array): string {
   return first === 0xfe ? "utf-16be" : "utf-8";
 }
 
-/** Undefined for an empty body; throws 400 for one that is not JSON. */
+/** Returns undefined for an empty body; throws 400 for one that is not JSON. */
 export function parseJson(body: Buffer, parse: (text: string) => unknown = JSON.parse): unknown {
   try {
     const text = new TextDecoder(encodingOf(body), { fatal: true }).decode(body);

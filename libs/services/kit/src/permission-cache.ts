@@ -46,7 +46,7 @@ export class CallerPermissions {
     private readonly onCached: (topic: string) => void,
   ) {}
 
-  /** False for a topic that has not been loaded. */
+  /** Returns false for a topic that has not been loaded. */
   may(operation: AclOperation, topic: string): boolean {
     return this.known.get(topic)?.includes(operation) ?? false;
   }

@@ -112,7 +112,7 @@ export interface ConsoleSettings {
   subjectClaimOf(listener: string): string | undefined;
   /** Path of a client's properties; empty for none. */
   clientConfig: string;
-  /** Path of the authority of the cluster's own certificates; empty for none. */
+  /** Path of the CA of the cluster's own certificates; empty for none. */
   authority: string;
   /** Empty for none. */
   registryUrl: string;

@@ -74,7 +74,7 @@ export interface SearchRequest extends Selection {
   rest?: Range[];
 }
 
-/** One line of a search's answer. A search can be continued from any of them. */
+/** One line of a search's response. A search can be continued from any of them. */
 export interface SearchProgress {
   /** Found since the line before. */
   records: RecordRow[];

@@ -152,10 +152,10 @@ export interface Session {
   mayQuery: boolean;
 }
 
-/** POST login; the answer is `{ session }`, to be sent in the header `Moldau-Session`. */
+/** POST login; the response is `{ session }`, to be sent in the header `Moldau-Session`. */
 export type Login = { user: string; password: string } | { token: string };
 
-/** The body of each refusal, and the last line of a search that failed. */
+/** The body of each rejection, and the last line of a search that failed. */
 export interface Failure {
   message: string;
 }

@@ -27,7 +27,7 @@ export function commitsTopicsFor(topic: string): string[] {
   return parts.slice(1).map((_, index) => commitsTopicOf(parts.slice(0, index + 1).join(".")));
 }
 
-/** Undefined if the text is not a mark. */
+/** Returns undefined if the text is not a mark. */
 export function parseCommitMark(json: string): CommitMark | undefined {
   try {
     const { capture, offsets, stale } = JSON.parse(json) as CommitMark;

@@ -61,7 +61,7 @@ export function responseTag<Name extends CallName>(name: Name, response: CallRes
   return { tag: rowOf(name).tag, data: encoder.encode(JSON.stringify(response)) };
 }
 
-/** Undefined if the server does not know the call. */
+/** Returns undefined if the server does not know the call. */
 export function readResponseTag<Name extends CallName>(name: Name, tags: Tags): CallResponse<Name> | undefined {
   const { tag, readResponse } = rowOf(name);
   const data = tags?.find((each) => each.tag === tag)?.data;

@@ -1,6 +1,6 @@
 /**
  * Limits what reading one message may cost. The size of the frame does not limit that: an empty string takes one byte there and
- * dozens in memory, and an answer may have an entry for each.
+ * dozens in memory, and a response may have an entry for each.
  */
 export interface ReadBudget {
   /** Elements of all arrays, including nested ones, and unknown tagged fields. */

@@ -318,7 +318,7 @@ export class Reader {
     return fields;
   }
 
-  /** Refuses a number of tagged fields that exceeds the frame or the budget; `count` is above 0. */
+  /** Rejects a number of tagged fields that exceeds the frame or the budget; `count` is above 0. */
   checkTags(count: number): void {
     // A tag and a size take at least a byte each.
     if (count * 2 > this.end - this.offset) {

@@ -30,7 +30,7 @@ declare const WebAssembly: {
 };
 
 /**
- * Undefined without WebAssembly's vector instructions. The function takes an input of at least 5,279 bytes and the CRC of the bytes
+ * Returns undefined without WebAssembly's vector instructions. The function takes an input of at least 5,279 bytes and the CRC of the bytes
  * before it. Its result is valid until the next call, and its CRC must continue from 0xffffffff.
  */
 export function createFold(): Fold | undefined {

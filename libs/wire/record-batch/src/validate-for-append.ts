@@ -40,7 +40,7 @@ export interface AppendRules {
   maxRecordBytes?: number;
 }
 
-/** One refused record, for Produce v8+. */
+/** One rejected record, for Produce v8+. */
 export interface RecordError {
   batchIndex: number;
   message: string;
@@ -51,7 +51,7 @@ export type AppendVerdict =
   | { ok: true; header: BatchHeader; maxTimestamp?: number }
   | { ok: false; error: KafkaErrorCode; message: string; recordErrors: RecordError[] };
 
-/** The most refused records in an answer, so that a malicious batch cannot make it grow. */
+/** The most rejected records in a response, so that a malicious batch cannot make it grow. */
 const RECORD_ERRORS_MAX = 100;
 
 /**
@@ -211,7 +211,7 @@ function checkInside(
       if (timestamp > maxTimestamp) maxTimestamp = timestamp;
       const keyless = needsKeys && cursor.keyLength < 0;
       if (!keyless && !(checkTimes && outOfBounds(timestamp, earliest, latest))) continue;
-      // As in Kafka, the first refused record determines the error of the batch.
+      // As in Kafka, the first rejected record determines the error of the batch.
       if (refused++ === 0) error = keyless ? KafkaError.INVALID_RECORD : KafkaError.INVALID_TIMESTAMP;
       recordErrors ??= [];
       if (recordErrors.length < RECORD_ERRORS_MAX) {

@@ -4,7 +4,7 @@ export type ScramMechanism = "SCRAM-SHA-256" | "SCRAM-SHA-512";
 
 export const mechanisms: readonly Mechanism[] = ["PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512", "OAUTHBEARER"];
 
-/** Why a login failed at the client's end: the server refused it, or is not the one that knows the account. */
+/** Why a login failed at the client's end: the server rejected it, or is not the one that knows the account. */
 export class LoginError extends Error {
   override name = "LoginError";
 }
@@ -18,8 +18,8 @@ export interface SaslClient {
   /** The message that begins the login. */
   first(): Uint8Array;
   /**
-   * The answer to a message of the server; undefined once the login is complete.
-   * @throws LoginError if the server has refused it, or does not know the account itself
+   * The response to a message of the server; undefined once the login is complete.
+   * @throws LoginError if the server has rejected it, or does not know the account itself
    */
   next(challenge: Uint8Array): Uint8Array | undefined;
 }

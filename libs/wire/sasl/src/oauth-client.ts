@@ -1,7 +1,7 @@
 import { LoginError, type SaslClient } from "./mechanism";
 import { readRefusal, writeOauthLogin } from "./oauth-messages";
 
-/** The client's side of OAUTHBEARER. A refusal takes another round: the server explains it, and the client acknowledges that. */
+/** The client's side of OAUTHBEARER. A rejection takes another round: the server explains it, and the client acknowledges that. */
 export function oauthClient(token: string, extensions: Readonly<Record<string, string>> = {}): SaslClient {
   const first = writeOauthLogin({ authorizationId: "", token, extensions: new Map(Object.entries(extensions)) });
   let refusal: string | undefined;

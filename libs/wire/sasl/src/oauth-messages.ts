@@ -30,7 +30,7 @@ export function writeOauthLogin({ authorizationId, token, extensions }: OauthLog
   return Buffer.from(["n," + acts + ",", ...pairs, "", ""].join(separator));
 }
 
-/** Undefined if the message does not have this form. */
+/** Returns undefined if the message does not have this form. */
 export function readOauthLogin(message: Uint8Array): OauthLogin | undefined {
   const [header, ...pairs] = Buffer.from(message)
     .toString()
@@ -60,12 +60,12 @@ function isExtension(name: string, value: string): boolean {
   return name !== "auth" && extensionName.test(name) && extensionValue.test(value);
 }
 
-/** The message that refuses a token. It tells nothing that its sender does not know. */
+/** The message that rejects a token. It tells nothing that its sender does not know. */
 export function writeRefusal(): Uint8Array {
   return Buffer.from('{"status":"invalid_token"}');
 }
 
-/** The status in a refusal of a server. */
+/** The status in a rejection of a server. */
 export function readRefusal(challenge: Uint8Array): string {
   const text = Buffer.from(challenge.subarray(0, 1000)).toString();
   try {

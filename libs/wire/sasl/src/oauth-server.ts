@@ -2,7 +2,7 @@ import { readOauthLogin, writeRefusal } from "./oauth-messages";
 import { type Account, IMPERSONATION_REJECTED, type Refused, refused, type SaslServer } from "./server";
 
 /**
- * The server's side of OAUTHBEARER. A refused token takes another round: the client gets the reason as JSON, and acknowledges it.
+ * The server's side of OAUTHBEARER. A rejected token takes another round: the client gets the reason as JSON, and acknowledges it.
  * Source: RFC 7628 section 3.2.3, OAuthBearerSaslServer.
  */
 export function oauthServer(check: (token: string) => Promise<Account | Refused>): SaslServer {

@@ -14,7 +14,7 @@ export function writePlain({ authorizationId, user, password }: PlainLogin): Uin
   return new TextEncoder().encode(`${authorizationId}\0${user}\0${password}`);
 }
 
-/** Undefined if the message does not have three parts, or lacks name or password. */
+/** Returns undefined if the message does not have three parts, or lacks name or password. */
 export function readPlain(message: Uint8Array): PlainLogin | undefined {
   if (message.length > MESSAGE_BYTES_MAX) return undefined;
   let parts: string[];

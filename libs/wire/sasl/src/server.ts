@@ -10,7 +10,7 @@ export type ServerStep =
   | {
       readonly state: "continues";
       readonly challenge: Uint8Array;
-      /** The login is refused already; the client is to acknowledge that, but some do not. */
+      /** The login is rejected already; the client is to acknowledge that, but some do not. */
       readonly refusal?: Refused;
     }
   | { readonly state: "accepted"; readonly challenge: Uint8Array; readonly account: Account }
@@ -38,7 +38,7 @@ export function refused(reason: string, user?: string): Refused {
   return { state: "refused", user, reason };
 }
 
-/** Longer messages are refused unread; names and passwords are short. */
+/** Longer messages are rejected unread; names and passwords are short. */
 export const MESSAGE_BYTES_MAX = 16 * 1024;
 
 export const IMPERSONATION_REJECTED =

@@ -21,7 +21,7 @@ export function removeAddresses(dataDir: string): void {
   rmSync(fileIn(dataDir), { force: true });
 }
 
-/** Undefined until the cluster has become ready. */
+/** Returns undefined until the cluster has become ready. */
 export function readAddresses(dataDir: string): Addresses | undefined {
   try {
     return JSON.parse(readFileSync(fileIn(dataDir), "utf8")) as Addresses;

@@ -10,7 +10,7 @@ export interface Service {
   readonly handle: Handler;
   /** Takes a paused connection of the service's second protocol. */
   accept?(socket: Socket): Promise<void>;
-  /** Rejects when the service cannot go on. */
+  /** Rejects when the service cannot continue. */
   readonly failed?: Promise<never>;
   stop(): Promise<void>;
 }

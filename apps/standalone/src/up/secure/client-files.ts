@@ -6,7 +6,7 @@ export interface ClientLogin {
   bootstrap: readonly string[];
   username: string;
   password: string;
-  /** PEM file with the authority of the servers. */
+  /** PEM file with the CA of the servers. */
   trusted: string;
   registryUrl?: string | undefined;
 }

@@ -4,7 +4,7 @@ import type { Change, Observed, Ownership, Resource, ResourceType } from "../pla
 /** Reads and writes the resources of one type. */
 export interface Driver {
   list(): Promise<string[]>;
-  /** Undefined if the resource does not exist. */
+  /** Returns undefined if the resource does not exist. */
   read(name: string, declared?: Resource): Promise<Observed | undefined>;
   /** Rejects if the cluster would reject the change, once the earlier changes of the plan are made. Changes nothing. */
   check(change: Change, plan: readonly Change[]): Promise<void>;

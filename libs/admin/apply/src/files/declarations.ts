@@ -131,7 +131,7 @@ export function withoutDuplicates(
   return [...unique.values()];
 }
 
-/** Undefined for a document of another tool. A mistyped one is an error, because skipping it would prune its resource. */
+/** Returns undefined for a document of another tool. A mistyped one is an error, because skipping it would prune its resource. */
 function kindOf({ value, at, file }: Document & { file: SourceFile }, warn: Warn): Kind | undefined {
   const { kind, apiVersion, spec } = isMapping(value) ? value : ({} as Record<string, unknown>);
   if (typeof kind !== "string") {

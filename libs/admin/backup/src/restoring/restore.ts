@@ -56,7 +56,7 @@ const FROM_THE_START =
   /^(compression\.|remote\.storage\.enable$|local\.retention\.|segment\.bytes$|min\.insync\.replicas$|max\.message\.bytes$)/;
 
 /**
- * Writes a snapshot into a cluster and reads it back. After a failure, the same call goes on; marker.ts has the states.
+ * Writes a snapshot into a cluster and reads it back. After a failure, the same call continues; marker.ts has the states.
  */
 export async function restore(
   store: ObjectStore,

@@ -21,7 +21,7 @@ export async function withinOwnTenant(admin: Admin, plan: Snapshot, watcher: Wat
 }
 
 /**
- * Returns the tenants to restore. If the cluster rejects them, only a restore without ACLs may go on without them.
+ * Returns the tenants to restore. If the cluster rejects them, only a restore without ACLs may continue without them.
  * @throws BackupError
  */
 export async function checkTenants(

@@ -51,7 +51,7 @@ export function schemaTwins(tool: KafkaTool, flag: "formatter" | "line-reader"):
   }));
 }
 
-/** Undefined if the option's class is not one of Confluent's. */
+/** Returns undefined if the option's class is not one of Confluent's. */
 export function schemaTypeOf({ options }: ToolRun, flag: "formatter" | "line-reader"): string | undefined {
   return languages.find((language) => simpleName(language[flag]) === simpleName(options.value(flag)))?.schemaType;
 }

@@ -51,7 +51,7 @@ export function offsetRows(text: string): OffsetRow[] {
 
 const isWhole = (cell: string): boolean => /^-?\d+$/.test(cell);
 
-/** Why a row is refused, as far as it can be told; begins with a semicolon. */
+/** Why a row is rejected, as far as it can be told; begins with a semicolon. */
 export function hintAbout({ at, partition, offset }: OffsetRow): string {
   const bad = [partition, offset].find((cell) => cell !== "" && !isWhole(cell));
   if (bad === undefined) return "";

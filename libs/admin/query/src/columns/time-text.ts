@@ -18,7 +18,7 @@ export type TimeKind =
 
 const TIME = /^(?:[01]\d|2[0-3]):[0-5]\d:[0-5]\d(?:\.\d{1,6}0{0,3})?$/;
 
-/** Undefined unless DuckDB can hold the text as a date or a time, with all of its digits. */
+/** Returns undefined unless DuckDB can hold the text as a date or a time, with all of its digits. */
 export function timeKindsOf(text: string): readonly TimeKind[] | undefined {
   const parts = isoPartsOf(text);
   if (parts === undefined) return TIME.test(text) ? ["time"] : undefined;

@@ -23,7 +23,7 @@ export class ConnectPart {
     this.decoder = new ConnectDecoder({ hasEvents, schemaOf: (id) => schemas.sourceOf(id) });
   }
 
-  /** Undefined for a deletion. */
+  /** Returns undefined for a deletion. */
   decode(bytes: Uint8Array, { headers }: IncomingRecord): Result | Promise<Result> {
     const decoded = this.decoder.decode(bytes, { isKey: this.shapes.part === "key", headers });
     return decoded instanceof Promise ? decoded.then((row) => this.resultOf(row)) : this.resultOf(decoded);

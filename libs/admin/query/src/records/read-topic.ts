@@ -68,7 +68,7 @@ export interface Fetch {
   readonly offsetCount: number;
 }
 
-/** Reads one partition after the other. The next fetch is under way while the caller decodes a fetch. */
+/** Reads one partition after the other. The next fetch is in progress while the caller decodes a fetch. */
 export async function* readSpans(spans: readonly Span[], reading: Reading): AsyncGenerator<Fetch> {
   for (const span of spans) {
     let next = fetchFrom(span, span.from, reading);

@@ -116,7 +116,7 @@ class Lines {
     private readonly decoders: Record<Part, PartDecoder>,
   ) {}
 
-  /** Empty for a record that is left out. A promise only if the record names a new schema. */
+  /** Returns an empty result for a record that is left out. A promise only if the record names a new schema. */
   of(record: IncomingRecord): string | Promise<string> {
     if (this.plan.isLatest && record.key === null) {
       this.keylessCount++;

@@ -56,7 +56,7 @@ export interface CaptureCall {
   readonly sourceUrl: string;
 }
 
-/** Undefined if the worker is Kafka's, or of an earlier release. */
+/** Returns undefined if the worker is Kafka's, or of an earlier release. */
 export function capturesOf(api: WorkerApi): Promise<Capture[] | undefined> {
   return optional(api.call<Capture[]>("GET", "/captures"));
 }
@@ -71,7 +71,7 @@ async function allCaptures(api: WorkerApi): Promise<Capture[]> {
 export const configOf = (api: WorkerApi, name: string) =>
   optional(api.call<Config>("GET", `${connectorPath(name)}/config`));
 
-/** Undefined unless `moldau connect copy` has created both connectors. */
+/** Returns undefined unless `moldau connect copy` has created both connectors. */
 export async function sinkOf(api: WorkerApi, name: string, source: Config): Promise<Config | undefined> {
   const sinkName = sinkNameOfCopy(name, source);
   const sink = sinkName === undefined ? undefined : await configOf(api, sinkName);

@@ -52,7 +52,7 @@ export async function verifyAll(copy: Copy, statuses: readonly TableStatus[]): P
   return statuses.map((status) => resultOf(copy, status, outcomes.get(status.name)));
 }
 
-/** Undefined if the worker's release cannot do that, or if one table has ended the whole request, as by using too much memory. */
+/** Returns undefined if the worker's release cannot do that, or if one table has ended the whole request, as by using too much memory. */
 async function verifyTogether(copy: Copy, tables: string[], show: Show): Promise<Outcome[] | undefined> {
   const start = () => runVerifications(copy, { ...verifierOf(copy), tables }, watcherOf(copy, show));
   try {

@@ -42,7 +42,7 @@ function settingsOf({ topicGroups }: Connector, name: string) {
   };
 }
 
-/** False if the principal may not: the ACLs of a copy of release 0.5 can cover only the names that begin with `PREFIX.`. */
+/** Returns false if the principal may not: the ACLs of a copy of release 0.5 can cover only the names that begin with `PREFIX.`. */
 export async function createMarksTopic(connector: Connector): Promise<boolean> {
   const settings = settingsOf(connector, marksTopicOf(connector));
   const created = ensureTopic(connector.admin, { ...settings, partitions: 1, configs: MARKS_TOPIC });
@@ -100,7 +100,7 @@ export async function prepareTopics(
   return unchanged;
 }
 
-/** Undefined if the capture has written none. */
+/** Returns undefined if the capture has written none. */
 export async function lastMark(connector: Connector): Promise<CommitMark | undefined> {
   const { admin, clients, scope } = connector;
   const ranges = await rangesOf(admin, await partitionsOf(admin, marksTopicOf(connector)), "read_committed");

@@ -17,7 +17,7 @@ function tokenOf(value: Value): string | undefined {
     : undefined;
 }
 
-/** Undefined if any row may refer to a parent. */
+/** Returns undefined if any row may refer to a parent. */
 export function referenceTest({ fields, values }: Reference): ((row: Struct) => boolean) | undefined {
   // A null refers to nothing.
   const tuples = values.filter((tuple) => !tuple.includes(null)).map((tuple) => tuple.map(tokenOf));

@@ -26,7 +26,7 @@ function isPlain(schema: Schema | undefined): boolean {
   return schema !== undefined && !schema.name && !schema.parameters?.masked && !schema.parameters?.truncateLength;
 }
 
-/** Undefined if the records do not show the references, or if too many rows have one. */
+/** Returns undefined if the records do not show the references, or if too many rows have one. */
 export async function findReferring(source: Connector, { sample, ranges, extent }: Search): Promise<Found | undefined> {
   const [received] = await throughConverters([sample.transformed], { source, reader: source });
   const views = [columnSchemasOf(sample.original), columnSchemasOf(received!)];

@@ -104,7 +104,7 @@ async function receivedKeyOf(source: Connector, { topic, key, keySchema }: Conne
   return formatJson(received!.key);
 }
 
-/** Undefined if the topic does not show which rows an action has reached. */
+/** Returns undefined if the topic does not show which rows an action has reached. */
 function referringKeys(
   source: Connector<SourceConnector>,
   options: DifferenceOptions,

@@ -34,7 +34,7 @@ const PLAIN_KEY =
   /^(?:bootstrap\.servers|ssl\.(?:\w+\.(?:password|type)|endpoint\.identification\.algorithm|enabled\.protocols|cipher\.suites))$/;
 const TOKEN_URL = "sasl.oauthbearer.token.endpoint.url";
 
-/** Undefined if `findings` has got errors. */
+/** Returns undefined if `findings` has got errors. */
 export async function resolveClients(
   properties: Properties,
   worker: ThreadServices,

@@ -13,7 +13,7 @@ export class Findings {
   /** The keys that apply to this configuration. Those of transforms depend on their types. */
   readonly keys: KeyInfo[] = [];
 
-  /** Undefined if the section has errors. */
+  /** Returns undefined if the section has errors. */
   parse<D extends ConfigDefinition>(
     plugin: Configurable<D>,
     properties: Properties,

@@ -114,7 +114,7 @@ export interface CodecOptions {
   readonly incompatibleSchemas?: "fail" | "relax" | undefined;
 }
 
-/** Undefined if `findings` has got errors. */
+/** Returns undefined if `findings` has got errors. */
 export async function createRecordCodec(
   properties: Properties,
   scope: Scope,

@@ -107,7 +107,7 @@ class SchemaJob {
     return this.incidents.flush();
   }
 
-  /** Undefined if the table needs nothing. */
+  /** Returns undefined if the table needs nothing. */
   async inspect(name: string): Promise<Due | undefined> {
     const example = await this.exampleOf(name);
     const state = example && this.options.repair.schemas ? await this.schemas.inspect(example) : "followed";
@@ -156,7 +156,7 @@ class SchemaJob {
     this.resolve(name);
   }
 
-  /** Undefined if the sink does not get the table's records. */
+  /** Returns undefined if the sink does not get the table's records. */
   private async exampleOf(name: string): Promise<SinkRecord | undefined> {
     const { source, options } = this;
     this.catalog ??= await openTable(source, name);

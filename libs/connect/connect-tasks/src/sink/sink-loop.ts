@@ -1,6 +1,6 @@
 // Reads a sink's topics in a consumer group, and commits what the sink has confirmed.
 //
-// During an outage or a pause, the loop goes on polling with all partitions paused. The task therefore takes part in rebalances, and
+// During an outage or a pause, the loop continues polling with all partitions paused. The task therefore takes part in rebalances, and
 // never writes the records of a partition that another task has taken over.
 import { hasCode, KafkaError } from "@moldau/base";
 import {

@@ -32,7 +32,7 @@ type OnPut = (incoming: IncomingRecord, isAccepted: boolean) => void;
 
 export const BATCH_RECORDS = 1_000;
 
-/** Null if a transform drops the record. It throws, or rejects with, `BadRecord` or the registry's error. */
+/** Returns null if a transform drops the record. It throws, or rejects with, `BadRecord` or the registry's error. */
 export function convert(
   connector: Connector,
   incoming: IncomingRecord,

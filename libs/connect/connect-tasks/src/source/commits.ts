@@ -57,7 +57,7 @@ class PendingOffsets {
   }
 }
 
-/** Stores offsets at an interval, once the records before them are acknowledged. Reading goes on meanwhile. */
+/** Stores offsets at an interval, once the records before them are acknowledged. Reading continues meanwhile. */
 export class PeriodicCommits implements Commits {
   readonly writer: SourceWriter;
   readonly canRest = true;

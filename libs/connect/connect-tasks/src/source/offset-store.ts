@@ -176,7 +176,7 @@ export class OffsetStore {
     if (other?.location !== entry.location || other.timestampMs <= entry.timestampMs) this.stored.set(id, entry);
   }
 
-  /** Undefined for the key of another connector. */
+  /** Returns undefined for the key of another connector. */
   partitionOf(key: string): Position | undefined {
     const parsed = tryParse(key);
     if (!Array.isArray(parsed) || parsed[0] !== this.connector.name) return undefined;

@@ -26,7 +26,7 @@ const STATEMENT_MS = 200;
 /** If none of so many ranges is equal, a column probably has a type that spells its values differently. */
 const TRIAL_RANGES = 6;
 
-/** Undefined if the checksums cannot tell. */
+/** Returns undefined if the checksums cannot tell. */
 export async function compareChecksums(
   { table, copy, fields }: Sides,
   onRows: (rows: number) => void,

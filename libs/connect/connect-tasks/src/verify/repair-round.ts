@@ -1,4 +1,4 @@
-// Compares a table with a sink's table, and changes the rows that differ, while the sink goes on.
+// Compares a table with a sink's table, and changes the rows that differ, while the sink continues.
 //
 // A row is changed only if its key has had no event since the comparison began. That is checked last in the transaction, when
 // the row is locked. An event that follows the check is therefore written after the commit, and the newer value always remains.

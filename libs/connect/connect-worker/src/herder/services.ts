@@ -21,7 +21,7 @@ export interface Services {
   resolve(properties: Properties): ResolvedConfig;
 }
 
-/** Undefined if this worker does not have the connector's class. */
+/** Returns undefined if this worker does not have the connector's class. */
 export function pluginOf({ runtime }: Services, config: Properties): Promise<PluginInfo | undefined> {
   return runtime.plugin(config["connector.class"]?.trim() ?? "").catch(() => undefined);
 }

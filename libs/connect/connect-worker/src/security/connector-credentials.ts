@@ -6,7 +6,7 @@ const JAAS = "sasl.jaas.config";
 const PREFIXES = ["producer", "consumer", "admin"].map((client) => `${client}.override.`);
 export const CREDENTIAL_KEYS = PREFIXES.map((prefix) => prefix + JAAS);
 
-/** Undefined for text that is not a login module with a username and a password. */
+/** Returns undefined for text that is not a login module with a username and a password. */
 export function loginOf(jaasConfig = ""): { username: string; password: string } | undefined {
   try {
     const { options } = readJaas(jaasConfig);

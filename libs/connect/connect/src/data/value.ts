@@ -50,7 +50,7 @@ export function isMap(value: unknown): value is ReadonlyMap<Value, Value> {
   );
 }
 
-/** Null for an absent field, also if its name is `constructor`. */
+/** Returns null for an absent field, also if its name is `constructor`. */
 export function fieldOf(struct: Struct, name: string): Value {
   return Object.hasOwn(struct, name) ? (struct[name] ?? null) : null;
 }

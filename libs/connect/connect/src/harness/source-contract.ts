@@ -22,7 +22,7 @@ export interface SourceContract extends Contract {
   open(
     name: string,
   ): Promise<Pick<HarnessOptions, "config"> & { write(rows: readonly ContractRow[]): Promise<unknown> }>;
-  /** Undefined for a record that is not a row, such as a heartbeat. */
+  /** Returns undefined for a record that is not a row, such as a heartbeat. */
   rowOf(this: void, record: SourceRecord): ContractRow | undefined;
   /** Adds input that can never become a record. Without it, there is no such check. */
   readonly writeBad?: (name: string, id: number) => Promise<unknown>;

@@ -13,7 +13,7 @@ export class OffsetState implements SourceState {
     return { __state: name };
   }
 
-  /** Undefined for an ordinary source partition. */
+  /** Returns undefined for an ordinary source partition. */
   static nameOf(partition: Position): string | undefined {
     return partition.__state?.toString();
   }

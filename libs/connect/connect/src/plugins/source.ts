@@ -36,7 +36,7 @@ export interface SourceContext<C> extends TaskContext<C> {
    */
   reportTables?(current: () => readonly TableStatus[]): void;
   /**
-   * Compares a table of `openTable` with its topic. The task must go on yielding offsets meanwhile. It rejects if the topic
+   * Compares a table of `openTable` with its topic. The task must continue yielding offsets meanwhile. It rejects if the topic
    * is too large, incomplete or unreadable.
    */
   compareTable?(name: string): Promise<TopicComparison>;

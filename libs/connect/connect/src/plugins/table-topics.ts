@@ -47,7 +47,7 @@ export interface TableTopics {
   /** From now on, the worker creates the topics, watches them, and marks the commits. */
   watch(tables: CapturedTables): void;
   /**
-   * The task must go on yielding offsets meanwhile. If the comparison fails, and with `includesAll`, every row counts as different.
+   * The task must continue yielding offsets meanwhile. If the comparison fails, and with `includesAll`, every row counts as different.
    * It rejects if the table cannot be read.
    */
   compare(

@@ -15,7 +15,7 @@ const REPEATED_TEXT_MAX = 100;
 
 class Unsupported extends Error {}
 
-/** Undefined if the schema needs the general way. The result returns undefined for a payload that does. */
+/** Returns undefined if the schema needs the general way. The result returns undefined for a payload that does. */
 export function avroDecoder(
   avro: AvroSchema,
   bindings: AvroBindings,

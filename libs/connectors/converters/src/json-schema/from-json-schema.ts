@@ -17,7 +17,7 @@ const PRIMITIVES: Readonly<Record<string, readonly PrimitiveType[]>> = {
 /** References can make a short text describe a huge tree. */
 const NODES_MAX = 10_000;
 
-/** Undefined if the schema is recursive, uses `allOf`, or has a part that accepts any value. */
+/** Returns undefined if the schema is recursive, uses `allOf`, or has a part that accepts any value. */
 export function connectSchemaOf(
   { schema, references = [] }: SchemaSource,
   readerOf: (schema: Schema) => Read,

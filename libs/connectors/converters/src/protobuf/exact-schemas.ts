@@ -16,7 +16,7 @@ export function isBox({ name, fields }: DescMessage): boolean {
   return name.startsWith(BOX) && fields.length === 1 && fields[0]!.name === "value";
 }
 
-/** Undefined if Protobuf needs no message around the value. */
+/** Returns undefined if Protobuf needs no message around the value. */
 export function boxOf(schema: Schema, isElement: boolean): StructSchema | undefined {
   const isList = schema.type === "array" || schema.type === "map";
   if (!isElement)

@@ -33,7 +33,7 @@ const TIME_KINDS = new Map<string | undefined, string>([
 
 const same = (datum: Value) => datum;
 
-/** Undefined for a message with fields of its own. Times are truncated to milliseconds. */
+/** Returns undefined for a message with fields of its own. Times are truncated to milliseconds. */
 export function scalarBindingOf(field: DescField): ScalarBinding | undefined {
   const parameters = fieldParametersOf(field);
   if (field.message) return wellKnownBinding(field.message, parameters);

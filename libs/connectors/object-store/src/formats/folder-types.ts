@@ -5,7 +5,7 @@ import type { SinkRecord } from "@moldau/connect";
 import type { Layout } from "../layout/layout";
 import type { FileStore } from "../stores/file-store";
 
-/** Routing by time produces new topics for ever. */
+/** Routing by time produces new topics forever. */
 const TOPICS_MAX = 100_000;
 const MARKER = Buffer.from('{"version":1,"logical.types":"convert"}');
 

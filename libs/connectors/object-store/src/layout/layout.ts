@@ -84,7 +84,7 @@ export class Layout {
     return joined(this.root, STATE_FOLDER, `${portableName(topic)}.types`);
   }
 
-  /** Undefined for a name that `placeOf` rejects. */
+  /** Returns undefined for a name that `placeOf` rejects. */
   topicFolderOf(topic: string): string | undefined {
     try {
       return `${joined(this.root, topicFolder(topic))}/`;

@@ -6,7 +6,7 @@ import { connectErrorOf, fromObjectStore } from "./from-object-store";
 import { ROLE_PROVIDER, type S3Config } from "./store-keys";
 
 const ROLE_KEY = "s3.credentials.provider.sts.role.arn";
-/** The worker goes on retrying, and reports the cause meanwhile. */
+/** The worker continues retrying, and reports the cause meanwhile. */
 const ATTEMPTS_MAX = 3;
 
 export async function openS3(context: Context<S3Config>): Promise<Target> {

@@ -43,7 +43,7 @@ function decidedBy(decisive: boolean, results: readonly (boolean | undefined)[])
   return results.includes(undefined) ? undefined : !decisive;
 }
 
-/** NaN for values that have no order. */
+/** Returns NaN for values that have no order. */
 function compare(a: Value, b: Value): number {
   if (a === b) return 0;
   if (typeof a === "string" && typeof b === "string") return a < b ? -1 : 1;

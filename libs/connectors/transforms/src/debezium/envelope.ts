@@ -9,7 +9,7 @@ export interface Envelope {
 }
 
 /**
- * Undefined for other records, such as heartbeats. Debezium recognizes an event by the name of its schema. Events without a schema are
+ * Returns undefined for other records, such as heartbeats. Debezium recognizes an event by the name of its schema. Events without a schema are
  * recognized here too, by their fields, so that the transforms also work in a sink that reads plain JSON.
  */
 export function envelopeOf({ valueSchema: schema, value }: ConnectRecord): Envelope | undefined {

@@ -11,7 +11,7 @@ export interface DeletedAcls extends ApiError {
   readonly acls: readonly AclEntry[];
 }
 
-/** Overlapping filters list the same ACLs again; this bounds the answer. */
+/** Overlapping filters list the same ACLs again; this bounds the response. */
 const LISTED_MAX = 10 * RECORDS_PER_REQUEST_MAX;
 /** ACLs that are looked at in one step. */
 const ACLS_PER_STEP = 100;

@@ -13,7 +13,7 @@ export interface TokenSettings {
   readonly expiryTimeMs: number;
 }
 
-/** An answer without a message: these responses have no room for one. */
+/** A response without a message: these responses have no room for one. */
 export interface TokenAnswer {
   readonly errorCode: KafkaErrorCode;
   /** The token after the change. */

@@ -46,7 +46,7 @@ export class ClusterLoad {
     return this.topics.get(topicId)?.get(partition);
   }
 
-  /** Undefined if the broker has not responded to the last request. */
+  /** Returns undefined if the broker has not responded to the last request. */
   directoriesOf(nodeId: NodeId): readonly DirectoryState[] | undefined {
     return this.directories.get(nodeId);
   }

@@ -128,7 +128,7 @@ function changes(
 function valueProblem(types: ReadonlyMap<string, QuotaValueType>, key: string, value: number): string | undefined {
   const type = types.get(key);
   if (type === undefined) return `Invalid configuration key ${key}`;
-  // This refuses NaN too. Kafka accepts it, and then considers every rate too high.
+  // This rejects NaN too. Kafka accepts it, and then considers every rate too high.
   if (!(value > 0)) return `Quota ${key} must be greater than 0`;
   if (type === "double") return undefined;
   if (value > (type === "int" ? INT_MAX : LONG_MAX)) {

@@ -218,7 +218,7 @@ function resourceProblem(image: MetadataImage, type: number, name: string): ApiE
       const nodeId = /^\d+$/.test(name) ? Number(name) : -1;
       if (nodeId < 0) return apiError(KafkaError.INVALID_REQUEST, `Node id must be an integer, but it is: ${name}`);
       if (image.brokers.has(nodeId)) return undefined;
-      // A Kafka broker accepts only its own configuration, and refuses that of other brokers with the same error code.
+      // A Kafka broker accepts only its own configuration, and rejects that of other brokers with the same error code.
       return apiError(KafkaError.INVALID_REQUEST, `Unexpected broker id ${nodeId}: no such broker is registered`);
     }
     case ConfigResourceType.GROUP:

@@ -64,7 +64,7 @@ export interface UpdatedFeatures extends ApiError {
 const UpgradeType = { UPGRADE: 1, SAFE_DOWNGRADE: 2, UNSAFE_DOWNGRADE: 3 } as const;
 
 /**
- * Finalizes feature levels, all or none: if one update is invalid, the whole request is refused, as in Kafka since version 2.
+ * Finalizes feature levels, all or none: if one update is invalid, the whole request is rejected, as in Kafka since version 2.
  * metadata.version and the feature for users and ACLs cannot be lowered, since the log may contain records of the newer version. If the request enables or disables
  * ELRs, the same entry makes the changes that this requires.
  * Source: UpdateFeatures 0–2, KIP-584, KIP-966, KIP-1022; FeatureControlManager.

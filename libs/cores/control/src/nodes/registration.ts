@@ -25,7 +25,7 @@ const knownRoles: ReadonlySet<string> = new Set(["broker", "coordinator", "gatew
 
 /**
  * Registers a node. It is fenced until its heartbeats show that it has applied its own registration. A new incarnation replaces the
- * registered one if that is dead, fenced or shutting down, or had the same address; otherwise it is refused. Partitions that the
+ * registered one if that is dead, fenced or shutting down, or had the same address; otherwise it is rejected. Partitions that the
  * former incarnation led get other leaders. Its replicas also leave the ELRs, unless they are known to be intact.
  * Source: KIP-631, KIP-966.
  */

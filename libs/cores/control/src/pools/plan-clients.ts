@@ -22,7 +22,7 @@ export function peersIn({ gateways, rackOf }: Pick<Pool, "gateways" | "rackOf">)
   ];
 }
 
-/** Undefined if the pool is even, or cannot be improved. */
+/** Returns undefined if the pool is even, or cannot be improved. */
 export function planClients(pool: Pool): Omit<ClientPlan, "round"> | undefined {
   const { gateways, plan } = pool;
   const excess = Math.max(...gateways.map(({ total }) => total)) - meanOf(gateways);

@@ -24,7 +24,7 @@ export interface QuotaChange {
   readonly value: number | undefined;
 }
 
-/** Undefined if the quota is not set, or if a tenant has set it. */
+/** Returns undefined if the quota is not set, or if a tenant has set it. */
 function clusterValue(image: MetadataImage, id: string, key: string): number | undefined {
   const value = image.clientQuotas.get(id)?.values.get(key);
   return value === tenantQuota.value.read(image, id, key) ? undefined : value;

@@ -46,7 +46,7 @@ export function* createPartitionsInSteps(
     yield;
     const { name } = topic;
     const times = mentions.get(name) ?? 0;
-    // The duplicates of this topic have one answer, which is in the reply already.
+    // The duplicates of this topic have one response, which is in the reply already.
     if (times === 0) continue;
     if (times > 1) {
       mentions.set(name, 0);

@@ -41,7 +41,7 @@ export function* deleteTopicsInSteps(
   }
 
   const records: MetadataRecord[] = [];
-  // Identical entries of the request have one answer.
+  // Identical entries of the request have one response.
   const mentions = new Map<string, { each: WantedTopic; count: number }>();
   for (const each of wanted) {
     yield;
@@ -57,7 +57,7 @@ export function* deleteTopicsInSteps(
   const reply: DeletedTopic[] = [];
   for (const { each, count } of mentions.values()) {
     yield;
-    // If the request also has the topic's name, the answer for the name is enough.
+    // If the request also has the topic's name, the result for the name is enough.
     if (each.name === null && idsByName.has(each.topicId)) continue;
     reply.push(deleted(each, count > 1));
   }

@@ -37,7 +37,7 @@ interface Facts {
  * - Empty → PreparingRebalance: a member joins; the initial delay runs.
  * - PreparingRebalance → CompletingRebalance: all members joined, or the rebalance timeout is over; new generation.
  * - PreparingRebalance → Empty: the last member left; new generation, recorded.
- * - CompletingRebalance → Stable: the record with the leader's assignment is replayed. If its append is refused, the group awaits the
+ * - CompletingRebalance → Stable: the record with the leader's assignment is replayed. If its append is rejected, the group awaits the
  *   assignment again.
  * - CompletingRebalance → PreparingRebalance, Stable → PreparingRebalance: a member joined, left, failed or changed.
  * The log has only Stable and Empty generations. Other states and waiting calls are lost with the coordinator; the members of the last

@@ -9,7 +9,7 @@ import { joinKey, sessionKey, syncKey } from "../timer-key";
 import { NO_CALLS } from "./waiting-calls";
 
 /**
- * The first phase of a rebalance, from its cause to the answers to JoinGroup. `sync.ts` has the second one.
+ * The first phase of a rebalance, from its cause to the responses to JoinGroup. `sync.ts` has the second one.
  * Source: GroupMetadataManager.prepareRebalance, completeClassicGroupJoin; KIP-134 for the initial delay.
  */
 
@@ -114,7 +114,7 @@ export function completeJoin(group: ClassicGroup, step: Step): void {
   });
 }
 
-/** The answer to a member of the current generation. Only the leader gets the metadata of all members. */
+/** The response to a member of the current generation. Only the leader gets the metadata of all members. */
 export function joinReply(group: ClassicGroup, memberId: string): Draft<JoinGroupResponse> {
   const protocolName = group.protocolName ?? "";
   return {

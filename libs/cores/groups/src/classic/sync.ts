@@ -78,7 +78,7 @@ function assign(group: ClassicGroup, body: SyncGroupRequest, step: Step): void {
     if (member.awaitingSync.length === 0) continue;
     for (const waiting of member.awaitingSync) step.answer("sync", waiting, syncReply(group, recorded.assignment));
     group.put({ ...member, awaitingSync: NO_CALLS });
-    // The session did not run while the member waited for the answer.
+    // The session did not run while the member waited for the response.
     step.scheduleIn(sessionKey(groupId, member.memberId), member.sessionTimeoutMs);
   }
   const { rebalance } = group;

@@ -1,8 +1,8 @@
 import type { CallId } from "@moldau/shards";
 
 /**
- * Calls of one member that wait for the same answer, oldest first. There are several if the client repeats a request before it is answered:
- * kafkajs joins once for each fetch that finds a new partition, and any client may retry on a new connection. All calls get the answer. If
+ * Calls of one member that wait for the same response, oldest first. There are several if the client repeats a request before it is answered:
+ * kafkajs joins once for each fetch that finds a new partition, and any client may retry on a new connection. All calls get the response. If
  * older ones were told to join again, such a client would never finish, because each call would end the previous one.
  */
 export type WaitingCalls = readonly CallId[];

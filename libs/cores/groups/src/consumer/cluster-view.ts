@@ -30,7 +30,7 @@ export interface PartitionRewind {
   readonly lostEndOffset?: number;
 }
 
-/** Sorted names of the topics that match the whole expression, or why it is refused, as a message for the client. */
+/** Sorted names of the topics that match the whole expression, or why it is rejected, as a message for the client. */
 export type MatchedTopics = { readonly topics: readonly string[] } | { readonly refused: string };
 
 /**
@@ -42,7 +42,7 @@ export interface ClusterView {
   readonly topicsVersion: number;
   topic(name: string): TopicFacts | undefined;
   topicName(id: Uuid): string | undefined;
-  /** Undefined if the topic does not exist. */
+  /** Returns undefined if the topic does not exist. */
   topicRacks(name: string): TopicRacks | undefined;
   /**
    * The topics that match an RE2 expression; for a group only those that it may see. Undefined if not known yet; `topicsVersion` changes

@@ -183,7 +183,7 @@ function enterNew(state: GroupState, body: Body, memberId: string): Entry | Refu
 
 /**
  * Accepts the member's current epoch, and a member that joins again: it was fenced, and has given up its partitions (KAFKA-19233). The
- * previous epoch is accepted if the member owns only partitions that are assigned to it: then the answer with the current epoch was lost.
+ * previous epoch is accepted if the member owns only partitions that are assigned to it: then the response with the current epoch was lost.
  */
 function checkEpoch(member: ConsumerMember, epoch: number, owned: Assignment | null): Entry | Refusal {
   if (member.state === "Unknown" && (owned === null || owned.size > 0)) return fenced(member, epoch);

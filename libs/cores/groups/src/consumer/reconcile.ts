@@ -10,7 +10,7 @@ import { type ConsumerMember, isReconciledTo, type MemberProgress } from "./cons
  * - Stable, at an older epoch: starts this.
  * - UnrevokedPartitions: waits until the member does not own these partitions, then continues.
  * - UnreleasedPartitions: checks again whether the missing partitions are free.
- * Source: CurrentAssignmentBuilder (KIP-848). A member that reports no partitions and starts on new ones before it gets the answer can
+ * Source: CurrentAssignmentBuilder (KIP-848). A member that reports no partitions and starts on new ones before it gets the response can
  * still work on partitions that another member owns. Neither KIP-848 nor Kafka's coordinator prevents this; Java's client nearly does, as
  * it reports its partitions only when they change.
  */

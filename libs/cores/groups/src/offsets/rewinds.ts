@@ -35,7 +35,7 @@ export function isValidatedByConsumer({ leaderEpoch }: CommittedOffset): boolean
   return leaderEpoch >= 0;
 }
 
-/** Undefined unless the offset is outdated. */
+/** Returns undefined unless the offset is outdated. */
 export function afterRewinds(
   committed: CommittedOffset,
   rewinds: readonly PartitionRewind[],

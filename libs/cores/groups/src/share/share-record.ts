@@ -19,7 +19,7 @@ export function encodeShareRecord(record: ShareRecord): EncodedRecord {
   return groupRecords.write(record.name, record, record.value);
 }
 
-/** Undefined if the record belongs to another type of group. */
+/** Returns undefined if the record belongs to another type of group. */
 export function decodeShareRecord({ name, key, value }: LogRecord): ShareRecord | undefined {
   return name.startsWith("ShareGroup") ? ({ kind: "share", name, value, ...key } as ShareRecord) : undefined;
 }

@@ -92,7 +92,7 @@ export function repartitionCounts(
   return counts;
 }
 
-/** 0 for an empty list. */
+/** Returns 0 for an empty list. */
 export function largest(counts: readonly number[]): number {
   return counts.reduce((a, b) => Math.max(a, b), 0);
 }

@@ -150,7 +150,7 @@ export const storedDocuments = {
 
 const rows = Object.values(storedDocuments);
 
-/** Undefined for Kafka's resource types. A resource of a later release has the policy of its type. */
+/** Returns undefined for Kafka's resource types. A resource of a later release has the policy of its type. */
 export function storedPolicyOf(stored: ConfigResource): ResourcePolicy | undefined {
   const ofType = [BUCKET, CLUSTER, MIRROR, WORKLOAD].find(({ type }) => type === stored.type);
   return ofType && (rows.find((row) => row.idOf(stored) !== undefined) ?? ofType);

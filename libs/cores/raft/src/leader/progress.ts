@@ -4,19 +4,19 @@ import type { SnapshotMetadata } from "../messages";
 /**
  * What a leader knows about another member.
  *
- * - `probe`: it is not known up to where the logs agree. One append at a time; the next one after an answer, also to a heartbeat.
- * - `replicate`: the logs agree up to `match`. Appends are sent without waiting for answers, within the in-flight limits.
+ * - `probe`: it is not known up to where the logs agree. One append at a time; the next one after a response, also to a heartbeat.
+ * - `replicate`: the logs agree up to `match`. Appends are sent without waiting for responses, within the in-flight limits.
  * - `snapshot`: the log does not have the entries any more that the member needs. It gets the snapshot, one chunk at a time.
  *
  * probe → replicate: an append was accepted. replicate → probe: one was rejected, because others were lost or reordered.
  * probe | replicate → snapshot: `next` is before the log's base. snapshot → replicate: the member has the snapshot's index.
  */
 export interface Progress {
-  /** The member's disk; ZERO_UUID for a static voter until its first answer. */
+  /** The member's disk; ZERO_UUID for a static voter until its first response. */
   directoryId: Uuid;
   /** Former disks of the node: late messages from them are ignored. */
   retired: readonly Uuid[];
-  /** The heartbeat round that began when the last of them was replaced. An answer to it is not late. */
+  /** The heartbeat round that began when the last of them was replaced. A response to it is not late. */
   retiredAtRound: number;
   /** A voter that may have lost promises with its disk. */
   recovering: boolean;

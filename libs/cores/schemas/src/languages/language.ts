@@ -19,7 +19,7 @@ export interface Language<Parsed> {
     options: ParseOptions,
   ): { text: string; confluentText?: string; parsed: Parsed };
   compare(reader: Parsed, writer: Parsed, sides: Sides, policy: CompatibilityPolicy): readonly Incompatibility[];
-  /** Undefined for a format that the language does not have. */
+  /** Returns undefined for a format that the language does not have. */
   format(parsed: Parsed, format: string): string | undefined;
   topLevelFields(parsed: Parsed): string[];
   /** A copy of a schema, whose tags can be changed. */

@@ -80,7 +80,7 @@ export function associationRecord(association: Association, exists: boolean): To
 export const noteRecord = (note: Note): TopicRecord => recordOf({ keytype: "NOOP", magic: 0 }, note);
 
 /**
- * Undefined for a record of an unknown kind, or a damaged one: it must not keep the other schemas from being served.
+ * Returns undefined for a record of an unknown kind, or a damaged one: it must not keep the other schemas from being served.
  */
 export function changeOf(record: TopicRecord, onDamaged?: (error: Error) => void): Change | undefined {
   try {

@@ -14,7 +14,7 @@ const OFFSETS_TOPIC = "__consumer_offsets";
 type Verdict = { readonly transaction: Transaction } | { readonly errorCode: KafkaErrorCode };
 
 /**
- * AddPartitionsToTxn v0–3: the client adds partitions before it writes to them. All get the same answer. PRODUCER_FENCED since v2.
+ * AddPartitionsToTxn v0–3: the client adds partitions before it writes to them. All get the same response. PRODUCER_FENCED since v2.
  * Source: TransactionCoordinator.handleAddPartitionsToTransaction.
  */
 export function addPartitions(

@@ -27,9 +27,9 @@ const EPOCH_RISES_SINCE = 5;
 
 /**
  * EndTxn v0–5: commit or abort. Answered when the outcome is committed; the markers are written afterwards.
- * PRODUCER_FENCED since v2, TRANSACTION_ABORTABLE since v4 (KIP-890). v5 is transactions v2: the epoch rises, and the answer has the
+ * PRODUCER_FENCED since v2, TRANSACTION_ABORTABLE since v4 (KIP-890). v5 is transactions v2: the epoch rises, and the response has the
  * id and epoch to continue with. A retry still has the old ones, which tells it from the next EndTxn. An abort needs no open
- * transaction. While `transaction.version` is below 2, v5 is served like v4 and the answer repeats the client's id and epoch.
+ * transaction. While `transaction.version` is below 2, v5 is served like v4 and the response repeats the client's id and epoch.
  * Source: TransactionCoordinator.endTransaction, endTransactionWithTV1.
  */
 export function endTxn(state: TransactionState, call: CallId, ask: Ask, step: Step): void {

@@ -28,7 +28,7 @@ type Decision = Producer | { readonly errorCode: KafkaErrorCode } | NeedsProduce
  * - Without a producer id (a new instance): the epoch rises. An open transaction is aborted first; meanwhile the client retries after
  *   CONCURRENT_TRANSACTIONS.
  * - Since v3 with producer id and epoch (KIP-360: an instance recovers from an error): succeeds only if no other instance has taken
- *   over. A retry gets the same answer. With any other epoch it is fenced and changes nothing; Kafka would abort an open transaction.
+ *   over. A retry gets the same response. With any other epoch it is fenced and changes nothing; Kafka would abort an open transaction.
  * PRODUCER_FENCED since v4, INVALID_PRODUCER_EPOCH before. v6 (KIP-939, two-phase commit) is not served.
  * Source: TransactionCoordinator.handleInitProducerId.
  */
@@ -109,7 +109,7 @@ function renew(
   return initialized(transactionalId, nextValue(value, state.config, step.nowMs, change), step);
 }
 
-/** A retry: the first answer was lost. */
+/** A retry: the first response was lost. */
 function answerAgain(
   state: TransactionState,
   { transactionalId, value }: Transaction,

@@ -31,7 +31,7 @@ export interface TailPlace {
 
 const CHUNK_BYTES = 2 * 1024 * 1024;
 
-/** Undefined unless the reader has listed a tail that continues the manifest. */
+/** Returns undefined unless the reader has listed a tail that continues the manifest. */
 export async function readTail(
   reader: PartitionReader,
   { manifest, before, name, nowMs }: TailPlace,

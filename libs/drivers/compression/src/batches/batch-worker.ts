@@ -43,7 +43,7 @@ class BatchWorker {
       return;
     }
     const worker = (this.#worker ??= this.#start());
-    // Keeps the process alive until the answer has arrived.
+    // Keeps the process alive until the response has arrived.
     worker.ref();
     // Usually the batch lies in shared memory, so it has to be copied. That happens only now, so that waiting jobs take no
     // memory.

@@ -30,7 +30,7 @@ const LOOP_RECORDS = 100_000;
 /** `prepareBatch`; synchronous for a small batch. */
 export function prepareForAppend(work: AppendWork): PreparedBatch | Promise<PreparedBatch> {
   const { bytes, rules, codec, level } = work;
-  // A batch that exceeds the topic's limit, or is too short to be one, is refused without decompressing it.
+  // A batch that exceeds the topic's limit, or is too short to be one, is rejected without decompressing it.
   if (bytes.length > rules.maxMessageBytes || bytes.length < HEADER_BYTES) return prepareBatch(work);
   const from = compressionCodec(bytes[Layout.attributes + 1]!);
   const repacks = codec !== undefined && codec !== from;

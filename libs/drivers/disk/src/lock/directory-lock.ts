@@ -23,10 +23,10 @@ const heldHere = new Map<string, { users: Set<string>; taken: Promise<Release> }
  * Kafka. The file's text also names the process. That is for people, for earlier releases, and for systems without such locks
  * (macOS, Windows, no koffi). Without a lock of the kernel:
  * - The text's process had one: taken. On FUSE, virtiofs, 9p and NFS with `nolock` only if it was on this machine.
- * - The text's process runs here (pid and start time): refused.
+ * - The text's process runs here (pid and start time): rejected.
  * - It has ended, or another process has its pid: taken.
  * - It has another host name, on a local disk of macOS or Windows: judged by its pid, as above.
- * - It belongs to another host or container: refused. An operator has to check, and to remove `.lock`.
+ * - It belongs to another host or container: rejected. An operator has to check, and to remove `.lock`.
  *
  * Two machines with the same host name cannot be told apart by the text of releases before this lock.
  * @throws DirectoryInUseError if another process holds the lock, or may hold it
@@ -58,7 +58,7 @@ export async function take(directory: string, path: string, calls: Kernel | unde
   return (calls && (await takeByKernel(directory, path, calls))) ?? takeByName(directory, path);
 }
 
-/** Undefined if the file system has no locks. */
+/** Returns undefined if the file system has no locks. */
 async function takeByKernel(directory: string, path: string, calls: Kernel): Promise<Release | undefined> {
   const me = await thisProcess(true);
   for (let attempt = 0; attempt < ATTEMPTS; attempt++) {

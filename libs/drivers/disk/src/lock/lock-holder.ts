@@ -30,7 +30,7 @@ export async function thisProcess(inKernel: boolean): Promise<Holder> {
   return { pid: process.pid, startTicks, host: hostname(), bootId: bootId.trim(), pidNamespace, inKernel };
 }
 
-/** Undefined if the text names no process: Apache Kafka's lock file is empty, and so is Moldau's after a clean stop. */
+/** Returns undefined if the text names no process: Apache Kafka's lock file is empty, and so is Moldau's after a clean stop. */
 export function parseHolder(text: string): Holder | undefined {
   try {
     const value: unknown = JSON.parse(text);

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { errnoOf } from "../errno";
 
 /**
- * Whether a process of this machine runs. A zombie still has its pid, for ever if its parent does not wait for it; it holds no
+ * Whether a process of this machine runs. A zombie still has its pid, forever if its parent does not wait for it; it holds no
  * files and counts as ended.
  */
 export function isProcessAlive(pid: number): boolean {

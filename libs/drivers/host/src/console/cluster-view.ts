@@ -132,7 +132,7 @@ export class ClusterView {
       });
   }
 
-  /** A node that does not answer, or whose release has no reports, is left out. */
+  /** A node that does not respond, or whose release has no reports, is left out. */
   async reports(part: ReportPart): Promise<ProcessReport[]> {
     const others = (await this.nodes()).filter(
       ({ nodeId, state }) => !this.ownIds.includes(nodeId) && state !== "fenced",

@@ -2,7 +2,7 @@ import type { StoreRequests, TieringReport } from "@moldau/console-api";
 import type { Metrics } from "@moldau/telemetry";
 import { type LoadHistory, STORE_REQUESTS } from "./load-history";
 
-/** Undefined for a process that does not use an object store. */
+/** Returns undefined for a process that does not use an object store. */
 export function tieringReport(metrics: Pick<Metrics, "read">, history: LoadHistory): TieringReport | undefined {
   const requests = new Map<string, StoreRequests>();
   for (const [labels, count] of metrics.read(STORE_REQUESTS)) {

@@ -8,7 +8,7 @@ import type { ClusterView } from "../console/cluster-view";
  * behind.
  */
 export type FromParent =
-  /** `metrics`: whether the answer contains the metrics. */
+  /** `metrics`: whether the response contains the metrics. */
   | { type: "status"; id: number; metrics: boolean }
   | { type: "traces"; id: number; query: SpanQuery }
   | { type: "report"; id: number; part: ReportPart }

@@ -60,7 +60,7 @@ export interface RunningProcess {
 }
 
 /**
- * How long a stop waits for an unfinished start. A start may wait for ever, for example for a controller, and has nothing
+ * How long a stop waits for an unfinished start. A start may wait forever, for example for a controller, and has nothing
  * to hand over. The process therefore exits just before Docker's default of 10 s, after which it would be killed.
  */
 const UNFINISHED_START_MS = 9_500;

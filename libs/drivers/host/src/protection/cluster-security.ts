@@ -19,7 +19,7 @@ export interface ClusterSecurity {
   starting(): Promise<void>;
   /** Call it when the roles have started. A node from an earlier release that has started with certificates then needs them. */
   started(): void;
-  /** Call it when the metadata name the cluster. From then on certificates for other clusters are refused, whatever this node's own says. */
+  /** Call it when the metadata name the cluster. From then on certificates for other clusters are rejected, whatever this node's own says. */
   joined(clusterId: string): void;
   /** Logs it, once a minute at most. */
   onRefused(refusal: Refusal): void;

@@ -67,7 +67,7 @@ export interface NodeRegistration {
   /** Resolves with the epoch once registered. Never rejects; it stays pending while no controller answers. */
   readonly registered: Promise<number>;
   readonly isFenced: boolean;
-  /** Empty when registered and unfenced. */
+  /** Returns an empty result when registered and unfenced. */
   notReady(): string[];
   /** Sends a heartbeat at once, for example because a directory went offline. */
   heartbeatNow(): void;

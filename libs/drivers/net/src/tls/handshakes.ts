@@ -16,7 +16,7 @@ export const CLOSED_WITHOUT_BYTES = "the client disconnected before the TLS hand
 /** A port's keys. They are read for each connection, so that they can change while the port is open. */
 export interface TlsPort {
   readonly context: SecureContext;
-  /** Whether clients show a certificate. One that is not trusted is refused in either case. */
+  /** Whether clients show a certificate. One that is not trusted is rejected in either case. */
   readonly clientAuth: "none" | "requested" | "required";
   /** Gets each connection that is asked for a certificate, and closes it when trust in that ends. */
   readonly connections?: { add(socket: Socket): void };
@@ -30,7 +30,7 @@ export interface HandshakeOutcome {
   failed(reason: string): void;
 }
 
-/** With more handshakes under way, the oldest one ends: each takes some 100 KB, and anyone can begin them. */
+/** With more handshakes in progress, the oldest one ends: each takes some 100 KB, and anyone can begin them. */
 const UNDER_WAY_MAX = 1000;
 
 interface Handshake extends Unauthenticated {
@@ -119,7 +119,7 @@ export class Handshakes {
   }
 }
 
-/** Node lets clients with a bad certificate in unless a server of its own refuses them. */
+/** Node lets clients with a bad certificate in unless a server of its own rejects them. */
 function certificateRefusal(socket: SecureSocket, port: TlsPort): string | undefined {
   const certificate = socket.getPeerX509Certificate();
   // OpenSSL does not ask for a certificate when it resumes a session, which may have begun without one.

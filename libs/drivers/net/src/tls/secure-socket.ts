@@ -3,7 +3,7 @@ import type { SecureContext } from "node:tls";
 import type { Arrived, StreamReader } from "../frame-reader";
 import { AcceptedTlsSocket, type DirectReads, TLS_ERROR_EVENT } from "../node-internals";
 
-/** Up to this size pieces of an answer are joined, so that they share TLS records and system calls. */
+/** Up to this size pieces of a response are joined, so that they share TLS records and system calls. */
 const JOIN_BYTES = 16 * 1024;
 /**
  * Longer answers are encrypted this much at a time, each part when the system has taken the one before it: so only this much lies in

@@ -67,7 +67,7 @@ function fromFile(argument: string): string[] {
   }
 }
 
-/** Undefined after help was printed. */
+/** Returns undefined after help was printed. */
 function formatFlags(args: readonly string[]): FormatFlags | undefined {
   const command = new Command("moldau kafka-storage format")
     .description(

@@ -19,7 +19,7 @@ export interface ClusterTls {
   readonly acceptsPlaintext: boolean;
 }
 
-/** A connection or call that was refused, here or by the other end. */
+/** A connection or call that was rejected, here or by the other end. */
 export interface Refusal {
   /** Who refused: this process, or the peer. */
   readonly by: "us" | "peer";

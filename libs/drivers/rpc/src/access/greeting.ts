@@ -2,7 +2,7 @@ import type { TLSSocket } from "node:tls";
 
 /**
  * What the roles speak inside TLS (ALPN). After the handshake the server sends one line, empty if the caller is welcome, otherwise the
- * reason, and then HTTP/2 begins. Without it, a refused caller would see only that the connection was closed: with TLS 1.3 its own
+ * reason, and then HTTP/2 begins. Without it, a rejected caller would see only that the connection was closed: with TLS 1.3 its own
  * handshake is over before the server has seen its certificate.
  */
 export const ROLES_PROTOCOL = "moldau";

@@ -8,7 +8,7 @@ export const HANDSHAKE_MS = 5_000;
 
 /**
  * A TLS server for connections that were accepted elsewhere. Each is started with the context of that moment.
- * Peers without a certificate, or with a bad one, are not refused here.
+ * Peers without a certificate, or with a bad one, are not rejected here.
  */
 export function tlsServer(
   tls: Pick<ClusterTls, "context" | "connections">,

@@ -11,7 +11,7 @@ const TICKET_BYTES = 16;
 /** The mark, the lane's number and the ticket. */
 const PREFACE_BYTES = 1 + 4 + TICKET_BYTES;
 
-/** What the caller sends first on a bulk lane. It sends nothing more until the server has answered. */
+/** What the caller sends first on a bulk lane. It sends nothing more until the server has responded. */
 export interface Preface {
   readonly ticket: string;
   readonly number: number;

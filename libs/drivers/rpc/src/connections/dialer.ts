@@ -28,7 +28,7 @@ const END_MS = 500;
 
 /**
  * Opens the TCP connections to one address and closes silent ones. Without it, the kernel waits two minutes for a machine that
- * does not answer, with ever longer pauses between attempts, and gRPC waits for ever for a machine that died after accepting the
+ * does not respond, with ever longer pauses between attempts, and gRPC waits forever for a machine that died after accepting the
  * connection.
  */
 export class Dialer {

@@ -25,7 +25,7 @@ export interface LookupFailure {
 
 /**
  * A `lookup` for `net.connect`. It resolves the name again for every connection, to find peers that have moved, and returns the
- * last known addresses while the name servers do not answer, so that running nodes find each other without them. Names that do
+ * last known addresses while the name servers do not respond, so that running nodes find each other without them. Names that do
  * not exist (ENOTFOUND) are forgotten. Concurrent lookups of a name share one request: each takes one of libuv's threads until it
  * is answered. Lookups get at most half of those threads, so they cannot block files.
  */

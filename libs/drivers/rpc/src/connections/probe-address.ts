@@ -3,12 +3,12 @@ import { connect } from "node:net";
 import { lookup } from "./lookup";
 import { PeerUnavailable, type ProbeOutcome, type RpcAddress } from "../service";
 
-/** The timeout is split into parts: a process that was paused itself then reads the answer before the last part ends. */
+/** The timeout is split into parts: a process that was paused itself then reads the response before the last part ends. */
 const WAIT_PARTS = 3;
 
 /**
  * Opens a TCP connection and closes it again. The kernel accepts connections for a process that is busy, in a long garbage
- * collection or stopped, and refuses them once the process has ended. That distinguishes slow from dead.
+ * collection or stopped, and rejects them once the process has ended. That distinguishes slow from dead.
  */
 export function probeAddress(address: RpcAddress, timeoutMs: number): Promise<ProbeOutcome> {
   return new Promise((resolve, reject) => {

@@ -1,13 +1,13 @@
 import { TICK_MS } from "./liveness";
 
-/** Pings and their answers are smaller: a tick with at least this many bytes brought data. */
+/** Pings and their responses are smaller: a tick with at least this many bytes brought data. */
 const DATA_BYTES = 1024;
 
 /** What has arrived on a connection since the last check. */
 export type Received = "nothing" | "pings" | "data";
 
 /**
- * Watches the bytes that arrive on one connection. Any byte is a sign of life. The answer to a ping would prove less: it waits
+ * Watches the bytes that arrive on one connection. Any byte is a sign of life. The response to a ping would prove less: it waits
  * behind data in transit, over a slow link for longer than a dead peer may go unnoticed.
  */
 export class ReceiveActivity {

@@ -37,7 +37,7 @@ export interface PipeCallerOptions {
   connectTimeoutMs?: number;
   /** Bytes of replies that the peer may send before it gets CREDIT. */
   windowBytes?: number;
-  /** Bytes of requests that may wait for the connection or for the peer's window; further calls are refused. */
+  /** Bytes of requests that may wait for the connection or for the peer's window; further calls are rejected. */
   queueBytesMax?: number;
   /** Ticks between the pings of the server. Default: those of a controller. */
   pingTicks?: number;
@@ -96,7 +96,7 @@ const LONG_DEADLINE_MS = 40 * TICK_MS;
 export class PipeCaller {
   private state: State = { at: "down" };
   private readonly flows = new Map<string, Flow>();
-  /** Calls that were sent and not answered. Those that have ended early stay until the answer frees their part of the window. */
+  /** Calls that were sent and not answered. Those that have ended early stay until the response frees their part of the window. */
   private readonly sent = new InFlightMap<number, Call>();
   private queuedBytes = 0;
   private nextId = 1;
@@ -308,7 +308,7 @@ export class PipeCaller {
         if (!isBundled) for (const each of frame.frames) this.receive(transport, each, true);
         return;
       default:
-        // A frame of a newer peer that this version does not know, and that needs no answer.
+        // A frame of a newer peer that this version does not know, and that needs no response.
         return;
     }
   }

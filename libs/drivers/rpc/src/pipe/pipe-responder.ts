@@ -83,7 +83,7 @@ class Answering extends Lent implements CallContext {
 
 interface Flow {
   bytes: number;
-  /** Why a request is refused, if those of this method are checked one by one. */
+  /** Why a request is rejected, if those of this method are checked one by one. */
   refuses: ((request: unknown) => string | undefined) | undefined;
 }
 

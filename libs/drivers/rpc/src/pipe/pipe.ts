@@ -16,9 +16,9 @@ import { type Claimant, type Lane, lengthOf } from "../bulk/packing";
  *   BUNDLE frames              <->     small frames in one message
  *
  * Memory is bounded in both directions. Requests: each method is a flow of its own, in order, with at most a window (and one message)
- * unanswered. So a follower's reads never wait behind the appends that wait for those reads. The answer to a request frees its part of
+ * unanswered. So a follower's reads never wait behind the appends that wait for those reads. The response to a request frees its part of
  * the window; that needs no frame. Replies: the answerer sends a window (and one message) more than CREDIT has confirmed, and handles
- * no further request while a window of replies waits. Each end knows the longest frame that the other accepts, and refuses a longer one
+ * no further request while a window of replies waits. Each end knows the longest frame that the other accepts, and rejects a longer one
  * itself: the other end would close the stream, with all its calls. A HELLO with a window of zero announces that the answerer stops:
  * no further request is sent, and those in progress are answered.
  *

@@ -6,10 +6,10 @@ import { DeadLetters } from "./dead-letters";
 import type { KnownSchemas } from "./known-schemas";
 import { PartChecker } from "./part-checker";
 
-/** A refusal names so many records (KIP-467); the rest of its batch is not examined. */
+/** A rejection names so many records (KIP-467); the rest of its batch is not examined. */
 const RECORD_ERRORS_MAX = 100;
 
-/** Undefined if all records are valid. Null keys and values always are. */
+/** Returns undefined if all records are valid. Null keys and values always are. */
 export function checkBatch(batch: BatchToCheck, schemas: KnownSchemas): Findings | undefined {
   const { buffer, byteOffset, length } = batch.bytes;
   try {

@@ -19,7 +19,7 @@ export class PartChecker {
     private readonly schemas: KnownSchemas,
   ) {}
 
-  /** Undefined if the bytes are valid. */
+  /** Returns undefined if the bytes are valid. */
   problemOf(bytes: Uint8Array, headers: RecordPart["headers"]): string | undefined {
     const { isKey, strategy, checksPayload } = this.rule;
     let schemaId: SchemaId | undefined;

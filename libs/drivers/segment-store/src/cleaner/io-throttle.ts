@@ -10,7 +10,7 @@ export class IoThrottle {
   /** The time at which everything so far is within the limit (ms). */
   #paidUntilMs = 0;
 
-  /** Infinity for no limit. */
+  /** Returns Infinity for no limit. */
   constructor(bytesPerSecond: number) {
     this.bytesPerSecond = bytesPerSecond;
   }

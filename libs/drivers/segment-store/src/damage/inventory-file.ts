@@ -100,7 +100,7 @@ export function formatInventory(inventory: Inventory): string {
   return `${json}\n${checksumOf(json)}\n`;
 }
 
-/** Undefined if the file is corrupt. */
+/** Returns undefined if the file is corrupt. */
 export function parseInventory(text: string): Inventory | undefined {
   const [json = "", checksum] = text.split("\n");
   return json !== "" && checksum === String(checksumOf(json)) ? (JSON.parse(json) as Inventory) : undefined;

@@ -52,7 +52,7 @@ const KINDS: Record<string, SegmentFileKind> = {
   snapshot: "snapshot",
 };
 
-/** Undefined for names of other files. */
+/** Returns undefined for names of other files. */
 export function parseSegmentFileName(name: string): SegmentFileName | undefined {
   const match = SEGMENT_FILE.exec(name);
   if (!match) return undefined;
@@ -77,7 +77,7 @@ export interface PartitionDirectoryName {
 const MARKED_DIRECTORY = /^(.+)-(\d+)\.[0-9a-f]{32}-(delete|future|stray)$/;
 const LIVE_DIRECTORY = /^(.+)-(\d+)$/;
 
-/** Undefined for names of other directories. */
+/** Returns undefined for names of other directories. */
 export function parsePartitionDirectory(name: string): PartitionDirectoryName | undefined {
   const marked = MARKED_DIRECTORY.exec(name);
   if (marked) return { topic: marked[1]!, partition: Number(marked[2]), state: marked[3] as DirectoryState };

@@ -1,6 +1,6 @@
 import type { EpochEntry } from "./checkpoint-files";
 
-/** The answer to OffsetForLeaderEpoch if the log does not know the epoch. */
+/** The response to OffsetForLeaderEpoch if the log does not know the epoch. */
 export const UNDEFINED_EPOCH = -1;
 export const UNDEFINED_OFFSET = -1;
 
@@ -66,7 +66,7 @@ export class LeaderEpochs {
 
   /**
    * The largest epoch that is not above `epoch`, and its end offset; the latest epoch ends at the log's end. If `epoch` is newer than all
-   * entries, the answer is (-1, -1); if it is older than all, itself and the start of the first.
+   * entries, the response is (-1, -1); if it is older than all, itself and the start of the first.
    */
   endOffsetFor(epoch: number, logEndOffset: number): EpochEndOffset {
     const undefinedEnd = { epoch: UNDEFINED_EPOCH, endOffset: UNDEFINED_OFFSET };

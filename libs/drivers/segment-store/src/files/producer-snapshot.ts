@@ -46,7 +46,7 @@ export function writeProducerSnapshot(entries: readonly ProducerSnapshotEntry[])
   return bytes;
 }
 
-/** Undefined for a damaged snapshot or another version: the caller uses an older one, or reads the log. */
+/** Returns undefined for a damaged snapshot or another version: the caller uses an older one, or reads the log. */
 export function readProducerSnapshot(bytes: Uint8Array): ProducerSnapshotEntry[] | undefined {
   if (bytes.length < ENTRIES_AT + 4 || readInt16(bytes, 0) !== VERSION) return undefined;
   if (readInt32(bytes, CRC_AT) >>> 0 !== crc32c(bytes, ENTRIES_AT, bytes.length)) return undefined;

@@ -24,7 +24,7 @@ export class TransactionIndex extends IndexTable {
     super(TRANSACTION_INDEX_ENTRY_BYTES, fileBytes);
   }
 
-  /** Undefined if there are no entries. */
+  /** Returns undefined if there are no entries. */
   crc(): number | undefined {
     return this.count === 0 ? undefined : crc32c(this.bytes(), 0, this.sizeBytes);
   }

@@ -52,7 +52,7 @@ export class LogCompaction {
     return this.#log.isBlocked() || this.#aborting > 0 || this.#log.io.refusal() !== undefined;
   }
 
-  /** Resolves when no round is under way; does not abort it. */
+  /** Resolves when no round is in progress; does not abort it. */
   async idle(): Promise<void> {
     await this.#running;
   }

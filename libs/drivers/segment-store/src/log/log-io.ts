@@ -2,7 +2,7 @@ import { KafkaError } from "@moldau/base";
 import type { LogHome } from "../environment";
 import { errnoOf, isMissing, StorageError } from "../storage-error";
 
-/** Refuses calls to a log that was closed or deleted, or whose directory is offline, and handles I/O errors. */
+/** Rejects calls to a log that was closed or deleted, or whose directory is offline, and handles I/O errors. */
 export class LogIo {
   readonly #home: LogHome;
   readonly #path: string;

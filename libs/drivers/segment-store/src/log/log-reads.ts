@@ -131,7 +131,7 @@ export class LogReads {
     return { batches, aborted };
   }
 
-  /** Undefined if the range needs a transaction index that may not be in memory. */
+  /** Returns undefined if the range needs a transaction index that may not be in memory. */
   #abortedInActiveSegment(range: { from: number; to: number }): readonly AbortedTransaction[] | undefined {
     const { baseOffset, transactions } = this.#segments.active;
     if (range.from < Math.max(baseOffset, this.#inventory.unindexed?.to ?? 0)) return undefined;

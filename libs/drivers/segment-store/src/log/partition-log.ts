@@ -57,10 +57,10 @@ export class PartitionLog {
   readonly #log: OpenLog;
   readonly #appends: LogAppends;
   #topicId: Uuid | undefined;
-  /** Exclusive operations (truncation, closing) that are under way or waiting. */
+  /** Exclusive operations (truncation, closing) that are in progress or waiting. */
   #exclusive = 0;
   #lastExclusive: Promise<void> = Promise.resolve();
-  /** Settles when all producer snapshots under way are written. */
+  /** Settles when all producer snapshots in progress are written. */
   #snapshotsWritten: Promise<void> = Promise.resolve();
 
   constructor(environment: Environment, home: LogHome, loaded: LoadedLog) {
@@ -447,7 +447,7 @@ export class PartitionLog {
     return this.#compactor().isAborted;
   }
 
-  /** Aborts the compaction round under way; resolves when there is none. Source: LogManager.abortAndPauseCleaning. */
+  /** Aborts the compaction round in progress; resolves when there is none. Source: LogManager.abortAndPauseCleaning. */
   async abortCleaning(): Promise<void> {
     await this.#log.compaction?.abort();
   }

@@ -284,7 +284,7 @@ async function openSegments(environment: Environment, request: LoadRequest, file
   );
 }
 
-/** Undefined if the file is missing, since older brokers wrote none, or unreadable. */
+/** Returns undefined if the file is missing, since older brokers wrote none, or unreadable. */
 export async function loadTopicId(environment: Environment, path: string): Promise<string | undefined> {
   const text = await readText(environment.disk, join(path, PARTITION_METADATA_FILE)).catch((error: unknown) => {
     if (isMissing(error)) return "";

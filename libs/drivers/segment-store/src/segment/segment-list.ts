@@ -13,7 +13,7 @@ import { detachSegment, markDeleted } from "./segment-removal";
  * background, one task at a time.
  */
 export class SegmentList {
-  /** Every change makes a new array, so that readers can go on with the old one. */
+  /** Every change makes a new array, so that readers can continue with the old one. */
   #all: readonly Segment[];
   /** Grows when compacted or repaired segments replace others. */
   replacements = 0;

@@ -28,7 +28,7 @@ export async function markDeleted(
   return marked;
 }
 
-/** Removes a segment from the caches. Reads under way can finish; new ones fail. */
+/** Removes a segment from the caches. Reads in progress can finish; new ones fail. */
 export function detachSegment(environment: Environment, segment: Segment): void {
   segment.removed = true;
   environment.files.forget(segment.logPath);

@@ -18,7 +18,7 @@ export class FutureLogs {
   readonly #environment: Environment;
   readonly #byName = new Map<string, PartitionLog>();
   /**
-   * The clean offset of the current log when the copy began. A round that was under way then may have compacted records after they were
+   * The clean offset of the current log when the copy began. A round that was in progress then may have compacted records after they were
    * copied.
    */
   readonly #cleanOffsets = new WeakMap<PartitionLog, number>();

@@ -68,7 +68,7 @@ function format(entries: readonly PartitionOffset[]): string {
   return writeOffsets([...entries, { topic: MARK, partition: 0, offset: checksumOf(writeOffsets(entries)) }]);
 }
 
-/** Undefined if the file is missing or corrupt. */
+/** Returns undefined if the file is missing or corrupt. */
 function parse(text = ""): LogStarts | undefined {
   const entries = readOffsets(text);
   if (!entries) return undefined;

@@ -458,7 +458,7 @@ export class LogStore {
     return turn;
   }
 
-  /** Ignores storage errors: an event has reported them, and the loop over the other logs goes on. */
+  /** Ignores storage errors: an event has reported them, and the loop over the other logs continues. */
   async #ignoringFailures<T>(work: () => Promise<T>): Promise<T | undefined> {
     try {
       return await work();

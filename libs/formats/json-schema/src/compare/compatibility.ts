@@ -8,7 +8,7 @@ import { objects } from "./objects";
 import { type Context, differs, finding, type Found, type Rule } from "./rule";
 import { listedValues, numbers, strings } from "./values";
 
-/** Where `reader` refuses documents that `writer` allows. */
+/** Where `reader` rejects documents that `writer` allows. */
 export function incompatibilities(
   reader: JsonSchema,
   writer: JsonSchema,

@@ -3,12 +3,12 @@
 import type { Shape } from "../shape";
 import { below, type Context, differs, finding, type Found, type Rule, upperCase } from "./rule";
 
-/** Undefined if the keyword is absent or `true`. */
+/** Returns undefined if the keyword is absent or `true`. */
 export function restriction(shape: Shape, keyword: string): Shape | undefined {
   return shape.value(keyword) === true ? undefined : shape.schema(keyword);
 }
 
-/** Undefined for an open model. `{}` makes it partially open as an additional schema, but not as an unevaluated one. */
+/** Returns undefined for an open model. `{}` makes it partially open as an additional schema, but not as an unevaluated one. */
 export function restOf(additional: Shape | undefined, unevaluated: Shape | undefined): Shape | undefined {
   return additional ?? (unevaluated?.kind === "true" ? undefined : unevaluated);
 }

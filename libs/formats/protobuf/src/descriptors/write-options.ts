@@ -57,7 +57,7 @@ export function wireTypeOf(scalar: Scalar): WireType {
   return scalar === "double" || scalar.endsWith("fixed64") ? WireType.Bit64 : WireType.Varint;
 }
 
-/** False if the text is no value of the type. */
+/** Returns false if the text is no value of the type. */
 function writeScalar(writer: BinaryWriter, scalar: Scalar, text: string): BinaryWriter | false {
   switch (scalar) {
     case "string":

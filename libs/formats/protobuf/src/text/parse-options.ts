@@ -26,7 +26,7 @@ function option(tokens: Tokens): Option {
 }
 
 function key(tokens: Tokens, open: "(" | "[", close: string): Key {
-  // Confluent's registry stores dotted names inside braces, although protoc refuses them.
+  // Confluent's registry stores dotted names inside braces, although protoc rejects them.
   if (!tokens.take(open))
     return plainKey(open === "[" ? tokens.dottedName() : tokens.identifier("the name of an option"));
   let name = tokens.dottedName();

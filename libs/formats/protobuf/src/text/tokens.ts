@@ -3,7 +3,7 @@ import { DEPTH_MAX, INT32_MAX } from "../proto-file";
 import { integerOf, unescaped } from "./literals";
 
 const space = /\s+|\/\/[^\n]*|\/\*[^]*?\*\//y;
-/** Names may have hyphens: protoc refuses them, but Confluent's registry has stored such schemas. */
+/** Names may have hyphens: protoc rejects them, but Confluent's registry has stored such schemas. */
 const token =
   /[A-Za-z_][\w-]*|0[xX][\da-fA-F]+|(?:\d+\.?\d*|\.\d+)(?:[eE][+-]?\d+)?[fF]?|"[^"\\\n]*(?:\\.[^"\\\n]*)*"|'[^'\\\n]*(?:\\.[^'\\\n]*)*'|\/\*|[^]/y;
 

@@ -19,7 +19,7 @@ export function commonMicrosOf(logical: LogicalType): ((value: Value) => number 
   };
 }
 
-/** NaN unless all are digits. */
+/** Returns NaN unless all are digits. */
 function numberAt(text: string, start: number, length: number): number {
   let number = 0;
   for (let at = start; at < start + length; at++) {

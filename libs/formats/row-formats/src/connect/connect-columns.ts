@@ -126,7 +126,7 @@ function specialConversion(from: DataType, to: DataType, timeDigits: TimeDigits 
   return isInteger && isTime(to) ? schemalessReader(to, timeDigits) : undefined;
 }
 
-/** Undefined if the value keeps its plain meaning, as microseconds do in a BIGINT. */
+/** Returns undefined if the value keeps its plain meaning, as microseconds do in a BIGINT. */
 function logicalConversion(logical: LogicalType, to: DataType): Conversion | undefined {
   if (to.kind === "STRING") return (value) => logicalText(logical, logicalInput(value));
   if (logical.kind === "interval" && to.kind === "BIGINT") return (value) => intervalMicros(logical.read(value));

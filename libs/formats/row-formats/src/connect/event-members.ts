@@ -13,7 +13,7 @@ const CLOSE_ARRAY = 0x5d;
 const [OP, AFTER] = [Buffer.from('"op"'), Buffer.from('"after"')];
 const NOT_FOUND = -1;
 
-/** Undefined unless the bytes are an object with both members, and without spaces or escapes around its names. */
+/** Returns undefined unless the bytes are an object with both members, and without spaces or escapes around its names. */
 export function eventMembersOf(bytes: Buffer): { op: unknown; after: unknown } | undefined {
   if (bytes[0] !== OPEN_OBJECT) return undefined;
   let op: Buffer | undefined;

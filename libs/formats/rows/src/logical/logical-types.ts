@@ -150,7 +150,7 @@ export function avroLogicalType(name: unknown): LogicalType | undefined {
 }
 
 /**
- * Undefined if the schema's type is all that there is to know. A name on a type that it does not belong to has no meaning.
+ * Returns undefined if the schema's type is all that there is to know. A name on a type that it does not belong to has no meaning.
  * Call it once for a schema, not for each value.
  * @throws ValueError for a decimal with an invalid scale
  */

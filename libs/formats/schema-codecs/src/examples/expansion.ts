@@ -12,7 +12,7 @@ export class Expansion {
     return new Date(this.nowMs).toISOString();
   }
 
-  /** Undefined if the type is not expanded here. */
+  /** Returns undefined if the type is not expanded here. */
   of<T>(type: unknown, expand: () => T): T | undefined {
     if (this.open.has(type) || ++this.count > TYPES_MAX) return undefined;
     this.open.add(type);

@@ -89,7 +89,7 @@ export class LogCleaner {
     if (this.#context.config.boolean("log.cleaner.enable")) this.#sleep();
   }
 
-  /** Does not wait for rounds under way: they end when their logs are closed. */
+  /** Does not wait for rounds in progress: they end when their logs are closed. */
   async stop(): Promise<void> {
     this.#stopped = true;
     this.#stopping.abort();
@@ -105,7 +105,7 @@ export class LogCleaner {
     return this.#checking;
   }
 
-  /** Resolves when no round is under way. */
+  /** Resolves when no round is in progress. */
   async idle(): Promise<void> {
     await this.#checking;
     while (this.#rounds.size > 0) {

@@ -15,7 +15,7 @@ export class PurgeLimits {
 
   constructor(private readonly context: RoleContext<"broker">) {}
 
-  /** Undefined if the log has no other replica. */
+  /** Returns undefined if the log has no other replica. */
   async of(log: PartitionLog, signal: AbortSignal): Promise<PurgeLimit | undefined> {
     const { clock, nodeId, observer } = this.context;
     const replicas = observer.image.partition(log.topicId!, log.partition)?.replicas;

@@ -38,7 +38,7 @@ export class Deduplication implements IdMemory {
     );
   }
 
-  /** Undefined if there is nothing to compare. The caller holds back the partition's later appends. */
+  /** Returns undefined if there is nothing to compare. The caller holds back the partition's later appends. */
   async prepare(
     core: BrokerCore,
     hosted: HostedPartition,

@@ -97,7 +97,7 @@ export class PartitionIds {
     return this.#learnOutcomes(records);
   }
 
-  /** Undefined if the batch may be written. */
+  /** Returns undefined if the batch may be written. */
   judge(header: BatchHeader, records: readonly RecordId[], nowMs: number): Verdict | undefined {
     if (records.length === 0) return undefined;
     if (!this.isCurrent) return { rejection: LEADER_CHANGED, endOffset: 0 };
@@ -187,7 +187,7 @@ export class PartitionIds {
     return undefined;
   }
 
-  /** Undefined if the leader cannot tell yet. */
+  /** Returns undefined if the leader cannot tell yet. */
   async #startOfPeriod(endOffset: number): Promise<number | undefined> {
     const { topicId, partition } = this.hosted;
     const timestamp = Math.max(0, this.core.clock.nowMs() - this.periodMs);

@@ -84,7 +84,7 @@ export class DirectoryAssignments {
         return false;
       }
     }
-    // A replica that was refused is sent again when its metadata change.
+    // A replica that was rejected is sent again when its metadata change.
     for (const hosted of taken) this.#due.delete(hosted);
     return true;
   }
@@ -97,7 +97,7 @@ export class DirectoryAssignments {
     return ids;
   }
 
-  /** Undefined if the metadata are right, or do not place the replica on this broker. */
+  /** Returns undefined if the metadata are right, or do not place the replica on this broker. */
   #assignmentOf(hosted: HostedPartition, ids: ReadonlyMap<string, Uuid>) {
     const { topicId, partition, log, announcedDirectory } = hosted;
     const image = this.#context.observer.image.partition(topicId, partition);

@@ -18,13 +18,13 @@ export interface ReplicaMoveOptions {
   store: LogStore;
   assignments: DirectoryAssignments;
   throttleOf(this: void, hosted: HostedPartition): Pick<ReplicationThrottle, "isExceeded" | "record">;
-  /** Limits the copies under way to the number of directories. */
+  /** Limits the copies in progress to the number of directories. */
   turns: Semaphore;
 }
 
 /**
  * Moves one replica to another log directory while it is in use, in these steps:
- * 1. Copy the log. Appends go on.
+ * 1. Copy the log. Appends continue.
  * 2. When the copy is one step behind, announce the new directory to the controller. Kafka waits until both ends are equal, which never
  *    happens under steady load.
  * 3. When the metadata have the new directory, hold appends back, copy the rest, and replace the log by the copy.
@@ -61,7 +61,7 @@ export class ReplicaMove {
     this.#wake?.();
   }
 
-  /** Ends the move and keeps the copy; resolves when nothing is under way. */
+  /** Ends the move and keeps the copy; resolves when nothing is in progress. */
   async end(): Promise<void> {
     this.#isOver = true;
     this.wake();
@@ -73,7 +73,7 @@ export class ReplicaMove {
     const { telemetry } = this.#options.context;
     const facts = { partition: this.hosted.name, from: this.hosted.log.directory, to: this.target };
     telemetry.log.info({ ...facts, copied: this.copy.logEndOffset }, "moving a replica to another log directory");
-    // The log is not compacted while it is copied, since the two would differ; a round under way is aborted.
+    // The log is not compacted while it is copied, since the two would differ; a round in progress is aborted.
     await this.hosted.log.abortCleaning();
     while (!this.#isOver) {
       try {

@@ -106,7 +106,7 @@ export class HangingTransactions {
       });
   }
 
-  /** Undefined unless every shard has responded. */
+  /** Returns undefined unless every shard has responded. */
   async #askCoordinators(producerIds: number[]): Promise<KnownTransaction[] | undefined> {
     const { observer, peers, nodeId, telemetry } = this.context;
     const { image } = observer;

@@ -279,7 +279,7 @@ export class HostedPartition {
 
   /**
    * Runs steps that change the role or truncate the log, one after another. A synchronous step is done on return if no other is
-   * under way.
+   * in progress.
    */
   step(work: () => void | Promise<void>): void {
     if (!this.#step) {
@@ -303,7 +303,7 @@ export class HostedPartition {
     this.#step = step;
   }
 
-  /** A step is under way: do not append or fetch now. */
+  /** A step is in progress: do not append or fetch now. */
   get isBusy(): boolean {
     return this.#step !== undefined;
   }
@@ -312,7 +312,7 @@ export class HostedPartition {
   }
 
   /**
-   * Runs a step while no append is under way, so that it may replace the log. Never rejects: a failure takes the replica offline.
+   * Runs a step while no append is in progress, so that it may replace the log. Never rejects: a failure takes the replica offline.
    */
   whileMoving(work: () => Promise<void>): Promise<void> {
     return new Promise((resolve) => {

@@ -59,7 +59,7 @@ export class Partitions {
   }
 
   /**
-   * Undefined if the caller can go on at once, because all partitions are open or are not expected here. Else resolves when they are
+   * Returns undefined if the caller can go on at once, because all partitions are open or are not expected here. Else resolves when they are
    * open, or after a timeout.
    */
   whenReady(addresses: readonly Address[]): Promise<void> | undefined {

@@ -68,7 +68,7 @@ export class ProducerSnapshots {
     if (this.#hosted.log.wouldRoll(next, nowMs)) this.write().catch(() => undefined);
   }
 
-  /** A segment was closed. If `beforeAppend` did not foresee it and an append is under way, the snapshot is written after that append. */
+  /** A segment was closed. If `beforeAppend` did not foresee it and an append is in progress, the snapshot is written after that append. */
   onRoll(baseOffset: number): void | Promise<void> {
     if (this.#lastOffset === baseOffset) return this.#writing;
     if (this.#hosted.replica.assignedEndOffset === baseOffset) return this.write();

@@ -43,7 +43,7 @@ export class SampledOffsets {
     }
   }
 
-  /** Undefined if no record from `fromOffset` up to `endOffset` (exclusive) is sampled. */
+  /** Returns undefined if no record from `fromOffset` up to `endOffset` (exclusive) is sampled. */
   between(fromOffset: number, endOffset: number): SampledRecords | undefined {
     const from = this.#indexOf(fromOffset);
     if ((this.#entries[from]?.offset ?? Infinity) >= endOffset) return undefined;

@@ -29,7 +29,7 @@ export class LogChecker {
     if (intervalMs >= 0) void this.#run(intervalMs);
   }
 
-  /** A check that is under way ends when its log is closed. */
+  /** A check that is in progress ends when its log is closed. */
   stop(): void {
     this.#stopping.abort();
   }

@@ -90,7 +90,7 @@ export class LogRepairs {
     return [...this.#repairs.keys()].filter(({ log }) => log.damagedRanges.length > 0);
   }
 
-  /** Undefined if the log is intact. */
+  /** Returns undefined if the log is intact. */
   stateOf(hosted: HostedPartition): "repairing" | "waiting" | "lost" | undefined {
     const repair = this.#repairs.get(hosted);
     if (!repair?.awaited) return repair && "repairing";

@@ -204,7 +204,7 @@ export class FetchLoop {
       for (const [i, result] of reply.partitions.entries()) {
         const following = asked[i]!;
         const { hosted } = following;
-        // The metadata changed, or the log was truncated, while the read was under way.
+        // The metadata changed, or the log was truncated, while the read was in progress.
         if (this.#following.get(hosted) !== following || hosted.isBusy || hosted.isRemoved) continue;
         if (hosted.replica.assignedEndOffset !== partitions[i]!.fetchOffset) continue;
         const write = this.#take(following, result, retryAtMs);

@@ -6,7 +6,7 @@ import type { HostedPartition } from "../partitions/hosted-partition";
 import type { NodeRegistration } from "@moldau/host";
 
 const CALL_TIMEOUT_MS = 10_000;
-/** Delay after a refusal or a failed call, so that the metadata can catch up. */
+/** Delay after a rejection or a failed call, so that the metadata can catch up. */
 const RETRY_MS = 200;
 /** The most changes in one request. The controller makes no other decision meanwhile. */
 const CHANGES_MAX = 2_000;
@@ -25,7 +25,7 @@ export class IsrChanges {
   readonly #context: RoleContext<"broker">;
   readonly #registration: NodeRegistration;
   readonly #due = new Set<HostedPartition>();
-  /** Partitions whose change was refused or not answered. They are tried again together. */
+  /** Partitions whose change was rejected or not answered. They are tried again together. */
   readonly #retries = new Set<HostedPartition>();
   #timer: NodeJS.Timeout | undefined;
   #sending = false;

@@ -7,7 +7,7 @@ export interface IsrGateOptions {
   readonly clock: Pick<Clock, "monotonicMs">;
   /** `moldau.ready.isr.timeout.ms`: 0 for no gate, -1 for no limit. */
   readonly timeoutMs: number;
-  /** Undefined while the metadata are older than this start: those may still list the broker as in sync. */
+  /** Returns undefined while the metadata are older than this start: those may still list the broker as in sync. */
   image(): Pick<MetadataImage, "partition"> | undefined;
   /** The replicas in working log directories. */
   replicas(): Iterable<Pick<HostedPartition, "topicId" | "partition" | "name">>;

@@ -53,7 +53,7 @@ export class ReplicationThrottles {
     return this.#throttles.leader.isExceeded(this.#nowMs());
   }
 
-  /** Whether this broker, as a follower, does not fetch the partition now. `inSync`: it had everything at the last answer. */
+  /** Whether this broker, as a follower, does not fetch the partition now. `inSync`: it had everything at the last response. */
   holdsBackFetch(hosted: HostedPartition, inSync: boolean): boolean {
     if (inSync) return false;
     const { settings, partition } = hosted;

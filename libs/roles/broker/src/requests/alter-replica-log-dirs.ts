@@ -3,7 +3,7 @@ import type { AlterReplicaLogDirsReply, AlterReplicaLogDirsRequest } from "@mold
 import { LoopTurn } from "@moldau/host";
 import type { DirectoryMoves } from "../directories/directory-moves";
 
-/** Moves replicas between the broker's directories (KIP-113); the answer says which moves have begun. */
+/** Moves replicas between the broker's directories (KIP-113); the response says which moves have begun. */
 export function createAlterReplicaLogDirs(
   moves: DirectoryMoves,
   clock: Clock,

@@ -10,7 +10,7 @@ const MARKER_TIMEOUT_MS = 5_000;
 
 /**
  * A coordinator claims a shard that it now owns. The broker appends a marker, replicated like any batch, whose offset tells the
- * coordinator how far to replay. Afterwards appends with lower owner epochs are refused.
+ * coordinator how far to replay. Afterwards appends with lower owner epochs are rejected.
  */
 export function createClaim(core: BrokerCore): (request: ClaimRequest) => Promise<ClaimReply> {
   return async (request) => {

@@ -221,7 +221,7 @@ function fullDiskRejection(
   };
 }
 
-/** Undefined for an append by a role itself. */
+/** Returns undefined for an append by a role itself. */
 function produceVersionOf({ produceVersion }: AppendRequest): number | undefined {
   return produceVersion === 0 ? undefined : produceVersion;
 }

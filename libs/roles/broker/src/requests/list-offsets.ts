@@ -21,7 +21,7 @@ const MARKER_BYTES_MAX = 256;
 
 type Lookup = Pick<OffsetsRequest, "replicaId" | "isolationLevel" | "notesEnds"> & { timeoutMs?: number };
 
-/** Offsets by timestamp or special timestamp (KIP-79). If there is none, the answer is offset -1 without an error. */
+/** Offsets by timestamp or special timestamp (KIP-79). If there is none, the response is offset -1 without an error. */
 export function createListOffsets(core: BrokerCore): (request: OffsetsRequest) => Promise<OffsetsReply> {
   return async (request) => {
     await core.partitions.whenReady(request.partitions);
@@ -91,10 +91,10 @@ async function listOne(core: BrokerCore, request: Lookup, asked: OffsetsPartitio
       ? searched.maxTimestampOffset()
       : searched.offsetForTimestamp(timestamp));
     if (found && found.offset < replica.readable(reader)) return answer(KafkaError.NONE, found);
-    // A record above the readable bound may be the answer later.
+    // A record above the readable bound may be the result later.
     return answer(timestamp >= 0 ? latest.error : KafkaError.NONE);
   } catch (failure) {
-    // The batch with the answer is damaged, or larger than the broker decompresses.
+    // The batch with the result is damaged, or larger than the broker decompresses.
     if (failure instanceof CompressionError || failure instanceof CorruptBatchError) return answer(failure.code);
     if (!(failure instanceof StorageError)) throw failure;
     // The replica has moved to another log directory.

@@ -2,18 +2,18 @@ import type { CallContext } from "@moldau/rpc";
 import type { ReadResult } from "@moldau/segment-store";
 
 /**
- * How much memory the answers to consumers may hold together. Without a limit, ten groups of three consumers that fetch 4 MB at a time
+ * How much memory the responses to consumers may hold together. Without a limit, ten groups of three consumers that fetch 4 MB at a time
  * doubled the process's memory for good, at the same speed.
  */
 const LIMIT_BYTES = 48 * 1024 * 1024;
-/** Each answer may have at least this much, whatever is left. A single larger batch is always returned whole (KIP-74). */
+/** Each response may have at least this much, whatever is left. A single larger batch is always returned whole (KIP-74). */
 const LEAST_BYTES = 64 * 1024;
 /** One answer may take a quarter of what is left, so that the next ones get something too. */
 const ANSWERS_SHARING = 4;
 
 /**
- * Counts the bytes of answers that have not been sent yet. Consumers choose how much they fetch at once (50 MB by default) and how fast
- * they read it. The more their answers hold together, the shorter the next ones are.
+ * Counts the bytes of responses that have not been sent yet. Consumers choose how much they fetch at once (50 MB by default) and how fast
+ * they read it. The more their responses hold together, the shorter the next ones are.
  */
 export class ResponseMemory {
   #lentBytes = 0;
@@ -22,7 +22,7 @@ export class ResponseMemory {
     return this.#lentBytes;
   }
 
-  /** The most that the next answer may hold. Unit: bytes. */
+  /** The most that the next response may hold. Unit: bytes. */
   share(): number {
     return Math.max(LEAST_BYTES, Math.floor((LIMIT_BYTES - this.#lentBytes) / ANSWERS_SHARING));
   }

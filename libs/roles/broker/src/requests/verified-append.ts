@@ -7,7 +7,7 @@ import { addsPartitions, errorForProducer } from "./transaction-verification";
 /**
  * Appends a client's transactional batch after verifying that it belongs to its transaction: at once if the transaction is open in this
  * partition, else when the coordinator has confirmed it. Later batches of the same producer wait behind it to keep their order, and share
- * its refusal. Kafka verifies each of them; either way the producer sends all of them again.
+ * its rejection. Kafka verifies each of them; either way the producer sends all of them again.
  *
  * The first batch of a transaction may come while the coordinator finishes the transaction before. That takes milliseconds, and a
  * producer that adds partitions by writing would wait longer before it sent all records again: the coordinator is asked again instead.
@@ -64,7 +64,7 @@ export function appendVerified(
       return;
     }
     const verification = begin();
-    // Without a transactional id there is no coordinator to ask: the batch is refused unless its transaction is open.
+    // Without a transactional id there is no coordinator to ask: the batch is rejected unless its transaction is open.
     if (verification === undefined || transactionalId === "") return write(0);
     const behind: QueuedBatch[] = [];
     verifying.set(producerId, behind);

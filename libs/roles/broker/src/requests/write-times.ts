@@ -12,7 +12,7 @@ export function noteEnd(hosted: HostedPartition, nowMs: number, endOffset: numbe
 }
 
 /**
- * -1 if the record does not exist yet. For a record that is no longer on the disk, this is the time of the first one that is.
+ * Returns -1 if the record does not exist yet. For a record that is no longer on the disk, this is the time of the first one that is.
  * @throws StorageError
  */
 export async function writtenAtMs(hosted: HostedPartition, offset: number, endOffset: number): Promise<number> {

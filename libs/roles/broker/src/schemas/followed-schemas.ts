@@ -41,7 +41,7 @@ export class FollowedSchemas {
     return this.#position === position ? findings : this.thread.check(batch);
   }
 
-  /** Reads all that was registered before this call. A read under way may have begun too early, so callers share the next one. */
+  /** Reads all that was registered before this call. A read in progress may have begun too early, so callers share the next one. */
   #catchUp(): Promise<void> {
     if (this.#next) return this.#next;
     this.#next = this.#reading.then(async () => {

@@ -19,7 +19,7 @@ export class SchemaSources {
     this.#clusterSchemaTopic = context.config.string("moldau.schema.topic");
   }
 
-  /** Undefined if all records are valid. Rejects if that cannot be determined now. */
+  /** Returns undefined if all records are valid. Rejects if that cannot be determined now. */
   async check(batch: Batch): Promise<Findings | undefined> {
     const { image } = this.context.observer;
     const sources = schemaSourcesOf(image, { topic: batch.topic, clusterSchemaTopic: this.#clusterSchemaTopic });

@@ -60,7 +60,7 @@ export class SchemaValidation {
 
   async #actOn({ refusal, diversion }: Findings, hosted: HostedPartition, header: BatchHeader): Promise<PreparedBatch> {
     const sequence = hosted.replica.producers.check(header);
-    // The batch is in the log, whatever the schemas say today. Its header is enough to get the first answer again.
+    // The batch is in the log, whatever the schemas say today. Its header is enough to get the first response again.
     if (sequence.kind === "duplicate") return accepted(emptiedBatch(header));
     let obstacle: string | undefined;
     if (diversion) {

@@ -54,7 +54,7 @@ export function copyBatches(parts: readonly BatchPart<StoredBatch>[], pool: Buff
   return target.subarray(0, sizeBytes);
 }
 
-/** Undefined if the batch is to be sent whole. */
+/** Returns undefined if the batch is to be sent whole. */
 function cutBatch({ batch, firstOffset, lastOffset }: BatchPart<StoredBatch>): Cut | undefined {
   const { header, bytes } = batch;
   const isMinorPart = 2 * (lastOffset - firstOffset + 1) <= header.lastOffsetDelta + 1;

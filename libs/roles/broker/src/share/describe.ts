@@ -98,7 +98,7 @@ async function pageAt({ hosted, config: { readCommitted } }: LedSharePartition, 
   }
 }
 
-/** -1 if the page has no record. */
+/** Returns -1 if the page has no record. */
 function firstTimestampOf(page: Pick<Page, "batches"> | undefined): number {
   const header = page?.batches.find(({ isDeliverable }) => isDeliverable)?.header;
   if (header === undefined) return -1;

@@ -210,7 +210,7 @@ export class LedSharePartition implements RecordSource {
     }
   }
 
-  /** Undefined if the read has to be repeated, or has closed the share-partition. */
+  /** Returns undefined if the read has to be repeated, or has closed the share-partition. */
   async #readState(pageOffset: number): Promise<ReadOutcome | undefined> {
     const rewinds = electionRewindsOf(this.host.context.observer.image, this.hosted);
     const part = { partition: this.key.partition, leaderEpoch: this.#leaderEpoch, pageOffset, rewinds };
@@ -440,7 +440,7 @@ export class LedSharePartition implements RecordSource {
     if (idleMs <= (state === undefined ? UNLOADED_IDLE_MS : IDLE_MS)) return;
     const hasWork =
       state !== undefined && (!state.isDurable || state.records.counts.acquired + state.records.counts.archiving > 0);
-    // Dead letters can wait for ever, and only a read shows that their group was deleted.
+    // Dead letters can wait forever, and only a read shows that their group was deleted.
     if (hasWork) void this.load();
     else this.close({ error: KafkaError.NOT_LEADER_OR_FOLLOWER, message: "" });
   }

@@ -130,7 +130,7 @@ class CombinedCalls<Part, Result extends Outcome> {
       resolve(results?.get(partitionKey(key.topicId, key.partition)) ?? unavailable);
   }
 
-  /** Undefined if the coordinator did not handle the request. */
+  /** Returns undefined if the coordinator did not handle the request. */
   async #request(
     ownerId: NodeId,
     groupId: string,

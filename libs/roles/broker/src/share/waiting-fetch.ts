@@ -132,7 +132,7 @@ export class WaitingFetch {
     if (parts.every(isCurrent)) parts.sort((a, b) => a.source.servedTimestampMs - b.source.servedTimestampMs);
   }
 
-  /** False while another partition has a head start. The fetch calls `serve` when that has ended. */
+  /** Returns false while another partition has a head start. The fetch calls `serve` when that has ended. */
   accepts(part: FetchPart): boolean {
     return this.#favored === undefined || this.#favored === part;
   }

@@ -330,7 +330,7 @@ export class LeaderTask {
   }
 
   /**
-   * Undefined if the store fails, which the next claim reports. A store that responds may have a damaged cluster object, which the
+   * Returns undefined if the store fails, which the next claim reports. A store that responds may have a damaged cluster object, which the
    * controller is about to replace. Leading meanwhile could reuse the offsets of records in the bucket.
    */
   async #claimIfAvailable(): Promise<Manifest | undefined> {

@@ -75,7 +75,7 @@ export class PartitionObjects {
     return objectKey(this.#partition, name, kind);
   }
 
-  /** Undefined if the partition has never used the bucket. */
+  /** Returns undefined if the partition has never used the bucket. */
   async manifest(): Promise<VersionedManifest | undefined> {
     const found = await this.manifestIfAny();
     if (found || (await this.list({ limit: 1 })).length === 0) return found;
@@ -130,7 +130,7 @@ export class PartitionObjects {
     });
   }
 
-  /** Undefined if the manifest no longer has the version `expected`. A call that throws may still take effect. */
+  /** Returns undefined if the manifest no longer has the version `expected`. A call that throws may still take effect. */
   async swapManifest(manifest: Manifest, expected: string | null): Promise<VersionedManifest | undefined> {
     const version = await this.store.call(this.signal, (objects, { signal }) =>
       objects.swap(manifestKey(this.#partition), encodeManifest(manifest), { expected, signal }),

@@ -172,7 +172,7 @@ export class Tiering {
     }
   }
 
-  /** Undefined unless this broker leads the partition. Nothing is due if its uploads are turned off. */
+  /** Returns undefined unless this broker leads the partition. Nothing is due if its uploads are turned off. */
   requestUpload(hosted: HostedPartition, request: { id: string; verifies: boolean }): UploadProgress | undefined {
     const task = this.#tasks.get(hosted);
     return task && (this.#isUploaded(hosted) ? task.requestUpload(request) : { isRunning: false, missingOffsets: 0 });
@@ -330,7 +330,7 @@ export class Tiering {
     );
   }
 
-  /** Undefined unless this broker leads the partition, and the partition uses the bucket. */
+  /** Returns undefined unless this broker leads the partition, and the partition uses the bucket. */
   factsOf(hosted: HostedPartition): RemoteFacts | undefined {
     const task = this.#tasks.get(hosted);
     if (!task) return undefined;

@@ -1,7 +1,7 @@
 /**
- * CreateTopics, versions 0–7: checks names and configuration, and places replicas. From version 5 on, the answer has the effective
+ * CreateTopics, versions 0–7: checks names and configuration, and places replicas. From version 5 on, the response has the effective
  * configuration of each created topic, if the client may see it. Needs Create on the cluster, or on each topic.
- * KIPs: 4, 464 (defaults by -1), 525 (configuration in the answer), 516 (topic ids), 599 (quota; an error from version 6 on).
+ * KIPs: 4, 464 (defaults by -1), 525 (configuration in the response), 516 (topic ids), 599 (quota; an error from version 6 on).
  */
 import { KafkaError, ZERO_UUID } from "@moldau/base";
 import { describeTopic } from "@moldau/config";

@@ -1,5 +1,5 @@
 /**
- * CreateAcls, versions 0–3: each ACL has its own result. Without an authorizer there are no ACLs, and all are refused.
+ * CreateAcls, versions 0–3: each ACL has its own result. Without an authorizer there are no ACLs, and all are rejected.
  */
 import { KafkaError } from "@moldau/base";
 import { createAclsInSteps as decideAcls } from "@moldau/control";

@@ -1,5 +1,5 @@
 /**
- * AddRaftVoter, versions 0–1: makes a controller that follows the metadata log a voter. The answer waits for the commit, unless the
+ * AddRaftVoter, versions 0–1: makes a controller that follows the metadata log a voter. The response waits for the commit, unless the
  * client does not want that (version 1). Errors: DUPLICATE_VOTER if the id is a voter already; REQUEST_TIMED_OUT if the controller does not
  * have the whole log yet, or during another change; UNSUPPORTED_VERSION for static voters; INCONSISTENT_CLUSTER_ID for another cluster.
  * KIPs: 853.

@@ -27,7 +27,7 @@ import {
 } from "@moldau/protocol";
 import { AclOperation, AclPermission, AclPatternType, AclResourceType, wordOfCode } from "@moldau/security";
 
-/** What an answer says to have changed, for people. Never values: they may be secrets. */
+/** What a response says to have changed, for people. Never values: they may be secrets. */
 type Describe = (response: never, request: never, token: DelegationTokenImage | undefined) => string[];
 
 interface Outcome {

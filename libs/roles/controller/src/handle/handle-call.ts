@@ -7,7 +7,7 @@ import type { ControllerContext } from "./controller-api";
 import { servedApis } from "./controller-apis";
 
 /**
- * Handles a request of a client. If this controller is not active, or loses its leadership before the change is committed, the answer is
+ * Handles a request of a client. If this controller is not active, or loses its leadership before the change is committed, the response is
  * NOT_CONTROLLER with the id of the active one. Rejects unsupported APIs and versions, which gateways do not send.
  */
 export async function handleCall(

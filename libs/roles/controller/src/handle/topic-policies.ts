@@ -28,7 +28,7 @@ export class RequestPolicies {
     private readonly request: Request,
   ) {}
 
-  /** Undefined if there are no policies, or if the client is exempt. */
+  /** Returns undefined if there are no policies, or if the client is exempt. */
   of(image: MetadataImage): PolicyCheck | undefined {
     const { context, client, request } = this;
     const isExempt = () =>

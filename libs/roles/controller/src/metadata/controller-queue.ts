@@ -129,13 +129,13 @@ export class ControllerQueue {
       if (job === undefined) break;
       const long = this.take(job);
       if (long !== undefined) await long;
-      // If the quorum refuses the proposal, that is known now, before the next decision is based on it.
+      // If the quorum rejects the proposal, that is known now, before the next decision is based on it.
       await Promise.resolve();
     }
     this.running = false;
   }
 
-  /** Undefined if the decision is already proposed. */
+  /** Returns undefined if the decision is already proposed. */
   private take(job: Job): Promise<void> | undefined {
     const { quorum, metadata } = this.options;
     if (!quorum.isActive) return void job.reject(new NotActiveError("another controller is active"));

@@ -102,7 +102,7 @@ export function startAutoJoin(options: AutoJoinOptions): { stop(): void } {
     if (isJoining) return;
     isJoining = true;
     join()
-      // There is no leader, or it does not answer. The next interval tries again.
+      // There is no leader, or it does not respond. The next interval tries again.
       .catch((error: unknown) => log.debug({ err: error }, "the request to become a voter failed"))
       .finally(() => (isJoining = false));
   }, timerMs(intervalMs));

@@ -12,7 +12,7 @@ export interface DiscoveryOptions {
   /** The ids under which `peers` knows the addresses in `controller.quorum.bootstrap.servers`. */
   bootstrap: readonly number[];
   peers: Pick<Peers, "quorum">;
-  /** Called with each answer. */
+  /** Called with each response. */
   onAnswer(ack: RaftAck): void;
 }
 
@@ -29,7 +29,7 @@ export class Discovery {
     this.#options = options;
   }
 
-  /** Sends `message` to the next bootstrap address, unless the last one has not answered yet. */
+  /** Sends `message` to the next bootstrap address, unless the last one has not responded yet. */
   send(message: RaftMessage, credentials: Credentials): void {
     const { bootstrap } = this.#options;
     if (this.#waiting || bootstrap.length === 0) return;
@@ -49,7 +49,7 @@ export class Discovery {
         );
       onAnswer(ack);
     } catch {
-      // No answer. The next call tries the next address.
+      // No response. The next call tries the next address.
     } finally {
       this.#waiting = false;
     }

@@ -66,7 +66,7 @@ export function writeNumber(target: Buffer, value: number, at: number): void {
   target.writeUInt32BE(value >>> 0, at + 4);
 }
 
-/** Undefined if the value is not a safe integer. */
+/** Returns undefined if the value is not a safe integer. */
 export function readNumber(source: Buffer, at: number): number | undefined {
   const value = source.readUInt32BE(at) * 0x1_0000_0000 + source.readUInt32BE(at + 4);
   return Number.isSafeInteger(value) ? value : undefined;

@@ -50,7 +50,7 @@ export class LogHistory {
     }
   }
 
-  /** Undefined if another data entry changes nothing. */
+  /** Returns undefined if another data entry changes nothing. */
   #identityWith(payload: Uint8Array): LogIdentity | undefined {
     const before = this.#marks.at(-1)?.identity ?? EMPTY_LOG;
     const found = before.historyId === "" ? this.read(payload) : undefined;

@@ -74,7 +74,7 @@ export class Outbox {
         .step(envelope, { ...noContext, callerNodeId: this.#from, deadlineMs: DEADLINE_MS });
       this.#onAnswer(ack);
     } catch {
-      // The peer is unreachable or refused the call. Raft tolerates lost messages.
+      // The peer is unreachable or rejected the call. Raft tolerates lost messages.
       this.dropped++;
     } finally {
       this.#calls--;

@@ -61,7 +61,7 @@ export interface QuorumDescription {
   readonly votersSettled: boolean;
 }
 
-/** The proposal was refused, since this node is not the active controller. Nothing was written. */
+/** The proposal was rejected, since this node is not the active controller. Nothing was written. */
 export class NotLeaderError extends Error {
   override name = "NotLeaderError";
   constructor(readonly leaderId: NodeId) {

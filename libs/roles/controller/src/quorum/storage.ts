@@ -274,7 +274,7 @@ async function writeState(options: StorageOptions, state: HardState, directoryId
   await replaceFile(options.disk, join(options.directory, STATE_FILE), JSON.stringify(content) + "\n");
 }
 
-/** Refuses the state of another cluster or node: starting a node with another one's directory could silently lose the quorum's data. */
+/** Rejects the state of another cluster or node: starting a node with another one's directory could silently lose the quorum's data. */
 async function readState(options: StorageOptions): Promise<StateFile | undefined> {
   const path = join(options.directory, STATE_FILE);
   let text: string;

@@ -14,7 +14,7 @@ export interface NewVoter {
   readonly id: NodeId;
   readonly directoryId: Uuid;
   readonly endpoints: readonly VoterEndpoint[];
-  /** False: the answer does not wait for the commit. */
+  /** False: the response does not wait for the commit. */
   readonly ackWhenCommitted: boolean;
   /** Time until the new voter must have the log, and again until the change must be committed. */
   readonly timeoutMs: number;
@@ -29,7 +29,7 @@ const CAUGHT_UP_MS = 1000;
 type ChangeableQuorum = Pick<Quorum, "describe" | "changeVoters" | "convertStaticVoters" | "nodeId">;
 
 /**
- * Adds and removes voters, one change at a time. If a change is not possible yet, the answer is REQUEST_TIMED_OUT, and the client tries
+ * Adds and removes voters, one change at a time. If a change is not possible yet, the response is REQUEST_TIMED_OUT, and the client tries
  * again (KIP-853). Source: Kafka's AddVoterHandler and RemoveVoterHandler.
  */
 export class VoterChanges {
@@ -132,7 +132,7 @@ export class VoterChanges {
   async #change(voters: readonly Voter[], timeoutMs: number | undefined): Promise<VoterChangeOutcome> {
     const committed = this.quorum.changeVoters(voters).then(() => done);
     if (timeoutMs === undefined) {
-      // The quorum refuses changes immediately. Later errors are ignored.
+      // The quorum rejects changes immediately. Later errors are ignored.
       return Promise.race([committed, new Promise<VoterChangeOutcome>((resolve) => setImmediate(() => resolve(done)))]);
     }
     const late = refuse(KafkaError.REQUEST_TIMED_OUT, "The change is written, but not committed yet.");

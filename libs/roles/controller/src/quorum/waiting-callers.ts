@@ -12,7 +12,7 @@ export interface LogPosition {
   epoch: number;
 }
 
-/** The callers of `propose` and `readBarrier` that have no answer yet. */
+/** The callers of `propose` and `readBarrier` that have no response yet. */
 export class WaitingCallers {
   readonly #proposals = new Map<number, Waiting<LogPosition> & { epoch: number }>();
   readonly #reads = new Map<number, Waiting<void>>();
@@ -31,7 +31,7 @@ export class WaitingCallers {
     else proposal.reject(new SupersededError(index, proposal.epoch));
   }
 
-  /** Refuses the proposals that another leader may replace. */
+  /** Rejects the proposals that another leader may replace. */
   refuseProposals(except: (proposal: LogPosition) => boolean): void {
     for (const [index, { epoch, reject }] of this.#proposals) {
       if (except({ index, epoch })) continue;

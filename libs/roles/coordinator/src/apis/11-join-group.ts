@@ -44,7 +44,7 @@ export const joinGroup: ApiHandler = async (call, context, signal) => {
 };
 
 /**
- * Whether these strings fit in the group's record. That record is written later, sometimes by a timer, when no request could be refused
+ * Whether these strings fit in the group's record. That record is written later, sometimes by a timer, when no request could be rejected
  * any more.
  */
 function isWritable({ groupId, memberId, protocolType, protocols }: JoinGroupRequest, newMemberId: string): boolean {

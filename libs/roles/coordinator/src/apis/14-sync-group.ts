@@ -1,6 +1,6 @@
 /**
  * SyncGroup, versions 0–5: waits until the leader's assignment is committed. Since v5 the protocol is required (KIP-559). While the shard
- * loads, the answer is REBALANCE_IN_PROGRESS: the rebalance is lost, and the member has to join again.
+ * loads, the response is REBALANCE_IN_PROGRESS: the rebalance is lost, and the member has to join again.
  * Source: KafkaApis.handleSyncGroupRequest, GroupCoordinator.handleSyncGroup (for a loading shard).
  */
 import { KafkaError } from "@moldau/base";

@@ -53,7 +53,7 @@ export const addPartitionsToTxn: ApiHandler = async (call, context, signal) => {
   return encodeInTurns(call, clock, writeAddPartitionsToTxnResponse, answered, path);
 };
 
-/** All partitions get the same answer. */
+/** All partitions get the same response. */
 async function add(
   call: KafkaCall,
   context: ApiContext,

@@ -1,6 +1,6 @@
 /**
  * ListTransactions, versions 0–2: the transactions of the shards that this node owns. While one of them loads, the list would be
- * incomplete, so the answer is an error. The client sees those that it may describe. v1 filters by duration (KIP-994), v2 by a pattern of transactional ids (KIP-1152).
+ * incomplete, so the response is an error. The client sees those that it may describe. v1 filters by duration (KIP-994), v2 by a pattern of transactional ids (KIP-1152).
  */
 import { KafkaError } from "@moldau/base";
 import {

@@ -1,5 +1,5 @@
 /**
- * ConsumerGroupDescribe, versions 0–1 (KIP-848). v1 adds member types (KIP-1099). On request the answer includes the last rebalances, see
+ * ConsumerGroupDescribe, versions 0–1 (KIP-848). v1 adds member types (KIP-1099). On request the response includes the last rebalances, see
  * `RebalanceSummary`. A client that may not describe every topic of a group sees nothing of it.
  */
 import { mapInTurns } from "@moldau/host";

@@ -9,7 +9,7 @@ const ELEMENTS_AT_ONCE = 2_000;
 type Item = Readonly<Record<string, unknown>>;
 
 /**
- * Encodes an answer with long lists in several turns of the event loop. `path` has the names of the nested lists, for example topics and
+ * Encodes a response with long lists in several turns of the event loop. `path` has the names of the nested lists, for example topics and
  * partitions. None of them may be a tagged field.
  */
 export async function encodeInTurns<M extends object>(

@@ -12,7 +12,7 @@ export type MatcherRequest =
 
 export type MatcherAnswer =
   | { readonly id: number; readonly names: readonly string[] }
-  /** Why the expression is refused; the client gets this message. */
+  /** Why the expression is rejected; the client gets this message. */
   | { readonly id: number; readonly refused: string }
   | { readonly source: string; readonly added: readonly string[]; readonly removed: readonly string[] };
 

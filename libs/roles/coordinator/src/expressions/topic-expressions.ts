@@ -10,7 +10,7 @@ export interface TopicExpressionsOptions {
 }
 
 interface Resolved {
-  /** Undefined until the matcher has answered. */
+  /** Undefined until the matcher has responded. */
   names: Set<string> | undefined;
   refused: string | undefined;
   /** Sorted `names`, computed on demand. */

@@ -16,7 +16,7 @@ export class RebalanceHistory {
   /** Ordered by their last event. */
   private readonly groups = new BoundedMap<string, RebalanceSummary[]>(GROUPS_KEPT);
 
-  /** Oldest first; the last one may be under way. */
+  /** Oldest first; the last one may be in progress. */
   of(groupId: string): readonly RebalanceSummary[] {
     return this.groups.get(groupId) ?? [];
   }

@@ -6,7 +6,7 @@ const LOAD_WAIT_MS = 1_500;
  * with many calls waits once.
  */
 export class LoadWait {
-  /** Resolves when the calls may go on; undefined if they need not wait. */
+  /** Resolves when the calls may continue; undefined if they need not wait. */
   over: Promise<void> | undefined;
   private release: (() => void) | undefined;
   private timer: NodeJS.Timeout | undefined;

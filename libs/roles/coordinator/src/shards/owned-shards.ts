@@ -73,7 +73,7 @@ export class OwnedShards<C extends ShardCalls<C>, Entry, Event, State> {
     for (const { shard } of this.shards.values()) yield shard;
   }
 
-  /** Undefined if this node no longer has that shard. */
+  /** Returns undefined if this node no longer has that shard. */
   find(identity: ShardIdentity): OwnedShard<C, Entry, Event, State> | undefined {
     const shard = this.shards.get(identity.partition)?.shard;
     return shard?.identity === identity ? shard : undefined;

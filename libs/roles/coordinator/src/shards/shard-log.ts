@@ -85,7 +85,7 @@ const permanentErrors: ReadonlyMap<number, KafkaErrorCode> = new Map<number, Kaf
 /** The log of one shard. Calls go to the current leader of the partition. */
 export class ShardLog {
   /**
-   * Marker offset of the last successful claim. Appends contain it. So the partition's leader refuses an append from before the newest
+   * Marker offset of the last successful claim. Appends contain it. So the partition's leader rejects an append from before the newest
    * claim, even if the owner epoch is the same: a delayed one, or one of a restarted owner with old metadata.
    */
   private claimOffset = -1;

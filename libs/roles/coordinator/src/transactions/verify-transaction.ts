@@ -14,7 +14,7 @@ export interface VerificationContext {
 /**
  * Called by the leader of partitions, or the owner of a group: checks that the partitions are part of the open transaction, or adds them.
  * Errors: those of `TransactionCalls.verify`, UNKNOWN_TOPIC_OR_PARTITION for partitions that this node does not know (yet), and those
- * of a coordinator that cannot answer.
+ * of a coordinator that cannot respond.
  */
 export async function verifyTransaction(
   request: VerifyTransactionRequest,

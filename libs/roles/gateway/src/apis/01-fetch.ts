@@ -202,7 +202,7 @@ function countFetched(call: Call, { image, pipeline }: Gateway, reads: readonly 
   }
 }
 
-/** Empty if a topic id is unknown. */
+/** Returns an empty result if a topic id is unknown. */
 function topicNameOf(topic: { topic: string; topicId: string }, byId: boolean, image: MetadataImage): string {
   return byId ? (image.topicsById.get(topic.topicId)?.name ?? "") : topic.topic;
 }

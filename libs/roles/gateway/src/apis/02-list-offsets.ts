@@ -59,7 +59,7 @@ export async function listOffsets(call: Call, gateway: Gateway): Promise<Respons
       if (turn.isOver()) await turn.next();
       const before = ofTopic.get(partition);
       if (before) {
-        // A partition that is named twice is refused, with one result.
+        // A partition that is named twice is rejected, with one result.
         if (!isDenied) before.refusal = KafkaError.INVALID_REQUEST;
         continue;
       }

@@ -1,7 +1,7 @@
 /**
  * FindCoordinator, versions 0–6: one key up to v3, a batch from v4 (KIP-699). A key's coordinator is the node that owns its
  * shard; for a node that is not a broker, a broker is named, since gateways route by the key at any address.
- * The first request makes the controller create the shards' topic; until it exists, the answer is
+ * The first request makes the controller create the shards' topic; until it exists, the response is
  * COORDINATOR_NOT_AVAILABLE, after which every client tries again. Key types: 0 groups, 1 transactional ids, and from v6 on
  * 2 for the state of share-partitions (KIP-932), which needs ClusterAction.
  */

@@ -21,7 +21,7 @@ const softwareVersion = 3;
 const featuresWithZeroMinimumFrom = 4;
 const software = /^[a-zA-Z0-9](?:[a-zA-Z0-9\-.]*[a-zA-Z0-9])?$/;
 
-/** What the answer depends on: clients also ask before they log in. */
+/** What the response depends on: clients also ask before they log in. */
 export type VersionsCall = Request & Pick<Call, "client" | "targetNode">;
 
 /** Whom clients reach at a listener (KIP-919). */
@@ -111,7 +111,7 @@ function encodedAnswer(
   return body;
 }
 
-/** The answer to an unknown version: the client picks a version from it and asks again. */
+/** The response to an unknown version: the client picks a version from it and asks again. */
 export function unsupportedApiVersions(correlationId: number, served: { min: number; max: number }): Uint8Array[] {
   const writer = new Writer();
   writeResponseHeader(writer, ApiKey.ApiVersions, 0, { correlationId });

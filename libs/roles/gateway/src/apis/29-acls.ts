@@ -1,7 +1,7 @@
 /**
  * DescribeAcls (29), versions 0–3: the ACLs in the image that match a filter, by resource. CreateAcls (30) and DeleteAcls (31),
- * versions 0–3, are the controller's. Without an authorizer all three are refused, as by brokers of Kafka; programs that copy ACLs,
- * such as MirrorMaker 2, go on without them then. Version 0 knows literal names only. KIP: 290.
+ * versions 0–3, are the controller's. Without an authorizer all three are rejected, as by brokers of Kafka; programs that copy ACLs,
+ * such as MirrorMaker 2, continue without them then. Version 0 knows literal names only. KIP: 290.
  */
 import { KafkaError, type KafkaErrorCode } from "@moldau/base";
 import type { AclEntry } from "@moldau/metadata";

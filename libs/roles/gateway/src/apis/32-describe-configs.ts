@@ -93,7 +93,7 @@ function refusalOf(
   return access.allows(call.requester, AclOperation.DESCRIBE_CONFIGS, type, name) ? undefined : denialFor[type];
 }
 
-/** A resource's configuration takes thousands of bytes, so each one is answered once; clients put the answers into maps anyway. */
+/** A resource's configuration takes thousands of bytes, so each one is answered once; clients put the responses into maps anyway. */
 async function withoutDuplicates(resources: readonly Wanted[], { clock }: Gateway): Promise<Wanted[]> {
   const found = new Map<string, Wanted>();
   const turn = new LoopTurn(clock);

@@ -22,7 +22,7 @@ import { askController } from "../routing/forward";
 const BROKERS = 1;
 const CONTROLLERS = 2;
 const TIMEOUT_MS = 5_000;
-/** The first version of DescribeQuorum whose answer has addresses. */
+/** The first version of DescribeQuorum whose response has addresses. */
 const QUORUM_VERSION = 2;
 
 export async function describeControllers(call: Call, gateway: Gateway): Promise<ResponseFrame> {

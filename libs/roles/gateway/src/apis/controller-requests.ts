@@ -44,7 +44,7 @@ import type { Gateway, Handler } from "../gateway";
 export const defaultTimeoutMs = 30_000;
 export const errorMessage = "the active controller cannot be reached; try again";
 
-/** Has the active controller answer. `refuse` creates the answer if it cannot be reached. */
+/** Has the active controller answer. `refuse` creates the response if it cannot be reached. */
 export async function toController(
   call: Call,
   gateway: Gateway,

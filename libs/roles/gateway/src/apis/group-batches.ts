@@ -1,7 +1,7 @@
 /**
  * Group requests that name several groups: OffsetFetch from v8 (9), DescribeGroups (15), DeleteGroups (42),
  * ConsumerGroupDescribe (69). Each shard's
- * owner answers for its groups; the answers are joined in the order of the request.
+ * owner answers for its groups; the responses are joined in the order of the request.
  */
 import { KafkaError, type KafkaErrorCode } from "@moldau/base";
 import { GROUP_METADATA_TOPIC } from "@moldau/metadata";

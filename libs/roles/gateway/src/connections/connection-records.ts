@@ -23,7 +23,7 @@ const ordinary: ReadonlySet<EndedBy> = new Set([
 type Ended = Pick<Connection, "remoteAddress" | "localPort">;
 
 /**
- * Metrics and log lines about clients' connections: each end and each refusal is counted by its reason, and logged at most once a
+ * Metrics and log lines about clients' connections: each end and each rejection is counted by its reason, and logged at most once a
  * minute per reason.
  */
 export class ConnectionRecords {

@@ -12,7 +12,7 @@ export interface StartupGate {
 
 /**
  * Requests wait until the metadata contain this node's registration since its start, and an address to advertise. Older metadata
- * may say that the cluster has no nodes: librdkafka then forgets the nodes that it knew, and waits for ever if one of them was a
+ * may say that the cluster has no nodes: librdkafka then forgets the nodes that it knew, and waits forever if one of them was a
  * coordinator. Kafka's brokers do not listen before they are unfenced. An open port that answers late is found sooner than one
  * that clients have to try again; meanwhile only the first frames of a connection are read.
  */

@@ -13,7 +13,7 @@ import { type ResponseFrame, encodeResponse, type Call, decode } from "../reques
 
 const { NOT_LEADER_OR_FOLLOWER, NOT_COORDINATOR } = KafkaError;
 
-/** Undefined for acks=0: the producer would not learn that its records were rejected. */
+/** Returns undefined for acks=0: the producer would not learn that its records were rejected. */
 export function redirectProduce(call: Call): ResponseFrame | undefined {
   const { acks, topicData } = decode(call, readProduceRequest);
   if (acks === 0) return undefined;

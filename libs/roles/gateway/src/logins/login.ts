@@ -35,7 +35,7 @@ export interface LoginRules {
   readonly mechanisms: readonly string[];
   /** Begins a login with one of them. `host`: the client's address. */
   begin(mechanism: string, host: string): SaslServer;
-  /** How long a login is valid (connections.max.reauth.ms); 0 for ever. */
+  /** How long a login is valid (connections.max.reauth.ms); 0 forever. */
   maxSessionMs(mechanism: string): number;
   answerVersions(call: VersionsCall): ResponseFrame;
   budgetOf(apiKey: number): ReadBudget;
@@ -45,11 +45,11 @@ export interface LoginRules {
 
 export interface Reply {
   readonly answer: ResponseFrame;
-  /** The connection ends with this answer. */
+  /** The connection ends with this response. */
   readonly ends?: true;
   /** The reason of a rejection, for the operator. */
   readonly refused?: Refused;
-  /** The connection is in since this answer. */
+  /** The connection is in since this response. */
   readonly entered?: Authenticated;
 }
 

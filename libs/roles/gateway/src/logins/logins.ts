@@ -108,7 +108,7 @@ export class Logins {
   }
 
   /**
-   * Answers a request that is part of a login. The answer to a wrong one is late, so that nobody can try passwords fast.
+   * Answers a request that is part of a login. The response to a wrong one is late, so that nobody can try passwords fast.
    * @throws CloseConnection
    */
   async receive(login: Login, frame: Uint8Array, connection: Connection<Session>): Promise<ResponseFrame> {

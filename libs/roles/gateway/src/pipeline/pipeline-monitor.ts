@@ -62,7 +62,7 @@ export class PipelineMonitor {
     this.unstored = { message, atMs: this.context.clock.monotonicMs() };
   }
 
-  /** Undefined if the role runs without a host. */
+  /** Returns undefined if the role runs without a host. */
   examine(): Promise<Pipeline> | undefined {
     const { facts, clock, observer } = this.context;
     const askedMs = clock.monotonicMs();

@@ -19,7 +19,7 @@ export class ServiceReports {
   private readonly entries = new Map<string, Entry>();
   private bytes = 0;
 
-  /** False if the running processes leave no room for it. */
+  /** Returns false if the running processes leave no room for it. */
   receive(report: ServiceReport, nowMs: number): boolean {
     const known = this.entries.get(keyOf(report));
     return this.store(report, { atMs: nowMs, sinceMs: known?.sinceMs ?? nowMs, nowMs });

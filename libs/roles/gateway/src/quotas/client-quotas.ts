@@ -82,7 +82,7 @@ export class ClientQuotas {
     return Math.max(throttleMs, tenantMs);
   }
 
-  /** Counts the processing time of a produce request; returns the throttle time for its answer. Unit: ms. */
+  /** Counts the processing time of a produce request; returns the throttle time for its response. Unit: ms. */
   produceThrottleMs(call: Call, throttleMs: number): number {
     return Math.max(throttleMs, this.countProcessing(call));
   }
@@ -97,7 +97,7 @@ export class ClientQuotas {
   }
 
   /**
-   * Counts the bytes that a fetch would return. Above the quota nothing is counted, and the answer must be empty. Returns the
+   * Counts the bytes that a fetch would return. Above the quota nothing is counted, and the response must be empty. Returns the
    * throttle time. Unit: ms.
    */
   countFetch(call: Call, bytes: number): number {
@@ -136,7 +136,7 @@ export class ClientQuotas {
     return Math.max(bandwidthMs, requestMs);
   }
 
-  /** Counts the bytes of a fetch's answer that are not records. */
+  /** Counts the bytes of a fetch's response that are not records. */
   countFetchOverhead(call: Call, answer: readonly Piece[], recordBytes: number): void {
     if (!this.fetch.enabled) return;
     const bytes = answer.reduce((sum, chunk) => sum + chunk.length, 0);
@@ -148,7 +148,7 @@ export class ClientQuotas {
     if (this.request.enabled) this.exempt.record(call.workMs * PERCENT_PER_MS, this.clock.monotonicMs());
   }
 
-  /** Counts the processing time of a request, and puts the throttle time into its answer if its client is too fast. */
+  /** Counts the processing time of a request, and puts the throttle time into its response if its client is too fast. */
   countWork(call: Call, answer: ResponseFrame): ResponseFrame {
     const requestMs = this.countProcessing(call);
     if (answer === null || !mutations.has(call.apiKey)) return withThrottleTime(call, answer, requestMs);

@@ -2,7 +2,7 @@ import type { Piece } from "@moldau/base";
 import { ApiKey, apis, chunksOf, Reader, readResponseHeader, writeResponseHeader, Writer } from "@moldau/protocol";
 import type { ResponseFrame, Call } from "../requests/call";
 
-/** APIs whose answers begin with the throttle time, from this version on. */
+/** APIs whose responses begin with the throttle time, from this version on. */
 const beginsWithThrottleTime = new Map<number, number>([
   [ApiKey.CreateTopics, 2],
   [ApiKey.DeleteTopics, 1],
@@ -11,7 +11,7 @@ const beginsWithThrottleTime = new Map<number, number>([
 /** A response header and the throttle time take no more. */
 const BEGIN_BYTES = 16;
 
-/** The throttle time that the controller put into the answer to one of these APIs; 0 if there is none. Unit: ms. */
+/** The throttle time that the controller put into the response to one of these APIs; 0 if there is none. Unit: ms. */
 export function throttleTimeIn(call: Call, answer: readonly Piece[]): number {
   if (call.version < (beginsWithThrottleTime.get(call.apiKey) ?? Infinity)) return 0;
   const reader = new Reader(Buffer.concat(chunksOf(answer), BEGIN_BYTES));
@@ -20,7 +20,7 @@ export function throttleTimeIn(call: Call, answer: readonly Piece[]): number {
 }
 
 /**
- * Replaces the throttle time of an answer, if its API and version have one. The answer is decoded and encoded again. That is
+ * Replaces the throttle time of a response, if its API and version have one. The response is decoded and encoded again. That is
  * rare, and the client is throttled anyway, so it needs no table of the field's position by API and version.
  */
 export function withThrottleTime(call: Call, answer: ResponseFrame, throttleTimeMs: number): ResponseFrame {

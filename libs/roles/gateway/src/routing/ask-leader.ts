@@ -14,9 +14,9 @@ export interface LeaderRequest<Item, Result> {
   hop?: Hop | undefined;
   /** Results in the order of the items. */
   ask(broker: Broker): Promise<readonly Result[]>;
-  /** The result of an item that the answer leaves out. */
+  /** The result of an item that the response leaves out. */
   missing(item: Item): Result;
-  /** The result of an item if there is no answer. `unavailable` is undefined if the broker failed to process the request. */
+  /** The result of an item if there is no response. `unavailable` is undefined if the broker failed to process the request. */
   failed(item: Item, unavailable: PeerUnavailable | undefined, error: unknown): Result;
 }
 

@@ -3,7 +3,7 @@ import type { Call } from "../requests/call";
 import type { Gateway } from "../gateway";
 
 /**
- * The coordinators for whose shards this port answers. A client asks every node and joins the answers, so a broker's port answers
+ * The coordinators for whose shards this port answers. A client asks every node and joins the responses, so a broker's port answers
  * for the coordinators that FindCoordinator names it for. A bootstrap port stands for no node and answers for all.
  */
 export function coordinatorsAtPort(call: Call, gateway: Gateway): NodeId[] {

@@ -19,7 +19,7 @@ export function deadlineFor(timeoutMs: number): number {
 /**
  * Returns the error if another role could not be reached. Any other failure is a fault of that role: it is logged, and the result
  * is undefined.
- * @throws CloseConnection if the client has disconnected and no answer is needed
+ * @throws CloseConnection if the client has disconnected and no response is needed
  */
 export function unavailabilityOf(
   call: Call,
@@ -70,7 +70,7 @@ export type Forwarded = { body: Uint8Array; error?: undefined } | { error: Kafka
 /** Group requests wait at the coordinator for members to join, for as long as a rebalance takes at most (Kafka's maximum). */
 const groupDeadlineMs = 30 * 60_000;
 
-/** Sends a request to the coordinator on `ownerId`. If it cannot be reached, the answer is "not available". */
+/** Sends a request to the coordinator on `ownerId`. If it cannot be reached, the response is "not available". */
 export async function askCoordinator(
   call: Call,
   gateway: Gateway,
@@ -95,8 +95,8 @@ export async function askCoordinator(
 }
 
 /**
- * Forwards a request unchanged to the owner of the shard of `id` (a group, a transactional id), and the answer to the client.
- * `refuse` creates the answer if there is no owner.
+ * Forwards a request unchanged to the owner of the shard of `id` (a group, a transactional id), and the response to the client.
+ * `refuse` creates the response if there is no owner.
  */
 export async function relayToOwner(
   call: Call,

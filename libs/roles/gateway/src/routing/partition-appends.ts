@@ -205,7 +205,7 @@ export class PartitionAppends<T> {
     return { ...newAppendResult(item.append, KafkaError.NOT_LEADER_OR_FOLLOWER), ...this.#leaderHint(item) };
   }
 
-  /** Undefined if the client has addressed the partition's leader, or no node in particular. */
+  /** Returns undefined if the client has addressed the partition's leader, or no node in particular. */
   #leaderHint({ append }: PartitionAppend): ReturnType<typeof leaderAfter> {
     const addressed = this.gateway.addressedNode(this.call);
     return addressed === undefined ? undefined : leaderAfter(this.gateway.image, append, addressed);

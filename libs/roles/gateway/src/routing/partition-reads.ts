@@ -54,7 +54,7 @@ export function readPartitions(
   // A topic that is unknown or denied holds up no other one, as in Kafka: a consumer that still asks for a deleted topic would never
   // wait again.
   const anyFailed = reads.some(({ result }) => result !== undefined && !isLasting(result.errorCode));
-  // An answer above a whole window's bytes would be throttled however long the client waits.
+  // A response above a whole window's bytes would be throttled however long the client waits.
   const maxBytesInAll = Math.min(request.maxBytes, gateway.quotas.fetchBytesMax(call));
   const maxBytes = Math.max(1, Math.floor(maxBytesInAll / Math.max(1, byLeader.size)));
   const { isolationLevel } = request;

@@ -10,7 +10,7 @@ import { groupByNode, routeToOwner } from "./routes";
 export interface PerOwner<Request, Result> {
   /** Writes a request for these items only. */
   write(writer: Writer, items: Request[], version: number): void;
-  /** Reads the results of an answer, one per item. */
+  /** Reads the results of a response, one per item. */
   read(reader: Reader, version: number): Result[];
   refused(item: Request, error: KafkaErrorCode): Result;
   keyOf(result: Result): string;

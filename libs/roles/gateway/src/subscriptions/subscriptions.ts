@@ -222,7 +222,7 @@ export class Subscriptions {
     for (const subscription of this.#subscriptions.values()) subscription.end();
   }
 
-  /** Undefined if the cache cannot serve the fetch. */
+  /** Returns undefined if the cache cannot serve the fetch. */
   #targetOf(fetch: RoutedFetch): Target | undefined {
     const { call, request, consumer, image, reads } = fetch;
     if (!this.#isEnabled || call.signal.aborted || !isCacheable(fetch)) return undefined;

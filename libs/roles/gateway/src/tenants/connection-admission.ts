@@ -81,7 +81,7 @@ export class ConnectionAdmission {
     });
   }
 
-  /** Empty if no controller has decided. */
+  /** Returns an empty result if no controller has decided. */
   private async askController(counts: ConnectionCount[], isComplete: boolean): Promise<number[]> {
     const { nodeId, peers } = this.context;
     try {

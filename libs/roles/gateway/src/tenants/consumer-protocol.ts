@@ -57,7 +57,7 @@ export function mapAssignment(data: Uint8Array, map: MapName): Uint8Array {
   return Buffer.concat([bytes.subarray(0, VERSION_BYTES), topics.bytes, bytes.subarray(topics.end)]);
 }
 
-/** Undefined if no list of topics begins at `start`. */
+/** Returns undefined if no list of topics begins at `start`. */
 function mapList(
   bytes: Buffer,
   start: number,

@@ -137,7 +137,7 @@ export class NameMapping {
     return id;
   }
 
-  /** Undefined if the value is outside the tenant. */
+  /** Returns undefined if the value is outside the tenant. */
   #local(type: EntityType, value: unknown, struct: Struct): unknown {
     const { names } = this;
     const text = value as string;

@@ -159,7 +159,7 @@ function isCarrier(api: string): boolean {
 }
 
 /**
- * Undefined for a user of the cluster, which costs one comparison while the metadata are unchanged.
+ * Returns undefined for a user of the cluster, which costs one comparison while the metadata are unchanged.
  * @throws CloseConnection if the user may not send requests here
  */
 export function tenantCallOf(call: Call, gateway: Gateway, forControllers: boolean): TenantCall | undefined {

@@ -50,7 +50,7 @@ export class TenantConnections {
     return tenancy?.principal === identity.requester.principal && tenancy.decided === undefined;
   }
 
-  /** Undefined if the request may be served at once. Throws, or rejects with, CloseConnection. */
+  /** Returns undefined if the request may be served at once. Throws, or rejects with, CloseConnection. */
   admit(connection: TenantConnection): Promise<void> | undefined {
     const { data } = connection;
     const { principal } = data.identity.requester;

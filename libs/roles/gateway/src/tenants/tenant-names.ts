@@ -36,7 +36,7 @@ export class TenantNames {
     return bounded(this.prefix + name);
   }
 
-  /** Undefined if the name is outside the tenant. */
+  /** Returns undefined if the name is outside the tenant. */
   local(name: string): string | undefined {
     return name.startsWith(this.prefix) ? name.slice(this.prefix.length) : undefined;
   }
@@ -64,7 +64,7 @@ export class TenantNames {
     return pattern === "" ? "" : bounded(prefixedPattern(this.prefix, pattern));
   }
 
-  /** Empty for the pattern of a group member that is no user of the tenant. */
+  /** Returns an empty result for the pattern of a group member that is no user of the tenant. */
   localPattern(pattern: string): string {
     const head = prefixedPattern(this.prefix, "");
     return pattern.startsWith(head) ? pattern.slice(head.length) : "";

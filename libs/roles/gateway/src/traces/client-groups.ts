@@ -39,7 +39,7 @@ export class ClientGroups {
     else fetcher.lastFetch = fetched;
   }
 
-  /** Undefined if the connection is not known to be a member's. Never rejects. */
+  /** Returns undefined if the connection is not known to be a member's. Never rejects. */
   async of(call: Request, delivery: Delivery): Promise<string | undefined> {
     const { fetcher } = call.client;
     if (fetcher === undefined) return undefined;

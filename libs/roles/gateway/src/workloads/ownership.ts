@@ -15,7 +15,7 @@ export interface Author {
 
 type Image = Pick<MetadataImage, "configs">;
 
-/** Undefined if the author may not make the change. The controller rejects the result if this gateway's record was stale. */
+/** Returns undefined if the author may not make the change. The controller rejects the result if this gateway's record was stale. */
 export function authorizedChange(change: WorkloadChange, author: Author, image: Image): WorkloadChange | undefined {
   if (author.may(ALTER, CLUSTER, CLUSTER_NAME)) return Object.assign({}, change, { checkedOwner: undefined });
   const record = workloadOf(image, change.workload);

@@ -4,7 +4,7 @@ import { isClientError, type KafkaClientError, refused } from "../client-error";
 import type { Cluster } from "../cluster";
 import { partitionName, type TopicPartition } from "../topic-partition";
 
-/** One partition's result in a leader's answer. */
+/** One partition's result in a leader's response. */
 export interface Refusal extends TopicPartition {
   errorCode: number;
 }

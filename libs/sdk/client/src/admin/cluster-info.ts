@@ -22,7 +22,7 @@ export function features(cluster: Cluster): ReturnType<Admin["features"]> {
   });
 }
 
-/** Undefined where the cluster does not offer DescribeQuorum, as with ZooKeeper. */
+/** Returns undefined where the cluster does not offer DescribeQuorum, as with ZooKeeper. */
 export async function describeQuorum(cluster: Cluster): ReturnType<Admin["describeQuorum"]> {
   try {
     return await cluster.retry(async () => {
@@ -58,7 +58,7 @@ export async function describeQuorum(cluster: Cluster): ReturnType<Admin["descri
   }
 }
 
-/** Retried while the new voter is catching up or another change is under way. Source: KIP-853. */
+/** Retried while the new voter is catching up or another change is in progress. Source: KIP-853. */
 export async function addRaftVoter(
   cluster: Cluster,
   voter: Parameters<Admin["addRaftVoter"]>[0],

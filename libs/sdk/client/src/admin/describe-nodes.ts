@@ -30,7 +30,7 @@ export async function describeNodes(cluster: Cluster): ReturnType<Admin["describ
   };
 }
 
-/** Undefined for Apache Kafka, for earlier releases, and for a client without Describe on the cluster. */
+/** Returns undefined for Apache Kafka, for earlier releases, and for a client without Describe on the cluster. */
 export async function registeredNodes(cluster: Cluster): Promise<RegisteredNode[] | undefined> {
   try {
     return await cluster.retry(async () => {

@@ -8,7 +8,7 @@ import { describeTopics } from "./topics";
 
 const PARTITIONS_MAX = 2000;
 
-/** An answer holds a limited number of partitions; its cursor says where the next one begins. Source: KIP-966. */
+/** A response holds a limited number of partitions; its cursor says where the next one begins. Source: KIP-966. */
 export async function describeTopicPartitions(
   cluster: Cluster,
   names: readonly string[],

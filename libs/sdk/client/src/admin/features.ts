@@ -35,7 +35,7 @@ export function describeFeatures(cluster: Cluster, nodeId?: number): Promise<Fea
 }
 
 /**
- * All or nothing: from version 2 on the answer has one error for the whole request, which is thrown. Older versions have one per
+ * All or nothing: from version 2 on the response has one error for the whole request, which is thrown. Older versions have one per
  * feature. Source: KIP-584, KIP-778.
  */
 export async function updateFeatures(

@@ -39,7 +39,7 @@ export async function changeWorkload(cluster: Cluster, change: WorkloadChange): 
   return (await exchange(cluster, "workloads", request)) === true;
 }
 
-/** Undefined if the cluster does not know the call. */
+/** Returns undefined if the cluster does not know the call. */
 async function exchange<Name extends CallName>(
   cluster: Cluster,
   name: Name,

@@ -50,7 +50,7 @@ export async function alterUserScramCredentials(
       user,
       error: errorCode === 0 ? null : refused(`change account ${user}`, errorCode, errorMessage),
     }));
-    // A node that is not the controller any more refuses all of them.
+    // A node that is not the controller any more rejects all of them.
     const retriable = outcome.every(({ error }) => error?.retriable === true) ? outcome[0]?.error : undefined;
     if (retriable) throw retriable;
   });

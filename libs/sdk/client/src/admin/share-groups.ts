@@ -44,7 +44,7 @@ function describeShareGroup(cluster: Cluster, groupId: string): Promise<ShareGro
   });
 }
 
-/** Empty for a group that does not exist. */
+/** Returns an empty result for a group that does not exist. */
 export function describeShareGroupOffsets(
   cluster: Cluster,
   groupId: string,

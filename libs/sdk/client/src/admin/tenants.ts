@@ -38,7 +38,7 @@ async function supported(cluster: Cluster, request: TenantRequest): Promise<Tena
   throw new KafkaClientError(message, KafkaError.UNSUPPORTED_VERSION);
 }
 
-/** Undefined if the cluster does not know the call. */
+/** Returns undefined if the cluster does not know the call. */
 function call(cluster: Cluster, request: TenantRequest): Promise<TenantResponse | undefined> {
   return cluster.retry(async () => {
     const response = await cluster.callAny(calls.describeCluster, { unknownTags: [callTag("tenants", request)] });

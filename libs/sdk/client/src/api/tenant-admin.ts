@@ -28,7 +28,7 @@ export interface CreateTenantOptions {
 export interface TenantAdmin {
   /** Needs Describe on the cluster, and includes the deleted tenants. A tenant's user gets only its own tenant. */
   listTenants(): Promise<TenantDescription[]>;
-  /** Undefined if there is no such tenant. */
+  /** Returns undefined if there is no such tenant. */
   describeTenant(name: string): Promise<TenantDescription | undefined>;
   /** The tenant of this client's user. Undefined if it has none, also in a cluster that does not support tenants. */
   ownTenant(): Promise<OwnTenant | undefined>;

@@ -160,13 +160,13 @@ export class ConsumerMember {
     return { groupId, memberId: this.memberId, instanceId, memberEpoch, rebalanceTimeoutMs: UNCHANGED_TIMEOUT };
   }
 
-  /** No answer arrived, so it is not certain what the coordinator knows. */
+  /** No response arrived, so it is not certain what the coordinator knows. */
   heartbeatFailed(): void {
     this.#told = undefined;
   }
 
   /**
-   * Handles the coordinator's answer. Returns "ok", "again" (send it again to the current coordinator), "fenced" (steps follow,
+   * Handles the coordinator's response. Returns "ok", "again" (send it again to the current coordinator), "fenced" (steps follow,
    * then it joins again), or "failed" (permanent error).
    */
   answered(response: ConsumerGroupHeartbeatResponse): "ok" | "again" | "fenced" | "failed" {

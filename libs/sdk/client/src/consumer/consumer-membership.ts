@@ -67,7 +67,7 @@ export class ConsumerMembership implements GroupMembership {
   }
 
   notice(errorCode: number): void {
-    // The group has moved on: the next answer has the new epoch, or says that this member is fenced.
+    // The group has moved on: the next response has the new epoch, or says that this member is fenced.
     if (outdated.includes(errorCode)) this.beat();
   }
 

@@ -34,8 +34,8 @@ export interface FetchedOptions {
 }
 
 /**
- * The records of one partition from one answer. Batches are decompressed when their first record is read; keys and values are
- * views of the answer (or of the decompressed batch). Markers and aborted records are skipped. Throws CorruptBatchError, or
+ * The records of one partition from one response. Batches are decompressed when their first record is read; keys and values are
+ * views of the response (or of the decompressed batch). Markers and aborted records are skipped. Throws CorruptBatchError, or
  * CompressionError from the codec.
  */
 export class FetchedRecords {

@@ -1,4 +1,4 @@
-// Keeps one fetch request open at every leader while there is room for the answers. No fetch sessions (KIP-227): they save request
+// Keeps one fetch request open at every leader while there is room for the responses. No fetch sessions (KIP-227): they save request
 // bytes for consumers of thousands of partitions, and this client is meant for few. Each new leader first confirms that it has the
 // records that were fetched (KIP-320).
 import { groupBy, KafkaError, timerMs, ZERO_UUID } from "@moldau/base";
@@ -22,7 +22,7 @@ export type FetchCluster = Pick<Cluster, "signal" | "events" | "topic" | "follow
 
 export interface FetcherOptions extends FetchHooks, Pick<ConsumerOptions, "onTruncated" | "isInspection"> {
   maxWaitMs: number;
-  /** Limit of one answer, and of all buffered records: above it no more is fetched. */
+  /** Limit of one response, and of all buffered records: above it no more is fetched. */
   fetchBytesMax: number;
   readCommitted: boolean;
   /** Maximum decompressed size of a batch. */

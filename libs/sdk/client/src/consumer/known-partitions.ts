@@ -2,7 +2,7 @@ import { KafkaError } from "@moldau/base";
 import { refused } from "../client-error";
 import type { Cluster } from "../cluster";
 
-/** A group assigns nothing of such a topic and reports no error, so its members would wait for ever. */
+/** A group assigns nothing of such a topic and reports no error, so its members would wait forever. */
 const unreadable: readonly number[] = [KafkaError.TOPIC_AUTHORIZATION_FAILED, KafkaError.INVALID_TOPIC_EXCEPTION];
 
 /**
@@ -19,7 +19,7 @@ export class KnownPartitions {
     private readonly onUnreadable: (error: Error) => void,
   ) {}
 
-  /** Looks up these topics, unless that was done. Without an answer no partition counts as new. */
+  /** Looks up these topics, unless that was done. Without a response no partition counts as new. */
   remember(topics: readonly string[]): void {
     const unknown = topics.filter((topic) => !this.counts.has(topic));
     if (unknown.length === 0) return;

@@ -2,7 +2,7 @@
 // States: out → joining → member → (told to rejoin) → joining …; left. With the assignor "range" all partitions are revoked before each
 // rebalance; with "cooperative-sticky" only those that move, after it, and then the member joins again (KIP-429). Joining begins only during
 // `poll`, and then continues in the background. Partitions are revoked only during `poll`, too, so never while the application works on their
-// records; heartbeats go on meanwhile, since that may take long.
+// records; heartbeats continue meanwhile, since that may take long.
 import { KafkaError, timerMs } from "@moldau/base";
 import type { JoinGroupResponse } from "@moldau/protocol";
 import { within } from "@moldau/timers";

@@ -26,7 +26,7 @@ export class TopicWatch {
 
   private async look(): Promise<void> {
     const topics = this.topics();
-    // Without an answer the next look tells.
+    // Without a response the next look tells.
     const answer = topics.length === 0 ? undefined : await this.cluster.metadata(topics).catch(() => undefined);
     if (this.cluster.signal.aborted) return;
     this.timer = setTimeout(() => void this.look(), timerMs(EVERY_MS)).unref();

@@ -217,7 +217,7 @@ export class WorkOrder {
     return progress;
   }
 
-  /** Undefined for records without a key: their order does not matter. */
+  /** Returns undefined for records without a key: their order does not matter. */
   private laneOf(record: IncomingRecord): string | undefined {
     if (this.order === "partition") return partitionName(record);
     return record.key === null ? undefined : `${partitionName(record)} ${Buffer.from(record.key).toString("latin1")}`;

@@ -25,7 +25,7 @@ export interface Batch {
   bytes: number;
   /** The time of its creation by the sender's clock, in ms, like all times here. */
   createdMs: number;
-  /** When it was created no other record was on its way: its sender waits for answers, so that nothing would join the batch. */
+  /** When it was created no other record was on its way: its sender waits for responses, so that nothing would join the batch. */
   isAlone: boolean;
   /** The deadline of the batch's oldest record. */
   deadlineMs: number;
@@ -35,7 +35,7 @@ export interface Batch {
   /** Closed for further records. */
   sealed: boolean;
   encoded: Encoded | undefined;
-  /** Whether an earlier attempt may have been appended although its answer was lost. */
+  /** Whether an earlier attempt may have been appended although its response was lost. */
   inDoubt: boolean;
 }
 

@@ -360,7 +360,7 @@ export class BufferedProducer implements Producer, ProducerQueue {
     }
   }
 
-  /** One request for all topics. Without an answer records go on to the partitions that are known. */
+  /** One request for all topics. Without a response records go on to the partitions that are known. */
   private refresh(nowMs: number): void {
     this.refreshedMs = nowMs;
     this.cluster.metadata([...this.used]).catch(() => undefined);

@@ -16,7 +16,7 @@ export interface JobIdentity {
 
 const EXPECTED_ID = `text of 1 to ${JOB_ID_BYTES_MAX} bytes, or a whole number`;
 
-/** Undefined if the value is no id. */
+/** Returns undefined if the value is no id. */
 export function jobIdText(given: unknown): string | undefined {
   const text = typeof given === "string" || Number.isSafeInteger(given) ? String(given) : "";
   return text !== "" && Buffer.byteLength(text) <= JOB_ID_BYTES_MAX ? text : undefined;

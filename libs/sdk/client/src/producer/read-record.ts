@@ -24,7 +24,7 @@ type Headers = NonNullable<RecordDraft["headers"]>;
 
 /**
  * Reads a record that may come from plain JavaScript. Where only one thing can be meant, that is sent: text in headers, headers as an object,
- * `timestamp` and the `key` of a header as other clients call them, digits for a number. Anything else is refused here, before it can spoil
+ * `timestamp` and the `key` of a header as other clients call them, digits for a number. Anything else is rejected here, before it can spoil
  * the batch of others. All bytes are copied, so the caller may reuse its buffers. A large value is copied into `memory`.
  * @throws KafkaClientError
  */

@@ -20,7 +20,7 @@ export interface Blame {
 const TOO_LARGE: readonly number[] = [KafkaError.MESSAGE_TOO_LARGE, KafkaError.RECORD_LIST_TOO_LARGE];
 const OF_RECORDS: readonly number[] = [KafkaError.INVALID_RECORD, KafkaError.INVALID_TIMESTAMP];
 
-/** Undefined if the error concerns the whole batch. */
+/** Returns undefined if the error concerns the whole batch. */
 export function blameRecords(batch: Batch, rejection: Rejection): Blame | undefined {
   const { errorCode, errorMessage, recordErrors } = rejection;
   if (TOO_LARGE.includes(errorCode)) return countOf(batch) > 1 ? halves(recordsOf(batch)) : undefined;

@@ -1,4 +1,4 @@
-// Sends batches from the accumulator to the leaders of their partitions and handles the answers.
+// Sends batches from the accumulator to the leaders of their partitions and handles the responses.
 // A batch: waiting → in flight → acknowledged | waiting again (same bytes, same sequence number) | split | failed.
 import { groupBy, KafkaError, timerMs } from "@moldau/base";
 import { compress, CompressionError } from "@moldau/compression";
@@ -133,7 +133,7 @@ export class Sender {
     this.identity = first;
   }
 
-  /** Stops all timers; waiting records are rejected with `error`. What is in flight ends with its answer, or with its connection. */
+  /** Stops all timers; waiting records are rejected with `error`. What is in flight ends with its response, or with its connection. */
   stop(error: Error): void {
     clearTimeout(this.timer);
     this.failWaiting(error);
@@ -200,7 +200,7 @@ export class Sender {
   private async exchange(nodeId: number, queues: readonly PartitionQueue[]): Promise<void> {
     if (queues.length === 0) return;
     const { acks, transaction, hooks } = this.options;
-    // A repeated batch is not written twice, so an idempotent producer need not wait long for an answer that may have been lost.
+    // A repeated batch is not written twice, so an idempotent producer need not wait long for a response that may have been lost.
     const longestMs = this.options.idempotent ? REPEAT_MS : Infinity;
     let timeoutMs = Math.min(longestMs, Math.max(1000, this.cluster.timeoutMs / 2));
     for (const queue of queues) timeoutMs = Math.min(timeoutMs, this.settingsOf(queue)?.replicationMsMax ?? Infinity);
@@ -340,7 +340,7 @@ export class Sender {
     if (any) this.onRoom();
   }
 
-  /** Ends the records whose time is over. A batch in flight stays until its answer, since the next one needs its sequence number. */
+  /** Ends the records whose time is over. A batch in flight stays until its response, since the next one needs its sequence number. */
   private expire(nowMs: number): void {
     const error = (queue: PartitionQueue): KafkaClientError => {
       const what = `produce to ${partitionName(queue)}: not acknowledged within ${this.cluster.timeoutMs} ms`;

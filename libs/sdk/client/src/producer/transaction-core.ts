@@ -2,10 +2,10 @@
 // a time, and reports the outcome with `answered`, `refused` or `gaveUp`.
 //
 // Transitions:
-// - uninitialized → initializing (init) → ready. A temporary refusal by the coordinator leads back.
+// - uninitialized → initializing (init) → ready. A temporary rejection by the coordinator leads back.
 // - ready → open (begin).
 // - open → committing (commit) → ready; open, abortable → aborting (abort) → ready. If nothing was written, no request is sent.
-//   Transactions v2: EndTxn's answer has the next epoch. v1: after a "bump" an InitProducerId raises it (KIP-360), also if the
+//   Transactions v2: EndTxn's response has the next epoch. v1: after a "bump" an InitProducerId raises it (KIP-360), also if the
 //   cluster was upgraded to v2 meanwhile.
 // - open, committing → abortable: a record or a request has failed, and the transaction has to be aborted.
 // - any → lost: fenced by another producer, or an error that cannot be recovered from.
@@ -137,7 +137,7 @@ export class TransactionCore {
     if (offsets.length === 0) return { outcome: {} };
     const operation: Operation = {};
     this.offsets.push({ operation, group, offsets, announced: false });
-    // Set even if the answer gets lost: the coordinator may have the transaction by then.
+    // Set even if the response gets lost: the coordinator may have the transaction by then.
     if (this.v2) this.started = true;
     return operation;
   }
@@ -213,7 +213,7 @@ export class TransactionCore {
     return this.state.name !== "aborting" || ask.kind === "endTxn" || ask.kind === "initProducerId";
   }
 
-  /** The answers to InitProducerId and to EndTxn of transactions v2 carry the producer's next id and epoch. */
+  /** The responses to InitProducerId and to EndTxn of transactions v2 carry the producer's next id and epoch. */
   answered(ask: TransactionRequest, producer?: ProducerIdentity): void {
     switch (ask.kind) {
       case "initProducerId":
@@ -250,7 +250,7 @@ export class TransactionCore {
     }
   }
 
-  /** The coordinator refused the request, after all retries. */
+  /** The coordinator rejected the request, after all retries. */
   refused(ask: TransactionRequest, error: KafkaClientError): void {
     const { state } = this;
     const { code } = error;
@@ -267,7 +267,7 @@ export class TransactionCore {
     this.failTransaction(error, code, verdict);
   }
 
-  /** No answer within the time limit. */
+  /** No response within the time limit. */
   gaveUp(ask: TransactionRequest, error: KafkaClientError): void {
     const { state } = this;
     if (ask.kind !== "initProducerId" && ask.kind !== "endTxn") {
@@ -308,7 +308,7 @@ export class TransactionCore {
 
   /** EndTxn was answered, or there was nothing to end. */
   private ended(operation: Operation): void {
-    // The answer carried a new epoch.
+    // The response carried a new epoch.
     if (this.v2) this.bumpNeeded = false;
     this.started = false;
     this.added.clear();

@@ -231,7 +231,7 @@ export class TransactionDriver implements SenderTransaction {
   }
 }
 
-/** Throws the most telling error if the answer has one for any partition. */
+/** Throws the most telling error if the response has one for any partition. */
 function throwWorst(results: readonly { what: string; code: number }[]): void {
   const failures = results.filter(({ code }) => code !== KafkaError.NONE);
   const said = failures.filter(({ code }) => code !== KafkaError.OPERATION_NOT_ATTEMPTED);

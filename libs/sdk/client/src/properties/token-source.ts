@@ -56,7 +56,7 @@ export function tokenSource(read: Read, login: ReadonlyMap<string, string>): Tok
   };
 }
 
-/** Source: RFC 6749, section 4.4. No error contains the secret or an answer of the issuer, which may repeat it. */
+/** Source: RFC 6749, section 4.4. No error contains the secret or a response of the issuer, which may repeat it. */
 async function issue(
   url: string,
   { id, secret, scope }: { id: string; secret: string; scope: string | undefined },

@@ -55,7 +55,7 @@ export function declare(before: StoredSchedule | undefined, declaration: Declara
   return { ...sent, stored: withDeclaration(sent.stored, declaration, nowMs) };
 }
 
-/** Undefined if nothing is due. */
+/** Returns undefined if nothing is due. */
 export function sendDue(
   before: StoredSchedule,
   { nowMs, writer, queuedMs }: Moment,

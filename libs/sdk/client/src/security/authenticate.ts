@@ -10,7 +10,7 @@ export interface Exchange {
   ask<Q, S>(call: Call<Q, S>, request: RequestFor<Q>): Promise<S>;
 }
 
-/** From version 1 on, the login's messages are requests, whose answers say why it failed (KIP-152). */
+/** From version 1 on, the login's messages are requests, whose responses say why it failed (KIP-152). */
 export const saslHandshake = { ...calls.saslHandshake, min: 1 };
 const NONCE_BYTES = 24;
 /** What Moldau and Apache Kafka respond to wrong credentials with PLAIN. */
@@ -22,7 +22,7 @@ const FIXED_REASONS: ReadonlySet<string> = new Set([
 const QUOTED_LENGTH_MIN = 4;
 
 /**
- * Logs in. Resolves to the time after which the node expects another login, in ms, 0 for never (KIP-368). A refusal rejects with an
+ * Logs in. Resolves to the time after which the node expects another login, in ms, 0 for never (KIP-368). A rejection rejects with an
  * error that is not retriable; no error contains a secret.
  */
 export async function authenticate(sasl: SaslOptions, { address, encrypted, ask }: Exchange): Promise<number> {

@@ -30,7 +30,7 @@ export async function examineListener(address: { host: string; port: number }): 
       if (isClientError(error) && isResponseNotTls(error)) {
         return { encrypted: undefined, mechanisms: undefined, isOtherProtocol: true };
       }
-      // It talks TLS, and refuses clients without a certificate.
+      // It talks TLS, and rejects clients without a certificate.
       if (encrypted && isClientError(error) && !error.retriable) return { encrypted, mechanisms: undefined };
     } finally {
       connection.close();
@@ -39,7 +39,7 @@ export async function examineListener(address: { host: string; port: number }): 
   return { encrypted: undefined, mechanisms: undefined };
 }
 
-/** A mechanism that does not exist is refused with a list of those that do. */
+/** A mechanism that does not exist is rejected with a list of those that do. */
 async function mechanismsOf(connection: Connection): Promise<readonly string[] | undefined> {
   const answer = await connection.request(saslHandshake, { mechanism: "" }, EXAMINE_MS).catch(() => undefined);
   return answer?.errorCode === KafkaError.UNSUPPORTED_SASL_MECHANISM ? answer.mechanisms : undefined;

@@ -3,7 +3,7 @@ interface HeldRequest {
   fail(error: Error): void;
 }
 
-/** Another login within a second of the last one is refused. Source: SaslServerAuthenticator. */
+/** Another login within a second of the last one is rejected. Source: SaslServerAuthenticator. */
 const RENEWAL_MS_MIN = 1_100;
 
 /**

@@ -31,7 +31,7 @@ export class TlsConnector {
         servername: serverName ?? sniOf(to.host),
         checkServerIdentity: (_host, certificate) =>
           checkServerName ? checkServerIdentity(serverName ?? to.host, certificate) : undefined,
-        // `verify` decides, since the certificate is gone when Node has refused it, and could not be described.
+        // `verify` decides, since the certificate is gone when Node has rejected it, and could not be described.
         rejectUnauthorized: false,
       });
   }

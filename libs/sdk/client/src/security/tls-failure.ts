@@ -68,7 +68,7 @@ const alerts: readonly (readonly [code: RegExp, meaning: string])[] = [
   [notTls, "its response is not TLS; omit `tls`"],
 ];
 
-/** The error for a refused handshake; undefined for any other failure of the connection. */
+/** The error for a rejected handshake; undefined for any other failure of the connection. */
 export function refusedHandshake(
   address: string,
   error: NodeJS.ErrnoException,
@@ -86,7 +86,7 @@ export function isResponseNotTls(error: Error): boolean {
   return notTls.test((error.cause as NodeJS.ErrnoException | undefined)?.code ?? "");
 }
 
-/** Java's client treats refused certificates as failed authentication, too. */
+/** Java's client treats rejected certificates as failed authentication, too. */
 function final(message: string, cause?: Error): KafkaClientError {
   return new KafkaClientError(message, KafkaError.SASL_AUTHENTICATION_FAILED, { cause });
 }

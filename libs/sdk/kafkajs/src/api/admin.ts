@@ -25,7 +25,7 @@ export interface TopicAdmin {
   describeCluster(): Promise<{ clusterId: string; controller: number | null; brokers: BrokerAddress[] }>;
   listTopics(): Promise<string[]>;
   fetchTopicMetadata(options?: { topics: string[] }): Promise<{ topics: ITopicMetadata[] }>;
-  /** False if one of the topics existed already. The others are created nevertheless. */
+  /** Returns false if one of the topics existed already. The others are created nevertheless. */
   createTopics(
     options: Timed & { topics: ITopicConfig[]; validateOnly?: boolean; waitForLeaders?: boolean },
   ): Promise<boolean>;

@@ -45,7 +45,7 @@ export function dataOf(given: unknown, onText?: OnText): Data {
   return String(given);
 }
 
-/** False for a plain object, whose text says nothing about its content, and for a value that cannot be converted. */
+/** Returns false for a plain object, whose text says nothing about its content, and for a value that cannot be converted. */
 function hasOwnText(given: unknown): boolean {
   try {
     return !String(given).includes("[object ");

@@ -88,7 +88,7 @@ export class Properties {
     return Object.fromEntries(keys.flatMap((key) => (this.text(key) === undefined ? [] : [[key, this.text(key)!]])));
   }
 
-  /** The keys that begin with the prefix and go on like `rest`, without the prefix. */
+  /** The keys that begin with the prefix and continue like `rest`, without the prefix. */
   under(prefix: string, rest: RegExp): [string, string][] {
     const keys = [...this.values.keys()].filter((key) => key.startsWith(prefix) && rest.test(key.slice(prefix.length)));
     return keys.map((key) => [key.slice(prefix.length), this.text(key)!]);

@@ -37,7 +37,7 @@ export async function createAtSource(
   }
 }
 
-/** Undefined if the mirror's user may not create it. The status then reports a topic that only this cluster has. */
+/** Returns undefined if the mirror's user may not create it. The status then reports a topic that only this cluster has. */
 async function create(
   { source }: Session,
   { name, numPartitions, replicationFactor, configs }: NewTopic,

@@ -17,7 +17,7 @@ export function deleteRetentionMs(image: MetadataImage, topicId: Uuid): number |
 
 /**
  * Checks a fetch that has shown compacted offsets: they may have had the tombstones of keys that were already copied,
- * which would then exist here for ever.
+ * which would then exist here forever.
  */
 export function missedDeletions({ image, context: { clock } }: LocalCluster, cursor: Cursor): MirrorStop | undefined {
   const retentionMs = deleteRetentionMs(image, cursor.topicId) ?? Infinity;

@@ -22,7 +22,7 @@ export function isPurged(image: MetadataImage, { topic, topicId }: NamedPartitio
   return retentionMs < 0 || retentionMs >= Number.MAX_SAFE_INTEGER;
 }
 
-/** Undefined if the local leader does not respond. */
+/** Returns undefined if the local leader does not respond. */
 export async function openTransactionsOf(
   local: LocalCluster,
   { topic, partition }: NamedPartition,

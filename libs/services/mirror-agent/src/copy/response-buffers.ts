@@ -25,7 +25,7 @@ export class ResponseBuffers {
     this.#sizeBytes = sizeBytes;
   }
 
-  /** Undefined for a small response, and for one above the limit, whose announced length is not trusted. */
+  /** Returns undefined for a small response, and for one above the limit, whose announced length is not trusted. */
   take(responseBytes: number): Uint8Array | undefined {
     if (responseBytes < REUSED_BYTES_MIN || responseBytes > this.#sizeBytes) return undefined;
     this.#takenMs = this.clock.monotonicMs();

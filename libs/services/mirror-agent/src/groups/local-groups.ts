@@ -28,7 +28,7 @@ export interface GroupRef {
 
 export interface LocalGroups {
   readonly byId: ReadonlyMap<string, GroupRef & { readonly hasMembers: boolean }>;
-  /** False if the group's coordinator has not responded. */
+  /** Returns false if the group's coordinator has not responded. */
   isKnown(groupId: string): boolean;
 }
 

@@ -106,7 +106,7 @@ export class TopicFollower {
     }
   }
 
-  /** False if a topic of this cluster is in the way. */
+  /** Returns false if a topic of this cluster is in the way. */
   async #followOne(atSource: SourceTopic, handovers: Outcome["handovers"]): Promise<boolean> {
     const { local, name, mirror } = this.session;
     const topic = local.image.topicsByName.get(atSource.name);

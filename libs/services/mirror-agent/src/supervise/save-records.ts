@@ -130,7 +130,7 @@ function frozenForMs({ local: { image, context } }: Session, { id }: TopicImage)
   return context.clock.nowMs() - (mirroredTopicOf(image, id)?.frozenMs ?? 0);
 }
 
-/** False if the ranges have only control records, as after a takeover without writes. */
+/** Returns false if the ranges have only control records, as after a takeover without writes. */
 async function hasRecordsIn(
   { local }: Session,
   { id: topicId }: TopicImage,

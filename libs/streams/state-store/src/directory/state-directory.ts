@@ -200,7 +200,7 @@ async function readProcessId(directory: string): Promise<string> {
   return processId;
 }
 
-/** Null if the file is missing or damaged. */
+/** Returns null if the file is missing or damaged. */
 async function readJson(path: string): Promise<unknown> {
   try {
     return JSON.parse(await readText(nodeDisk, path));

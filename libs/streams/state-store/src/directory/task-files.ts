@@ -89,7 +89,7 @@ export class TaskFiles {
     return new TaskFiles(location, new LmdbFile(lmdb, paths.data, plans.length), plans, status, discarded);
   }
 
-  /** Undefined if the file has never had the store. */
+  /** Returns undefined if the file has never had the store. */
   layoutOf(name: string): string | undefined {
     return this.#stores.find((store) => store.name === name)?.layout;
   }

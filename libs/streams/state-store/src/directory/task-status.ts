@@ -35,7 +35,7 @@ export function isComplete({ openIn }: TaskStatus, boot: Boot): boolean {
   return openIn === undefined || openIn === boot;
 }
 
-/** Undefined if the file is missing or damaged. */
+/** Returns undefined if the file is missing or damaged. */
 export async function readStatus(path: string): Promise<TaskStatus | undefined> {
   const text = await readText(nodeDisk, path).catch((error: unknown) => {
     if (isMissing(error)) return "";

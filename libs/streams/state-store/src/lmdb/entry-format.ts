@@ -50,7 +50,7 @@ export function encodeValue(key: StoreKey, storedKey: string, value: Uint8Array)
   return stored;
 }
 
-/** Undefined if the checksum does not match. The value is a view of `stored`. */
+/** Returns undefined if the checksum does not match. The value is a view of `stored`. */
 export function decodeEntry(storedKey: string, stored: Buffer): Entry | undefined {
   if (!isIntact(storedKey, stored, 0, stored.length)) return undefined;
   if (storedKey.length <= SHORT_KEY_BYTES_MAX) return [storedKey, stored.subarray(CHECKSUM_BYTES)];

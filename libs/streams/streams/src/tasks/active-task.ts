@@ -220,7 +220,7 @@ export class ActiveTask extends LocalTask {
     return this.task?.view(name);
   }
 
-  /** Undefined until the store is complete. */
+  /** Returns undefined until the store is complete. */
   snapshot(name: string): StoreSnapshot | undefined {
     if (this.phase !== "running") return undefined;
     const { signal } = this.attempt;

@@ -14,7 +14,7 @@ export class InitialInput {
   readonly repartitionTopics: readonly string[];
   private readonly ends = new Map<string, number>();
   private lookups = 0;
-  /** A foreign-key join has a cycle of repartition topics, in which tasks would extend each other's input for ever. */
+  /** A foreign-key join has a cycle of repartition topics, in which tasks would extend each other's input forever. */
   private handoversLeft: number;
 
   constructor({ repartitionTopics, subtopologies }: TopologyPlan, { sinkTopics }: SubtopologyPlan) {

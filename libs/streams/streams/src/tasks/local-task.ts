@@ -100,7 +100,7 @@ export abstract class LocalTask {
     this.reportedError = undefined;
   }
 
-  /** Undefined until the store is complete. */
+  /** Returns undefined until the store is complete. */
   view(name: string): StoreView | undefined {
     if (this.phase !== "running") return undefined;
     return this.stores.plans.find((store) => store.name === name)?.view(this.stores.store(name));

@@ -1,6 +1,6 @@
 import { Chain, type Link, type TimeOrder } from "./time-order";
 
-/** A topology that is replaced is first removed, and its readers must go on waiting for it meanwhile. */
+/** A topology that is replaced is first removed, and its readers must continue waiting for it meanwhile. */
 const KEPT_AFTER_REMOVAL_MS = 10_000;
 
 /** The topologies of a runtime that others may wait for. One that has failed stays, because it is likely to continue. */

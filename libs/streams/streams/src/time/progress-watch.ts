@@ -190,7 +190,7 @@ export class ProgressWatch {
     return `task ${subtopology}_${writer - firstId}${owner}`;
   }
 
-  /** Undefined if a topic has a new partition, whose task is unknown. The runtime soon notices that too, and replaces the tasks. */
+  /** Returns undefined if a topic has a new partition, whose task is unknown. The runtime soon notices that too, and replaces the tasks. */
   private async sample(): Promise<ProgressSample | undefined> {
     const { samples, plan } = this.services;
     const { upstreams, partitionCounts } = this.order;

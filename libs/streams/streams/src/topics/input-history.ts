@@ -88,7 +88,7 @@ export class InputHistory {
     return this.inputs.get(topic)!.committed.includes(partition);
   }
 
-  /** A commit that was under way when its topic was recreated. In another cluster, the topic is a copy and the offset is valid. */
+  /** A commit that was in progress when its topic was recreated. In another cluster, the topic is a copy and the offset is valid. */
   isOfDeletedTopic(at: Pick<CommittedOffset, "topic" | "offset" | "metadata">): boolean {
     return isOfEarlierTopic(at, this.topics.get(at.topic)!, this.clusterId);
   }

@@ -69,7 +69,7 @@ export function readManifest(metadata: string): StoreEntry[] {
   });
 }
 
-/** Undefined if another program has committed the offset. Java would carry outdated entries along, and merge those of all inputs. */
+/** Returns undefined if another program has committed the offset. Java would carry outdated entries along, and merge those of all inputs. */
 export function readFacts({ offset, metadata }: Position): CommitFacts | undefined {
   const { entries } = decode(metadata);
   const [input, other] = entries.filter(({ key }) => key.startsWith(INPUT));

@@ -11,7 +11,7 @@ const TOMBSTONE_MS = 86_400_000;
 /** A changelog with less than its store needs loses records that the store still has. */
 const DURATIONS = ["retention.ms", "min.compaction.lag.ms"];
 
-/** Empty if this user may not read the configuration. */
+/** Returns an empty result if this user may not read the configuration. */
 export async function readConfigs(admin: Admin, name: string): Promise<TopicConfigs> {
   const entries = await admin.describeConfigs({ type: "topic", name }).catch((error: unknown) => {
     if (hasCode(error, KafkaError.TOPIC_AUTHORIZATION_FAILED, KafkaError.UNKNOWN_TOPIC_OR_PARTITION)) return [];

@@ -21,7 +21,7 @@ export class RecentKeys {
   private readonly keys = new Map<StoreKey, Recent>();
   private bytes = 0;
 
-  /** Undefined unless the key was added with this time or an earlier one. */
+  /** Returns undefined unless the key was added with this time or an earlier one. */
   find(key: StoreKey, fromMs: number): Readonly<Recent> | undefined {
     const recent = this.keys.get(key);
     return recent !== undefined && recent.fromMs <= fromMs ? recent : undefined;

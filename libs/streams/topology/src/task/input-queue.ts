@@ -232,7 +232,7 @@ export class InputQueue {
     return this.records.length > (this.bytes < SUCCESSORS.bytesMax ? SUCCESSORS.max : SUCCESSORS.min);
   }
 
-  /** Undefined if it depends on records that have not been read yet. */
+  /** Returns undefined if it depends on records that have not been read yet. */
   private credibilityOfHead(): InputQueue["credibility"] | undefined {
     const { source, timestampMs, partition, code, task } = this;
     if (code !== undefined && (source.isInternal || (this.followsWriter && code !== 0)))
@@ -268,7 +268,7 @@ export class InputQueue {
     return timestamps.at(index)!;
   }
 
-  /** Infinity for a record that cannot be decoded now. Its failure is reported when it is the head. */
+  /** Returns Infinity for a record that cannot be decoded now. Its failure is reported when it is the head. */
   private peekTimestamp(index: number): number {
     const { node, keys, values } = this.source;
     const queued = this.records.at(index)!;

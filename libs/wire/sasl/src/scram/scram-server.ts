@@ -1,7 +1,7 @@
 /**
  * The server's side of SCRAM: HMACs only, so that logins cost little. Source: RFC 5802, ScramSaslServer.
  *
- * An unknown user gets the same answers as a known one, and is refused in the second round like a wrong password. Kafka refuses it in
+ * An unknown user gets the same answers as a known one, and is rejected in the second round like a wrong password. Kafka rejects it in
  * the first.
  */
 import { createHmac } from "node:crypto";

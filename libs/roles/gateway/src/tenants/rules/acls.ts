@@ -125,7 +125,7 @@ function fullAcl(acl: AclBinding, { names, tenant }: Scope): AclBinding {
   });
 }
 
-/** Undefined for an ACL that the tenant could not have created, such as one that lets an outsider read its topics. */
+/** Returns undefined for an ACL that the tenant could not have created, such as one that lets an outsider read its topics. */
 function localAcl<Acl extends AclBinding>(acl: Acl, scope: Scope): Acl | undefined {
   const name = scope.names.local(acl.resourceName);
   if (name === undefined || (acl.patternType === LITERAL && (name === "" || name === WILDCARD))) return undefined;

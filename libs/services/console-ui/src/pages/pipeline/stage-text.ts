@@ -32,7 +32,7 @@ export function rateOf({ kind, rate }: PipelineStage): string {
   return kind === "consumer" ? byteRate(rate) : perSecond(rate);
 }
 
-/** Undefined for a stage that has no page of its own. */
+/** Returns undefined for a stage that has no page of its own. */
 export function pageOf({ kind, name }: Owner): string | undefined {
   if (kind === "topic") return href(["topics", name]);
   if (kind === "connector") return href(["connectors", name]);
