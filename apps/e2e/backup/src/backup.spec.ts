@@ -21,7 +21,7 @@ import {
   type Producer,
 } from "@moldau/client";
 import { OPERATING_SYSTEMS, writeFile } from "@moldau/disk";
-import { openIncidents, remedied } from "@moldau/e2e-support";
+import { openIncidents, remedied, story } from "@moldau/e2e-support";
 import { MemoryDisk } from "@moldau/memory-disk";
 import { directoryStore, type ObjectStore } from "@moldau/object-store";
 import { startCluster, type TestCluster } from "@moldau/testkit";
@@ -115,7 +115,9 @@ function stopAtFirstProgress() {
 
 const topicsOf = async ({ admin }: Side) => (await admin.listTopics()).map(({ name }) => name).join();
 
-it("restores committed records, offsets over gaps, and settings", async () => {
+const step = story("backups of one cluster, and their restores into another");
+
+step("restores committed records, offsets over gaps, and settings", async () => {
   const { admin, client } = source;
   const at = { topic: "orders", partition: 1 };
   await admin.createTopic({ name: "orders", partitions: 3, configs: { "segment.ms": "777777" } });
@@ -185,7 +187,7 @@ it("restores committed records, offsets over gaps, and settings", async () => {
   expect(await topicsOf(target)).not.toContain("unfinished");
 });
 
-it("copies only what is new, forgets what was deleted, and prunes what no snapshot needs", async () => {
+step("copies only what is new, forgets what was deleted, and prunes what no snapshot needs", async () => {
   const { store, send, save, load, expectSame } = await scene("growing", 6);
   await save();
   expect(await save()).toMatchObject({ snapshot: 2, records: 6, newRecords: 0 });
@@ -199,7 +201,7 @@ it("copies only what is new, forgets what was deleted, and prunes what no snapsh
   await expectSame();
 });
 
-it("starts again for a topic that was made anew, and where a tombstone may have been missed", async () => {
+step("starts again for a topic that was made anew, and where a tombstone may have been missed", async () => {
   const { save, send } = await scene("anew", 1);
   await save();
   await source.admin.deleteTopic("anew");
@@ -211,7 +213,7 @@ it("starts again for a topic that was made anew, and where a tombstone may have 
   for (const snapshot of [2, 3]) expect(await save()).toMatchObject({ snapshot, records: 2, newRecords: 2 });
 });
 
-it("follows retention that overtakes it", async () => {
+step("follows retention that overtakes it", async () => {
   const { store, save, load, expectSame } = await scene("overtaken", 30);
   const put: ObjectStore["put"] = async (path, bytes) => {
     if (path.endsWith(".log"))
@@ -223,7 +225,7 @@ it("follows retention that overtakes it", async () => {
   await expectSame();
 });
 
-it("goes on after interruptions, and never looks whole before", async () => {
+step("goes on after interruptions, and never looks whole before", async () => {
   const { store, save, load, expectSame } = await scene("stopped", 20);
   await expect(save(stopAtFirstProgress())).rejects.toThrow("stopped");
   expect(await listSnapshots(store)).toEqual({ snapshots: [], unfinished: 1 });
@@ -241,7 +243,7 @@ it("goes on after interruptions, and never looks whole before", async () => {
   expect(await topicsOf(target)).not.toContain("unfinished");
 });
 
-it("does not restore into topics with other data", async () => {
+step("does not restore into topics with other data", async () => {
   const { save, load, expectSame } = await scene("mixed", 4);
   await save();
   await expect(save({ client: target.client })).rejects.toThrow("has backups of cluster");
@@ -260,7 +262,7 @@ it("does not restore into topics with other data", async () => {
   await expectSame();
 });
 
-it("finds damage, and a newer format", async () => {
+step("finds damage, and a newer format", async () => {
   const { store, save, load } = await scene("damaged", 4);
   await save();
   const [first, second] = (await keysIn(store, "records/")) as [string, string];
@@ -304,45 +306,49 @@ async function useFormerPaths(disk: MemoryDisk, store: ObjectStore): Promise<voi
   await store.put(path, Buffer.from(JSON.stringify({ ...document, sha256 })));
 }
 
-describe("topic names that a file system confuses or rejects", () => {
-  const twins = ["Twin", "twin"];
-  const all = [...twins, "con.log", "L".repeat(230)];
-  beforeAll(async () => {
-    for (const topic of all) {
-      await source.admin.createTopic({ name: topic });
-      await source.producer.send({ topic, value: topic });
-    }
-  });
-
-  async function continueAndRestore(disk: MemoryDisk, topics: string[], prefix: string): Promise<void> {
-    const store = directoryStore("/backup", disk);
-    await source.producer.send({ topic: "twin", value: prefix });
-    expect(await backUp(store, { client: source.client, topics })).toMatchObject({ snapshot: 2, newRecords: 1 });
-    expect(await pruneSnapshots(store, { keep: 1 })).toMatchObject({ snapshots: 1, files: 0 });
-    const afterPowerFailure = directoryStore("/backup", disk.crash("onlySynced"));
-    expect(await verifySnapshot(afterPowerFailure)).toMatchObject({ snapshot: 2, damaged: [] });
-    await restore(afterPowerFailure, { client: target.client, prefix });
-    for (const topic of topics) expect(await contentOf(target, prefix + topic)).toEqual(await contentOf(source, topic));
+const twins = ["Twin", "twin"];
+const all = [...twins, "con.log", "L".repeat(230)];
+step("topic names that a file system confuses or rejects are prepared", async () => {
+  for (const topic of all) {
+    await source.admin.createTopic({ name: topic });
+    await source.producer.send({ topic, value: topic });
   }
+});
 
-  it.each(OPERATING_SYSTEMS)("are backed up, pruned and restored on %s", async (system) => {
+async function continueAndRestore(disk: MemoryDisk, topics: string[], prefix: string): Promise<void> {
+  const store = directoryStore("/backup", disk);
+  await source.producer.send({ topic: "twin", value: prefix });
+  expect(await backUp(store, { client: source.client, topics })).toMatchObject({ snapshot: 2, newRecords: 1 });
+  expect(await pruneSnapshots(store, { keep: 1 })).toMatchObject({ snapshots: 1, files: 0 });
+  const afterPowerFailure = directoryStore("/backup", disk.crash("onlySynced"));
+  expect(await verifySnapshot(afterPowerFailure)).toMatchObject({ snapshot: 2, damaged: [] });
+  await restore(afterPowerFailure, { client: target.client, prefix });
+  for (const topic of topics) expect(await contentOf(target, prefix + topic)).toEqual(await contentOf(source, topic));
+}
+
+step.each<[(typeof OPERATING_SYSTEMS)[number]]>(OPERATING_SYSTEMS.map((system) => [system]))(
+  "topic names that a file system confuses or rejects are backed up, pruned and restored",
+  async (system) => {
     const disk = new MemoryDisk({ system });
     await backUp(directoryStore("/backup", disk), { client: source.client, topics: all });
     expect(await disk.list("/backup/records/1")).toHaveLength(all.length);
     await continueAndRestore(disk, all, `${system}.`);
-  });
+  },
+);
 
-  it("are found where an earlier release put them into one folder", async () => {
+step(
+  "topic names that a file system confuses or rejects are found where an earlier release put them into one folder",
+  async () => {
     const disk = new MemoryDisk({ system: "windows" });
     const store = directoryStore("/backup", disk);
     await backUp(store, { client: source.client, topics: twins });
     await useFormerPaths(disk, store);
     expect(await disk.list("/backup/records/1")).toHaveLength(1);
     await continueAndRestore(disk, twins, "former.");
-  });
-});
+  },
+);
 
-it("restores records that fit the topic's limits only in their own codec, or no longer fit at all", async () => {
+step("restores records that fit the topic's limits only in their own codec, or no longer fit at all", async () => {
   const topic = "limited";
   const { save, load, expectSame } = await scene(topic, 0);
   const producer = createProducer({ ...source.client, compression: "gzip", lingerMs: 0 });
@@ -368,8 +374,8 @@ it("restores records that fit the topic's limits only in their own codec, or no 
   expect(warnings).toHaveLength(1);
 });
 
-it.each([true, false])(
-  "never replaces the snapshot of a backup that finished first; hard links: %s",
+step.each([[true], [false]])(
+  "never replaces the snapshot of a backup that finished first; hard links",
   async (hasLinks) => {
     const disk = new MemoryDisk();
     disk.failing = (operation) => (operation === "link" && !hasLinks ? "EPERM" : undefined);
@@ -387,7 +393,7 @@ it.each([true, false])(
   },
 );
 
-it("passes its signal to every call to the store", async () => {
+step("passes its signal to every call to the store", async () => {
   const { store, save } = await scene("hanging", 1);
   await save();
   const { client } = target;
@@ -412,7 +418,7 @@ it("passes its signal to every call to the store", async () => {
   }
 });
 
-it("rejects records whose schema id has another meaning in the target", async () => {
+step("rejects records whose schema id has another meaning in the target", async () => {
   const { save, load } = await scene("framed", 0);
   for (const [side, schema] of [
     [source, '"int"'],
@@ -431,7 +437,7 @@ it("rejects records whose schema id has another meaning in the target", async ()
   expect(await load({ ignoreSchemaIds: true })).toMatchObject({ records: 1 });
 });
 
-it("stops an application whose offsets are restored without its state", async () => {
+step("stops an application whose offsets are restored without its state", async () => {
   const { save, load } = await scene("sums-input", 1);
   await source.admin.createTopic({ name: "sums-store-changelog" });
   await source.admin.commitOffsets("sums", [{ topic: "sums-input", partition: 0, offset: 1 }]);
@@ -443,7 +449,7 @@ it("stops an application whose offsets are restored without its state", async ()
   expect(await topicsOf(target)).toContain("sums-stopped-by-restore");
 });
 
-it("restores the position of a redrive without the id of the saved topic", async () => {
+step("restores the position of a redrive without the id of the saved topic", async () => {
   const { save, load } = await scene("dlq.mails", 1);
   const [saved] = await source.admin.describeTopics(["dlq.mails"]);
   const position = { topic: "dlq.mails", partition: 0, offset: 1 };
@@ -455,7 +461,7 @@ it("restores the position of a redrive without the id of the saved topic", async
   ]);
 });
 
-it("protects a topic from defaults of the target that keep fewer records", async () => {
+step("protects a topic from defaults of the target that keep fewer records", async () => {
   const { save, load } = await scene("inheriting", 1);
   await save();
   await target.admin.alterConfigs(
@@ -470,7 +476,7 @@ it("protects a topic from defaults of the target that keep fewer records", async
   });
 });
 
-it("warns of connector configurations in each snapshot that has them", async () => {
+step("warns of connector configurations in each snapshot that has them", async () => {
   const topic = "worker-settings";
   const { save } = await scene(topic, 0);
   const onWarning = jest.fn();
@@ -483,7 +489,7 @@ it("warns of connector configurations in each snapshot that has them", async () 
   expect(warnings).toHaveLength(2);
 });
 
-it("restores the record and the incidents of a workload with its output", async () => {
+step("restores the record and the incidents of a workload with its output", async () => {
   const workload = { kind: "streams", name: "declared" } as const;
   const incident = { key: "k", message: "m", repair: "r", atMs: 1 };
   const declaration = { groups: ["declared"], inputs: [], outputs: ["declared"], stateTopics: [] };
@@ -498,7 +504,7 @@ it("restores the record and the incidents of a workload with its output", async 
   });
 });
 
-it("reports the input that a group had lost before the backup", async () => {
+step("reports the input that a group had lost before the backup", async () => {
   const at = { topic: "outrun", partition: 0 };
   await source.admin.createTopic({ name: at.topic, partitions: 1 });
   for (const value of ["a", "b", "c"]) await source.producer.send({ ...at, value });
@@ -521,7 +527,7 @@ it("reports the input that a group had lost before the backup", async () => {
   expect((await target.admin.describeWorkloads())!.affectedTopics).not.toContain("late-out");
 });
 
-it("opens an incident for each connector of the target whose offsets a restored topic invalidates", async () => {
+step("opens an incident for each connector of the target whose offsets a restored topic invalidates", async () => {
   const { save, load } = await scene("captured", 1);
   const connectors = {
     capture: { outputs: ["captured"] },

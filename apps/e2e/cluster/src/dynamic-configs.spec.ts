@@ -73,7 +73,8 @@ it("a key that needs a restart is rejected with the reason", async () => {
     admin.alterConfigs(allBrokers, { "log.retention.ms": "soon" }, { validateOnly: true }),
   ).rejects.toMatchObject({ code: KafkaError.INVALID_REQUEST });
   await admin.alterConfigs(allBrokers, { "log.retention.ms": "7" }, { validateOnly: true });
-  expect(await valueOf({ type: "topic", name: "orders" }, "retention.ms")).toEqual(["86400000", fromFile]);
+  await admin.createTopic({ name: "validated" });
+  expect(await valueOf({ type: "topic", name: "validated" }, "retention.ms")).toEqual(["86400000", fromFile]);
 });
 
 it("log levels of a broker are listed and changed on that broker alone", async () => {

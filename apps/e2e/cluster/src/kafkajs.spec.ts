@@ -1,4 +1,4 @@
-import { until } from "@moldau/e2e-support";
+import { story, until } from "@moldau/e2e-support";
 import { type Consumer, Kafka, logLevel } from "kafkajs";
 import { startCluster, type TestCluster } from "@moldau/testkit";
 
@@ -13,7 +13,9 @@ beforeAll(async () => {
 });
 afterAll(() => cluster.stop());
 
-it("the first group of a cluster finds its coordinator without an error in kafkajs's log", async () => {
+const step = story("kafkajs against a new cluster");
+
+step("the first group of a cluster finds its coordinator without an error in kafkajs's log", async () => {
   const errors: unknown[] = [];
   const logCreator = () => (entry: unknown) => void errors.push(entry);
   const admin = new Kafka({ brokers: [...cluster.bootstrap], logLevel: logLevel.ERROR, logCreator }).admin();
@@ -51,7 +53,7 @@ async function collect(consumer: Consumer, topic: string, seen: string[]): Promi
   await consumer.run({ eachMessage: async ({ message }) => void seen.push(message.value!.toString()) });
 }
 
-it("creates, describes and deletes topics", async () => {
+step("creates, describes and deletes topics", async () => {
   await withAdmin(async (admin) => {
     await admin.createTopics({ topics: [{ topic: "made", numPartitions: 4 }], waitForLeaders: true });
     const { topics } = await admin.fetchTopicMetadata({ topics: ["made"] });
@@ -62,7 +64,7 @@ it("creates, describes and deletes topics", async () => {
   });
 });
 
-it("delivers every record to the group, across a rebalance", async () => {
+step("delivers every record to the group, across a rebalance", async () => {
   const topic = "grouped";
   await withAdmin((admin) => admin.createTopics({ topics: [{ topic, numPartitions: 4 }], waitForLeaders: true }));
   const values = (from: number) => Array.from({ length: 200 }, (_, i) => `v${from + i}`);
@@ -86,7 +88,7 @@ it("delivers every record to the group, across a rebalance", async () => {
   }
 });
 
-it("resumes from committed offsets after a restart of the cluster", async () => {
+step("resumes from committed offsets after a restart of the cluster", async () => {
   const topic = "resumed";
   await withAdmin((admin) => admin.createTopics({ topics: [{ topic, numPartitions: 2 }], waitForLeaders: true }));
   await produce(topic, ["a", "b", "c"]);
@@ -107,7 +109,7 @@ it("resumes from committed offsets after a restart of the cluster", async () => 
   expect(after.sort()).toEqual(["d", "e"]);
 });
 
-it("counts requests in its metrics", async () => {
+step("counts requests in its metrics", async () => {
   const text = await cluster.metrics();
   expect(text).toMatch(/kafka_network_requestmetrics_requests_total\{request="Produce",version="\d+"\} [1-9]/);
   expect(text).toMatch(/kafka_server_brokertopicmetrics_messagesin_total\{topic="grouped"\} 400/);

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type Admin, createAdmin } from "@moldau/client";
-import { until } from "@moldau/e2e-support";
+import { story, until } from "@moldau/e2e-support";
 import { startCluster, type TestCluster } from "@moldau/testkit";
 import { runMoldau } from "./testing/run-moldau";
 
@@ -23,7 +23,9 @@ afterAll(async () => {
   rmSync(folder, { recursive: true });
 });
 
-it("warns of a placement in one rack, and only of that", async () => {
+const step = story("commands that reduce the safety of partitions");
+
+step("warns of a placement in one rack, and only of that", async () => {
   await admin.createTopic({ name: "orders", assignments: [[1, 2]] });
   const warning = /warning: .*replicas can fail together.*orders-0 \(brokers \d and \d share machine /i;
   expect((await moldau("topic reassign orders --assign 3,2 --dry-run")).output).not.toMatch(/warning/i);
@@ -38,13 +40,13 @@ it("warns of a placement in one rack, and only of that", async () => {
   expect((await moldau(line, file)).output).toMatch(warning);
 });
 
-it("warns if a rebalance is to drain an unknown broker", async () => {
+step("warns if a rebalance is to drain an unknown broker", async () => {
   const { isSuccess, output } = await moldau("rebalance plan --remove 3,77");
   expect(isSuccess).toBe(true);
   expect(output.match(/warning: broker \d+ of --remove/g)).toEqual(["warning: broker 77 of --remove"]);
 });
 
-it("unregisters the broker of an only replica only with --accept-data-loss", async () => {
+step("unregisters the broker of an only replica only with --accept-data-loss", async () => {
   await admin.createTopic({ name: "single", assignments: [[2]] });
   await cluster.stopNode(2);
   const line = `kafka-cluster unregister --bootstrap-server ${cluster.bootstrap.join()} --id 2`;

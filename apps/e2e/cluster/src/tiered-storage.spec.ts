@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { type Admin, createAdmin, createConsumer, createProducer, createShareConsumer } from "@moldau/client";
-import { until } from "@moldau/e2e-support";
+import { story, until } from "@moldau/e2e-support";
 import { startCluster, type TestCluster } from "@moldau/testkit";
 
 const RECORDS = 60;
@@ -56,7 +56,9 @@ afterAll(async () => {
   rmSync(bucket, { recursive: true });
 });
 
-it("serves the history from a broker that has never had it", async () => {
+const step = story("the life of a tiered topic");
+
+step("serves the history from a broker that has never had it", async () => {
   await admin.reassignPartitions([{ ...at, replicas: [2] }]);
   await until(async () => (await admin.listReassignments()).length === 0);
   const consumer = createConsumer({ bootstrap: cluster.bootstrap });
@@ -73,7 +75,7 @@ it("serves the history from a broker that has never had it", async () => {
   expect(await cluster.metrics()).toMatch(/remotelogsizebytes\{topic="history"\} [1-9]/);
 });
 
-it("gives the history to a share group", async () => {
+step("gives the history to a share group", async () => {
   await admin.alterConfigs({ type: "group", name: "jobs" }, { "share.auto.offset.reset": "earliest" });
   const consumer = createShareConsumer({ bootstrap: cluster.bootstrap, groupId: "jobs" });
   await consumer.subscribe([at.topic]);
@@ -83,18 +85,18 @@ it("gives the history to a share group", async () => {
   expect(read).toEqual(offsets);
 });
 
-it.each([
+step.each<[Record<string, string>, string]>([
   [{ "cleanup.policy": "compact" }, "only supports topics with cleanup.policy=delete"],
   [{ "retention.ms": "5", "local.retention.ms": "6" }, "must not be more than retention.ms"],
   [{ "retention.bytes": "5", "local.retention.bytes": "-1" }, "must not be -1"],
   [{ "remote.copy.lag.bytes": "2" }, "must not exceed local.retention.bytes"],
   [{ "remote.log.copy.disable": "true" }, "must be -2 or equal to retention.bytes"],
   [{ "remote.storage.enable": "false" }, "invalid to disable remote storage without deleting"],
-])("rejects %j", async (changes, message) => {
+])("rejects a change", async (changes, message) => {
   await expect(admin.alterConfigs({ type: "topic", name: at.topic }, changes)).rejects.toThrow(message);
 });
 
-it("gives a consumer the records before a missing object, and then an error", async () => {
+step("gives a consumer the records before a missing object, and then an error", async () => {
   const files = readdirSync(bucket, { recursive: true }).map(String);
   const lost = files.filter((name) => name.endsWith(".log")).sort()[1]!;
   rmSync(join(bucket, lost));
@@ -113,14 +115,14 @@ it("gives a consumer the records before a missing object, and then an error", as
   expect(read).toEqual(offsets.slice(0, lostOffset));
 });
 
-it("leaves no file of a deleted topic", async () => {
+step("leaves no file of a deleted topic", async () => {
   const count = () => segmentFiles().length;
   expect(count()).toBeGreaterThan(10);
   await admin.deleteTopic(at.topic);
   await until(() => count() === 0);
 });
 
-it("keeps a deleted topic for its grace period, with the records that were not uploaded yet", async () => {
+step("keeps a deleted topic for its grace period, with the records that were not uploaded yet", async () => {
   const setGrace = (ms: string) =>
     admin.alterConfigs({ type: "broker", name: "" }, { "moldau.remote.storage.deleted.topic.retention.ms": ms });
   const undelete = (id = "true") => admin.createTopic({ name: at.topic, configs: { "moldau.undelete": id } });

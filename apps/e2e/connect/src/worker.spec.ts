@@ -6,7 +6,7 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createAdmin } from "@moldau/client";
-import { type Ask, callerOf, eventually } from "@moldau/e2e-support";
+import { type Ask, callerOf, eventually, story } from "@moldau/e2e-support";
 import { startCluster, type TestCluster } from "@moldau/testkit";
 import { startTestWorker, type TestWorker, untilStates } from "./testing/start-test-worker";
 
@@ -91,7 +91,9 @@ afterAll(async () => {
   rmSync(folder, { recursive: true });
 });
 
-it("previews records, copies them, and continues at changed offsets", async () => {
+const step = story("connectors of a secured worker");
+
+step("previews records, copies them, and continues at changed offsets", async () => {
   const preview = await admin("POST /connectors/in/dry-run", source);
   expect(preview.body).toMatchObject({ records: [{ topic: "lines", value: '"one"' }, { value: '"two"' }], errors: [] });
   expect((await admin("POST /connectors", { name: "in", config: source })).status).toBe(201);
@@ -114,7 +116,7 @@ it("previews records, copies them, and continues at changed offsets", async () =
   expect((await admin("GET /metrics")).text).toContain('moldau_connect_task_records_total{connector="out",task="0"} 4');
 });
 
-it("requires credentials, and rejects requests of other sites", async () => {
+step("requires credentials, and rejects requests of other sites", async () => {
   const responses = await Promise.all([
     worker.call("GET /health"),
     worker.call("GET /connectors"),
@@ -126,7 +128,7 @@ it("requires credentials, and rejects requests of other sites", async () => {
   expect(responses.map(({ body }) => body.error_code)).toEqual([undefined, 401, 401, 401, 403, 403]);
 });
 
-it("limits a caller to their connectors and to their own credentials", async () => {
+step("limits a caller to their connectors and to their own credentials", async () => {
   const own = { ...source, ...credentialsOf("ann") };
   // It has no bucket, so it would not connect even if it were allowed.
   const s3 = { "connector.class": "S3SinkConnector", topics: "lines" };
@@ -158,7 +160,7 @@ it("limits a caller to their connectors and to their own credentials", async () 
   expect(shown).not.toMatch(/-secret|provided-name/);
 });
 
-it("hides a trace that quotes a record from a caller who may only describe the connector", async () => {
+step("hides a trace that quotes a record from a caller who may only describe the connector", async () => {
   await admin("PUT /connectors/watched/config", {
     "connector.class": "FileStreamSink",
     topics: "lines",
@@ -174,7 +176,7 @@ it("hides a trace that quotes a record from a caller who may only describe the c
   await admin("DELETE /connectors/watched");
 });
 
-it("gives the bearer of a token the permissions of its subject", async () => {
+step("gives the bearer of a token the permissions of its subject", async () => {
   const call = (request: string, token: string) => worker.call(request, "", { authorization: `Bearer ${token}` });
   const forged = tokenOf("admin", 3600).replace(/[^.]+$/, tokenOf("ann", 3600).split(".")[2]!);
   const responses = await Promise.all([
@@ -187,7 +189,7 @@ it("gives the bearer of a token the permissions of its subject", async () => {
   expect(responses.map(({ status }) => status)).toEqual([200, 403, 404, 401, 401]);
 });
 
-it("replays dead letters once", async () => {
+step("replays dead letters once", async () => {
   const output = join(folder, "fixed.txt");
   const sink = {
     "connector.class": "FileStreamSink",

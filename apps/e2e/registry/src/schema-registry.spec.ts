@@ -1,5 +1,6 @@
 import { get } from "node:http";
 import { createAdmin, createConsumer, createProducer } from "@moldau/client";
+import { story } from "@moldau/e2e-support";
 import { type RunningRegistry, startRegistry } from "@moldau/schema-registry";
 import { startCluster, type TestCluster } from "@moldau/testkit";
 
@@ -56,140 +57,138 @@ const count = '{"name":"count","type":"int","default":1}';
 const price = '{"name":"price","type":"double"}';
 const versions = (subject: string) => `/subjects/${subject}/versions`;
 
-describe("schemas", () => {
-  it("get ids and versions, and are found by each", async () => {
-    expect(await send("POST", versions("a"), { schema: record(item) })).toMatchObject([200, { id: 1, version: 1 }]);
-    expect(await send("POST", versions("a"), { schema: record(item, count) })).toMatchObject([
-      200,
-      { id: 2, version: 2 },
-    ]);
-    // The same text with other spaces, and in another subject.
-    const spaced = JSON.stringify(JSON.parse(record(item)), null, 2);
-    expect(await send("POST", versions("a"), { schema: spaced })).toMatchObject([200, { id: 1, version: 1 }]);
-    expect(await send("POST", versions("a%2Fb"), { schema: record(item) })).toMatchObject([
-      200,
-      { id: 1, subject: "a/b" },
-    ]);
+const step = story("the life of a registry, from its first schema to a change of leader");
 
-    expect(await send("GET", "/subjects")).toEqual([200, ["a", "a/b"]]);
-    expect(await send("GET", versions("a"))).toEqual([200, [1, 2]]);
-    expect(await send("GET", `${versions("a")}/latest`)).toMatchObject([
-      200,
-      { subject: "a", version: 2, id: 2, schemaType: "AVRO", schema: record(item, count) },
-    ]);
-    expect(await send("GET", "/schemas/ids/1")).toMatchObject([200, { schemaType: "AVRO", schema: record(item) }]);
-    expect(await send("GET", "/schemas/ids/1/versions")).toEqual([
-      200,
-      [
-        { subject: "a", version: 1 },
-        { subject: "a/b", version: 1 },
-      ],
-    ]);
-    expect(await send("POST", "/subjects/a", { schema: spaced })).toMatchObject([200, { id: 1, version: 1 }]);
-  });
+step("schemas get ids and versions, and are found by each", async () => {
+  expect(await send("POST", versions("a"), { schema: record(item) })).toMatchObject([200, { id: 1, version: 1 }]);
+  expect(await send("POST", versions("a"), { schema: record(item, count) })).toMatchObject([
+    200,
+    { id: 2, version: 2 },
+  ]);
+  // The same text with other spaces, and in another subject.
+  const spaced = JSON.stringify(JSON.parse(record(item)), null, 2);
+  expect(await send("POST", versions("a"), { schema: spaced })).toMatchObject([200, { id: 1, version: 1 }]);
+  expect(await send("POST", versions("a%2Fb"), { schema: record(item) })).toMatchObject([
+    200,
+    { id: 1, subject: "a/b" },
+  ]);
 
-  it("must fit the older ones, as the level demands", async () => {
-    await send("POST", versions("b"), { schema: record(item) });
-    const [status, rejected] = await send("POST", versions("b"), { schema: record(item, price) });
-    expect([status, rejected.error_code]).toEqual([409, 40901]);
-    expect(rejected.message).toMatch(/incompatible.*price.*oldSchemaVersion: 1.*BACKWARD/);
-    const test = (query: string) =>
-      send("POST", `/compatibility${versions("b")}/latest${query}`, { schema: record(item, price) });
-    expect(await test("")).toEqual([200, { is_compatible: false }]);
-    expect(await test("?verbose=true")).toHaveProperty("1.messages.0", expect.stringContaining("price"));
-    expect(await send("PUT", "/config/b", { compatibility: "forward" })).toEqual([200, { compatibility: "FORWARD" }]);
-    expect(await send("POST", versions("b"), { schema: record(item, price) })).toMatchObject([200, { version: 2 }]);
-    expect(await send("GET", "/config/a")).toMatchObject([404, { error_code: 40408 }]);
-    expect(await send("GET", "/config/a?defaultToGlobal=true")).toEqual([200, { compatibilityLevel: "BACKWARD" }]);
-  });
-
-  it("may use others by reference, which then cannot be deleted", async () => {
-    await send("POST", versions("item"), { schema: '{"type":"record","name":"shop.Item","fields":[]}' });
-    const schema = record('{"name":"item","type":"shop.Item"}');
-    const references = [{ name: "shop.Item", subject: "item", version: 1 }];
-    expect(await send("POST", versions("order"), { schema })).toMatchObject([422, { error_code: 42201 }]);
-    expect(await send("POST", versions("order"), { schema, references })).toMatchObject([200, { schema, references }]);
-    expect(await send("DELETE", "/subjects/item")).toMatchObject([422, { error_code: 42206 }]);
-  });
-
-  it("are deleted one by one as the latest", async () => {
-    for (const schema of ['"int"', '"long"']) await send("POST", versions("d"), { schema });
-    expect(await send("DELETE", `${versions("d")}/latest`)).toEqual([200, 2]);
-    expect(await send("DELETE", `${versions("d")}/latest`)).toEqual([200, 1]);
-  });
-
-  it("are deleted in two steps, and come back with a new version", async () => {
-    for (const schema of ['"int"', '"long"']) await send("POST", versions("c"), { schema });
-    expect(await send("DELETE", "/subjects/c?permanent=true")).toMatchObject([404, { error_code: 40405 }]);
-    expect(await send("DELETE", `${versions("c")}/1`)).toEqual([200, 1]);
-    expect(await send("GET", versions("c"))).toEqual([200, [2]]);
-    expect(await send("DELETE", "/subjects/c")).toEqual([200, [2]]);
-    expect(await send("GET", versions("c"))).toMatchObject([404, { error_code: 40401 }]);
-    const [, again] = await send("POST", versions("c"), { schema: '"int"' });
-    expect(again.version).toBe(3);
-    expect(await send("GET", `${versions("c")}?deleted=true`)).toEqual([200, [2, 3]]);
-    await send("DELETE", "/subjects/c");
-    expect(await send("DELETE", "/subjects/c?permanent=true")).toEqual([200, [2, 3]]);
-    expect((await send("GET", "/subjects?deleted=true"))[1]).not.toContain("c");
-  });
+  expect(await send("GET", "/subjects")).toEqual([200, ["a", "a/b"]]);
+  expect(await send("GET", versions("a"))).toEqual([200, [1, 2]]);
+  expect(await send("GET", `${versions("a")}/latest`)).toMatchObject([
+    200,
+    { subject: "a", version: 2, id: 2, schemaType: "AVRO", schema: record(item, count) },
+  ]);
+  expect(await send("GET", "/schemas/ids/1")).toMatchObject([200, { schemaType: "AVRO", schema: record(item) }]);
+  expect(await send("GET", "/schemas/ids/1/versions")).toEqual([
+    200,
+    [
+      { subject: "a", version: 1 },
+      { subject: "a/b", version: 1 },
+    ],
+  ]);
+  expect(await send("POST", "/subjects/a", { schema: spaced })).toMatchObject([200, { id: 1, version: 1 }]);
 });
 
-describe("a request", () => {
-  it.each([
-    ["GET", "/subjects/nobody/versions", undefined, 404, 40401, /'nobody' not found/],
-    ["GET", "/subjects/a/versions/9", undefined, 404, 40402, /Version 9 not found/],
-    ["GET", "/subjects/a/versions/0", undefined, 422, 42202, /not a valid version/],
-    ["GET", "/schemas/ids/999", undefined, 404, 40403, /Schema 999 not found/],
-    ["POST", versions("x"), { schema: "{" }, 422, 42201, /not JSON: line 1/],
-    ["POST", versions("x"), { schema: "x", schemaType: "XML" }, 422, 42201, /XML.*AVRO/],
-    ["POST", versions("x"), "{", 400, 400, /not JSON/],
-    ["PUT", "/config", { compatibility: "SOME" }, 422, 42203, /Valid values are none, backward/],
-    ["POST", versions("x"), { schema: { type: "int" } }, 400, 400, /schema must be a string/],
-    ["POST", versions("x"), { references: [{ name: "a" }] }, 422, 42201, /references\[0].subject must be given/],
-    ["POST", versions("a%00"), { schema: '"int"' }, 422, 42208, /control character/],
-    ["POST", versions("x"), { schema: '"int"', id: 5 }, 422, 42205, /not in import mode/],
-    ["PUT", "/subjects", {}, 405, 405, /Not Allowed/],
-  ])("%s %s with %j is rejected: %i", async (method, path, body, status, code, message) => {
-    const [got, error] = await send(method, path, body);
-    expect([got, error.error_code]).toEqual([status, code]);
-    expect(error.message).toMatch(message);
-  });
-
-  it("from a page of another site is rejected", async () => {
-    expect((await send("DELETE", "/subjects/a", undefined, { origin: "http://evil.example" }))[0]).toBe(403);
-    expect((await send("GET", "/subjects", undefined, { origin: registry.url }))[0]).toBe(200);
-  });
-
-  it.each([
-    ["localhost:8081", 200],
-    ["host.docker.internal:8081", 200],
-    ["[::1]:8081", 200],
-    ["schemas.example", 200],
-    ["rebound.example:8081", 403],
-  ])("to %s returns %i", async (host, status) => {
-    // `fetch` does not let programs choose this header.
-    const got = await new Promise((resolve, reject) => {
-      get(`${registry.url}/subjects`, { headers: { host } }, (answer) => resolve(answer.resume().statusCode)).on(
-        "error",
-        reject,
-      );
-    });
-    expect(got).toBe(status);
-  });
-
-  it("with a schema that is too large for the topic is rejected, and the next one is written", async () => {
-    const metadata = { properties: { doc: "x".repeat(2_000_000) } };
-    const [, large] = await send("POST", versions("x"), { schema: '"int"', metadata });
-    expect([large.error_code, large.message]).toEqual([42209, expect.stringMatching(/max.message.bytes/)]);
-    expect(await send("POST", versions("x"), { schema: '"int"' })).toMatchObject([200, { version: 1 }]);
-  });
-
-  it("that is too large gets a response", async () => {
-    expect((await send("POST", versions("x"), "x".repeat(5 * 1024 * 1024)))[0]).toBe(413);
-  });
+step("schemas must fit the older ones, as the level demands", async () => {
+  await send("POST", versions("b"), { schema: record(item) });
+  const [status, rejected] = await send("POST", versions("b"), { schema: record(item, price) });
+  expect([status, rejected.error_code]).toEqual([409, 40901]);
+  expect(rejected.message).toMatch(/incompatible.*price.*oldSchemaVersion: 1.*BACKWARD/);
+  const test = (query: string) =>
+    send("POST", `/compatibility${versions("b")}/latest${query}`, { schema: record(item, price) });
+  expect(await test("")).toEqual([200, { is_compatible: false }]);
+  expect(await test("?verbose=true")).toHaveProperty("1.messages.0", expect.stringContaining("price"));
+  expect(await send("PUT", "/config/b", { compatibility: "forward" })).toEqual([200, { compatibility: "FORWARD" }]);
+  expect(await send("POST", versions("b"), { schema: record(item, price) })).toMatchObject([200, { version: 2 }]);
+  expect(await send("GET", "/config/a")).toMatchObject([404, { error_code: 40408 }]);
+  expect(await send("GET", "/config/a?defaultToGlobal=true")).toEqual([200, { compatibilityLevel: "BACKWARD" }]);
 });
 
-it("the topic has the keys of Confluent's registry, and its records are read", async () => {
+step("schemas may use others by reference, which then cannot be deleted", async () => {
+  await send("POST", versions("item"), { schema: '{"type":"record","name":"shop.Item","fields":[]}' });
+  const schema = record('{"name":"item","type":"shop.Item"}');
+  const references = [{ name: "shop.Item", subject: "item", version: 1 }];
+  expect(await send("POST", versions("order"), { schema })).toMatchObject([422, { error_code: 42201 }]);
+  expect(await send("POST", versions("order"), { schema, references })).toMatchObject([200, { schema, references }]);
+  expect(await send("DELETE", "/subjects/item")).toMatchObject([422, { error_code: 42206 }]);
+});
+
+step("schemas are deleted one by one as the latest", async () => {
+  for (const schema of ['"int"', '"long"']) await send("POST", versions("d"), { schema });
+  expect(await send("DELETE", `${versions("d")}/latest`)).toEqual([200, 2]);
+  expect(await send("DELETE", `${versions("d")}/latest`)).toEqual([200, 1]);
+});
+
+step("schemas are deleted in two steps, and come back with a new version", async () => {
+  for (const schema of ['"int"', '"long"']) await send("POST", versions("c"), { schema });
+  expect(await send("DELETE", "/subjects/c?permanent=true")).toMatchObject([404, { error_code: 40405 }]);
+  expect(await send("DELETE", `${versions("c")}/1`)).toEqual([200, 1]);
+  expect(await send("GET", versions("c"))).toEqual([200, [2]]);
+  expect(await send("DELETE", "/subjects/c")).toEqual([200, [2]]);
+  expect(await send("GET", versions("c"))).toMatchObject([404, { error_code: 40401 }]);
+  const [, again] = await send("POST", versions("c"), { schema: '"int"' });
+  expect(again.version).toBe(3);
+  expect(await send("GET", `${versions("c")}?deleted=true`)).toEqual([200, [2, 3]]);
+  await send("DELETE", "/subjects/c");
+  expect(await send("DELETE", "/subjects/c?permanent=true")).toEqual([200, [2, 3]]);
+  expect((await send("GET", "/subjects?deleted=true"))[1]).not.toContain("c");
+});
+
+step.each([
+  ["GET", "/subjects/nobody/versions", undefined, 404, 40401, /'nobody' not found/],
+  ["GET", "/subjects/a/versions/9", undefined, 404, 40402, /Version 9 not found/],
+  ["GET", "/subjects/a/versions/0", undefined, 422, 42202, /not a valid version/],
+  ["GET", "/schemas/ids/999", undefined, 404, 40403, /Schema 999 not found/],
+  ["POST", versions("x"), { schema: "{" }, 422, 42201, /not JSON: line 1/],
+  ["POST", versions("x"), { schema: "x", schemaType: "XML" }, 422, 42201, /XML.*AVRO/],
+  ["POST", versions("x"), "{", 400, 400, /not JSON/],
+  ["PUT", "/config", { compatibility: "SOME" }, 422, 42203, /Valid values are none, backward/],
+  ["POST", versions("x"), { schema: { type: "int" } }, 400, 400, /schema must be a string/],
+  ["POST", versions("x"), { references: [{ name: "a" }] }, 422, 42201, /references\[0].subject must be given/],
+  ["POST", versions("a%00"), { schema: '"int"' }, 422, 42208, /control character/],
+  ["POST", versions("x"), { schema: '"int"', id: 5 }, 422, 42205, /not in import mode/],
+  ["PUT", "/subjects", {}, 405, 405, /Not Allowed/],
+])("a request is rejected", async (method, path, body, status, code, message) => {
+  const [got, error] = await send(method, path, body);
+  expect([got, error.error_code]).toEqual([status, code]);
+  expect(error.message).toMatch(message);
+});
+
+step("a request from a page of another site is rejected", async () => {
+  expect((await send("DELETE", "/subjects/a", undefined, { origin: "http://evil.example" }))[0]).toBe(403);
+  expect((await send("GET", "/subjects", undefined, { origin: registry.url }))[0]).toBe(200);
+});
+
+step.each([
+  ["localhost:8081", 200],
+  ["host.docker.internal:8081", 200],
+  ["[::1]:8081", 200],
+  ["schemas.example", 200],
+  ["rebound.example:8081", 403],
+])("a request to a host gets its status", async (host, status) => {
+  // `fetch` does not let programs choose this header.
+  const got = await new Promise((resolve, reject) => {
+    get(`${registry.url}/subjects`, { headers: { host } }, (answer) => resolve(answer.resume().statusCode)).on(
+      "error",
+      reject,
+    );
+  });
+  expect(got).toBe(status);
+});
+
+step("a request with a schema that is too large for the topic is rejected, and the next one is written", async () => {
+  const metadata = { properties: { doc: "x".repeat(2_000_000) } };
+  const [, large] = await send("POST", versions("x"), { schema: '"int"', metadata });
+  expect([large.error_code, large.message]).toEqual([42209, expect.stringMatching(/max.message.bytes/)]);
+  expect(await send("POST", versions("x"), { schema: '"int"' })).toMatchObject([200, { version: 1 }]);
+});
+
+step("a request that is too large gets a response", async () => {
+  expect((await send("POST", versions("x"), "x".repeat(5 * 1024 * 1024)))[0]).toBe(413);
+});
+
+step("the topic has the keys of Confluent's registry, and its records are read", async () => {
   await send("POST", versions("keys"), { schema: '"bytes"' });
   const consumer = createConsumer({ bootstrap: cluster.bootstrap, isolation: "read_committed" });
   await consumer.assign([{ topic: "_schemas", partition: 0, offset: "earliest" }]);
@@ -214,7 +213,7 @@ it("the topic has the keys of Confluent's registry, and its records are read", a
   expect(await send("POST", versions("mine"), { schema: '"boolean"' })).toMatchObject([200, { id: 78 }]);
 });
 
-it("a context has its own ids and settings, and an alias stands for its subject", async () => {
+step("a context has its own ids and settings, and an alias stands for its subject", async () => {
   const [, { guid }] = await send("POST", `/contexts/eu${versions("only")}`, { schema: '"double"' });
   expect(await send("GET", "/contexts/.eu/subjects")).toEqual([200, [":.eu:only"]]);
   expect(await send("GET", `/schemas/guids/${guid}/ids`)).toEqual([200, [{ context: ".eu", id: 1 }]]);
@@ -228,7 +227,7 @@ it("a context has its own ids and settings, and an alias stands for its subject"
   expect(await send("DELETE", "/contexts/eu")).toMatchObject([422, { error_code: 42211 }]);
 });
 
-it("associations name the subjects of a topic, and a strong one takes its subject with it", async () => {
+step("associations name the subjects of a topic, and a strong one takes its subject with it", async () => {
   const ofTopic = "/associations/resources/-/sales?resourceType=topic&associationType=value";
   expect(await send("GET", ofTopic)).toEqual([200, []]);
   const resource = { resourceName: "sales", resourceNamespace: "shop", resourceId: "t1" };
@@ -255,7 +254,7 @@ it("associations name the subjects of a topic, and a strong one takes its subjec
   expect(await send("GET", "/contexts/shop/subjects?deleted=true")).toEqual([200, []]);
 });
 
-it("an encryption key is never replaced, not even while it is deleted", async () => {
+step("an encryption key is never replaced, not even while it is deleted", async () => {
   const keks = "/dek-registry/v1/keks";
   const dek = `${keks}/k/deks/a`;
   await send("POST", keks, { name: "k", kmsType: "local-kms", kmsKeyId: "id" });
@@ -273,7 +272,7 @@ it("an encryption key is never replaced, not even while it is deleted", async ()
   ]);
 });
 
-it("a late record of a former leader is not admitted, and cannot survive compaction", async () => {
+step("a late record of a former leader is not admitted, and cannot survive compaction", async () => {
   const key = '{"keytype":"SCHEMA","subject":"a","version":1,"magic":1}';
   const producer = createProducer({ bootstrap: cluster.bootstrap });
   const value = JSON.stringify({ subject: "a", version: 1, id: 1, schema: '"null"' });
@@ -287,7 +286,7 @@ it("a late record of a former leader is not admitted, and cannot survive compact
   expect(await send("GET", "/schemas/ids/1")).toMatchObject([200, { schema: record(item) }]);
 });
 
-it("a second node forwards changes, reads them at once, and leads when the first has stopped", async () => {
+step("a second node forwards changes, reads them at once, and leads when the first has stopped", async () => {
   const before = await send("GET", "/schemas");
   const first = registry;
   registry = await start();
@@ -307,7 +306,7 @@ it("a second node forwards changes, reads them at once, and leads when the first
   expect(await send("GET", "/readyz")).toMatchObject([200, { role: "leader" }]);
 });
 
-it("a node with the URL of another replaces it", async () => {
+step("a node with the URL of another replaces it", async () => {
   const first = registry;
   registry = await start(first.url);
   await expect(first.failed).rejects.toThrow(/another node advertises/);
@@ -315,7 +314,7 @@ it("a node with the URL of another replaces it", async () => {
   expect((await send("PUT", "/config/z", { compatibility: "FULL" }))[0]).toBe(200);
 });
 
-it("a topic whose old records would be deleted is rejected", async () => {
+step("a topic whose old records would be deleted is rejected", async () => {
   const admin = createAdmin({ bootstrap: cluster.bootstrap });
   const setPolicy = (value: string) =>
     admin.alterConfigs({ type: "topic", name: "_schemas" }, { "cleanup.policy": value });

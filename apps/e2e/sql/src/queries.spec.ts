@@ -1,5 +1,5 @@
 import { connect } from "node:http2";
-import { eventually } from "@moldau/e2e-support";
+import { eventually, story } from "@moldau/e2e-support";
 import { Fixture, SqlCaller } from "./testing/fixture";
 
 // Push queries, pull queries, PRINT and inserts on one server. secured.spec.ts covers forwarding and ACLs.
@@ -115,7 +115,9 @@ it("rejects a sort that exceeds the memory limit, and returns its memory", async
   expect(await metric("transient_bytes")).toBe(0);
 });
 
-it("reads only the new records of a declared table, and all records of one that is too large to copy", async () => {
+const step = story("queries of tables and streams that change");
+
+step("reads only the new records of a declared table, and all records of one that is too large to copy", async () => {
   await sql.run("INSERT INTO prices VALUES ('tea', 3); INSERT INTO prices VALUES ('gin', 9);");
   expect(await sql.rows("SELECT item FROM prices ORDER BY price DESC LIMIT 1;")).toEqual([["gin"]]);
   await fixture.producer.send({ topic: "prices", key: "gin", value: null });
@@ -128,7 +130,7 @@ it("reads only the new records of a declared table, and all records of one that 
   expect(await measure("SELECT n FROM views WHERE k = 'k7';")).toEqual([[[7]], 2000]);
 });
 
-it("joins new records with the whole of a table, and stops inserting at the first invalid row", async () => {
+step("joins new records with the whole of a table, and stops inserting at the first invalid row", async () => {
   await sql.run("INSERT INTO prices VALUES ('rum', 1);");
   const join = "SELECT n * price FROM sales s JOIN prices p ON s.item = p.item EMIT CHANGES LIMIT 1;";
   const result = await post("/query-stream", { sql: join });
@@ -142,13 +144,13 @@ it("joins new records with the whole of a table, and stops inserting at the firs
   expect(await sql.rows("SELECT COUNT(*) FROM sales;")).toEqual([[1]]);
 });
 
-it("rejects an inserted number that would lose its fraction", async () => {
+step("rejects an inserted number that would lose its fraction", async () => {
   expect(await itemsOf(await post("/inserts-stream", '{"target":"sales"}\n{"item":"tea","n":1.5}\n'))).toMatchObject([
     { status: "error", seq: 0, message: expect.stringContaining("is not an integer") as string },
   ]);
 });
 
-it("sends a tombstone when a row leaves the result of a push query", async () => {
+step("sends a tombstone when a row leaves the result of a push query", async () => {
   const result = await post("/query", { ksql: "SELECT * FROM prices WHERE price > 5 EMIT CHANGES LIMIT 2;" });
   await sql.run([1, 6, 2].map((price) => `INSERT INTO prices VALUES ('ale', ${price});`).join(""));
   expect(((await result.json()) as unknown[]).slice(1)).toEqual([
@@ -158,7 +160,7 @@ it("sends a tombstone when a row leaves the result of a push query", async () =>
   ]);
 });
 
-it("names the window in a tombstone", async () => {
+step("names the window in a tombstone", async () => {
   const query = `SELECT WINDOWEND - WINDOWSTART, WINDOWSTART, SUM(n) FROM sales WINDOW TUMBLING (SIZE 1 SECOND)
     GROUP BY item HAVING SUM(n) > 0 EMIT CHANGES LIMIT 2;`;
   const result = await post("/query", { ksql: query });
@@ -169,7 +171,7 @@ it("names the window in a tombstone", async () => {
   ]);
 });
 
-it("limits the number of push queries, which end on request and when their client leaves", async () => {
+step("limits the number of push queries, which end on request and when their client leaves", async () => {
   const start = () => post("/query-stream", { sql: "SELECT * FROM sales EMIT CHANGES;" });
   const [closed, abandoned] = [await start(), await start()];
   expect((await start()).status).toBe(429);
@@ -181,7 +183,7 @@ it("limits the number of push queries, which end on request and when their clien
   await eventually(async () => expect(await metric("push_queries")).toBe(0));
 });
 
-it("sends each row in its own HTTP/2 frame", async () => {
+step("sends each row in its own HTTP/2 frame", async () => {
   const session = connect(url);
   const frames: string[] = [];
   const request = session.request({ ":method": "POST", ":path": "/query-stream" }).setEncoding("utf8");
@@ -191,7 +193,7 @@ it("sends each row in its own HTTP/2 frame", async () => {
   expect(frames.slice(1)).toEqual(["[0]\n", "[1]\n", "[2]\n"]);
 });
 
-it("prints a topic", async () => {
+step("prints a topic", async () => {
   const text = await (await post("/query", { ksql: "PRINT 'page-views' FROM BEGINNING INTERVAL 5 LIMIT 2;" })).text();
   expect(text.replace(/rowtime: [^,]*, /g, "").split("\n")).toEqual([
     "Key format: KAFKA_STRING",

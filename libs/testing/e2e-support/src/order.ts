@@ -4,10 +4,18 @@
 declare function test(title: string, body: () => Promise<void>, timeoutMs: number): void;
 declare function afterAll(hook: () => unknown): void;
 
+/** Adds a step to a story. It has the form of Jest's `it`. */
+export interface Step {
+  (title: string, work: () => unknown): void;
+  each<Row extends unknown[] | [unknown]>(
+    rows: readonly Row[],
+  ): (title: string, work: (...row: Row) => unknown) => void;
+}
+
 const STORY_MS_MAX = 300_000;
 
 /** Declares one test whose steps build on each other, and returns the function that adds a step. A failure names its step. */
-export function story(title: string): (step: string, work: () => unknown) => void {
+export function story(title: string): Step {
   const steps: { step: string; work: () => unknown }[] = [];
   const run = async (): Promise<void> => {
     for (const { step, work } of steps) {
@@ -19,7 +27,11 @@ export function story(title: string): (step: string, work: () => unknown) => voi
     }
   };
   test(title, run, STORY_MS_MAX);
-  return (step, work) => void steps.push({ step, work });
+  const add = (step: string, work: () => unknown): void => void steps.push({ step, work });
+  const each: Step["each"] = (rows) => (step, work) => {
+    for (const row of rows) add(`${step} with ${JSON.stringify(row)}`, () => work(...row));
+  };
+  return Object.assign(add, { each });
 }
 
 /** Checks what the tests of a file have covered together. It is omitted if only some of them were selected. */
