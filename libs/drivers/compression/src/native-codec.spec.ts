@@ -33,5 +33,9 @@ it.each([
 
 it("rejects an LZ4 match that begins before the output", () => {
   const frame = Buffer.from("04224d18604082" + "05000000" + "1061020000" + "00000000", "hex");
-  expect(() => decompress(3, frame, 100)).toThrow(CompressionError);
+  // The codec warns only at its first use, which the other test observes.
+  jest.isolateModules(() => {
+    const isolated = jest.requireActual<{ decompress: typeof decompress }>("./compression");
+    expect(() => isolated.decompress(3, frame, 100)).toThrow(expect.objectContaining({ name: CompressionError.name }));
+  });
 });

@@ -110,7 +110,7 @@ it("tries another voter while one is down, and gives up at the deadline with the
   );
   expect(quorum.nowMs).toBeGreaterThan(2000);
   expect(quorum.nowMs).toBeLessThanOrEqual(3000);
-  expect(Math.max(...quorum.deadlines)).toBeLessThanOrEqual(5000);
+  expect(Math.max(...quorum.deadlines)).toBeLessThanOrEqual(context().deadlineMs);
 });
 
 describe("near the deadline", () => {

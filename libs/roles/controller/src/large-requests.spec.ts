@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { KafkaError } from "@moldau/base";
-import { leavesTurns, turnsOf } from "@moldau/e2e-support";
+import { leavesTurns, story, turnsOf } from "@moldau/e2e-support";
 import { noContext } from "@moldau/rpc";
 import { ApiKey } from "@moldau/protocol";
 import { ask, type ControllerNode, join as register, RoleCluster } from "./testing/role-cluster";
@@ -120,11 +120,13 @@ const requests: [string, (round: number) => Promise<unknown>][] = [
   ],
 ];
 
-it.each(requests)("other work can run while %s", async (_, request) => {
+const step = story("large requests to a controller whose metadata grow");
+
+step.each(requests)("other work can run during a request", async (_, request) => {
   expect(await leavesTurns(1 / 3, request)).toBe(true);
 });
 
-it("refuses too many partitions before it places their replicas", async () => {
+step("refuses too many partitions before it places their replicas", async () => {
   const topics = Array.from({ length: 2_000 }, (_, i) => topic(`excess-${i}`, 10_000));
   const { totalMs: oneMs } = await turnsOf(() => done(ApiKey.CreateTopics, 4, { topics: [topic("allowed", 9_000)] }));
   const { totalMs } = await turnsOf(async () => {
@@ -136,7 +138,7 @@ it("refuses too many partitions before it places their replicas", async () => {
   expect(totalMs).toBeLessThan(20 * oneMs);
 });
 
-it("shortens error messages that contain the longest possible strings", async () => {
+step("shortens error messages that contain the longest possible strings", async () => {
   const long = "n".repeat(32_767);
   const configs = [{ name: "retention.ms", value: long }];
   const topics = [topic(long, 1), { ...topic("long", 1), configs }];
@@ -146,7 +148,7 @@ it("shortens error messages that contain the longest possible strings", async ()
   expect(response.topics.map(({ errorCode }) => errorCode)).toEqual([INVALID_TOPIC_EXCEPTION, INVALID_CONFIG]);
 });
 
-it("refuses what is too long for one entry of the metadata log, and creates the rest", async () => {
+step("refuses what is too long for one entry of the metadata log, and creates the rest", async () => {
   const value = Array.from({ length: 2_000 }, (_, i) => `${i}:1`).join();
   const configs = [{ name: "leader.replication.throttled.replicas", value }];
   const topics = Array.from({ length: 600 }, (_, i) => ({ ...topic(`throttled-${i}`, 1), configs }));

@@ -1,6 +1,6 @@
 // What each API of the coordinator asks for, and what it answers without the right.
 import { KafkaError } from "@moldau/base";
-import { until } from "@moldau/e2e-support";
+import { story, until } from "@moldau/e2e-support";
 import { record } from "@moldau/metadata";
 import {
   ApiKey,
@@ -174,7 +174,9 @@ const cases: Case[] = [
   ],
 ];
 
-it.each(cases)("%s", async (_what, key, version, request, rights) => {
+const step = story("each API demands its permissions on groups that earlier requests have created");
+
+step.each(cases)("an API demands its permissions", async (_what, key, version, request, rights) => {
   const names = Object.keys(rights);
   for (const missing of names) {
     access.granted.clear();
@@ -188,13 +190,13 @@ it.each(cases)("%s", async (_what, key, version, request, rights) => {
   expect([...access.asked, ...(others[key] ?? [])].sort()).toEqual([...listedPermissions(key, "coordinator")].sort());
 });
 
-it("the table of permissions names no other API", () => {
+step("the table of permissions names no other API", () => {
   const listed = [...apiPermissions].filter(([, { needs }]) => needs.some(({ role }) => role === "coordinator"));
   const tested = new Set([...cases.map(([, key]) => key), ApiKey.ListGroups, ApiKey.ListTransactions]);
   expect(listed.map(([key]) => key).filter((key) => !tested.has(key))).toEqual([]);
 });
 
-it("ListGroups shows the groups that may be described, or all to who may describe the cluster", async () => {
+step("ListGroups shows the groups that may be described, or all to who may describe the cluster", async () => {
   const list = async (...rights: string[]) => {
     access.granted.clear();
     for (const each of rights) access.granted.add(each);
@@ -207,7 +209,7 @@ it("ListGroups shows the groups that may be described, or all to who may describ
   expect([...access.asked].sort()).toEqual([...listedPermissions(ApiKey.ListGroups, "coordinator")].sort());
 });
 
-it("OffsetFetch of all topics leaves out those that may not be described", async () => {
+step("OffsetFetch of all topics leaves out those that may not be described", async () => {
   const fetch = async () => {
     const request = { groups: [{ groupId: "g", topics: null }] };
     const { groups } = await ask<OffsetFetchResponse>(ApiKey.OffsetFetch, 9, request);
@@ -220,14 +222,14 @@ it("OffsetFetch of all topics leaves out those that may not be described", async
   expect(await fetch()).toEqual(["orders"]);
 });
 
-it("nobody adds internal topics to a transaction", async () => {
+step("nobody adds internal topics to a transaction", async () => {
   access.granted.add("WRITE TRANSACTIONAL_ID").add("WRITE TOPIC");
   const v3AndBelowTopics = ["__consumer_offsets", "orders"].map((name) => ({ name, partitions: [0] }));
   const answer = await ask(ApiKey.AddPartitionsToTxn, 3, { v3AndBelowTransactionalId: "x", v3AndBelowTopics });
   expect(codesIn(answer)).toEqual([0, KafkaError.TOPIC_AUTHORIZATION_FAILED, KafkaError.OPERATION_NOT_ATTEMPTED]);
 });
 
-it("a regular expression matches what the member may describe, also after an ACL has changed", async () => {
+step("a regular expression matches what the member may describe, also after an ACL has changed", async () => {
   const groupId = "expressions";
   access.granted.add("READ GROUP").add("DESCRIBE GROUP").add("DESCRIBE TOPIC orders");
   const assigned = new Set<string>();

@@ -1,4 +1,5 @@
 import { KafkaError } from "@moldau/base";
+import { story } from "@moldau/e2e-support";
 import {
   ApiKey,
   apis as schemas,
@@ -45,7 +46,9 @@ describe("every version of", () => {
   });
   afterAll(() => cluster.stop());
 
-  it("JoinGroup, SyncGroup, Heartbeat and LeaveGroup works for a member", async () => {
+  const step = story("the group APIs works on the groups of the earlier ones");
+
+  step("JoinGroup, SyncGroup, Heartbeat and LeaveGroup works for a member", async () => {
     const key = ApiKey.JoinGroup;
     for (const version of versionsOf(key)) {
       const api = { key, version, write: writeJoinGroupRequest, read: readJoinGroupResponse };
@@ -101,7 +104,7 @@ describe("every version of", () => {
     }
   });
 
-  it("OffsetCommit and OffsetFetch stores an offset, by topic name or id", async () => {
+  step("OffsetCommit and OffsetFetch stores an offset, by topic name or id", async () => {
     for (const version of versionsOf(ApiKey.OffsetCommit)) {
       const groupId = `commit-${version}`;
       const byId = version >= 10;
@@ -161,7 +164,7 @@ describe("every version of", () => {
     }
   });
 
-  it("OffsetFetch by id reports unknown ids", async () => {
+  step("OffsetFetch by id reports unknown ids", async () => {
     const strange = "c3RyYW5nZUFBQUFBQUFBQQ";
     const reply = await at.call(
       { key: ApiKey.OffsetFetch, version: 10, write: writeOffsetFetchRequest, read: readOffsetFetchResponse },
@@ -172,7 +175,7 @@ describe("every version of", () => {
     ]);
   });
 
-  it("DescribeGroups describes existing and missing groups", async () => {
+  step("DescribeGroups describes existing and missing groups", async () => {
     const { memberId } = await joinAlone(at, "described");
     const key = ApiKey.DescribeGroups;
     for (const version of versionsOf(key)) {
@@ -193,7 +196,7 @@ describe("every version of", () => {
     }
   });
 
-  it("ListGroups, OffsetDelete and DeleteGroups", async () => {
+  step("ListGroups, OffsetDelete and DeleteGroups", async () => {
     const key = ApiKey.ListGroups;
     for (const version of versionsOf(key)) {
       const { errorCode, groups } = await at.call(
@@ -224,7 +227,7 @@ describe("every version of", () => {
     }
   });
 
-  it("every request gets its own form of NOT_COORDINATOR from a node that does not own the group", async () => {
+  step("every request gets its own form of NOT_COORDINATOR from a node that does not own the group", async () => {
     const other = await cluster.startCoordinator(2);
     for (const [key, wanted] of [
       [ApiKey.JoinGroup, { groupId: "g" }],

@@ -1,3 +1,4 @@
+import { story } from "@moldau/e2e-support";
 import { SpanKind, trace } from "@opentelemetry/api";
 import { InMemorySpanExporter, NodeTracerProvider, SimpleSpanProcessor } from "@opentelemetry/sdk-trace-node";
 import type { IncomingRecord } from "./api";
@@ -7,14 +8,16 @@ const record = (headers: IncomingRecord["headers"]): IncomingRecord => {
   return { topic: "orders", partition: 1, offset: 7, timestampMs: 0, key: null, value: null, headers };
 };
 
-it("without an SDK nothing happens", () => {
+const step = story("spans before and after an SDK is registered");
+
+step("without an SDK nothing happens", () => {
   expect(SendSpan.open("orders")).toBeUndefined();
   const run = jest.fn();
   inTraceOf(record([]), run);
   expect(run).toHaveBeenCalled();
 });
 
-it("without an SDK no record is examined", () => {
+step("without an SDK no record is examined", () => {
   const headers = jest.fn(() => []);
   const watched = Object.defineProperty(record([]), "headers", { get: headers });
   tracePoll([watched], 0);
@@ -22,7 +25,7 @@ it("without an SDK no record is examined", () => {
   expect(headers).not.toHaveBeenCalled();
 });
 
-it("sending and handling a record are spans of one trace, with the conventions' names", async () => {
+step("sending and handling a record are spans of one trace, with the conventions' names", async () => {
   const exporter = new InMemorySpanExporter();
   new NodeTracerProvider({ spanProcessors: [new SimpleSpanProcessor(exporter)] }).register();
 

@@ -45,7 +45,7 @@ it("reads the features and accounts that Kafka's tool has chosen", async () => {
 
 it("finds nothing in other directories, and names a damaged file", async () => {
   expect(await readFormattedMetadata(nodeDisk, directory)).toEqual([]);
-  await writeFile(join(directory, "bootstrap.checkpoint"), kafkas.fill(7, 200, 210));
+  await writeFile(join(directory, "bootstrap.checkpoint"), Buffer.from(kafkas).fill(7, 200, 210));
   await expect(readFormattedMetadata(nodeDisk, directory)).rejects.toThrow(
     /bootstrap\.checkpoint: .*Format the directory/,
   );

@@ -9,7 +9,7 @@ const batch = (sizeBytes = 10) =>
 
 let cluster: TestCluster;
 let topics = 0;
-beforeAll(async () => {
+beforeEach(async () => {
   const config = {
     "replica.fetch.backoff.ms": "10",
     "replica.fetch.wait.max.ms": "10",
@@ -18,7 +18,7 @@ beforeAll(async () => {
   cluster = new TestCluster(config, (nodeId) => ({ "moldau.replication.stream.enable": String(nodeId !== 3) }));
   await Promise.all([1, 2, 3].map((nodeId) => cluster.startBroker(nodeId)));
 });
-afterAll(() => cluster.stop());
+afterEach(() => cluster.stop());
 
 /** The sum of the series of a broker that begin with `series`. */
 async function metric(nodeId: NodeId, series: string): Promise<number> {
