@@ -126,6 +126,37 @@ it("serves the last commit while a new owner waits for a mark, and then publishe
   expect((await valuesOf("KEPT")).slice(3)).toEqual(['{"N":4}', null]);
 });
 
+it("warns each reader of a view that a new owner has yet to compute, on every server and from the first request", async () => {
+  const { sql, start, database } = await open("warned", ["bins"]);
+  await database.write("bins", [1, 1]);
+  await database.commit();
+  // The result does not fit into the first chunk of a response, after which no header can follow.
+  await sql.run("CREATE VIEW wide AS SELECT id, REPEAT('x', 20000 * n) AS text FROM bins;");
+  await database.write("bins", [2, 1], [3, 1]);
+  await database.commit();
+  const others = [await start("b"), await start("c")];
+  for (const each of others) await returns(each, "SELECT COUNT(*) FROM wide;", [[3]]);
+  await database.write("bins", [4, 1]);
+  await sql.close();
+
+  const queries = ["* FROM wide", "* FROM wide WHERE id = 1", "a.text FROM wide a JOIN wide b ON a.id = b.id"];
+  const expectWarnings = async (servers: SqlCaller[]) => {
+    const warnings = await Promise.all(
+      servers.flatMap((each) => queries.map((query) => each.warningOf(`SELECT ${query};`))),
+    );
+    expect(warnings).toEqual(warnings.map(() => expect.stringContaining("WIDE may be out of date")));
+    for (const each of servers) expect(await each.rows("SELECT COUNT(*) FROM wide;")).toEqual([[3]]);
+  };
+  await expectWarnings(others);
+  await expectWarnings(others);
+  await Promise.all(others.map((each) => each.close()));
+  const restarted = await start("a");
+  await expectWarnings([restarted]);
+  await database.commit();
+  await returns(restarted, "SELECT COUNT(*) FROM wide;", [[4]]);
+  await warns(restarted, "wide", undefined);
+});
+
 it("moves a view with changelogs to the graph once the cluster is finalized, without a change of its topic, and back if a source gains partitions", async () => {
   await setFinalized(false);
   const { sql, start, database } = await open("moving", ["parts"]);

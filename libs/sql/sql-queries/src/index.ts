@@ -4,4 +4,5 @@ export { LIMIT_KEYS } from "./settings";
 export { isHttp2, writeFrames } from "./http/frames";
 export { DELIMITED } from "./http/result-formats";
 export { drained } from "./http/result-stream";
-export { type Input, type ResultSink, StandardQuery } from "./standard/standard-query";
+export type { RowSink } from "./running/query-run";
+export { type Input, StandardQuery } from "./standard/standard-query";

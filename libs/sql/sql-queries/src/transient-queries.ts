@@ -59,13 +59,13 @@ import { preparePush } from "./push/push-query";
 import { RecentRows } from "./reads/recent-rows";
 import { SharedReads } from "./reads/shared-reads";
 import { TopicReader } from "./reads/topic-reader";
-import { QueryRun } from "./running/query-run";
+import { QueryRun, type RowSink } from "./running/query-run";
 import { RecordErrors } from "./running/record-errors";
 import { QueryClosed, type QueryInfo, RunningQueries } from "./running/running-queries";
 import { TimeSlices } from "./running/time-slices";
 import { limitsOf, querySettingsOf } from "./settings";
 import { asStandardQuery, needsStandardDialect, prepareOverViews } from "./standard/over-views";
-import type { ResultSink, StandardQuery } from "./standard/standard-query";
+import type { StandardQuery } from "./standard/standard-query";
 
 /** An estimate of the syntax tree and the plan that a running query keeps. */
 const BYTES_PER_CHARACTER = 32;
@@ -74,6 +74,8 @@ interface Execution extends Omit<QueryInfo, "id" | "kind"> {
   readonly query: PreparedQuery;
   readonly limit?: number | undefined;
   readonly errors?: RecordErrors;
+  /** The warnings about outdated sources that the response has already. */
+  readonly stale?: readonly string[];
   formatOf(id: string): ResultFormat;
 }
 
@@ -85,7 +87,7 @@ interface Select extends Pick<Exchange, "request" | "response">, Pick<QueryReque
 
 interface StandardRequest extends Pick<QueryRequest, "caller" | "authorization" | "session"> {
   readonly sql: string;
-  readonly sink: ResultSink;
+  readonly sink: RowSink;
   readonly control: AbortController;
 }
 
@@ -165,7 +167,7 @@ export class TransientQueries {
     const { sources } = query;
     const topics = sources.map(({ topic }) => topic);
     await untilBuilt(sources, host, control.signal);
-    for (const text of new Set(sources.flatMap((source) => host.checkFreshness(source, true)))) sink.warn(text);
+    const stale = sources.flatMap((source) => host.checkFreshness(source, true));
     const id = `QUERY_${this.instance}_${this.queryCount++}`;
     const info = {
       id,
@@ -187,6 +189,7 @@ export class TransientQueries {
         sources,
       };
       const run = new QueryRun(sink, query.limit, memory, control.signal, this.slices, errors);
+      run.warnOfStaleness(stale);
       if (query.limit > 0) await query.execute(request, this.services, run);
       const warning = errors.takeWarning();
       if (warning !== undefined) sink.warn(warning);
@@ -287,7 +290,17 @@ export class TransientQueries {
       return request.headers["moldau-inline-warnings"] === "true" ? withWarnings(format) : format;
     };
     const names = sources.map(({ name }) => name);
-    await this.run(response, { query, limit: query.limit, sql, caller, topics, sources: names, errors, formatOf });
+    await this.run(response, {
+      query,
+      limit: query.limit,
+      sql,
+      caller,
+      topics,
+      sources: names,
+      errors,
+      stale,
+      formatOf,
+    });
   }
 
   /** Any caller may use this route, because it returns no more than a pull query would. */
@@ -346,7 +359,8 @@ export class TransientQueries {
     return { ...session, log: (entry) => this.host.onRecordError(entry, topics) };
   }
 
-  private async run(response: ServerResponse, { query, limit = Infinity, errors, formatOf, ...info }: Execution) {
+  private async run(response: ServerResponse, execution: Execution) {
+    const { query, limit = Infinity, errors, stale = [], formatOf, ...info } = execution;
     const id = `${query.idPrefix}_${this.instance}_${this.queryCount++}`;
     const format = formatOf(id);
     const control = new AbortController();
@@ -360,6 +374,7 @@ export class TransientQueries {
       memory.charge(BYTES_PER_CHARACTER * info.sql.length);
       if (query.keyColumns) response.setHeader("moldau-key-columns", JSON.stringify(query.keyColumns));
       const run = new QueryRun(result, limit, memory, control.signal, this.slices, errors);
+      run.staleness.push(...stale);
       const warn = (): void => result.warn(run.errors.takeWarning());
       // A push query may never end.
       if (query.kind === "push") run.errors.onFirst = warn;

@@ -1,6 +1,6 @@
 // A statement with its parameters. Its query starts at the first fetch, and then stays at most one buffer ahead of the client.
 import type { Field, Row } from "@moldau/rows";
-import type { ResultSink } from "@moldau/sql-queries";
+import type { RowSink } from "@moldau/sql-queries";
 import { PostgresError } from "../errors";
 import { writerOf } from "../types/binary-format";
 import { modifierOf, postgresTypeOf } from "../types/postgres-types";
@@ -12,7 +12,7 @@ import { dataRow, rowDescription, warning } from "../wire/messages";
 export interface Result {
   readonly columns: readonly Field[];
   /** Aborting `control` ends it with the reason. */
-  produce(sink: ResultSink, control: AbortController): Promise<void>;
+  produce(sink: RowSink, control: AbortController): Promise<void>;
 }
 
 /** The message for the encoded values of a row. */
@@ -97,7 +97,7 @@ export class Portal {
     [this.state, this.formats] = ["running", flags.join()];
     const encoders = this.columns.map(({ type }, index) => (flags[index] ? writerOf(type) : printerOf(type)));
     const isFull = (): boolean => this.bytes >= BUFFER_BYTES;
-    const sink: ResultSink = {
+    const sink: RowSink = {
       add: (row: Row) => {
         const message = frame(encoders.map((encode, index) => (row[index] === null ? null : encode(row[index]!))));
         this.rows.push(message);

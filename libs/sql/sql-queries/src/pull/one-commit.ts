@@ -17,8 +17,8 @@ const ALIGNMENT_MS_MAX = 2_000;
 interface Pin {
   readonly pinned: Pinned | undefined;
   readonly isAligned: boolean;
-  /** Only the server that computes the views knows their lag and their failures. */
-  readonly warnings?: readonly string[] | undefined;
+  /** Those of the server that computes the views, as of the snapshots. Only that server knows their lag and their failures. */
+  readonly warnings: readonly string[];
   close(): void;
 }
 
@@ -30,17 +30,18 @@ export async function atOneCommit<T>(
   run: QueryRun,
   work: (services: Services) => Promise<T>,
 ): Promise<T> {
-  const views = sources.filter(({ view }) => view?.followsCommits);
+  const views = [...new Map(sources.map((each) => [each.name, each])).values()].filter(
+    ({ view }) => view?.followsCommits,
+  );
   if (views.length === 0) return work(services);
-  const names = [...new Set(views.map(({ name }) => name))];
-  const pin = await retrying(names.join(", "), run, () => pinAnywhere(names, request, services, run));
+  const names = views.map(({ name }) => name);
+  const pin = await retrying(names.join(", "), run, () => pinAnywhere(views, request, services, run));
   try {
     if (!pin.isAligned && names.length > 1)
       run.errors.note(
         `${names.map(quoteName).join(", ")} may show different commits, because one of them is behind the others.`,
       );
-    const own = pin.warnings?.length ? views.flatMap((view) => services.host.checkFreshness(view, true)) : [];
-    for (const warning of pin.warnings ?? []) if (!own.includes(warning)) run.errors.note(warning);
+    run.warnOfStaleness(pin.warnings);
     return await work({ ...services, pinned: pin.pinned });
   } finally {
     pin.close();
@@ -49,7 +50,6 @@ export async function atOneCommit<T>(
 
 /** Serves `atOneCommit` of another server. Its only row has the id for the reads, and the pin lasts until that server disconnects. */
 export function preparePin(views: readonly Source[], { host, pins }: Services): PreparedQuery {
-  const names = views.map(({ name }) => name);
   return {
     kind: "pull",
     idPrefix: "PINNED",
@@ -60,10 +60,10 @@ export function preparePin(views: readonly Source[], { host, pins }: Services): 
     ],
     hasFinalMessage: false,
     async execute(run) {
-      const [id, pin] = [randomUUID(), await withHttpErrors(() => pinHere(names, host))];
+      const [id, pin] = [randomUUID(), await withHttpErrors(() => pinHere(views, host))];
       pins.set(id, pin.pinned!);
       try {
-        run.emit([id, pin.isAligned, views.flatMap((view) => host.checkFreshness(view, true))]);
+        run.emit([id, pin.isAligned, pin.warnings]);
         await run.flush();
         if (!run.signal.aborted) await new Promise((resolve) => run.signal.addEventListener("abort", resolve));
       } finally {
@@ -75,27 +75,31 @@ export function preparePin(views: readonly Source[], { host, pins }: Services): 
 }
 
 async function pinAnywhere(
-  names: readonly string[],
+  views: readonly Source[],
   request: QueryRequest,
   { host, peers }: Services,
   run: QueryRun,
 ): Promise<Pin> {
-  const running = names.filter((name) => host.runningQueryOf(name)?.wholeSnapshot);
-  const places = running.map((name) => {
+  const running = views.filter(({ name }) => host.runningQueryOf(name)?.wholeSnapshot);
+  const places = running.map(({ name }) => {
     const { topology, materialization } = tableOf(name, host);
     return topology.queryMetadataForStore(materialization.store)[0]!;
   });
   if (places.some(({ isLocal, activeHost }) => !isLocal && activeHost === undefined))
     throw new HttpError(503, "a view is moving");
   const [url, other] = new Set(places.map(({ isLocal, activeHost }) => (isLocal ? "" : activeHost!)));
-  if (url === undefined || other !== undefined) return { pinned: undefined, isAligned: false, close() {} };
-  const pin = url === "" ? await pinHere(running, host) : await peers.pin(url, running, request, run);
-  return { ...pin, isAligned: pin.isAligned && running.length === names.length };
+  if (url === undefined || other !== undefined)
+    return { pinned: undefined, isAligned: false, warnings: [], close() {} };
+  const names = running.map(({ name }) => name);
+  const pin = url === "" ? await pinHere(running, host) : await peers.pin(url, names, request, run);
+  return { ...pin, isAligned: pin.isAligned && running.length === views.length };
 }
 
-function pinHere(names: readonly string[], host: QueryHost): Promise<Pin> {
+function pinHere(views: readonly Source[], host: QueryHost): Promise<Pin> {
+  const names = views.map(({ name }) => name);
   const ids = names.map((name) => tableOf(name, host).applicationId);
   return host.atOneCut(ids, names.length > 1 ? ALIGNMENT_MS_MAX : 0, (isAligned) => {
+    const warnings = views.flatMap((view) => host.checkFreshness(view, true));
     const local = new Map<string, StoreSnapshot>();
     const close = (): void => local.forEach((snapshot) => snapshot.close());
     try {
@@ -107,6 +111,6 @@ function pinHere(names: readonly string[], host: QueryHost): Promise<Pin> {
       close();
       throw error;
     }
-    return { pinned: { local }, isAligned: isAligned && local.size === names.length, close };
+    return { pinned: { local }, isAligned: isAligned && local.size === names.length, warnings, close };
   });
 }

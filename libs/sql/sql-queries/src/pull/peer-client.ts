@@ -38,6 +38,7 @@ export class PeerClient {
     };
     const response = await this.open({ url, path: TABLE_ROWS_PATH, authorization }, body, run);
     try {
+      if (response.warning !== undefined) run.warnOfStaleness([response.warning]);
       const read = jsonReader(Types.struct(rowFieldsOf(source)));
       while (!run.isSatisfied) {
         const lines = await response.nextLines();
@@ -65,7 +66,7 @@ export class PeerClient {
         isAligned: boolean;
         warnings?: string[];
       };
-      return { pinned: { remote: { url, id } }, isAligned, warnings, close };
+      return { pinned: { remote: { url, id } }, isAligned, warnings: warnings ?? [], close };
     } catch (error) {
       close();
       throw error;
@@ -98,7 +99,7 @@ export class PeerClient {
     }
     const batches = linesOf(response, LINE_BYTES_MAX);
     const nextLines = () => batches.next().then(({ value, done }) => (done ? undefined : value), unreachable);
-    return { nextLines, close };
+    return { nextLines, close, warning: response.headers["moldau-warning"] as string | undefined };
   }
 }
 

@@ -160,8 +160,11 @@ async function readPartition(
   const notComputed = () => new HttpError(NOT_COMPUTED, `${scan.source.name} is being computed`);
   if (table.wholeSnapshot) {
     const shared = services.pinned?.local?.get(scan.source.name);
+    // Only the view's server knows its lag, and the view may have moved here since the query began.
+    const stale = shared ? [] : services.host.checkFreshness(scan.source, true);
     const snapshot = shared ?? table.wholeSnapshot();
     if (snapshot === undefined) throw notComputed();
+    run.warnOfStaleness(stale);
     const reading = keys
       ? run.forEach(
           whileReadable(snapshot, () => entriesOf(snapshot.store)),

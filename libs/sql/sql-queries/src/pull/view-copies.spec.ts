@@ -51,7 +51,7 @@ afterEach(() => copies.close());
 /** The texts of the keys from 5 to 7. */
 async function read(view: View, snapshot = view.snapshot(), limit = Infinity): Promise<string> {
   const texts: unknown[] = [];
-  const sink = { add: (row: Row) => void texts.push(row[1]), isFull: false, flush: () => undefined };
+  const sink = { add: (row: Row) => void texts.push(row[1]), isFull: false, flush: () => undefined, warn() {} };
   const run = new QueryRun(sink, limit, {} as MemoryAccount, new AbortController().signal, new TimeSlices());
   const matches = ([id]: Row) => (id as number) >= 5 && (id as number) <= 7;
   const scan = { source: SOURCE, access: { leadingRange: { from: 5, to: 7 } }, matches } as RowScan;

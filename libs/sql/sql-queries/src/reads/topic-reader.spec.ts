@@ -60,6 +60,7 @@ function setUp(timestamps: number[][], valueBytes = 0, writerAt?: (offset: numbe
   const query = async (limit: number, blocked?: Promise<void>, idleMs = 0) => {
     const seen: unknown[] = [];
     const sink = {
+      warn() {},
       isFull: blocked !== undefined,
       add: ([time]: readonly unknown[]) => seen.push(time),
       flush: () => blocked,

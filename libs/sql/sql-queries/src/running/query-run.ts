@@ -10,12 +10,16 @@ export interface RowSink {
   readonly isFull: boolean;
   /** Sends the rows so far. Returns a promise if the client has yet to read them. */
   flush(): Promise<void> | undefined;
+  warn(text: string): void;
 }
 
 const ITEMS_BETWEEN_CHECKS = 8;
 
 /** One execution of a query. Its loops call `pause` whenever it `isDue`. */
 export class QueryRun {
+  /** The warnings about outdated sources that the caller has received. */
+  readonly staleness: string[] = [];
+
   constructor(
     private readonly sink: RowSink,
     private remaining: number,
@@ -32,6 +36,15 @@ export class QueryRun {
 
   get isDue(): boolean {
     return this.sink.isFull || this.slices.isOver;
+  }
+
+  /** Sends the new warnings at once, because some formats cannot carry a warning after the first rows. */
+  warnOfStaleness(warnings: readonly string[]): void {
+    for (const warning of warnings) {
+      if (this.staleness.join(" ").includes(warning)) continue;
+      this.staleness.push(warning);
+      this.sink.warn(warning);
+    }
   }
 
   /** Ignores rows after LIMIT. */

@@ -13,7 +13,7 @@ import {
 import type { QueryRequest, Services } from "../prepared-query";
 import { atOneCommit } from "../pull/one-commit";
 import { readRows } from "../pull/pull-query";
-import type { QueryRun, RowSink } from "../running/query-run";
+import type { QueryRun } from "../running/query-run";
 import { type ExpectedType, expectedTypes } from "./expected-types";
 import { type Execution, type Operator, operatorOf, sort } from "./operators";
 import { positionsOf, storedScanOf } from "./stored-scan";
@@ -22,10 +22,6 @@ import { positionsOf, storedScanOf } from "./stored-scan";
 export type Input =
   | { readonly source: Source; readonly stored: Source }
   | { readonly source: Source; readonly rows: readonly Row[] };
-
-export interface ResultSink extends RowSink {
-  warn(text: string): void;
-}
 
 export class StandardQuery {
   readonly columns: readonly Field[];
