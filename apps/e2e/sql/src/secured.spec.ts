@@ -9,6 +9,7 @@ import { tlsSettingsOf } from "@moldau/services-kit";
 import type { QueryGraph, RunningSqlServer } from "@moldau/sql-server";
 import { createAuthority, issueCertificate } from "@moldau/tls";
 import { Client, type ClientConfig } from "pg";
+import { Database } from "./testing/database";
 import { Fixture, SqlCaller } from "./testing/fixture";
 
 // Two servers with HTTPS, whose own user has only the ACLs that the manual lists. Requests go to the follower.
@@ -219,6 +220,37 @@ it("suspends a persistent query and ends a push query when their owner loses a p
   expect((await pushed).text).toMatch(/"error_code":40301.*\n$/);
   await fixture.admin.createAcls([aliceReadsOrders]);
   await expectTotals(3);
+});
+
+it("shares a table between the views of two users, and suspends only that of the user who loses it", async () => {
+  const database = new Database(fixture, as("admin"), "hr");
+  await database.create(["pay"], { configs: { "cleanup.policy": "compact" } });
+  const bobReadsPay = allow("bob", "read", "hr.pay");
+  await fixture.admin.createAcls([allow("alice", "read", "hr.pay"), bobReadsPay]);
+  const pay = (amount: number) => database.write("pay", [1, amount]).then(() => database.commit());
+  const sumOf = (user: string) => as(user).rows(`SELECT n FROM ${user}_pay;`);
+  await pay(1);
+  for (const user of ["alice", "bob"]) {
+    const create = `CREATE VIEW ${user}_pay WITH (kafka_topic='${user}-pay') AS SELECT SUM(n) AS n FROM pay;`;
+    await eventually(() => as(user).run(create));
+    expect(await sumOf(user)).toEqual([[1]]);
+    const { id } = await as(user).writerOf(`${user.toUpperCase()}_PAY`);
+    expect(JSON.stringify(await as(user).run(`EXPLAIN ${id};`))).toContain("runs in the shared graph");
+  }
+  for (const select of ["n FROM alice_pay", "a.n FROM alice_pay a, bob_pay b"])
+    expect((await as("bob").query(`SELECT ${select};`)).status).toBe(403);
+  const derived = "CREATE VIEW taken WITH (kafka_topic='bob-taken') AS SELECT n FROM alice_pay;";
+  expect((await as("bob").send(derived)).status).toBe(403);
+
+  await fixture.admin.deleteAcls([{ principal: "User:bob", resourceName: "hr.pay" }]);
+  await eventually(async () =>
+    expect(await as("admin").writerOf("BOB_PAY")).toMatchObject({ statusCount: { ERROR: 2 } }),
+  );
+  await pay(2);
+  await eventually(async () => expect(await sumOf("alice")).toEqual([[2]]));
+  expect(await sumOf("bob")).toEqual([[1]]);
+  await fixture.admin.createAcls([bobReadsPay]);
+  await eventually(async () => expect(await sumOf("bob")).toEqual([[2]]));
 });
 
 it("takes over the statements and the tasks of the leader", async () => {
