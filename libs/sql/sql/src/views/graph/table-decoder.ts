@@ -40,16 +40,18 @@ export function tableDecoder(options: DecoderOptions): Decode {
   };
   const required = usedValuesOf(source, []);
 
-  const salvage = async (failed: TableEvent, record: InputRecord): Promise<TableEvent> => {
-    if ((await decodeOnly(required, record)).kind === "skip") return failed;
-    const valid: Field[] = [];
-    for (const column of values)
-      if ((await decodeOnly([...new Set([...required, column])], record)).kind !== "skip") valid.push(column);
-    const event = await decodeOnly(valid, record);
-    if (event.kind !== "put" || valid.length === values.length) return failed;
-    const invalidColumns = values.filter((column) => !valid.includes(column)).map(({ name }) => name);
-    return { ...event, invalidColumns, error: failed.error };
-  };
+  const validColumnsOf = (record: InputRecord) =>
+    Promise.all(values.map((column) => decodeOnly([...new Set([...required, column])], record))).then((events) =>
+      values.filter((_, i) => events[i]!.kind !== "skip"),
+    );
+  const salvage = (failed: TableEvent, record: InputRecord): Promise<TableEvent> =>
+    validColumnsOf(record).then((valid) => {
+      if (valid.length === values.length || required.some((column) => !valid.includes(column))) return failed;
+      const invalidColumns = values.filter((column) => !valid.includes(column)).map(({ name }) => name);
+      return Promise.resolve(decodeOnly(valid, record)).then((event) =>
+        event.kind === "put" ? { ...event, invalidColumns, error: failed.error } : failed,
+      );
+    });
   const checked = (event: TableEvent, record: InputRecord) =>
     event.error && values.length > required.length ? salvage(event, record) : event;
   return (record) => {
