@@ -36,10 +36,6 @@ beforeAll(async () => {
   await at.ready();
 });
 afterAll(() => cluster.stop());
-beforeEach(() => {
-  access.granted.clear();
-  access.asked.clear();
-});
 
 function ask<S>(key: number, version: number, request: object): Promise<S> {
   const { writeRequest: write, readResponse: read } = apis.get(key)!;
@@ -177,6 +173,7 @@ const cases: Case[] = [
 const step = story("each API demands its permissions on groups that earlier requests have created");
 
 step.each(cases)("an API demands its permissions", async (_what, key, version, request, rights) => {
+  access.asked.clear();
   const names = Object.keys(rights);
   for (const missing of names) {
     access.granted.clear();
@@ -197,6 +194,7 @@ step("the table of permissions names no other API", () => {
 });
 
 step("ListGroups shows the groups that may be described, or all to who may describe the cluster", async () => {
+  access.asked.clear();
   const list = async (...rights: string[]) => {
     access.granted.clear();
     for (const each of rights) access.granted.add(each);
@@ -210,6 +208,7 @@ step("ListGroups shows the groups that may be described, or all to who may descr
 });
 
 step("OffsetFetch of all topics leaves out those that may not be described", async () => {
+  access.granted.clear();
   const fetch = async () => {
     const request = { groups: [{ groupId: "g", topics: null }] };
     const { groups } = await ask<OffsetFetchResponse>(ApiKey.OffsetFetch, 9, request);
@@ -223,6 +222,7 @@ step("OffsetFetch of all topics leaves out those that may not be described", asy
 });
 
 step("nobody adds internal topics to a transaction", async () => {
+  access.granted.clear();
   access.granted.add("WRITE TRANSACTIONAL_ID").add("WRITE TOPIC");
   const v3AndBelowTopics = ["__consumer_offsets", "orders"].map((name) => ({ name, partitions: [0] }));
   const answer = await ask(ApiKey.AddPartitionsToTxn, 3, { v3AndBelowTransactionalId: "x", v3AndBelowTopics });
@@ -231,6 +231,7 @@ step("nobody adds internal topics to a transaction", async () => {
 
 step("a regular expression matches what the member may describe, also after an ACL has changed", async () => {
   const groupId = "expressions";
+  access.granted.clear();
   access.granted.add("READ GROUP").add("DESCRIBE GROUP").add("DESCRIBE TOPIC orders");
   const assigned = new Set<string>();
   let memberEpoch = 0;
