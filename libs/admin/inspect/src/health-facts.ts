@@ -9,7 +9,7 @@ import { findStuckDeadLetters } from "./stuck-dead-letters";
 
 /** A broker that was just killed is still listed, and must not delay the verdict for long. */
 const BROKER_WAIT_MS = 4_000;
-/** For details without which a result is still correct. */
+/** The longest wait for details without which a result is still correct. */
 const DETAILS_WAIT_MS = 2_000;
 /** Kafka's protocol has no requests for these checks. */
 const PIPELINE_CHECKS = HEALTH_CHECKS.slice(HEALTH_CHECKS.indexOf("processes"));

@@ -16,7 +16,7 @@ const DOMINANT_SHARE = 0.3;
 export interface HotKey {
   /** The first sampled record with this key, without its value. Its headers may name the key's schema. */
   record: IncomingRecord;
-  /** In the sample. */
+  /** The number of records in the sample. */
   records: number;
   /** The estimated shares of the partition's records, and of their uncompressed bytes. */
   share: number;

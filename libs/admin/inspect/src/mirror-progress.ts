@@ -11,7 +11,7 @@ export interface MirrorSample {
   atMs: number;
 }
 
-/** From 0 to 1. Only a mirror or topic that is behind has a share. */
+/** The copied shares, from 0 to 1. Only a mirror or topic that is behind has a share. */
 export interface CopiedShares {
   mirror: number | null;
   topics: ReadonlyMap<string, number>;

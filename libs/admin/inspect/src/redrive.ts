@@ -66,7 +66,7 @@ interface EarlierRuns {
 export interface RedriveClients {
   admin: Admin;
   producer: RecordSink;
-  /** For a record that fits into its topic only if it is compressed. */
+  /** The sink for a record that fits into its topic only if it is compressed. */
   compressing?: RecordSink | undefined;
 }
 

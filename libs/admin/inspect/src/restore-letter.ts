@@ -7,7 +7,7 @@ import { type DeadLetterOrigin, originTopicId, ownHeaders } from "./dead-letter"
 export type RecordContent = Pick<IncomingRecord, "key" | "value" | "headers">;
 
 const READ_BYTES = 64 * 1024;
-/** For letters without a topic id: how far a producer's clock may be ahead of the broker that wrote the letter. */
+/** How far a producer's clock may be ahead of the broker that wrote a letter without a topic id. */
 const CLOCK_SKEW_MS = 60_000;
 
 export class LetterRestorer {

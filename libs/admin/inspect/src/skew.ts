@@ -20,7 +20,7 @@ export interface PartitionSkew extends PartitionRange {
   records: number;
   /** Of the topic's records, from 0 to 1. */
   share: number;
-  /** To the median of the other partitions; null if that is 0. */
+  /** The ratio to the median of the other partitions; null if that is 0. */
   ratio: number | null;
   isHot: boolean;
 }

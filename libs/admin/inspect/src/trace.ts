@@ -16,7 +16,7 @@ export interface Trace {
   traceId: string;
   startMs: number;
   durationMs: number;
-  /** In the order of a tree: each part is followed by those below it. */
+  /** The parts, in the order of a tree: each part is followed by those below it. */
   parts: Part[];
   /** The part of the cluster with the most time of its own. */
   slowest: Part;

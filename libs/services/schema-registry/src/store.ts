@@ -49,7 +49,7 @@ export interface Store {
   /** Resolves when the state has all acknowledged changes, or when the cluster does not respond. */
   refresh(kind?: TopicKind): Promise<void>;
   /**
-   * For decisions that depend on each other: no other change runs between them. A deletion is accepted by a full store.
+   * Runs decisions that depend on each other: no other change runs between them. A deletion is accepted by a full store.
    * @throws NotLeader
    */
   exclusively<Result>(
@@ -59,7 +59,7 @@ export interface Store {
   ): Promise<Result>;
 }
 
-/** For a tenant's store. It reads no topic before `load`, and takes no part in elections before `election.join`. */
+/** The options of a tenant's store. It reads no topic before `load`, and takes no part in elections before `election.join`. */
 export interface OnDemand {
   /** See `RegisteredSchemas`. */
   readonly idBase: number;

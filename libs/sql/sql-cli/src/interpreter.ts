@@ -18,7 +18,7 @@ interface Script {
 }
 
 export class Interpreter {
-  /** By their names in upper case. */
+  /** The variables, by their names in upper case. */
   readonly variables = new Map<string, string>();
   readonly properties = new Map<string, string>();
   private readonly warnings = new Set<string>();

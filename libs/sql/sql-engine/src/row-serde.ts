@@ -40,7 +40,7 @@ export type Role = "key" | "value";
 export type RowSerde = Serde<Row | null>;
 export type Warn = (message: string, details?: Pick<LogEntry, "isInexact" | "column">) => void;
 
-/** For each serde. Producers choose the ids, so their number is not bounded otherwise. */
+/** The most readers that a serde keeps. Producers choose the ids, so their number is not bounded otherwise. */
 const READERS_MAX = 32;
 
 export function formatOfRole(source: Source, role: Role): DataFormat {

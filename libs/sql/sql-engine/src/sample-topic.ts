@@ -3,12 +3,12 @@ import { type Admin, KafkaClientError, KafkaError } from "@moldau/client";
 import type { Sample, TopicEnd } from "./ports";
 
 const PARTITIONS_MAX = 16;
-/** For the whole topic. Every query on it parses them. */
+/** The most records that are sampled from a whole topic. Every query on it parses them. */
 const RECORDS_MAX = 2000;
 const END_RECORDS = 32;
 const BYTES_MAX = 2 * 1024 * 1024;
 const FETCH_BYTES_MAX = 256 * 1024;
-/** For each range. A fetch can return only aborted records. */
+/** The most fetches for each range. A fetch can return only aborted records. */
 const FETCHES_MAX = 16;
 
 interface Range {

@@ -52,7 +52,7 @@ export async function warnOfDeclaration(source: Source, { ports, warn }: Context
   if (misfits.length > 0 && misfits.every(Boolean)) warn(misfits[0]!);
 }
 
-/** For a query that starts at the beginning. A record of a stream meets the table as it was at that record's time. */
+/** Warns if a query that starts at the beginning joins tables that are newer than its stream. A record of a stream meets the table as it was at that record's time. */
 export async function warnOfNewerTables(
   [stream, ...joined]: readonly Source[],
   { ports, warn }: Context,

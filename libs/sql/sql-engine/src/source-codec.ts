@@ -18,7 +18,7 @@ import { canSkipColumns, type Role, rowSerde } from "./row-serde";
 import { tolerantSerde } from "./tolerant-serde";
 
 export interface SourceRecord {
-  /** In the order of `rowFieldsOf`. */
+  /** The values, in the order of `rowFieldsOf`. */
   readonly row: Row;
   readonly key: Row | null;
   /** The record's value is null, and so are its value columns. */

@@ -22,7 +22,7 @@ interface Encryption {
 export class PostgresServer {
   private readonly startups = new Set<Startup>();
   private readonly sessions = new Map<number, { readonly connection: Connection; readonly secret: Buffer }>();
-  /** Of the prepared statements and portals of all sessions. */
+  /** The size of the prepared statements and portals of all sessions. */
   private readonly kept = { bytes: 0 };
   private lastProcessId = 0;
   private isClosed = false;

@@ -39,9 +39,9 @@ export interface CatalogNeeds {
 export interface QueryHost {
   /** The server's own credentials. Reads are shared between callers, so they are made with these. */
   readonly client: ClientOptions;
-  /** With the server's own credentials. */
+  /** A registry client with the server's own credentials. */
   readonly registry?: RegistryPort | undefined;
-  /** For requests to other servers. */
+  /** The TLS settings for requests to other servers. */
   readonly tls?: TlsSettings | undefined;
   /** The server's values for `LIMIT_KEYS`. */
   readonly limits: Readonly<Record<string, string>>;

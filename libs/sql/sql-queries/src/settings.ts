@@ -9,14 +9,14 @@ export interface Limits {
   readonly queryBytesMax: number;
   /** The same for all queries together. */
   readonly totalBytesMax: number;
-  /** For the copies of tables that no query materializes. */
+  /** The memory limit for the copies of tables that no query materializes. */
   readonly tableCacheBytesMax: number;
 }
 
 export interface QuerySettings {
   /** Undefined unless it is set: streams are then read from their end, and tables from their beginning. */
   readonly start: "earliest" | "latest" | undefined;
-  /** For the results of a push query. */
+  /** The memory limit for the results of a push query. */
   readonly cacheBytesMax: number | undefined;
   /** How long a push query with windows or a join of a stream waits for a partition without new records. */
   readonly idleMs: number;

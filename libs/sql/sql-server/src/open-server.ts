@@ -54,9 +54,9 @@ export interface OpenSqlServer {
 }
 
 const KSQL_JSON = "application/vnd.ksql.v1+json";
-/** For all queries together. */
+/** The size of the cache for all queries together. */
 const CACHE_BYTES = 32 * 1024 * 1024;
-/** For the state of one key. */
+/** The size limit for the state of one key. */
 const STATE_BYTES_MAX = 16 * 1024 * 1024;
 
 /** A server without a listener. Resolves when it has read all commands, and has begun to start their queries. */

@@ -7,7 +7,7 @@ import type { ConnectOptions } from "./connectors/connect-client";
 export const defaultSettings = {
   /** Servers with the same id share their statements and their work. */
   serviceId: "default_",
-  /** Of the command topic and the processing log; at most the number of brokers. */
+  /** The replication factor of the command topic and the processing log; at most the number of brokers. */
   replicationFactor: 3,
   /** The leader's role and the tasks of a server that stops responding move after this time. */
   sessionTimeoutMs: 6_000,
@@ -49,7 +49,7 @@ export interface NodeOptions extends ServiceTelemetry, Optional<typeof defaultSe
   /** The Connect cluster of CREATE CONNECTOR. */
   connect?: ConnectOptions | undefined;
   runtime?: RuntimeOptions | undefined;
-  /** Of the internal topics of queries. Default: the broker's. */
+  /** The replication factor of the internal topics of queries. Default: the broker's. */
   queryReplicationFactor?: number | undefined;
   /** The folder with the operator's functions. */
   functionsDir?: string | undefined;

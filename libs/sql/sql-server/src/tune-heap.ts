@@ -4,7 +4,7 @@ import { setHeapGrowth } from "@moldau/threads";
 const HEAP_GROWTH_PERCENT = 50;
 
 /**
- * For a process that runs a server. With many queries, records wait long enough to reach the old generation, and V8's
+ * Limits the growth of the heap in a process that runs a server. With many queries, records wait long enough to reach the old generation, and V8's
  * defaults then let garbage take several times the memory of the live objects.
  */
 export function tuneHeap(): void {

@@ -5,7 +5,7 @@ export type { UserAggregate, UserScalar, UserTable, UserValue } from "@moldau/sq
 
 /** What a file exports to the server. Its other properties are internal. */
 export interface FunctionDefinition {
-  /** In upper case. */
+  /** The name, in upper case. */
   readonly name: string;
   readonly kind: "SCALAR" | "TABLE" | "AGGREGATE";
   readonly description: string;

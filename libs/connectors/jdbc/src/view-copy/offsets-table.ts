@@ -88,7 +88,7 @@ export class OffsetsTable {
     if (await this.exists()) await this.release("true");
   }
 
-  /** In the order of `views`. It waits for the transaction of a lost connection. @throws Error if another task has claimed a table */
+  /** Locks the stored views, and returns them in the order of `views`. It waits for the transaction of a lost connection. @throws Error if another task has claimed a table */
   async lock(writer: string): Promise<StoredView[]> {
     const rows = await this.database.rows(`
       SELECT table_name, log, next_offset, columns, t IS NOT NULL, ${isViewTableSql("t")} AND NOT EXISTS (

@@ -33,7 +33,7 @@ interface Connection {
 interface Wait {
   readonly sinceMs: number;
   readonly message: string;
-  /** Since when it has needed an operator. Undefined if it ends by itself. */
+  /** The time since which the problem has needed an operator. Undefined if it ends by itself. */
   readonly troubleMs: number | undefined;
 }
 

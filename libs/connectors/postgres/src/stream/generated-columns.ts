@@ -20,7 +20,7 @@ interface Formula {
 /** An older row can be outside the domain of a later expression, and the role may lack a function's permission. */
 const NOT_COMPUTABLE = /^(0A|22|3F|42|54)/;
 
-/** For one version of a table. */
+/** The generated columns of one version of a table. */
 export class GeneratedColumns {
   /** With the generated columns in their places, so that the events have the schema of a snapshot. */
   readonly relation: Relation;

@@ -24,7 +24,7 @@ export interface CallerParts {
   readonly store: Store;
   readonly permissions: Permissions;
   readonly sharedTopics: SharedTopics;
-  /** With all acknowledged changes. The empty prefix selects the cluster's store. */
+  /** Returns the store with all acknowledged changes. The empty prefix selects the cluster's store. */
   storeOf(prefix: string): Promise<Store>;
 }
 

@@ -1,6 +1,6 @@
 import type { TopicRecord } from "@moldau/schemas";
 
-/** For the objects and the entries in indexes that a record becomes. */
+/** The memory of the objects and index entries that a record becomes. */
 const OVERHEAD_BYTES = 1_000;
 
 const sizeOf = ({ key, value }: TopicRecord): number => (value ? OVERHEAD_BYTES + key.length + value.length : 0);

@@ -25,7 +25,7 @@ export class TenantStore implements Store {
   changedMs: number | undefined;
   private store!: RegistryStore;
   private readonly sizes = new RecordSizes();
-  /** Of the topics that have been read. An id is undefined until the metadata show a new topic. */
+  /** The ids of the topics that have been read. An id is undefined until the metadata show a new topic. */
   private readonly topicIds = new Map<TopicKind, string | undefined>();
 
   private constructor(private readonly cluster: RegistryStore) {}

@@ -29,7 +29,7 @@ export interface Lease {
 export class TenantStores {
   /** By prefix, least recently used first. */
   private readonly entries = new Map<string, Entry>();
-  /** By prefix. A successor has the same static membership, so it waits until its predecessor has left the group. */
+  /** The stores that are closing, by prefix. A successor has the same static membership, so it waits until its predecessor has left the group. */
   private readonly closing = new Map<string, Promise<unknown>>();
   private readonly sweeping = setInterval(() => this.sweep(), timerMs(SWEEP_MS)).unref();
   private isClosed = false;

@@ -13,7 +13,7 @@ import {
   type TopologyPlan,
 } from "@moldau/topology";
 
-/** Of an internal topic that need not match a source. Topics of cases have 4 by default. */
+/** The partitions of an internal topic that need not match a source. Topics of cases have 4 by default. */
 const INTERNAL_PARTITIONS = 3;
 
 export class PartitionedQuery {

@@ -83,7 +83,7 @@ function print(items: readonly Item[]): string {
   return texts.join(" ");
 }
 
-/** For the masked text of a query that names a catalog. */
+/** Rewrites the empty select lists in the masked text of a query that names a catalog. */
 export function withoutEmptySelects(masked: string): string {
   const tree = treeOf(masked);
   return tree === undefined ? masked : hasNoRows(tree) ? emptyQuery(tree) : print(tree);

@@ -1,7 +1,7 @@
 import { abbreviate } from "@moldau/sql";
 import { PostgresError } from "../errors";
 
-/** For the statements and parameters that all sessions of a server keep. */
+/** The limit for the statements and parameters that all sessions of a server keep. */
 const KEPT_BYTES_MAX = 64 * 1024 * 1024;
 const OBJECT_BYTES = 256;
 

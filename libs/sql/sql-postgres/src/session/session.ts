@@ -23,7 +23,7 @@ export interface Prepared {
 /** A statement with its parameters and the formats of its result. */
 export interface Bound {
   readonly command: Command;
-  /** Of a statement that returns rows. That of FETCH belongs to its cursor. */
+  /** The portal of a statement that returns rows. That of FETCH belongs to its cursor. */
   readonly portal: Portal | undefined;
   readonly formats: readonly number[];
   readonly bytes: number;
@@ -98,7 +98,7 @@ export class Session {
     }
   }
 
-  /** After each simple query and each Sync. */
+  /** Ends the implicit transaction, after each simple query and each Sync. */
   endImplicitTransaction(): void {
     if (this.status === "I") this.portals.removeAll(({ isHeld }) => !isHeld);
   }

@@ -9,7 +9,7 @@ import { errorResponse, negotiateProtocolVersion, PASSWORD_REQUEST } from "../wi
 const CANCEL_REQUEST = 80877102;
 const TLS_REQUEST = 80877103;
 const GSS_REQUEST = 80877104;
-/** Before authentication. A token can be this long. */
+/** The size limit of a message before authentication. A token can be this long. */
 const MESSAGE_BYTES_MAX = 16 * 1024;
 export const STARTUP_MS = 30_000;
 const JWT = /^eyJ[\w-]+\.[\w-]+\.[\w-]*$/;

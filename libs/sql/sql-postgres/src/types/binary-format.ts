@@ -32,7 +32,7 @@ function written(length: number, write: (buffer: Buffer) => void): Buffer {
 
 const int64 = (value: Int64) => written(8, (buffer) => buffer.writeBigInt64BE(BigInt(value)));
 
-/** For values other than NULL. */
+/** Returns the function that encodes values other than NULL. */
 export function writerOf(type: DataType): (value: Value) => Uint8Array {
   const isList = type.kind === "ARRAY" && type.element.kind !== "ARRAY";
   return (isList ? arrayWriterOf(type.element) : scalarWriterOf(type)) as (value: Value) => Uint8Array;

@@ -3,11 +3,11 @@ import type { DataType } from "@moldau/rows";
 
 export interface PostgresType {
   readonly oid: number;
-  /** As in `pg_type`. */
+  /** The name in `pg_type`. */
   readonly name: string;
-  /** As `format_type` prints it. */
+  /** The name that `format_type` prints. */
   readonly sqlName: string;
-  /** In bytes; -1 if it varies. */
+  /** The size in bytes; -1 if it varies. */
   readonly length: number;
   readonly category: string;
   readonly arrayOid: number;

@@ -19,7 +19,7 @@ type Print = (value: never) => string;
 /** A captured infinity is the first or the last millisecond that JavaScript has. */
 export const INFINITE_MS = 8.64e15;
 
-/** For values other than NULL. */
+/** Returns the function that prints values other than NULL. */
 export function printerOf(type: DataType): (value: Value) => string {
   const isList = type.kind === "ARRAY" && type.element.kind !== "ARRAY";
   return (isList ? arrayPrinterOf(type.element) : scalarPrinterOf(type)) as (value: Value) => string;

@@ -35,7 +35,7 @@ export class Logs {
 
   constructor(private readonly admin: ViewCopyHost["admin"]) {}
 
-  /** In the order of the views. A mirror's topics can have other offsets, so the cluster is a part of the identity. */
+  /** Returns the identities, in the order of the views. A mirror's topics can have other offsets, so the cluster is a part of the identity. */
   async of(views: readonly Source[]): Promise<string[]> {
     this.clusterId ??= (await this.admin.describeCluster()).clusterId;
     const topics = await this.admin.describeTopics([...new Set(views.map(({ topic }) => topic))]);

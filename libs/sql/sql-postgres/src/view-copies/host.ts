@@ -5,7 +5,7 @@ import type { QueryHost } from "@moldau/sql-queries";
 /** What copies of views need from the SQL server. */
 export interface ViewCopyHost {
   readonly queries: QueryHost;
-  /** With the server's own credentials. */
+  /** An admin client with the server's own credentials. */
   readonly admin: Admin;
   readonly forwarder: Forwarder;
 }

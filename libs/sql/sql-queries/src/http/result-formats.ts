@@ -67,7 +67,7 @@ export const TEXT_LINES: ResultFormat = {
   end: () => "",
 };
 
-/** For other servers: one object in each line. */
+/** The format for other servers: one object in each line. */
 export function objectLines(columns: readonly ResultColumn[]): ResultFormat {
   const write = jsonWriter(Types.struct(columns));
   return { contentType: "application/x-ndjson", header: "", row: (row) => `${write(row)}\n`, end: () => "" };

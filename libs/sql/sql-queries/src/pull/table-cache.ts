@@ -29,7 +29,7 @@ interface Entry {
   readonly key: Row;
   /** One row, or one for each window. */
   rows: readonly Row[];
-  /** Of the latest record. */
+  /** The partition of the latest record. */
   partition: number;
   timestampMs: number;
 }
@@ -124,7 +124,7 @@ interface Copy {
   readonly origin: string;
   /** Undefined if the table is too large. */
   rows: TableRows | undefined;
-  /** By partition: the next offset to apply. */
+  /** The next offset to apply, by partition. */
   readonly offsets: Map<number, number>;
   usedMs: number;
   /** Every query that reads the copy reports them. */
@@ -139,7 +139,7 @@ function ifOrdered({ partitions }: Source, truncate: (record: IncomingRecord) =>
 class TooLarge extends Error {}
 
 export class TableCache {
-  /** By the table's name and the columns of the copy; the least recently used comes first. */
+  /** The copies, by the table's name and their columns; the least recently used comes first. */
   private readonly copies = new Map<string, Copy>();
   private readonly timer = setInterval(() => this.expire(), IDLE_MS).unref();
 

@@ -10,7 +10,7 @@ const CACHE_MS_MAX = 2000;
 
 export interface PushResultOptions {
   readonly isDistinct: boolean;
-  /** For a result that is a table. */
+  /** The limit of the cache for a result that is a table. */
   readonly cacheBytesMax: number | undefined;
   /** Whether the query starts with the rows that its tables have, rather than with the changes that led to them. */
   readonly startsWithRows: boolean;
@@ -43,12 +43,12 @@ export class PushResults {
     this.seen = options.isDistinct ? new SeenValues(memory) : undefined;
   }
 
-  /** For a row of a stream. */
+  /** Adds a row of a stream. */
   append(row: Row): void {
     if (this.seen?.add(row) ?? true) this.run.emit(row);
   }
 
-  /** For a row of a table. `key` identifies it. */
+  /** Adds or replaces a row of a table. `key` identifies it. */
   update(key: Value, row: Row, isTombstone: boolean): void {
     if (this.cacheBytesMax === 0) return this.run.emit(row, isTombstone);
     const identity = identityOf(key);

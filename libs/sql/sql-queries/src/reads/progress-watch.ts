@@ -8,7 +8,7 @@ import { firstWriterIdOf, type TopologyPlan, type Upstream, UpstreamProgress } f
 /** The pause after a sample is longer if the sample was slow, so that waiting queries do not burden a busy server. */
 const PAUSE = { minMs: 100, maxMs: 2000, perSample: 4 };
 
-/** By `TOPIC-PARTITION`. */
+/** Offsets, by `TOPIC-PARTITION`. */
 type Offsets = ReadonlyMap<string, number>;
 type Counts = ReadonlyMap<string, number>;
 
@@ -27,7 +27,7 @@ export interface Progress {
   /** The records before these offsets had existed for the idle time when `ends` was requested. */
   readonly settledOffsets: Offsets;
   readonly partitionCounts: Counts;
-  /** By topic. It applies to a reader that has reached `ends`. */
+  /** The writers, by topic. It applies to a reader that has reached `ends`. */
   readonly writers: ReadonlyMap<string, readonly Writer[]>;
 }
 

@@ -114,7 +114,7 @@ export class SharedReads {
 
 export class SharedPartition {
   readonly members = new Set<PageReceiver>();
-  /** By their first offset. */
+  /** The pages, by their first offset. */
   readonly pages = new Map<number, Page>();
   private readonly fetches = new Map<number, Set<PageReceiver>>();
   private readonly followers = new Set<PageReceiver>();

@@ -21,7 +21,7 @@ export class RecordErrors {
     this.count(entry);
   };
 
-  /** For an error that is already in the processing log. */
+  /** Counts an error that is already in the processing log. */
   readonly count = (entry: LogEntry): void => {
     if (entry.isKept && entry.stage === "deserialization") return this.note(entry.message);
     this.total++;

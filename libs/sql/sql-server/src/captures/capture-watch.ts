@@ -17,7 +17,7 @@ const capturedTopicsOf = (sources: Iterable<Source>) => [
 export class CaptureWatch {
   /** The topics outside a capture from which retention has deleted records, each with its connector if that is known. */
   private readonly shortened = new Map<string, string | undefined>();
-  /** As of the last check at which a topic was outside a capture. */
+  /** The connectors, as of the last check at which a topic was outside a capture. */
   private connectors: readonly { name: string; writes: readonly string[]; hasFailed: boolean }[] = [];
   private readonly timer = setInterval(() => this.startCheck(), timerMs(CHECK_MS)).unref();
   private checking: Promise<void> | undefined;

@@ -42,9 +42,9 @@ const FORMER_VERSION = 3;
 /** The command topic: the service's statements, which only the leader writes, one record of each server, and incidents. */
 export class CommandStore {
   readonly state = new ServiceState();
-  /** By node name. A server that was killed stays in the list. */
+  /** The servers, by node name. A server that was killed stays in the list. */
   readonly servers = new Map<string, ServerRecord>();
-  /** By the key of their record. */
+  /** The incidents, by the key of their record. */
   readonly incidents = new Map<string, IncidentRecord>();
   /** Notified after each record. */
   readonly changed = new Condition();
@@ -90,7 +90,7 @@ export class CommandStore {
     return this.topics.election;
   }
 
-  /** With the server's own credentials. */
+  /** An admin client with the server's own credentials. */
   get admin(): Admin {
     return this.topics.admin;
   }

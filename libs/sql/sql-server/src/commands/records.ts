@@ -29,7 +29,7 @@ export interface CommandRecord extends LoggedCommand {
   readonly createdMs?: number | undefined;
   /** The topics of captured tables from which retention had deleted records by then. */
   readonly shortenedInputs?: readonly string[] | undefined;
-  /** Of a view that does not follow commits: the servers record when it has first caught up. */
+  /** Set for a view that does not follow commits: the servers record when it has first caught up. */
   readonly recordsFirstBuild?: true | undefined;
 }
 

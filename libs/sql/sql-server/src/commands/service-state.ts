@@ -11,7 +11,7 @@ export interface StoredQuery extends PersistentQuery, Launch {
   readonly sequence: number;
   /** Set while the query is paused by a restore, or by the server after crashes. */
   readonly pauseReason?: string | undefined;
-  /** Of a view in the shared graph that has had changelogs before. */
+  /** Set for a view in the shared graph that has had changelogs before. */
   readonly hasMoved?: true | undefined;
 }
 

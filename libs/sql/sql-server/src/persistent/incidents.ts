@@ -47,7 +47,7 @@ export class Incidents {
     this.put(incidentKey(applicationId, kind), { applicationId, kind, message });
   }
 
-  /** For an incident whose cause has gone. */
+  /** Ends an incident whose cause has gone. */
   end(query: StoredQuery, kind: IncidentKind): void {
     const key = incidentKey(query.applicationId, kind);
     const incident = this.find(query, kind);

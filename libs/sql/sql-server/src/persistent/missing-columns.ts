@@ -8,8 +8,10 @@ import type { Incidents } from "./incidents";
 const QUIET_MS = 5000;
 
 export class MissingColumns {
-  /** By their messages. The timer runs while a later record may still have the column. */
-  private readonly missing = new Map<string, NodeJS.Timeout | undefined>();
+  /** The timers of the columns that a later record may still have, by their messages. */
+  private readonly suspected = new Map<string, NodeJS.Timeout>();
+  /** The messages of the columns that are known to be missing. */
+  private readonly missing = new Set<string>();
 
   constructor(
     private readonly query: StoredQuery,
@@ -18,22 +20,28 @@ export class MissingColumns {
 
   readonly onColumn = ({ table, column, state }: ColumnState): void => {
     const message = `The rows of ${quoteName(table)} no longer have the column ${quoteName(column)}, so the view reads it as NULL.`;
-    const timer = this.missing.get(message);
-    if (state === "unseen") {
-      if (timer) timer.refresh();
-      else this.missing.set(message, setTimeout(() => this.open(message), timerMs(QUIET_MS)).unref());
-      return;
-    }
-    clearTimeout(timer);
+    const timer = this.suspected.get(message);
     if (state === "removed") return this.open(message);
     this.missing.delete(message);
+    if (state === "unseen") {
+      if (timer) timer.refresh();
+      else this.suspected.set(message, setTimeout(() => this.open(message), timerMs(QUIET_MS)).unref());
+      return;
+    }
+    this.stopTimer(message);
     if (this.incidents.find(this.query, "missing_column")?.message !== message) return;
     this.incidents.end(this.query, "missing_column");
-    for (const [other, waiting] of this.missing) if (!waiting) this.open(other);
+    for (const other of this.missing) this.open(other);
   };
 
   private open(message: string): void {
-    this.missing.set(message, undefined);
+    this.stopTimer(message);
+    this.missing.add(message);
     this.incidents.add(this.query, "missing_column", message);
+  }
+
+  private stopTimer(message: string): void {
+    clearTimeout(this.suspected.get(message));
+    this.suspected.delete(message);
   }
 }

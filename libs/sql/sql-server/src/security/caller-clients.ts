@@ -22,9 +22,9 @@ const CALLER_SCHEMA_BYTES_MAX = 1024 * 1024;
 
 /** Statements act with their caller's credentials, so the cluster and the registry themselves enforce the ACLs. */
 export class CallerClients {
-  /** With the server's own credentials. */
+  /** The clients with the server's own credentials. */
   readonly own: Clients;
-  /** In the order of their last use. */
+  /** The clients of callers, in the order of their last use. */
   private readonly callers = new Map<string, { clients: Clients; usedAtMs: number }>();
   private readonly sweeping = setInterval(() => this.closeIdle(), IDLE_MS).unref();
 

@@ -33,7 +33,7 @@ export class Admission {
     private readonly settings: Pick<NodeSettings, "sharesViews" | "log">,
   ) {}
 
-  /** For a new view that follows commits. */
+  /** Whether a new view that follows commits can run in the shared graph. */
   readonly canShare = async (view: Candidate): Promise<boolean> =>
     this.hasFittingSources(view, new Set()) && (await this.isOpen()) && this.hasFittingTopics(view);
 

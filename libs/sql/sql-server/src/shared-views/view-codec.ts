@@ -65,7 +65,7 @@ export class ViewCodec {
     return (ofKey ?? ofValue) && Promise.all([ofKey, ofValue]);
   }
 
-  /** In the order of `rowFieldsOf`. A stored row has no position in its topic. */
+  /** Returns the values in the order of `rowFieldsOf`. A stored row has no position in its topic. */
   rowOf(stored: StoredRow): Row {
     const [key, value] = [this.keys.decode(stored.key), this.values.decode(stored.value)];
     let [inKey, inValue] = [0, 0];

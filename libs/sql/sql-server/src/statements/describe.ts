@@ -115,7 +115,7 @@ async function descriptionsOf(
   return descriptions;
 }
 
-/** Of the queries that write a source. */
+/** Formats the statistics of the queries that write a source. */
 function statisticsOf(statuses: readonly ServiceQueryStatus[]): { statistics: string; errorStats: string } {
   if (statuses.length === 0) return { statistics: "", errorStats: "" };
   const sum = (field: "rate" | "processed" | "failedRecords"): number =>

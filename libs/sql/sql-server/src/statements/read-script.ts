@@ -20,7 +20,7 @@ export interface ScriptStep extends Pick<StatementContext, "text" | "properties"
 }
 
 const STATEMENTS_MAX = 10_000;
-/** After the substitution of variables. Unit: characters. */
+/** The length limit of a script after the substitution of variables. Unit: characters. */
 export const SCRIPT_LENGTH_MAX = 4 * 1024 * 1024;
 const SETTINGS_MAX = 200;
 

@@ -29,7 +29,7 @@ export interface QueryDefinition {
   readonly dialect?: "standard" | undefined;
   /** Absent: version 1. */
   readonly plan?: PlanChoices | undefined;
-  /** Of a view. Absent: it has the texts and time zones of release 0.5. */
+  /** The version of a view's semantics. Absent: it has the texts and time zones of release 0.5. */
   readonly viewVersion?: 2 | undefined;
   /** Of a view that release 0.5 would reject, or compute in another way. */
   readonly hasLaterForms?: true | undefined;

@@ -40,7 +40,7 @@ export type CatalogChange =
     } & Drop)
   | { readonly kind: "createType"; readonly name: string; readonly type: DataType }
   | { readonly kind: "dropType"; readonly name: string }
-  /** Without `queryId`: all queries. */
+  /** A command for one query, or for all queries if it has no `queryId`. */
   | {
       readonly kind: "controlQuery";
       readonly action: "PAUSE" | "RESUME" | "TERMINATE";

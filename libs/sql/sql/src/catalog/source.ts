@@ -42,7 +42,7 @@ export interface Source {
     | {
         readonly name: "DEBEZIUM" | "CONNECT";
         readonly timeDigits?: TimeDigits | undefined;
-        /** For a capture's table: the time of its newest record when the key was declared. Until then, it may have had other keys. */
+        /** The time of the newest record in a capture's table when the key was declared. Until then, it may have had other keys. */
         readonly keySinceMs?: number | undefined;
       }
     | undefined;

@@ -50,7 +50,7 @@ export function compileExpression(node: Expression, scope: Scope): CompiledExpre
   return { type, evaluate: perRow(node, evaluate, scope) };
 }
 
-/** For WHERE and HAVING: NULL counts as false. */
+/** Compiles a condition of WHERE or HAVING, in which NULL counts as false. */
 export function compilePredicate(node: Expression, scope: Scope): (row: Row) => boolean {
   warnOfNullComparisons(node, "condition", scope.environment);
   const evaluate = perRow(node, compileKind(node, "BOOLEAN", contextOf(scope)), scope);

@@ -52,7 +52,7 @@ export function coerce(operand: Operand, type: DataType): Operand {
   return atCompileTime(at, () => constant(type, convert(operand.constant!), at));
 }
 
-/** For operands that are compared. Beside a `char(n)`, the trailing spaces of a literal do not count either. */
+/** Prepares operands that are compared. Beside a `char(n)`, the trailing spaces of a literal do not count either. */
 export function unpadded(operands: readonly Operand[]): readonly Operand[] {
   if (!operands.some(({ type }) => paddingOf(type))) return operands;
   return operands.map((operand) => {

@@ -5,14 +5,14 @@ import { type DataType, type Value, ValueError } from "@moldau/rows";
 export interface Environment {
   /** Milliseconds since the epoch. */
   now(): number;
-  /** At least 0 and below 1. */
+  /** Returns a number that is at least 0 and below 1. */
   random(): number;
   /** A random (version 4) UUID. */
   uuid(): string;
   digest(algorithm: "md5" | "sha1" | "sha256" | "sha512", bytes: Uint8Array): Uint8Array;
   /** As `Buffer.from(text, encoding)`. */
   toBytes(text: string, encoding: "utf8" | "latin1" | "hex" | "base64"): Uint8Array;
-  /** As `Buffer.toString(encoding)`. */
+  /** Converts bytes as `Buffer.toString(encoding)` does. */
   toText(bytes: Uint8Array, encoding: "utf8" | "latin1" | "hex" | "base64"): string;
   /** The zone of date functions that are called without one. The default is UTC. */
   readonly timeZone?: string;
@@ -53,7 +53,7 @@ export function hasExtendedForms({ startMs, onExtendedForm }: Environment): bool
   return startMs !== undefined || onExtendedForm !== undefined;
 }
 
-/** For a form that release 0.6 lacks. @throws ValueError in a query whose stored form that release must be able to run */
+/** Declares the use of a form that release 0.6 lacks. @throws ValueError in a query whose stored form that release must be able to run */
 export function useExtendedForm(environment: Environment): void {
   if (!hasExtendedForms(environment))
     throw new ValueError("only views and pull queries have this form of the function");
@@ -116,7 +116,7 @@ export interface Variant<Bound> {
 
 interface Definition<Kind, Bound> {
   readonly kind: Kind;
-  /** In upper case. */
+  /** The name, in upper case. */
   readonly name: string;
   readonly category: string;
   readonly description: string;
@@ -133,7 +133,7 @@ export type TableFunction = Definition<"TABLE", Implementation<readonly Value[]>
 export type AggregateFunction = Definition<"AGGREGATE", Aggregator>;
 export type FunctionDefinition = ScalarFunction | TableFunction | AggregateFunction;
 
-/** By the names of functions. */
+/** Variants, by the names of functions. */
 export type VariantsByName = Readonly<Record<string, readonly Variant<Implementation>[]>>;
 
 /** Returns a constructor for the scalar functions of a category. */

@@ -58,7 +58,7 @@ export function fromUserValue(value: unknown, type: DataType): Value {
   return converted;
 }
 
-/** For a result that is discarded. The rejection of a promise in it would otherwise end the process. */
+/** Ignores the promises in a result that is discarded. The rejection of a promise in it would otherwise end the process. */
 export function ignorePromises(result: unknown): void {
   const found = new Set([result]);
   for (const value of found) {

@@ -8,7 +8,7 @@ import type { Environment, FunctionRegistry } from "../functions";
 /** An entry of the processing log. An expression that fails does not know the position of its record. */
 export interface LogEntry {
   readonly stage: "deserialization" | "processing" | "serialization";
-  /** Of an entry in the stage "processing" that is not the failure of an expression. */
+  /** The kind of an entry in the stage "processing" that is not the failure of an expression. */
   readonly kind?: "late" | "null_key" | "null_value" | "cut" | undefined;
   readonly message: string;
   readonly topic?: string | undefined;

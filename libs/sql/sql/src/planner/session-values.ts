@@ -27,7 +27,7 @@ const expiryKey = (period: number, id: number) => `x ${String(period).padStart(1
 
 /** The tasks of a query share it, because they process a record synchronously. */
 export class SessionValues {
-  /** By their positions in the state. */
+  /** The calls, by their positions in the state. */
   private readonly calls = new Map<number, RowText & { addValue: NonNullable<DistinctCall["addValue"]> }>();
   private readonly expiredPeriods = new WeakMap<Store, number>();
   private store!: Store;

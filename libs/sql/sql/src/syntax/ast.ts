@@ -14,7 +14,7 @@ export type TypeNode = At<
   | { kind: "MAP"; key: TypeNode; value: TypeNode }
   | { kind: "STRUCT"; fields: readonly { readonly name: Name; readonly type: TypeNode }[] }
   /** A name from CREATE TYPE. */
-  | { kind: "CUSTOM"; name: string; /** Of CHAR(n) and VARCHAR(n). */ length?: number }
+  | { kind: "CUSTOM"; name: string; /** The length of CHAR(n) and VARCHAR(n). */ length?: number }
 >;
 
 export type TimeUnit = "MILLISECONDS" | "SECONDS" | "MINUTES" | "HOURS" | "DAYS";
@@ -284,7 +284,7 @@ export type Statement =
       | { kind: "explainQuery"; queryId: Name }
       /** The topic keeps its case. */
       | { kind: "print"; topic: Name; fromBeginning: boolean; interval?: number; limit?: number }
-      /** Without `queryId`: ALL. */
+      /** A statement for one query, or for ALL if it has no `queryId`. */
       | { kind: "controlQuery"; action: "PAUSE" | "RESUME" | "TERMINATE"; queryId?: Name }
       | { kind: "set" | "alterSystem"; name: Name; value: string }
       | { kind: "unset"; name: Name }

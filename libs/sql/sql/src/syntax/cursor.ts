@@ -4,7 +4,7 @@ import { nearest } from "./nearest";
 import { remedyFor } from "./other-dialects";
 import { abbreviate, type Source, type Span, SqlError } from "./sql-error";
 
-/** In UTF-16 code units. */
+/** The length limit of a statement, in UTF-16 code units. */
 export const STATEMENT_LENGTH_MAX = 1024 * 1024;
 /** Bounds the recursion of the parser and of everything that walks a tree. */
 export const NESTING_MAX = 200;
@@ -160,7 +160,7 @@ export class Cursor {
     return { source: this.source, start, end };
   }
 
-  /** From `start` to the end of the last consumed token. */
+  /** Returns the span from `start` to the end of the last consumed token. */
   since({ start }: { readonly start: number }): Span {
     return { source: this.source, start, end: this.previous?.end ?? start };
   }

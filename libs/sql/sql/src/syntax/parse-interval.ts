@@ -6,7 +6,7 @@ import { abbreviate, type Span, SqlError } from "./sql-error";
 
 type Length = readonly [months: number, ms: number];
 
-/** By their names in the singular. */
+/** The units, by their names in the singular. */
 const UNITS: ReadonlyMap<string, Length> = new Map<string, Length>([
   ...[...UNIT_MS].map(([name, ms]) => [name.slice(0, -1), [0, ms]] as const),
   ["SEC", [0, UNIT_MS.get("SECONDS")!]],

@@ -9,7 +9,7 @@ import { parseWindow } from "./parse-window";
 import { SqlError } from "./sql-error";
 import { mapChildren } from "./traverse";
 
-/** For the lists whose analysis is quadratic. */
+/** The length limit of the lists whose analysis is quadratic. */
 const KEYS_MAX = 1000;
 const AFTER_OPERAND = "AS FROM AND OR IS IN BETWEEN LIKE ILIKE AT".split(" ");
 
@@ -18,7 +18,7 @@ export function bounded<T>(cursor: Cursor, items: T[]): T[] {
   return items;
 }
 
-/** From SELECT to HAVING. */
+/** Parses the clauses from SELECT to HAVING. */
 export function parseSelect(cursor: Cursor): ViewSelect & Pick<Query, "window" | "partitionBy"> {
   const { token: first, standard } = cursor;
   cursor.expect("SELECT");
@@ -51,7 +51,7 @@ function seesQuantifier(cursor: Cursor): boolean {
   return !AFTER_OPERAND.some((word) => isToken(next, word));
 }
 
-/** From ORDER BY to the end. */
+/** Parses the clauses from ORDER BY to the end. */
 export function parseEnding(
   cursor: Cursor,
 ): Pick<Query, "orderBy" | "emit"> & Record<"limit" | "offset", number | undefined> {

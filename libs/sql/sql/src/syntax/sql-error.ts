@@ -15,9 +15,9 @@ export interface Span {
 export const NO_SPAN: Span = { source: { text: "", firstLine: 1 }, start: 0, end: 0 };
 
 export interface ErrorPosition {
-  /** From 1. */
+  /** The line, counted from 1. */
   readonly line: number;
-  /** From 1. */
+  /** The column, counted from 1. */
   readonly column: number;
   /** Two lines: the text around the error, and carets under the offending word. */
   readonly excerpt: string;

@@ -26,10 +26,10 @@ export interface Access {
   readonly keys: readonly Row[] | undefined;
   /** Set if the only key column is a STRING, and WHERE limits it. */
   readonly keyRange: Range<string> | undefined;
-  /** Of the first key column. Its ends are absent unless they have the same order in every dialect. */
+  /** The range of the first key column. Its ends are absent unless they have the same order in every dialect. */
   readonly leadingRange: Range<Value>;
   readonly windowStart: Range;
-  /** Of the records' own timestamps. It is open if the source takes its time from a column. */
+  /** The range of the records' own timestamps. It is open if the source takes its time from a column. */
   readonly time: Range;
   readonly partition: Range;
   readonly offset: Range;

@@ -134,7 +134,7 @@ class ValueList implements Accumulator {
 
 class DistinctValues implements Accumulator {
   bytes = 0;
-  /** By their identities. */
+  /** The values, by their identities. */
   readonly values = new Map<Value, Value>();
 
   constructor(
@@ -164,7 +164,7 @@ class DistinctValues implements Accumulator {
   }
 }
 
-/** For the values of one COUNT_DISTINCT in all groups. */
+/** The memory limit for the values of one COUNT_DISTINCT in all groups. */
 const EXACT_COUNT_BYTES_MAX = 8 * 1024 * 1024;
 
 /** COUNT_DISTINCT needs little memory for any input, so it becomes an estimate, with a warning, when its allowance is used up. */

@@ -11,7 +11,7 @@ import { type Accumulator, pullAggregate } from "./accumulators";
 import { bytesOfValue, copyValue, type Memory } from "./memory";
 
 export interface Grouping {
-  /** Of the rows of groups. */
+  /** The layout of the rows of groups. */
   readonly layout: Layout;
   start(memory: Memory): { add(this: void, row: Row): void; rows(): Iterable<Row> };
 }
@@ -73,7 +73,7 @@ interface Group {
 const OBJECT_BYTES = 64;
 
 class GroupTable {
-  /** By key and window. The entry of a key with sessions has all of them, in the order of time. */
+  /** The groups, by key and window. The entry of a key with sessions has all of them, in the order of time. */
   private readonly entries = new Map<string, Group[]>();
 
   constructor(

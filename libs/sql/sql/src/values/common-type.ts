@@ -40,7 +40,7 @@ export function asDecimal(type: DataType): DecimalType {
   return type.kind === "DECIMAL" ? type : Types.decimal(type.kind === "INTEGER" ? 10 : 19, 0);
 }
 
-/** For messages. Null is the type of the literal NULL. */
+/** Returns the name of a type for messages. Null is the type of the literal NULL. */
 export function typeName(type: DataType | null): string {
   return type === null ? "NULL" : formatType(type);
 }

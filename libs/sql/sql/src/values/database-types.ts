@@ -24,7 +24,7 @@ export function typeOfAlternatives(common: DataType, types: readonly DataType[])
   return withVariableScale(common, types.some(differs));
 }
 
-/** For values that are grouped by their text. @throws SqlError */
+/** Rejects mixed padding in values that are grouped by their text. @throws SqlError */
 export function checkPadding(type: DataType, at: Span): void {
   if (paddingOf(type) !== "mixed") return;
   throw new SqlError(

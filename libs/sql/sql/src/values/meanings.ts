@@ -32,13 +32,13 @@ export function isInterval(type: DataType | null): boolean {
 export const LOST_MONTHS =
   "An interval of a table has lost its months. To compute with 30.4375 days for each, write column::INTERVAL, or column::BIGINT for microseconds.";
 
-/** For an operation whose result would differ from PostgreSQL's for an interval with months. @throws SqlError */
+/** Rejects an operation whose result would differ from PostgreSQL's for an interval with months. @throws SqlError */
 export function rejectStoredInterval(type: DataType | null, at: Span): void {
   if (meaningOf(type) !== "storedInterval") return;
   throw new MeaningError("storedInterval", LOST_MONTHS, at);
 }
 
-/** For an operation that needs the order of the values. @throws SqlError */
+/** Rejects a type without an order, for an operation that needs one. @throws SqlError */
 export function rejectUnordered(type: DataType | null, at: Span): void {
   if (meaningOf(type) !== "unordered") return;
   throw new MeaningError(
@@ -76,7 +76,7 @@ export function comparableText(text: string, meaning: DatabaseMeaning | undefine
   return meaning === "citext" ? simpleLowerCase(text) : meaning === "json" ? jsonbText(checkedJson(text), false) : text;
 }
 
-/** Of values that are compared or that are alternatives. Beside plain text, a `citext` is plain text too. @throws SqlError */
+/** Returns the common meaning of values that are compared or that are alternatives. Beside plain text, a `citext` is plain text too. @throws SqlError */
 export function commonMeaning(types: readonly DataType[], at: Span): DatabaseMeaning | undefined {
   const meanings = new Set(types.map(meaningOf));
   if (meanings.size <= 1) return [...meanings][0];

@@ -4,7 +4,7 @@ import { compareValues } from "./compare";
 import { simpleLowerCase } from "./letter-case";
 import { compareTimeTexts, holdsTimes } from "./time-text";
 
-/** For values that are neither null nor containers. */
+/** A comparison of values that are neither null nor containers. */
 type Order = (a: Value, b: Value) => number;
 
 export function orderOf(type: DataType, { isStrict }: { readonly isStrict?: boolean }): Order {

@@ -7,7 +7,7 @@ import { SqlError } from "../syntax";
 const UNTIMED_STEPS = 1_000_000;
 const STEPS_BETWEEN_CHECKS = 10_000;
 const TIMED_MS_MAX = 1000;
-/** In steps. Repeated and concatenated strings take their time and memory only when they are written. */
+/** The limit for results, in steps. Repeated and concatenated strings take their time and memory only when they are written. */
 const RESULTS_MAX = 10_000_000;
 
 interface Clock {
@@ -66,13 +66,13 @@ export class RowBudget {
     if (this.isOpen && (this.steps += steps) > this.nextCheck) this.checkTime();
   }
 
-  /** For a value that an operation reads. @throws SqlError */
+  /** Charges the budget for a value that an operation reads. @throws SqlError */
   read<T extends Value>(value: T): T {
     this.charge(stepsOf(value));
     return value;
   }
 
-  /** For a value that a function or a select list returns. @throws SqlError */
+  /** Charges the budget for a value that a function or a select list returns. @throws SqlError */
   produce<T extends Value>(value: T): T {
     this.allocate(stepsOf(value));
     return value;

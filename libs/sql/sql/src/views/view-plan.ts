@@ -19,7 +19,7 @@ import { type Computed, type NodeOf, nodesOf, uniqueKeysOf } from "./logical/nod
 import { pruned } from "./logical/prune";
 
 export interface ViewPlan {
-  /** In the order of SELECT. If they have no key, a hidden one follows. */
+  /** The columns, in the order of SELECT. If they have no key, a hidden one follows. */
   readonly columns: readonly Column[];
   /** Whether release 0.5 would reject the query, or compute it in another way. This includes the steps only after `into`. */
   hasLaterForms(): boolean;

@@ -19,7 +19,7 @@ const SCHEMA_TYPES: Readonly<Record<string, string>> = {
   JSON: "JSON",
   JSON_SR: "JSON",
 };
-/** Of a topic for which the case gives no number. */
+/** The partitions of a topic for which the case gives no number. */
 const PARTITIONS = 4;
 const CLEAN_UP_MS = 60_000;
 

@@ -73,7 +73,7 @@ const PARTS: Units = new Map([
   ["isoyear", (ms) => dateOf(thursdayOf(ms)).year],
 ]);
 
-/** As DATE_PART. */
+/** Returns a part of a time, as DATE_PART does. */
 export const partOf = (unit: string, ms: number): number => PARTS.get(unit)!(ms);
 
 export const unitName = (unit: Value | undefined) =>

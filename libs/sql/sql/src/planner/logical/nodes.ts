@@ -110,7 +110,7 @@ export interface AggregateNode {
   readonly hasVersion4: boolean;
   /** Whether NULL forms a group. In ksqlDB, such a row is skipped. */
   readonly groupsNulls: boolean;
-  /** Of the rows that it sends; undefined for all. */
+  /** The columns of the rows that the node sends; undefined for all. */
   readonly columns?: Columns;
 }
 

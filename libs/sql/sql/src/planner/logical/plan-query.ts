@@ -32,7 +32,7 @@ export function planQuery(analysis: Analysis, context: QueryContext, { results, 
   return { root: pruneColumns(watched, used), isPersistent, isKeyRouted, selected: analysis.selected };
 }
 
-/** For a pull or push query. @throws SqlError */
+/** Plans a pull or push query. @throws SqlError */
 export function planSelection(
   query: Query,
   sources: readonly Source[],

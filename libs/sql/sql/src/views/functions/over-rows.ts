@@ -41,7 +41,7 @@ const OF_ARGUMENTS: Readonly<Record<string, Define>> = {
   },
   JSON_AGG: ([type, other]) => (type && !other ? jsonArrayOf(type, (text) => text) : undefined),
   JSONB_AGG: ([type, other]) => (type && !other ? jsonArrayOf(type, jsonbText) : undefined),
-  /** For a subquery whose value has no order. */
+  /** This function serves a subquery whose value has no order. */
   ANY_VALUE: ([type]) => type && { type, result: (entries) => entries[0]?.[0] ?? null },
 };
 
@@ -124,7 +124,7 @@ export interface CollectingCall {
   result(this: void, entries: readonly Row[]): Value;
 }
 
-/** For a call that `needsAllRows`. @throws SqlError */
+/** Compiles a call that `needsAllRows`. @throws SqlError */
 export function compileCollecting(call: Call, compiler: Compiler): CollectingCall {
   const { name, args, orderBy = [], isWithinGroup, distinct, at } = call;
   const inputs = (isWithinGroup ? orderBy.map(({ expression }) => expression) : args).map((each) =>

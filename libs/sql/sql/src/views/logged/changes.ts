@@ -53,7 +53,7 @@ export interface KeyChanges {
   readonly key: Row;
   /** It identifies the key, and has no line break. */
   readonly text: string;
-  /** For each input of the step. */
+  /** The changes, for each input of the step. */
   readonly inputs: readonly NetChange[][];
 }
 

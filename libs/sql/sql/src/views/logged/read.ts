@@ -98,7 +98,7 @@ interface TableRows {
   readonly rows: Stream;
 }
 
-/** For a topic with one partition. An update of columns that the view does not use ends here. */
+/** Stores the rows of a topic with one partition without repartitioning them. An update of columns that the view does not use ends here. */
 function storedInPlace(steps: ViewSteps, { source, fields, name, rows }: TableRows): ChangeStream {
   const definition = textStore(name);
   const [keyText, { print, parse }] = [steps.textOf(columnsOf(source, "key")), steps.textOf(fields)];

@@ -76,7 +76,7 @@ export class Binder {
     };
   }
 
-  /** Without LIMIT and OFFSET. @throws SqlError */
+  /** Binds a query without its LIMIT and OFFSET. @throws SqlError */
   unlimited(
     { common: own, operator, terms, orderBy, limit, offset, at }: ViewQuery,
     around: Surroundings = { common: [] },

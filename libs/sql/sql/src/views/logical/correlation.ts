@@ -101,7 +101,7 @@ export function lookup(
   return { kind: "join", left, right, isLeft: true, isLookup: true, equalities, condition: undefined };
 }
 
-/** For a node that the plan has twice. */
+/** Makes a node that the plan has twice return the same rows in both places, also if its order has ties. */
 export function repeatable(node: ViewNode): ViewNode {
   const hasTies = nodesOf(node).some(({ kind }) => kind === "top" || kind === "window");
   return hasTies ? { kind: "project", from: node, columns: unchanged(outputOf(node)), isPinned: true } : node;

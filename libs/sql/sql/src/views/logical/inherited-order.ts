@@ -30,7 +30,7 @@ export function completed(own: readonly SortKey[], order: readonly SortKey[]): r
   return [...own, ...others.map((key) => ({ ...key, isInherited: true as const }))];
 }
 
-/** For the expressions of a SELECT that aggregates. */
+/** Gives the inherited order to the aggregates of a SELECT that aggregates. */
 export function withOrderedAggregates(
   root: Expression,
   order: readonly SortKey[],
@@ -41,7 +41,7 @@ export function withOrderedAggregates(
   return { ...node, orderBy: completed(node.orderBy ?? [], order) };
 }
 
-/** For the expressions of any other SELECT. */
+/** Gives the inherited order to the window functions of any other SELECT. */
 export function withOrderedWindows(
   root: Expression,
   order: readonly SortKey[],

@@ -76,7 +76,7 @@ export function withFunction(table: FunctionTable, call: Expression, attachment:
   };
 }
 
-/** For a subquery that uses columns of the tables before it. @throws SqlError */
+/** Joins a subquery that uses columns of the tables before it. @throws SqlError */
 export function withLateral(
   { node, scope, sortKeys, correlation }: Selected,
   at: Span,

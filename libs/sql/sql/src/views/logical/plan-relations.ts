@@ -9,7 +9,7 @@ import { pruned } from "./prune";
 
 export interface RelationalPlan extends Pick<ViewQuery, "limit" | "offset"> {
   readonly node: ViewNode;
-  /** In the order of SELECT. The node can have more. */
+  /** The columns, in the order of SELECT. The node can have more. */
   readonly columns: readonly { readonly name: string; readonly column: ViewColumn }[];
   readonly orderBy: readonly SortKey[];
 }

@@ -8,7 +8,7 @@ export const SLOT_BYTES = 30;
 
 export class HashTable<Item> {
   size = 0;
-  /** By slots. */
+  /** The items, by slot. */
   readonly items: (Item | undefined)[] = [];
   /** The first slot of each chain, plus one. */
   private heads = new Int32Array(8);

@@ -124,7 +124,7 @@ export class MemoryBag implements Bag {
     return this.inTable(table, row, weight);
   }
 
-  /** As `inList`. */
+  /** Does the work of `inList` on a hash table. */
   private inTable(table: HashTable<ListedEntry>, row: Row, weight: number): ListedEntry {
     const hash = hashOfRow(this.heap.seed, row);
     const slot = table.find(hash, row);

@@ -37,7 +37,7 @@ export interface Bag {
   /** Returns the earlier number of copies. */
   add(key: Row, change: Change, partners?: number): number;
   scan(key: Row, visit: Visit): void;
-  /** For the entry that a scan is visiting. */
+  /** Sets the number of partners of the entry that a scan is visiting. */
   setPartners(entry: Entry, partners: number): void;
   textOf(entry: Entry): string;
 }

@@ -16,7 +16,7 @@ const LAST_KEY = "\x7f";
 /** Many scans need only their first entry. */
 const FIRST_PAGE_ENTRIES = 4;
 const PAGE_CHARACTERS = 4 << 20;
-/** For each table. */
+/** The size of each table's cache. */
 const CACHED_BYTES_MAX = 8 << 20;
 
 class PrefixedEntries implements TextEntries {

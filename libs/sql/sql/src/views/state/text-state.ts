@@ -19,7 +19,7 @@ const TIME_KEY = "time";
 export interface TextEntries {
   get(key: string): string | null;
   put(key: string, value: string | null): void;
-  /** In the order of the keys' UTF-8 bytes. No key equals `to`. The caller can replace the entry that it has reached. */
+  /** Returns the entries in the order of their keys' UTF-8 bytes. No key equals `to`. The caller can replace the entry that it has reached. */
   range(from: string, to: string): Iterable<{ readonly key: string; readonly value: string }>;
 }
 
