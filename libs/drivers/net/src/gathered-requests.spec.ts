@@ -9,6 +9,9 @@ function started(...lengths: number[]): number[] {
   return order;
 }
 
+// The end of a turn is shared by the whole process, and a test can leave work for it.
+afterEach(() => nextTurn());
+
 it("starts requests at the end of the turn, in order", async () => {
   const order = started(20_000, 64_000, 20_000);
   expect(order).toEqual([]);
