@@ -146,15 +146,10 @@ export default tseslint.config(
     rules: { "runtime/no-internals": "error" },
   },
   {
-    files: ["libs/{base,cores,roles,streams,connect}/**/*.ts"],
-    ignores: ["**/*.spec.ts", "**/testing/**", "**/bench/**"],
-    rules: { "no-nested-ternary": "error" },
-  },
-  {
     files: ["{libs,apps}/**/*.ts"],
     ignores: ["**/*.spec.ts", "**/testing/**", "**/bench/**", "**/generated/**"],
     plugins: { comments: { rules: { subject: commentSubject } } },
-    rules: { "comments/subject": "error" },
+    rules: { "no-nested-ternary": "error", "comments/subject": "error" },
   },
   {
     // Cores decide: no I/O, clock, randomness or waiting. The compiler (no node types) and these rules say so.

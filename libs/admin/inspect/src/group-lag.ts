@@ -1,3 +1,4 @@
+import { compareText } from "@moldau/base";
 import type { Admin, CommittedOffset, GroupDescription } from "@moldau/client";
 import { partitionName, type TopicPartition } from "@moldau/health";
 import { endOffsetsWhereKnown, firstOffsetsWhereKnown } from "./offsets";
@@ -166,9 +167,7 @@ function lagOf(members: readonly Member[], { committed, positions, ends, times, 
       }
     }
   }
-  const partitions = [...rows.values()].sort((a, b) =>
-    a.topic === b.topic ? a.partition - b.partition : a.topic < b.topic ? -1 : 1,
-  );
+  const partitions = [...rows.values()].sort((a, b) => compareText(a.topic, b.topic) || a.partition - b.partition);
   const lags = partitions.flatMap(({ lag }) => (lag === null ? [] : [lag]));
   const seconds = partitions.flatMap(({ lagSeconds }) => (lagSeconds === null ? [] : [lagSeconds]));
   return {

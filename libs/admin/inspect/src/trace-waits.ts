@@ -76,6 +76,7 @@ function gapStartOf({ span, topics: [topic = ""] }: Step, parent: Span | undefin
   const causes = earlier.filter((step) => isWrite(step.span) || (isWrite(span) && !step.topics.has(topic)));
   const siblings = causes.filter((step) => step.span.parentSpanId === span.parentSpanId);
   const own = isWrite(span) ? [] : siblings.filter(({ topics }) => topics.has(topic));
-  const before = own.length > 0 ? own : parent ? [{ span: parent }, ...siblings] : causes;
+  const enclosing = parent ? [{ span: parent }, ...siblings] : causes;
+  const before = own.length > 0 ? own : enclosing;
   return before.length === 0 ? Infinity : Math.max(...before.map((step) => endOf(step.span)));
 }

@@ -81,7 +81,8 @@ function isoDate(days: number): string {
   const cycles = Math.floor(days / 146_097);
   const date = new Date((days - cycles * 146_097) * SECONDS_PER_DAY * 1000);
   const year = date.getUTCFullYear() + 400 * cycles;
-  const sign = year < 0 ? "-" : year > 9999 ? "+" : "";
+  const plus = year > 9999 ? "+" : "";
+  const sign = year < 0 ? "-" : plus;
   return `${sign}${pad(Math.abs(year), 4)}-${pad(date.getUTCMonth() + 1, 2)}-${pad(date.getUTCDate(), 2)}`;
 }
 

@@ -29,7 +29,9 @@ export function withoutSalt(key: string): string {
 export function unmatchedPatterns(keys: readonly [string, string[]][], known: KnownNames): string[] {
   return keys.flatMap(([key, patterns]) => {
     const subject = key.slice(0, key.indexOf("."));
-    const names = subject === "column" ? known.columns : subject === "table" ? known.tables : known.namespaces;
+    let names = known.namespaces;
+    if (subject === "column") names = known.columns;
+    else if (subject === "table") names = known.tables;
     const what = subject === "column" ? "column of a captured table" : subject;
     const advice = names.length > 0 ? ` A pattern must match a whole name, such as ${names[0]}.` : "";
     return patterns

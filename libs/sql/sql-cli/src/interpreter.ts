@@ -49,7 +49,8 @@ export class Interpreter {
         signal.throwIfAborted();
         if (error instanceof ScriptError) throw error;
         const { message } = error as Error;
-        const place = path === undefined ? "" : /^line \d/.test(message) ? `${path}: ` : `${path}: line ${firstLine}: `;
+        const line = /^line \d/.test(message) ? "" : `line ${firstLine}: `;
+        const place = path === undefined ? "" : `${path}: ${line}`;
         throw new ScriptError(place + message.split("\n").map(printable).join("\n"), { cause: error });
       }
     }

@@ -61,10 +61,10 @@ export async function draftSource(statement: CreateSource, text: string, session
 
   const captured = changeFormat && (await capturedColumns({ kind, topic, changeFormat }, declared, session));
   const isBareValue = wrapsSingleValue(valueFormat, clause, properties) === false;
+  const withExistingColumns = (columns: NonNullable<typeof captured>["columns"]) =>
+    existing?.changeFormat && declared.length === 0 ? afterColumnsOf(existing, columns) : columns;
   const columns = captured
-    ? existing?.changeFormat && declared.length === 0
-      ? afterColumnsOf(existing, captured.columns)
-      : captured.columns
+    ? withExistingColumns(captured.columns)
     : await withRegisteredColumns(
         declared,
         { keyFormat, valueFormat, isBareValue },

@@ -21,7 +21,8 @@ export function doubtsOf(
   const { name, unwrapped } = role === "key" ? source.keyFormat : source.valueFormat;
   const declared = columnsOf(source, role);
   const bare = declared[0]!.type;
-  const fields = !unwrapped ? declared : bare.kind === "STRUCT" ? bare.fields : [];
+  const bareFields = bare.kind === "STRUCT" ? bare.fields : [];
+  const fields = unwrapped ? bareFields : declared;
   if (name !== "JSON" || source.isInferred || fields.length === 0) return checkTimes;
   // One record that matches shows that the declaration is right.
   let hasMatched = false;
@@ -54,11 +55,8 @@ function remedyFor(json: object): string {
 
 /** Beyond the year 11,000, or in those weeks of 1970 whose milliseconds are the seconds of 2001 to 2096. */
 function otherUnitOf(timeMs: number): string | undefined {
-  return Math.abs(timeMs) > 3e14 && Math.abs(timeMs) < 8e15
-    ? "microseconds"
-    : timeMs > 1e9 && timeMs < 4e9
-      ? "seconds"
-      : undefined;
+  if (Math.abs(timeMs) > 3e14 && Math.abs(timeMs) < 8e15) return "microseconds";
+  return timeMs > 1e9 && timeMs < 4e9 ? "seconds" : undefined;
 }
 
 function timeCheck(

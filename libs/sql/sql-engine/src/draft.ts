@@ -65,7 +65,8 @@ export async function planStorage(
   const { clause, newTopic, inputs, at } = options;
   const { ports } = session;
   const retentionMs = clause.integer("RETENTION_MS", { min: -1, max: Number.MAX_SAFE_INTEGER }) ?? options.retentionMs;
-  const policy = source.kind === "STREAM" ? "delete" : source.window ? "compact,delete" : "compact";
+  const tablePolicy = source.window ? "compact,delete" : "compact";
+  const policy = source.kind === "STREAM" ? "delete" : tablePolicy;
   if (clause.has("RETENTION_MS") && policy === "compact") {
     throw clause.error("RETENTION_MS", "does not apply to a table without windows, whose topic is compacted.");
   }

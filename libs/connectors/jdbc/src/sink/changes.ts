@@ -158,7 +158,8 @@ export function changeOf(
           ({ name, value }) =>
             !lacksField(record, name) && (isComplete || !placeholder.matches(value) || isLiteral(record, name)),
         );
-  const partial = others.length === selected.length ? undefined : isSuperseded(record) ? "superseded" : "current";
+  const age = isSuperseded(record) ? "superseded" : "current";
+  const partial = others.length === selected.length ? undefined : age;
   const { table, position, source, valueSchema, cascades } = originOf(record, event, settings);
   const presumedUnavailable =
     partial && selected.find((each) => !others.includes(each) && !lacksField(record, each.name))?.name;

@@ -87,10 +87,11 @@ function numberMisfit(cell: string, origin: Origin, column: ColumnType, scaleMax
     const isTooFine =
       scaleMax !== undefined && scale >= SCALE_MAX && number.withScale(scaleMax, "down").compare(number) !== 0;
     if (isTooFine && (origin.isDecimal || origin.isText)) return new Misfit(problem, undefined, "must-round");
+    const otherLoss = origin.isText ? "converts" : "cuts";
     return new Misfit(
       problem,
       becomesFloat ? { kind: "float64" } : decimal,
-      scale > 0 && !origin.isDecimal ? "rounds" : origin.isText ? "converts" : "cuts",
+      scale > 0 && !origin.isDecimal ? "rounds" : otherLoss,
     );
   }
   if (range ? isWithin(fitted.unscaled, range) : fitted.precision <= (precision ?? Infinity)) return undefined;

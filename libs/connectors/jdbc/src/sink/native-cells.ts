@@ -74,7 +74,8 @@ function hstore(value: NonNullable<Value>): Cell | undefined {
 }
 
 function entriesOf(value: Value): [Value, Value][] | undefined {
-  return isMap(value) ? [...value] : isStruct(value) ? (Object.entries(value) as [Value, Value][]) : undefined;
+  if (isMap(value)) return [...value];
+  return isStruct(value) ? (Object.entries(value) as [Value, Value][]) : undefined;
 }
 
 /** JSON without a schema has bytes in Base64. */

@@ -139,7 +139,9 @@ function partOf(change: Change, { table, mode }: StatementOptions, isChecked: bo
     };
   }
   // PostgreSQL rejects a statement that changes a row twice.
-  const id = isChecked ? pairsOf(keys).join(" AND ") : database.dialect === "postgresql" ? rowOf(keys) : undefined;
+  let id: string | undefined;
+  if (isChecked) id = pairsOf(keys).join(" AND ");
+  else if (database.dialect === "postgresql") id = rowOf(keys);
   return { head, row, id, tail: ` ${database.onConflict(namesOf(keys), namesOf(others))}` };
 }
 

@@ -159,11 +159,9 @@ export class TargetTable {
     if (this.evolves || !this.exists)
       for (const field of fieldsWithParameters(change).filter((each) => this.isMissing(each)))
         this.newTypes.set(field.name, await this.sourceTypeOf(field, change));
-    const statement = !this.exists
-      ? this.createStatement(change)
-      : this.hasOtherKey(change.keys)
-        ? this.keyStatement(change)
-        : this.alterStatement(change);
+    const changeStatement = () =>
+      this.hasOtherKey(change.keys) ? this.keyStatement(change) : this.alterStatement(change);
+    const statement = this.exists ? changeStatement() : this.createStatement(change);
     if (change.event && !change.valueSchema)
       checkUntyped(
         [...change.keys, ...change.others].filter((field) => this.isMissing(field)),

@@ -83,7 +83,10 @@ function decimalReader(
   mapping: SourceSettings["numeric.mapping"],
 ): FieldReader {
   if (mapping !== "none" && scale === 0 && precision <= 18) {
-    const type = precision > 9 ? "int64" : precision > 4 ? "int32" : precision > 2 ? "int16" : "int8";
+    let type: "int8" | "int16" | "int32" | "int64" = "int8";
+    if (precision > 9) type = "int64";
+    else if (precision > 4) type = "int32";
+    else if (precision > 2) type = "int16";
     return { schema: Schemas[type](), read: readInteger };
   }
   if (mapping === "best_fit_eager_double" || (mapping === "best_fit" && precision <= 18)) {

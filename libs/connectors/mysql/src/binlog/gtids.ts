@@ -37,7 +37,8 @@ export function parseGtidEvent({ type, body, serverId }: BinlogEvent): GtidEvent
   }
   const gtid = type === EventType.gtid ? gtidOf(formatUuid(body, 1), ":", body.readBigUInt64LE(17)) : undefined;
   // The highest bit of the first timestamp says that the original one differs, and follows.
-  const at = body.length < 49 ? undefined : body[48]! & 0x80 ? 49 : 42;
+  let at: number | undefined;
+  if (body.length >= 49) at = body[48]! & 0x80 ? 49 : 42;
   const commitMicros = at === undefined ? 0 : body.readUIntLE(at, 6) + body[at + 6]! * 2 ** 48;
   return { gtid, commitMicros: commitMicros || undefined, isBegin: false };
 }

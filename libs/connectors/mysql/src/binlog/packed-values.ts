@@ -31,7 +31,8 @@ export function decimalReader({
       if (text !== "") text += String(value).padStart(digits, "0");
       else if (value !== 0) text = String(value);
     }
-    return text === "" ? "0" : inversion ? `-${text}` : text;
+    if (text === "") return "0";
+    return inversion ? `-${text}` : text;
   };
 }
 

@@ -40,7 +40,8 @@ export function parseStatement(sql: string, options: { database: string; lowersN
       return { kind: "rollback", endsTransaction: !tokens.accept("TO") };
     case "XA":
       if (tokens.accept("ROLLBACK")) return { kind: "rollback", endsTransaction: true };
-      return { kind: tokens.accept("START") ? "begin" : tokens.accept("COMMIT") ? "commit" : "other" };
+      if (tokens.accept("START")) return { kind: "begin" };
+      return { kind: tokens.accept("COMMIT") ? "commit" : "other" };
     case "INSERT":
     case "REPLACE":
     case "UPDATE":

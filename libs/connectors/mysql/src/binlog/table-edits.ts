@@ -129,12 +129,15 @@ function parseColumn(tokens: Tokens, names: Pick<ColumnEdit, "name" | "from">): 
   // The catalog shows a default in utf8mb3, with a question mark for each character of four bytes.
   const isShownExactly = !/[\u{10000}-\u{10ffff}]/u.test(tokens.rest);
   const words = tokens.keywords("FIRST", "AFTER");
-  const after = tokens.accept("FIRST") ? null : tokens.accept("AFTER") ? tokens.text() : undefined;
+  let after: string | null | undefined;
+  if (tokens.accept("FIRST")) after = null;
+  else if (tokens.accept("AFTER")) after = tokens.text();
   // Neither word is reserved, so it may have been the name of something else.
   if (!/^ (; |PARTITION .*|REMOVE .*)?$/.test(tokens.keywords()) || words.endsWith(" REFERENCES ")) return UNKNOWN;
   const isConstant = / DEFAULT (\?|[-+.\d]|TRUE |FALSE |(B|X|N|_\w+) \?)/.test(words);
   const isComputed = type === "SERIAL" || / (AS|AUTO_INCREMENT|NOT NULL|DEFAULT(?! NULL)) /.test(words);
-  const fill = isConstant && isShownExactly ? "default" : isComputed ? "computed" : "null";
+  const otherFill = isComputed ? "computed" : "null";
+  const fill = isConstant && isShownExactly ? "default" : otherFill;
   return [
     {
       kind: "column",

@@ -69,7 +69,8 @@ export class Tokens {
     while (this.next !== undefined && !ends.includes(this.next.toUpperCase())) {
       const token = this.take()!;
       if (token === "(") this.list();
-      text += `${token === "(" ? "()" : /^[`"']/.test(token) ? "?" : token.toUpperCase()} `;
+      if (token === "(") text += "() ";
+      else text += /^[`"']/.test(token) ? "? " : `${token.toUpperCase()} `;
     }
     return text;
   }

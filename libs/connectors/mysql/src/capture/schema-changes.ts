@@ -104,22 +104,26 @@ function tableOf({ charset, primaryKey, columns }: TableDefinition): Struct {
   return { defaultCharsetName: charset, primaryKeyColumnNames: primaryKey, columns: columns.map(columnOf) };
 }
 
+function lengthOf({ members, type, length }: ColumnDefinition) {
+  if (!members) return length;
+  return type === "enum" ? 1 : 2 * members.length - 1;
+}
+
 function columnOf(column: ColumnDefinition, index: number): Struct {
-  const { members } = column;
   return {
     name: column.name,
     jdbcType: JDBC_TYPES[column.type] ?? JDBC_TYPES[kindOf(column)] ?? JDBC_OTHER,
     typeName: typeNameOf(column),
     typeExpression: typeNameOf(column),
     charsetName: column.charset,
-    length: members ? (column.type === "enum" ? 1 : 2 * members.length - 1) : column.length,
+    length: lengthOf(column),
     scale: column.scale,
     position: index + 1,
     optional: column.nullable,
     autoIncremented: column.autoIncremented,
     generated: column.autoIncremented || column.generated,
     defaultValueExpression: defaultOf(column),
-    enumValues: members?.map((member) => `'${member}'`),
+    enumValues: column.members?.map((member) => `'${member}'`),
   };
 }
 

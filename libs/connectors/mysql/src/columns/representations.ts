@@ -108,7 +108,9 @@ export function representationOf(column: ColumnDefinition, modes: Modes, origin:
   const kind = kindOf(column);
   const create = (origin: Origin) => factories[kind](column, modes, origin) as Representation<RawValue>;
   const { schema, convert } = create(origin);
-  const epoch = kind === "timestamp" ? "1970-01-01T00:00:00Z" : kind.startsWith("date") ? convert(EPOCH) : null;
+  let epoch: ReturnType<typeof convert> | null = null;
+  if (kind === "timestamp") epoch = "1970-01-01T00:00:00Z";
+  else if (kind.startsWith("date")) epoch = convert(EPOCH);
 
   let defaultValue = column.defaultsToNow && !(kind === "timestamp" && column.nullable) ? epoch : null;
   if (column.default !== undefined) {
@@ -123,7 +125,8 @@ export function representationOf(column: ColumnDefinition, modes: Modes, origin:
 
   const substitute = (raw: RawValue): Value => {
     const isPartial = kind !== "timestamp" && hasParts(raw as LocalDateTime);
-    modes.onZeroDateReplaced?.(column.name, !column.nullable ? "default" : isPartial ? "partial" : "null");
+    const loss = isPartial ? "partial" : "null";
+    modes.onZeroDateReplaced?.(column.name, column.nullable ? loss : "default");
     return column.nullable ? null : (defaultValue ?? epoch);
   };
   return {

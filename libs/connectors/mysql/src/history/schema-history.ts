@@ -103,7 +103,8 @@ export class SchemaHistory {
     if (isConditional && before !== "absent") return before;
     // Only a captured table is certain to have an entry if it exists.
     if (isConditional && !this.options.selection.hasTable(table)) return "unknown";
-    const base = type === "ALTER" ? before : edits[0]?.kind === "like" ? this.store.get(edits[0].table) : NO_COLUMNS;
+    const created = () => (edits[0]?.kind === "like" ? this.store.get(edits[0].table) : NO_COLUMNS);
+    const base = type === "ALTER" ? before : created();
     return (typeof base === "object" && applyEdits(base, edits)) || "unknown";
   }
 

@@ -29,7 +29,8 @@ export class ReadRowsFilter implements ChangeFilter {
     if (this.last?.table === table) return this.last.passes;
     const { progress, order } = this.options;
     const place = this.options.includes(table) ? compareTables(table, progress.table) : -1;
-    const passes = place > 0 ? "none" : place === 0 && order ? "some" : "all";
+    const ofReached = place === 0 && order ? "some" : "all";
+    const passes = place > 0 ? "none" : ofReached;
     this.last = { table, passes };
     return passes;
   }

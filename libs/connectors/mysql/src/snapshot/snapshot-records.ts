@@ -68,7 +68,8 @@ export class SnapshotRecords {
       }
       this.current = from;
       this.source = undefined;
-      this.heldMarker = from.isContinued ? "true" : isFirst ? "first" : "first_in_data_collection";
+      if (from.isContinued) this.heldMarker = "true";
+      else this.heldMarker = isFirst ? "first" : "first_in_data_collection";
     }
     this.heldRow = row;
   }

@@ -208,11 +208,11 @@ export function expectedPublication(
   const mode = config["publication.autocreate.mode"];
   if (existing && (mode !== "filtered" || existing.hasAllTables)) return existing;
   const hasAllTables = mode === "all_tables";
-  const tables = hasAllTables
-    ? reportedTables(all, existing, config)
-    : mode === "filtered"
+  const listedTables = () =>
+    mode === "filtered"
       ? capturedTables(scope, existing, all).filter((table) => !isSkipped(config, existing, table))
       : [];
+  const tables = hasAllTables ? reportedTables(all, existing, config) : listedTables();
   return {
     memberOids: [],
     restrictedOids: [],

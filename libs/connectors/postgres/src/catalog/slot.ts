@@ -34,12 +34,9 @@ export async function findSlot(connection: Connection, config: PostgresConfig): 
   );
   if (row === undefined) return undefined;
   if (row.plugin !== "pgoutput" || !row.isHere) {
-    const use =
-      row.plugin === null
-        ? "is physical"
-        : row.isHere
-          ? `uses ${row.plugin}, not pgoutput`
-          : "belongs to another database";
+    let use = "belongs to another database";
+    if (row.plugin === null) use = "is physical";
+    else if (row.isHere) use = `uses ${row.plugin}, not pgoutput`;
     throw new ConfigError(`The replication slot ${name} ${use}. Choose another slot.name.`, { key: "slot.name" });
   }
   if (row.lsn === null) {

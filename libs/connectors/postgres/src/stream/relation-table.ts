@@ -62,5 +62,6 @@ function keyOf(relation: Relation, identity: readonly string[], currentKey: read
   }
   const exists =
     currentKey.length > 0 && currentKey.every((name) => relation.columns.some((column) => column.name === name));
-  return exists ? currentKey : relation.replicaIdentity === "index" ? identity : [];
+  if (exists) return currentKey;
+  return relation.replicaIdentity === "index" ? identity : [];
 }

@@ -44,8 +44,8 @@ export function time(mode: Mode, precision: number): Representation<string> {
 
 export function timestamp(mode: Mode, precision: number): Representation<string> {
   const { schema, convert } = timestampType(mode, precision);
-  const infinities =
-    INFINITIES[schema.type === "string" ? "iso" : /Micro|Nano/.test(schema.name!) ? "finer" : "millis"];
+  const unit = /Micro|Nano/.test(schema.name ?? "") ? "finer" : "millis";
+  const infinities = INFINITIES[schema.type === "string" ? "iso" : unit];
   return {
     schema,
     convert: (text) => (isInfinite(text) ? infinities[text[0] === "-" ? 1 : 0] : convert(instantOf(text))),

@@ -23,12 +23,9 @@ async function healthOf({ admin }: UserContext): Promise<Health> {
   const [worst, ...rest] = problems;
   const others = [...rest, ...warnings];
   if (worst !== undefined) return { status, sentence: `${worst[0]!.toUpperCase()}${worst.slice(1)}.`, others, checks };
-  const inSync =
-    partitions === 0
-      ? "there are no topics to show"
-      : partitions === 1
-        ? "the one partition is in sync"
-        : `all ${partitions.toLocaleString("en")} partitions are in sync`;
+  let inSync = `all ${partitions.toLocaleString("en")} partitions are in sync`;
+  if (partitions === 0) inSync = "there are no topics to show";
+  else if (partitions === 1) inSync = "the one partition is in sync";
   const up = nodes.length === 1 ? "1 node is" : `${nodes.length} nodes are`;
   return { status, sentence: `${up} up, and ${inSync}.`, others, checks };
 }

@@ -114,7 +114,9 @@ function stoppedCountOf(topic: MirroredTopicStatus): number {
 
 /** Small lags change with every refresh, and would shuffle the rows. */
 function worstFirst(a: MirroredTopicStatus, b: MirroredTopicStatus): number {
-  const rank = (topic: MirroredTopicStatus) =>
-    stoppedCountOf(topic) > 0 ? 0 : isMirrored(topic) && isBehind(topic) ? 1 : 2;
+  const rank = (topic: MirroredTopicStatus) => {
+    if (stoppedCountOf(topic) > 0) return 0;
+    return isMirrored(topic) && isBehind(topic) ? 1 : 2;
+  };
   return rank(a) - rank(b) || (a.name < b.name ? -1 : 1);
 }

@@ -61,7 +61,10 @@ export const settingReads: Readers<"configs" | "config-keys" | "quotas" | "tenan
       isSecret: entry.sensitive,
       documentation: entry.documentation ?? "",
     }));
-    const rankOf = ({ isOwn, source }: (typeof rows)[number]) => (isOwn ? 0 : source === "default" ? 2 : 1);
+    const rankOf = ({ isOwn, source }: (typeof rows)[number]) => {
+      if (isOwn) return 0;
+      return source === "default" ? 2 : 1;
+    };
     return pageOf(
       input,
       rows.sort((a, b) => rankOf(a) - rankOf(b) || (a.key < b.key ? -1 : 1)),

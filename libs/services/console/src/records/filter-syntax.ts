@@ -137,7 +137,8 @@ class Parser {
 
 /** A time needs its zone, because the zones of the browser and the server can differ. */
 function instantOf({ text }: Literal): Literal {
-  const ms = /^\d+$/.test(text) ? text : /T.*(Z|[+-]\d\d:\d\d)$/.test(text) ? Date.parse(text) : NaN;
+  const parsedMs = /T.*(Z|[+-]\d\d:\d\d)$/.test(text) ? Date.parse(text) : NaN;
+  const ms = /^\d+$/.test(text) ? text : parsedMs;
   if (Number.isNaN(ms))
     throw new HttpError(
       400,

@@ -26,7 +26,8 @@ export function satisfies(filter: Filter, record: IncomingRecord, decoded: Decod
     const [bytes, known] = [record[part], decoded[part]];
     const text = searchedText(bytes, known);
     const isJson = (known !== undefined && "text" in known) || /^\s*[[{]/.test(text);
-    return { bytes, text, value: bytes === null ? null : isJson ? jsonOr(text) : text };
+    if (bytes === null) return { bytes, text, value: null };
+    return { bytes, text, value: isJson ? jsonOr(text) : text };
   };
   const find = (subject: Subject): Found[] => {
     switch (subject.of) {
@@ -102,7 +103,8 @@ function comparesScalar(value: unknown, operator: Operator, { text, isQuoted }: 
   if (operator === "~") return own.toLowerCase().includes(text.toLowerCase());
   const wanted = isQuoted && !isNumeric(value) ? undefined : numberIn(text);
   // Protobuf's 64-bit integers and Avro's decimals are strings in JSON.
-  const number = isNumeric(value) ? value : wanted === undefined ? undefined : numberIn(own);
+  const numberInText = () => (wanted === undefined ? undefined : numberIn(own));
+  const number = isNumeric(value) ? value : numberInText();
   if (wanted === undefined && number === undefined) return orders[operator](own < text ? -1 : Number(own > text));
   return wanted !== undefined && number !== undefined && orders[operator](compareNumbers(number, wanted));
 }

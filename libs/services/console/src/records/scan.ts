@@ -86,7 +86,8 @@ export class Scan<Row extends Place> {
 
   private rankOf({ found, reachedMs }: Lane<Row>): number {
     const timeMs = found[0]?.timestampMs ?? reachedMs;
-    return timeMs === undefined ? -Infinity : this.options.newestFirst ? -timeMs : timeMs;
+    if (timeMs === undefined) return -Infinity;
+    return this.options.newestFirst ? -timeMs : timeMs;
   }
 
   /** Updates the lane only at the end, so that `rest` is always correct. */

@@ -25,8 +25,9 @@ export async function checkSchema(input: unknown, ctx: UserContext): Promise<Sch
   const { isCompatible, messages } = await registry.check(subject, schema);
   const latest = await registry.version(subject).catch(unlessMissing);
   const existing = latest && (await registry.lookUp(subject, schema).catch(() => undefined));
+  const reasons = messages.length > 0 ? messages.map(sentenceOf) : ["The registry gave no reason."];
   return {
-    problems: isCompatible ? [] : messages.length > 0 ? messages.map(sentenceOf) : ["The registry gave no reason."],
+    problems: isCompatible ? [] : reasons,
     existing: existing?.version ?? null,
     // An invalid schema has nothing to compare.
     comparison: latest ? await compare(registry, latest, schema).catch(() => null) : null,

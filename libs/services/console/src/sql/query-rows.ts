@@ -47,7 +47,8 @@ export async function streamQuery({ body, isPush, warn }: Query, { sql, events, 
       if (isObject(error)) throw new Error(error.get("message") as string);
       if (item.has("warning")) warn(item.get("warning") as string);
       if (isObject(header)) {
-        const kind = keyColumns ? "table" : isPush ? "stream" : "list";
+        const keyless = isPush ? "stream" : "list";
+        const kind = keyColumns ? "table" : keyless;
         events.send({ type: "columns", kind, columns: columnsOf(header.get("schema") as string) });
       }
       if (!isObject(row)) continue;

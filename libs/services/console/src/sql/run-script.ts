@@ -138,8 +138,8 @@ function rangesOf(script: string): TextRange[] {
 
 /** Turns a position in a statement into a range of the script. The page shows the position and the excerpt itself. */
 function errorEventOf(error: Error, script: string, failed?: { at: TextRange; ksql: string }): ScriptEvent {
-  const { position }: { position?: ErrorPosition | undefined } =
-    error instanceof SqlError ? error : error instanceof ServiceError ? error.body : {};
+  const body = error instanceof ServiceError ? error.body : {};
+  const { position }: { position?: ErrorPosition | undefined } = error instanceof SqlError ? error : body;
   if (failed === undefined || !position) return { type: "error", text: error.message };
   const { at, ksql } = failed;
   const text = error.message.replace(/^line \d+:\d+: /, "").replace(`\n${position.excerpt}`, "");

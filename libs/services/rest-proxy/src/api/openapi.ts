@@ -31,7 +31,8 @@ function described(operation: Operation): object {
   const { path, summary, query = {}, body, responseBody, formatIn } = operation;
   const version = versionOf(operation);
   const content = (schema: object, hasFormat = false): object => {
-    const types = version === "v3" ? ["application/json"] : hasFormat ? formats.map(mediaTypeOf) : [mediaTypeOf()];
+    const v2Types = hasFormat ? formats.map(mediaTypeOf) : [mediaTypeOf()];
+    const types = version === "v3" ? ["application/json"] : v2Types;
     return Object.fromEntries(types.map((type) => [type, { schema }]));
   };
   const success = (status: number): object => ({

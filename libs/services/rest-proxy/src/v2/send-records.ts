@@ -63,11 +63,8 @@ async function shown(record: IncomingRecord, format: Format, ctx: RequestContext
   const decoded = async (part: Part): Promise<string> => {
     const bytes = record[part];
     if (bytes === null) return "null";
-    return format === "binary"
-      ? asBase64(bytes)
-      : format === "json"
-        ? asJson(bytes)
-        : ctx.clients.schemas.read(record, part, ctx);
+    if (format === "binary") return asBase64(bytes);
+    return format === "json" ? asJson(bytes) : ctx.clients.schemas.read(record, part, ctx);
   };
   const { topic, partition, offset, timestampMs } = record;
   const key = await decoded("key").catch((error: unknown) => {

@@ -47,7 +47,7 @@ function checkSource(entry: JsonObject, { catalog }: LocalEngine): void {
     const columns = parseColumns(schema).map(({ name: { text }, type, constraint, headerKey }): Column => ({
       name: text,
       type: resolveType(type, catalog.types),
-      role: constraint === undefined ? "value" : constraint.endsWith("KEY") ? "key" : "header",
+      role: roleOf(constraint),
       headerKey,
     }));
     check("the schema", schemaText(columns), schemaText(source.columns));
@@ -125,4 +125,9 @@ async function checkTopic(entry: JsonObject, { sources, ports }: LocalEngine): P
       if (difference !== undefined) throw new Difference(`Topic ${topic}: ${difference}.`);
     }
   }
+}
+
+function roleOf(constraint: string | undefined): Column["role"] {
+  if (constraint === undefined) return "value";
+  return constraint.endsWith("KEY") ? "key" : "header";
 }

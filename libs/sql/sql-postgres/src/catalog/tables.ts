@@ -131,7 +131,10 @@ const TABLES: Readonly<Record<string, SystemTable>> = {
     },
     text: {
       attname: nameOf,
-      attstorage: ({ type }) => (type.length > 0 ? "p" : type.name === "numeric" ? "m" : "x"),
+      attstorage: ({ type }) => {
+        if (type.length > 0) return "p";
+        return type.name === "numeric" ? "m" : "x";
+      },
       "attidentity attgenerated attcompression": "",
     },
     bool: { "attnotnull atthasdef attisdropped": false, attislocal: true },

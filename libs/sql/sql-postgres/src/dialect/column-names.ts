@@ -32,11 +32,8 @@ function ownName(node: Expression): string | undefined {
       // The parser turns operators into calls, and renames some functions.
       const { source, start, end } = node.name.at;
       const written = /^(?:pg_catalog\.)?(\w+)$/i.exec(source.text.slice(start, end))?.[1]!.toUpperCase();
-      return written === "TRIM"
-        ? (/^[LR]TRIM$/.exec(node.name.text)?.[0] ?? "BTRIM")
-        : /^(?:ANY|SOME|ALL)$/.test(written ?? "")
-          ? undefined
-          : written;
+      if (written === "TRIM") return /^[LR]TRIM$/.exec(node.name.text)?.[0] ?? "BTRIM";
+      return /^(?:ANY|SOME|ALL)$/.test(written ?? "") ? undefined : written;
     }
     case "window":
       return ownName(node.call);
@@ -51,7 +48,8 @@ function ownName(node: Expression): string | undefined {
     case "array":
       return "ARRAY";
     case "subquery":
-      return node.use === "VALUE" ? firstName(node.query) : node.use === "IN" ? undefined : node.use;
+      if (node.use === "VALUE") return firstName(node.query);
+      return node.use === "IN" ? undefined : node.use;
     default:
       return undefined;
   }
@@ -66,5 +64,6 @@ function firstName({ terms: [first] }: ViewQuery): string | undefined {
 function kindName({ kind, at }: Expression): string {
   // The value of a parameter can be a cast.
   if (/^\$\d+$/.test(at.source.text.slice(at.start, at.end))) return "?COLUMN?";
-  return kind === "case" ? "CASE" : kind === "cast" || kind === "interval" ? OF_TYPE : "?COLUMN?";
+  if (kind === "case") return "CASE";
+  return kind === "cast" || kind === "interval" ? OF_TYPE : "?COLUMN?";
 }

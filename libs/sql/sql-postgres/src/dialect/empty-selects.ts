@@ -86,5 +86,6 @@ function print(items: readonly Item[]): string {
 /** Rewrites the empty select lists in the masked text of a query that names a catalog. */
 export function withoutEmptySelects(masked: string): string {
   const tree = treeOf(masked);
-  return tree === undefined ? masked : hasNoRows(tree) ? emptyQuery(tree) : print(tree);
+  if (tree === undefined) return masked;
+  return hasNoRows(tree) ? emptyQuery(tree) : print(tree);
 }

@@ -50,6 +50,8 @@ export function standInFor(type: PostgresType | undefined, at: Span): Expression
     return OPERAND.test(contextOf(at))
       ? constantOf("1", typeOfName("int4")!, at)
       : { kind: "literal", type: null, value: null, text: "NULL", at };
+  if (type.category === "N") return constantOf("1", type, at);
+  if (type.name === "interval") return constantOf("1 day", type, at);
   const text = type.category === "S" ? standInAt(at)?.value : undefined;
-  return constantOf(type.category === "N" ? "1" : type.name === "interval" ? "1 day" : (text ?? null), type, at);
+  return constantOf(text ?? null, type, at);
 }

@@ -79,7 +79,8 @@ export class Session {
       case "query":
       case "show": {
         const count = await portal!.fetch(this.channel, limit, formats);
-        return count === limit ? undefined : command.kind === "show" ? "SHOW" : `SELECT ${count}`;
+        if (count === limit) return undefined;
+        return command.kind === "show" ? "SHOW" : `SELECT ${count}`;
       }
       case "copy":
         return `COPY ${await copyOut(this.channel, portal!, command.options)}`;

@@ -44,7 +44,8 @@ function scalarWriterOf(type: DataType): Write {
   const timestamp = (value: Int64) => {
     const micros = microsOf(value);
     const isInfinite = Math.abs(Number(micros / 1000n)) >= INFINITE_MS;
-    return int64(isInfinite ? (micros < 0 ? -INT64_MAX - 1n : INT64_MAX) : micros - EPOCH_MICROS);
+    if (isInfinite) return int64(micros < 0 ? -INT64_MAX - 1n : INT64_MAX);
+    return int64(micros - EPOCH_MICROS);
   };
   const writers: Partial<Record<ScalarName, Write>> = {
     bool: (value: boolean) => Buffer.of(Number(value)),
@@ -54,8 +55,10 @@ function scalarWriterOf(type: DataType): Write {
     float8: (value: number) => written(8, (buffer) => buffer.writeDoubleBE(value)),
     numeric: (value: Value) => writeNumeric(print(value)),
     bytea: (value: Uint8Array) => value,
-    date: (days: number) =>
-      int32(Math.abs(days) * DAY_MS >= INFINITE_MS ? (days < 0 ? -INT32_MAX - 1 : INT32_MAX) : days - EPOCH_DAYS),
+    date: (days: number) => {
+      if (Math.abs(days) * DAY_MS >= INFINITE_MS) return int32(days < 0 ? -INT32_MAX - 1 : INT32_MAX);
+      return int32(days - EPOCH_DAYS);
+    },
     time: (value: Int64) => int64(microsOf(value)),
     uuid: (value: string) => Buffer.from(value.replaceAll("-", ""), "hex"),
     jsonb: (value: string) => Buffer.from(`\x01${value}`),

@@ -22,7 +22,8 @@ export class ConnectError extends HttpError {
     message: string,
   ) {
     const isDenial = connectStatus === 401 || connectStatus === 403;
-    super(isDenial ? 40301 : connectStatus >= 500 || connectStatus === 409 ? 503 : 40001, message);
+    const failureCode = connectStatus >= 500 || connectStatus === 409 ? 503 : 40001;
+    super(isDenial ? 40301 : failureCode, message);
   }
 }
 

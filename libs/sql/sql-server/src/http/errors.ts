@@ -32,11 +32,13 @@ export function httpErrorOf(error: unknown): HttpError | undefined {
   }
   if (error instanceof KafkaClientError) {
     if (error.code === KafkaError.SASL_AUTHENTICATION_FAILED) return new HttpError(40101, error.message);
-    return new HttpError(denials.includes(error.code) ? 40301 : error.retriable ? 503 : 40001, error.message);
+    if (denials.includes(error.code)) return new HttpError(40301, error.message);
+    return new HttpError(error.retriable ? 503 : 40001, error.message);
   }
   if (!(error instanceof SchemaRegistryError)) return undefined;
   const { status = 0, message } = error;
-  return new HttpError(status === 401 || status === 403 ? 40301 : status >= 400 && status < 500 ? 40001 : 503, message);
+  if (status === 401 || status === 403) return new HttpError(40301, message);
+  return new HttpError(status >= 400 && status < 500 ? 40001 : 503, message);
 }
 
 export function statementErrorOf(error: unknown, statementText: string, entities: readonly object[]): unknown {

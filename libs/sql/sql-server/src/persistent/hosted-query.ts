@@ -177,7 +177,8 @@ export class HostedQuery {
     const { rate = 0, lag = 0, processed = 0 } = this.running?.execution.status() ?? {};
     const { restarts, failedRecords } = this;
     const { isPaused, pauseReason } = this.query;
-    const state = this.hasError ? "ERROR" : isPaused ? "PAUSED" : "RUNNING";
+    const wantedState = isPaused ? "PAUSED" : "RUNNING";
+    const state = this.hasError ? "ERROR" : wantedState;
     const errors = [...this.errors];
     for (const kind of ["lost_input", "misplaced_key", "missing_column"] as const) {
       const incident = this.services.incidents.find(this.query, kind);

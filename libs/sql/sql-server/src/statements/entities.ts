@@ -5,7 +5,9 @@ import type { StoredQuery } from "../commands/service-state";
 import type { ServiceQueryStatus } from "../persistent/service-status";
 
 export function schemaOf(type: DataType): object {
-  const member = type.kind === "ARRAY" ? type.element : type.kind === "MAP" ? type.value : undefined;
+  let member: DataType | undefined;
+  if (type.kind === "ARRAY") member = type.element;
+  else if (type.kind === "MAP") member = type.value;
   return {
     type: withoutMicros(type).kind,
     fields: type.kind === "STRUCT" ? type.fields.map((field) => fieldOf(field)) : null,

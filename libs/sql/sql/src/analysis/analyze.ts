@@ -158,7 +158,8 @@ function distinctKeys(clause: string, keys: readonly Expression[]): readonly Exp
 function partitionKeysOf(keys: readonly Expression[]): readonly Expression[] | undefined {
   const nothing = keys.find((key) => key.kind === "literal" && key.type === null);
   if (nothing && keys.length > 1) throw new SqlError("PARTITION BY NULL cannot have other expressions.", nothing.at);
-  return nothing ? [] : keys.length === 0 ? undefined : distinctKeys("PARTITION BY", keys);
+  if (nothing) return [];
+  return keys.length === 0 ? undefined : distinctKeys("PARTITION BY", keys);
 }
 
 function withoutRepetitions(keys: readonly Expression[]): Expression[] {

@@ -230,7 +230,9 @@ function prefixOf({ kind, sink }: QueryDefinition): string {
     .toUpperCase()
     .replace(/[^\w-]/g, "_")
     .slice(0, 100);
-  return `${kind === "SOURCE" ? "CST" : sink.view ? "CVAS" : sink.kind === "STREAM" ? "CSAS" : "CTAS"}_${name}`;
+  if (kind === "SOURCE") return `CST_${name}`;
+  if (sink.view) return `CVAS_${name}`;
+  return `${sink.kind === "STREAM" ? "CSAS" : "CTAS"}_${name}`;
 }
 
 function dropWithDependents(before: Catalog, change: ChangeOf<"dropSource">): Applied {

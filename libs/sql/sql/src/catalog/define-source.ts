@@ -52,7 +52,8 @@ export function declaredColumns(
     } else if (constraint !== undefined && constraint !== keyWord) {
       throw new SqlError(`The key column of a ${kind.toLowerCase()} is declared with ${keyWord}.`, at);
     }
-    columns.push({ name: name.text, type, role: isHeader ? "header" : constraint ? "key" : "value", headerKey });
+    const role = constraint ? "key" : "value";
+    columns.push({ name: name.text, type, role: isHeader ? "header" : role, headerKey });
   }
   return columns;
 }

@@ -74,7 +74,9 @@ function castOf(
     environment.warn?.(DEPARTURES.truncation);
   const limit = to.kind === "INTEGER" ? 2 ** 31 : 2 ** 63;
   const fits = (value: Value) => {
-    const whole = value instanceof Decimal ? value.toBigInt() : typeof value === "number" ? Math.trunc(value) : value;
+    let whole = value;
+    if (value instanceof Decimal) whole = value.toBigInt();
+    else if (typeof value === "number") whole = Math.trunc(value);
     return (whole as number) >= -limit && (whole as number) < limit;
   };
   return (given) => {

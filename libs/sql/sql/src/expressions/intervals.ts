@@ -97,7 +97,9 @@ function lengthOf(text: string): Length {
 /** Undefined unless the arithmetic is on an interval that is a value, or gives one. */
 export function compileIntervalValues(node: ExpressionOf<"arithmetic">, operandOf: OperandOf): Operand | undefined {
   const { operator, at } = node;
-  const sign = operator === "+" ? 1 : operator === "-" ? -1 : 0;
+  let sign: -1 | 0 | 1 = 0;
+  if (operator === "+") sign = 1;
+  else if (operator === "-") sign = -1;
   const calendar = sign !== 0 && calendarLength(node.right, operandOf);
   if (calendar) {
     const base = operandOf(node.left);

@@ -294,12 +294,9 @@ function compileCast(node: ExpressionOf<"cast">, { context, operandOf, plain }: 
   if (meaning === "citext") return marked(asText(), meaning);
   if (!meaning) return type.kind === "STRING" && !type.paddedTo && isInterval(operand.type) ? asText() : undefined;
   if (operand.type !== null && operand.type.kind !== "STRING") throw mismatch(operand, "text");
-  const read =
-    name === "UUID"
-      ? uuidText
-      : name === "JSONB"
-        ? (text: string) => jsonbText(checkedJson(text))
-        : (text: string) => checkedJson(text) && text;
+  const readJson =
+    name === "JSONB" ? (text: string) => jsonbText(checkedJson(text)) : (text: string) => checkedJson(text) && text;
+  const read = name === "UUID" ? uuidText : readJson;
   return mapped(metered(operand, context), type, read);
 }
 

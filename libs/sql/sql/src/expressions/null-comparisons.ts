@@ -20,7 +20,9 @@ export function warnOfNullComparisons(node: Expression, use: Use, environment: E
   }
   if (isConcatenationOperator(node) && children.some(canBeNull)) warn(DEPARTURES.concatenation);
   const conditions = new Set(conditionsOf(node));
-  const inherited = node.kind === "logical" ? use : node.kind === "not" ? OPPOSITES[use] : "value";
+  let inherited: typeof use = "value";
+  if (node.kind === "logical") inherited = use;
+  else if (node.kind === "not") inherited = OPPOSITES[use];
   for (const child of children) visit(child, conditions.has(child) ? "condition" : inherited);
 }
 

@@ -140,7 +140,8 @@ export function compileBetween(node: ExpressionOf<"between">, context: Context):
     const value = operand(row);
     const isAbove = isOrdered(low(row), value);
     const isBelow = isAbove !== false && isOrdered(value, high(row));
-    return isBelow === false ? negated : isAbove === null || isBelow === null ? null : !negated;
+    if (isBelow === false) return negated;
+    return isAbove === null || isBelow === null ? null : !negated;
   };
 }
 

@@ -49,7 +49,8 @@ export function chooseVariant<Bound>(
 }
 
 function describe(argument: Argument): string {
-  return argument.kind === "value" ? typeName(argument.type) : argument.kind === "lambda" ? "lambda" : "TIME_UNIT";
+  if (argument.kind === "value") return typeName(argument.type);
+  return argument.kind === "lambda" ? "lambda" : "TIME_UNIT";
 }
 
 function match<Bound>(variant: Variant<Bound>, args: readonly Argument[]): Match<Bound> {

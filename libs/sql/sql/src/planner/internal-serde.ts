@@ -138,7 +138,10 @@ function mappingOf(type: DataType, environment: Environment): Mapping | undefine
       };
     case "DOUBLE":
       return {
-        write: (value: number) => (Object.is(value, -0) ? "-0" : Number.isFinite(value) ? value : String(value)),
+        write(value: number) {
+          if (Object.is(value, -0)) return "-0";
+          return Number.isFinite(value) ? value : String(value);
+        },
         read: Number,
       };
     case "DECIMAL":

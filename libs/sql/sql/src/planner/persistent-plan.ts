@@ -215,9 +215,10 @@ function materializationOf(
       name === "ROWPARTITION" || name === "ROWOFFSET" ? () => null : fieldReader(table, values, name),
     ),
   );
+  const windowedKind = window?.type === "SESSION" ? "session" : "window";
   return {
     store,
-    kind: !window ? "keyValue" : window.type === "SESSION" ? "session" : "window",
+    kind: window ? windowedKind : "keyValue",
     isKeyRouted,
     hasPlainKeys: encoding.startsWith("KAFKA "),
     rowOf(keyRow, stored, timestampMs, bounds) {

@@ -32,7 +32,8 @@ export function readSource(planning: Planning, { input, columns, needsKey, check
   const isTable = source.kind === "TABLE";
   const parts = usedColumnsIn(analysis, input);
   const used = new Map(values.filter(isUsed).map(({ name, type }) => [name, parts.get(name) ?? type]));
-  const stored = isTable ? values : analysis.joins.steps.length > 0 ? values.filter(isUsed) : [];
+  const joined = analysis.joins.steps.length > 0 ? values.filter(isUsed) : [];
+  const stored = isTable ? values : joined;
   for (const path of stored.flatMap((field) => uncheckedPaths(field, used.get(field.name), source)))
     planning.uncheckedColumns.add(`${quoteName(source.name)}.${path}`);
   const decoded = isTable || !isReadByName(source) ? values : atLeastOne(values.filter(isUsed), values);

@@ -37,8 +37,8 @@ export function acceptLiteral(cursor: Cursor): Literal | undefined {
   const { kind, value } = cursor.advance();
   const text = sign + value.replace(/^0+(?=\d)/, "").toUpperCase();
   const at = cursor.since(first);
-  const typed = kind === "integer" ? integer(text, at) : kind === "decimal" ? decimal(text, at) : double(text, at);
-  return { kind: "literal", text, at, ...typed };
+  if (kind === "integer") return { kind: "literal", text, at, ...integer(text, at) };
+  return { kind: "literal", text, at, ...(kind === "decimal" ? decimal(text, at) : double(text, at)) };
 }
 
 type TypedValue = Pick<Literal, "type" | "value">;

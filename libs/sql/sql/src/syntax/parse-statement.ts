@@ -195,7 +195,9 @@ function row(cursor: Cursor, keyword: string) {
 function drop(cursor: Cursor): Body {
   if (cursor.sees("CONNECTOR")) return dropConnector(cursor);
   const isView = cursor.accept("VIEW") || undefined;
-  const kind = isView ? "TABLE" : cursor.accept("TYPE") ? undefined : sourceKind(cursor);
+  let kind: ReturnType<typeof sourceKind> | undefined;
+  if (isView) kind = "TABLE";
+  else if (!cursor.accept("TYPE")) kind = sourceKind(cursor);
   const ifExists = cursor.acceptPhrase("IF", "EXISTS");
   const name = cursor.name();
   if (kind === undefined) return { kind: "dropType", name, ifExists };

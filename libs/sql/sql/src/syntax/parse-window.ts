@@ -29,12 +29,12 @@ export function parseWindow(cursor: Cursor): Window {
     cursor.expect(...tokens);
     return parseDuration(cursor);
   };
-  const extent =
-    kind === "SESSION"
-      ? { kind, gap: after("(") }
-      : kind === "TUMBLING"
-        ? { kind, size: after("(", "SIZE") }
-        : { kind, size: after("(", "SIZE"), advance: after(",", "ADVANCE", "BY") };
+  const parseExtent = () => {
+    if (kind === "SESSION") return { kind, gap: after("(") };
+    if (kind === "TUMBLING") return { kind, size: after("(", "SIZE") };
+    return { kind, size: after("(", "SIZE"), advance: after(",", "ADVANCE", "BY") };
+  };
+  const extent = parseExtent();
   let retention: Duration | undefined;
   let grace: Duration | undefined;
   while (!(retention && grace) && cursor.accept(",")) {

@@ -54,11 +54,9 @@ export function acceptEscapedString(cursor: Cursor): Literal | undefined {
   const at = cursor.since(first);
   const decoded = text.replace(/\\([0-7]{1,3}|x[\da-fA-F]{1,2}|u[\da-fA-F]{4}|[^]|$)/g, (_all, escape: string) => {
     if (escape.length === 5) return String.fromCharCode(parseInt(escape.slice(1), 16));
-    const code = /^[0-7]/.test(escape)
-      ? parseInt(escape, 8)
-      : /^x./.test(escape)
-        ? parseInt(escape.slice(1), 16)
-        : undefined;
+    let code: number | undefined;
+    if (/^[0-7]/.test(escape)) code = parseInt(escape, 8);
+    else if (/^x./.test(escape)) code = parseInt(escape.slice(1), 16);
     if (["", "'", "u", "U"].includes(escape) || (code ?? 0) > 127)
       throw new SqlError("This escape is not supported. Write a quote as '', and other characters as they are.", at);
     return code === undefined ? (ESCAPES[escape] ?? escape) : String.fromCharCode(code);

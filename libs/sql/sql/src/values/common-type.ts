@@ -78,7 +78,8 @@ export function commonType(a: DataType, b: DataType): DataType | undefined {
 export function comparableType(a: DataType, b: DataType): DataType | undefined {
   const absorbs = (time: DataType, { kind }: DataType) =>
     kind === "STRING" ? isTemporal(time) : kind === "DATE" && withoutMicros(time).kind === "TIMESTAMP";
-  return absorbs(a, b) ? a : absorbs(b, a) ? b : commonType(a, b);
+  if (absorbs(a, b)) return a;
+  return absorbs(b, a) ? b : commonType(a, b);
 }
 
 /** The union of the fields. `merge` combines a type of `a` with the field of `b` at an index. */

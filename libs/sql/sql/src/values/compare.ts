@@ -30,7 +30,8 @@ export function valuesEqual(a: Value, b: Value): boolean {
 export function compareValues(a: Value, b: Value): number {
   if (a instanceof Decimal) return a.compare(b as Decimal);
   if (a instanceof Uint8Array) return compareBytes(a, b as Uint8Array);
-  return a! < b! ? -1 : a! > b! ? 1 : Number(Number.isNaN(a)) - Number(Number.isNaN(b));
+  if (a! < b!) return -1;
+  return a! > b! ? 1 : Number(Number.isNaN(a)) - Number(Number.isNaN(b));
 }
 
 function compareBytes(a: Uint8Array, b: Uint8Array): number {

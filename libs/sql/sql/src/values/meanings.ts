@@ -73,7 +73,8 @@ export function hasLooseEquality(type: DataType | null): boolean {
 
 /** Identical for equal values. @throws ValueError */
 export function comparableText(text: string, meaning: DatabaseMeaning | undefined): string {
-  return meaning === "citext" ? simpleLowerCase(text) : meaning === "json" ? jsonbText(checkedJson(text), false) : text;
+  if (meaning === "citext") return simpleLowerCase(text);
+  return meaning === "json" ? jsonbText(checkedJson(text), false) : text;
 }
 
 /** Returns the common meaning of values that are compared or that are alternatives. Beside plain text, a `citext` is plain text too. @throws SqlError */

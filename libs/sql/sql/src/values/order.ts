@@ -29,7 +29,8 @@ export function labelRanks(type: DataType): ((text: string) => number) | undefin
 
 /** Moves the surrogates above the other code units, which gives UTF-16 the order of code points. */
 export function rankOfUnit(unit: number): number {
-  return unit < 0xd800 ? unit : unit < 0xe000 ? unit + 0x2000 : unit - 0x800;
+  if (unit < 0xd800) return unit;
+  return unit < 0xe000 ? unit + 0x2000 : unit - 0x800;
 }
 
 function compareCodePoints(a: string, b: string): number {

@@ -41,8 +41,8 @@ export function standardConverterOf(from: DataType, to: DataType, meanings: Mean
 }
 
 function conversion(from: DataType, to: DataType, meanings: Meanings): ((value: never) => Value) | undefined {
-  if (to.kind === "BOOLEAN")
-    return from.kind === "STRING" ? standardBoolean : from.kind === "INTEGER" ? Boolean : undefined;
+  if (to.kind === "BOOLEAN" && from.kind === "STRING") return standardBoolean;
+  if (to.kind === "BOOLEAN") return from.kind === "INTEGER" ? Boolean : undefined;
   if (from.kind === "BOOLEAN" && to.kind === "INTEGER") return Number;
   if (from.kind === "DOUBLE" && to.kind === "DECIMAL")
     return (value: number) =>
@@ -77,7 +77,10 @@ function arrayConversion(element: DataType, meanings: Meanings): ((values: List)
   if (!print && meanings.hasFormerMeanings) return undefined;
   if (!print) throw new ValueError("such an array has no text here; convert its elements to text first");
   meanings.onLaterForm?.();
-  const textOf = (value: Value) => (typeof value === "boolean" ? (value ? "t" : "f") : (print(value) as string));
+  const textOf = (value: Value) => {
+    if (typeof value === "boolean") return value ? "t" : "f";
+    return print(value) as string;
+  };
   return (values) =>
     `{${joinBounded(
       values.map((value) => (value === null ? "NULL" : asArrayElement(textOf(value)))),

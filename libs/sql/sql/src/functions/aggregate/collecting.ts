@@ -19,7 +19,8 @@ export interface Limit {
 export function limitOf({ properties, isStandard, report }: Environment, name: string): Limit {
   const property = `ksql.functions.${name.toLowerCase()}.limit`;
   const given = properties?.get(property);
-  const count = given !== undefined ? checkedCount(Number(given), property) : isStandard ? Infinity : ELEMENTS_MAX;
+  const defaultCount = isStandard ? Infinity : ELEMENTS_MAX;
+  const count = given === undefined ? defaultCount : checkedCount(Number(given), property);
   const cause = given === undefined ? "the limit of push and persistent queries" : `the value of ${property}`;
   return {
     count,

@@ -22,7 +22,8 @@ function ofDecimal(parameters: string, mode: Rounding): Variant<Implementation> 
     returns: "DECIMAL",
     resultType(types, [, places]) {
       const { precision, scale } = types[0] as DecimalType;
-      const wanted = types.length === 1 ? 0 : typeof places === "number" ? places : scale;
+      const givenPlaces = typeof places === "number" ? places : scale;
+      const wanted = types.length === 1 ? 0 : givenPlaces;
       // 9.9 rounds to 10, which has one more digit.
       const whole = Math.min(precision - scale + 1, DECIMAL_PRECISION_MAX);
       const kept = Math.max(0, Math.min(wanted, DECIMAL_PRECISION_MAX - whole));

@@ -140,8 +140,10 @@ function concatenation(parameters: string, join: (texts: (string | null)[]) => V
       standardConverterOf(type.kind === "STRING" ? Types.STRING : type, Types.STRING, environment),
     );
     if (printers.includes(undefined)) throw new ValueError("BYTES can only be concatenated with ||");
-    const print = (value: Value, index: number) =>
-      typeof value === "boolean" ? (value ? "t" : "f") : (printers[index]!(value) as string | null);
+    const print = (value: Value, index: number) => {
+      if (typeof value === "boolean") return value ? "t" : "f";
+      return printers[index]!(value) as string | null;
+    };
     return (...values: Value[]) => join(values.map(print));
   });
   return { ...variant, acceptsNull: true };
@@ -176,8 +178,9 @@ export const standardStrings: VariantsByName = {
     ),
   ],
   STRING_TO_ARRAY: [
-    strict("text STRING, delimiter STRING", "ARRAY<STRING>", (text: string, delimiter: string) =>
-      text === "" ? [] : delimiter === "" ? [text] : split(text, delimiter),
-    ),
+    strict("text STRING, delimiter STRING", "ARRAY<STRING>", (text: string, delimiter: string) => {
+      if (text === "") return [];
+      return delimiter === "" ? [text] : split(text, delimiter);
+    }),
   ],
 };

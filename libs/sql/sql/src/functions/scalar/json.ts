@@ -48,7 +48,8 @@ function bindExtract() {
   return (text: string, path: string) => {
     let json: Json | undefined = parse(text);
     for (const step of stepsOf(path)) {
-      json = isObject(json) ? json.get(step) : isArray(json) ? json[Number(step)] : undefined;
+      if (isObject(json)) json = json.get(step);
+      else json = isArray(json) ? json[Number(step)] : undefined;
     }
     return json === undefined || json === null ? null : bareText(json);
   };

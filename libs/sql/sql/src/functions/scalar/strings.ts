@@ -108,11 +108,11 @@ function mask(text: string, upper: Text = "X", lower: Text = "x", digit: Text = 
   if ([upper, lower, digit, other].some((each) => each !== null && each.length !== 1)) {
     throw new ValueError("a mask must be one character or NULL");
   }
-  return text.replace(
-    /(\p{Lu})|(\p{Ll})|(\p{Nd})|[^]/gu,
-    (character, isUpper, isLower, isDigit) =>
-      (isUpper ? upper : isLower ? lower : isDigit ? digit : other) ?? character,
-  );
+  return text.replace(/(\p{Lu})|(\p{Ll})|(\p{Nd})|[^]/gu, (character, isUpper, isLower, isDigit) => {
+    if (isUpper) return upper ?? character;
+    if (isLower) return lower ?? character;
+    return (isDigit ? digit : other) ?? character;
+  });
 }
 
 /** Cuts the text `count` characters from one side, and masks the left or the right part. */

@@ -21,11 +21,8 @@ function atPath(json: string, steps: Steps): string | undefined {
 }
 
 function unquoted(json: string | undefined): string | null {
-  return json === undefined || json === "null"
-    ? null
-    : jsonKindOf(json) === "string"
-      ? (JSON.parse(json) as string)
-      : json;
+  if (json === undefined || json === "null") return null;
+  return jsonKindOf(json) === "string" ? (JSON.parse(json) as string) : json;
 }
 
 /** A function that returns JSON, and its twin that returns text. */

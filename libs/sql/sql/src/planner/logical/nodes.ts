@@ -137,7 +137,8 @@ export interface LogicalPlan extends Pick<Analysis, "selected"> {
 export const AGGREGATE_STORE = "aggregate";
 
 export function inputsOfNode(node: PlanNode): PlanNode[] {
-  return node.kind === "read" ? [] : node.kind === "join" ? [node.left, node.right] : [node.from];
+  if (node.kind === "read") return [];
+  return node.kind === "join" ? [node.left, node.right] : [node.from];
 }
 
 export function mapInputs(node: PlanNode, map: (input: PlanNode) => PlanNode): PlanNode {

@@ -43,8 +43,10 @@ function isRoutable(placed: Placed): boolean {
 function checked(placed: Placed, needed: KeyCheck): Placed {
   const { placement } = placed;
   if (placement !== "assumed" && placement !== "hashed") return placed;
-  const check = (node: ReadNode): KeyCheck =>
-    keyEncodingOf(node.input.source) === undefined ? "onePartition" : placement === "hashed" ? "hash" : needed;
+  const check = (node: ReadNode): KeyCheck => {
+    if (keyEncodingOf(node.input.source) === undefined) return "onePartition";
+    return placement === "hashed" ? "hash" : needed;
+  };
   const visit = (node: PlanNode): PlanNode => {
     if (node.kind === "read") return { ...node, check: check(node) };
     return node.kind === "repartition" || node.kind === "join" ? node : mapInputs(node, visit);
@@ -75,7 +77,9 @@ function moved({ node }: Placed, move: Move, isTable: boolean): Placed {
  */
 function gathered(table: Placed, name: string): Placed {
   const isUnknown = table.placement === "unknown";
-  const like = encodingOf(table) !== undefined ? table.like : isUnknown ? withPlainKey(table.like!) : undefined;
+  let like: typeof table.like | undefined;
+  if (encodingOf(table) !== undefined) like = table.like;
+  else if (isUnknown) like = withPlainKey(table.like!);
   return moved(table, { name, by: undefined, like, isMerged: isUnknown }, true);
 }
 

@@ -32,7 +32,9 @@ function textOf(node: ViewNode): string {
     case "join": {
       if (node.threshold) return `Rows in order, while ${idOf(node.condition!)}`;
       const equalities = node.equalities.map((pair) => pair.map(idOf).join(" = "));
-      return `${node.isFull ? "Full" : node.isLeft ? "Left" : "Inner"} join${clause(" on", equalities, " AND ")}${node.condition ? ` [if ${idOf(node.condition)}]` : ""}`;
+      const partialKind = node.isLeft ? "Left" : "Inner";
+      const condition = node.condition ? ` [if ${idOf(node.condition)}]` : "";
+      return `${node.isFull ? "Full" : partialKind} join${clause(" on", equalities, " AND ")}${condition}`;
     }
     case "aggregate":
       return `Aggregate${clause("", node.calls.map(definitionOf))}${clause(" by", node.keys.map(definitionOf))}`;

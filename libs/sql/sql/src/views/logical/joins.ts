@@ -102,7 +102,8 @@ export function equalityOf(left: Expression, right: Expression, { typeOf, compar
   const areTimes = holdsTimes(a) && holdsTimes(b);
   const wider = widerType(a, b);
   if (!wider) throw new SqlError(`Cannot compare ${typeName(a)} to ${typeName(b)}. Use CAST.`, left.at);
-  const type = areTimes ? Types.MICRO_TIMESTAMP : paddingOf(wider) === "mixed" ? Types.STRING : wider;
+  const unpaddedType = paddingOf(wider) === "mixed" ? Types.STRING : wider;
+  const type = areTimes ? Types.MICRO_TIMESTAMP : unpaddedType;
   checkKeyType({ type }, left.at);
   // A cast also removes the meaning of a text that is compared with plain text.
   const side = (operand: Expression, from: DataType) =>

@@ -92,7 +92,8 @@ export type NodeOf<Kind extends ViewNode["kind"]> = Extract<ViewNode, { kind: Ki
 
 export function inputsOf(node: ViewNode): readonly ViewNode[] {
   if (node.kind === "join") return [node.left, node.right];
-  return node.kind === "union" ? node.inputs : "from" in node ? [node.from] : [];
+  if (node.kind === "union") return node.inputs;
+  return "from" in node ? [node.from] : [];
 }
 
 export function replaced(root: ViewNode, old: ViewNode, replacement: ViewNode): ViewNode {
@@ -179,7 +180,8 @@ export function uniqueKeysOf(node: ViewNode): UniqueKeys {
       return [node.keys.map(({ id }) => id)];
     case "top": {
       const partition = node.partitionBy.map(idOf);
-      const own = node.limit <= 1 ? [partition] : node.rank ? [[...partition, node.rank.id]] : [];
+      const ranked = node.rank ? [[...partition, node.rank.id]] : [];
+      const own = node.limit <= 1 ? [partition] : ranked;
       return [...own, ...uniqueKeysOf(node.from)];
     }
     case "join": {

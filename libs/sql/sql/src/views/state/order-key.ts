@@ -82,6 +82,9 @@ export function orderKeyOf(
   const encode = (holdsTimes(type) ? ofTimeText : (ofCitext ?? ofLabel ?? ENCODERS[type.kind] ?? ofInteger)) as (
     value: Value,
   ) => string;
-  return (value) =>
-    value === null ? (nulls === "FIRST" ? "0" : "2") : `1${descending ? reversed(encode(value)) : encode(value)}`;
+  const nullKey = nulls === "FIRST" ? "0" : "2";
+  return (value) => {
+    if (value === null) return nullKey;
+    return `1${descending ? reversed(encode(value)) : encode(value)}`;
+  };
 }
