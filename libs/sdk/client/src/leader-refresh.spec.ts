@@ -11,7 +11,11 @@ function setUp() {
     asked.push(topics);
     return new Promise<MetadataResponse>((_resolve, reject) => open.push(() => reject(new Error("no answer"))));
   };
-  const refresh = new LeaderRefresh({ signal: closing.signal, metadata }, () => undefined);
+  const refresh = new LeaderRefresh(
+    { signal: closing.signal, metadata },
+    () => undefined,
+    () => undefined,
+  );
   const end = async () => {
     open.shift()!();
     await turn();

@@ -1,3 +1,4 @@
+import { isClientError, type KafkaClientError, refused } from "./client-error";
 import type { Cluster } from "./cluster";
 import { pause } from "./retry";
 
@@ -18,10 +19,14 @@ export class LeaderRefresh {
   private pauseMs = 0;
   private isRunning = false;
 
-  /** `onRefreshed` is called after each response or failure, and again when its pause is over. */
+  /**
+   * `onRefreshed` is called after each response or failure, and again when its pause is over. `onRejected` is called before it
+   * for each topic whose leaders no retry would find, for example without the permission to describe it.
+   */
   constructor(
     private readonly cluster: Pick<Cluster, "signal" | "metadata">,
     private readonly onRefreshed: () => void,
+    private readonly onRejected: (topic: string, error: KafkaClientError) => void,
   ) {}
 
   /**
@@ -58,13 +63,24 @@ export class LeaderRefresh {
       this.topics = new Set();
       this.held = new Map();
       this.pauseMs = 0;
-      // No response changes nothing; the time limits of the callers end their retries.
-      await this.cluster.metadata([...topics]).catch(() => undefined);
+      for (const [topic, error] of await this.errorsOf([...topics]))
+        if (!error.retriable && !this.cluster.signal.aborted) this.onRejected(topic, error);
       for (const [partition, dueMs] of held) partition.notBeforeMs = Math.min(partition.notBeforeMs, dueMs);
       this.onRefreshed();
       if (pauseMs > 0) await pause(pauseMs, this.cluster.signal);
     }
     this.isRunning = false;
     this.onRefreshed();
+  }
+
+  /** Requests the metadata, and returns the errors with their topics. */
+  private async errorsOf(topics: readonly string[]): Promise<(readonly [string, KafkaClientError])[]> {
+    try {
+      return (await this.cluster.metadata(topics)).topics.flatMap(({ name, errorCode }) =>
+        name === null || errorCode === 0 ? [] : [[name, refused(`topic ${name}`, errorCode)] as const],
+      );
+    } catch (error) {
+      return isClientError(error) ? topics.map((topic) => [topic, error]) : [];
+    }
   }
 }

@@ -99,7 +99,11 @@ export class Fetcher {
       onRewound?(partition: AssignedPartition): void;
     },
   ) {
-    this.refresh = new LeaderRefresh(cluster, () => this.pump());
+    this.refresh = new LeaderRefresh(
+      cluster,
+      () => this.pump(),
+      (topic, error) => this.failLeaderless(topic, error),
+    );
   }
 
   /** Replaces the set of partitions; answers for others are dropped. */
@@ -158,6 +162,15 @@ export class Fetcher {
     }
     if (leaderless.size > 0) this.refresh.ofLeaderless(leaderless, retryPauseMs(1));
     if (laterMs < Infinity) this.timer = setTimeout(() => this.pump(), timerMs(laterMs - nowMs + 1));
+  }
+
+  /** A partition without a leader sends no fetch request, whose response would report the error. */
+  private failLeaderless(topic: string, error: KafkaClientError): void {
+    const failed = this.partitions.filter(
+      (each) => each.topic === topic && each.start === undefined && !each.isPaused && this.sourceOf(each) < 0,
+    );
+    for (const partition of failed) this.pauseAfter(partition, error.code);
+    if (failed.length > 0) this.events.onError(error, failed);
   }
 
   /** Whether more may be fetched. Paused partitions give up their records rather than block the others. */

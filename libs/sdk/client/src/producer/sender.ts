@@ -114,7 +114,14 @@ export class Sender {
     /** Called when records have left the accumulator. */
     private readonly onRoom: () => void,
   ) {
-    this.refresh = new LeaderRefresh(cluster, () => this.wake());
+    this.refresh = new LeaderRefresh(
+      cluster,
+      () => this.wake(),
+      (topic, error) => {
+        // The batches of a topic without metadata would otherwise wait until they expire.
+        if (cluster.topic(topic) === undefined) this.failWaiting(error, topic);
+      },
+    );
   }
 
   /** Checks for batches to send, after the current turn of the event loop has added its records. */
@@ -328,10 +335,11 @@ export class Sender {
     for (const record of batch.records) record.reject(error);
   }
 
-  /** Rejects the batches that wait to be sent. Batches in flight get the outcome of their responses. */
-  private failWaiting(error: Error): void {
+  /** Rejects the batches that wait to be sent, by default of all topics. Batches in flight get the outcome of their responses. */
+  private failWaiting(error: Error, topic?: string): void {
     let any = false;
     for (const queue of [...this.accumulator.waiting()]) {
+      if (topic !== undefined && queue.topic !== topic) continue;
       for (const batch of this.accumulator.removeWaiting(queue)) {
         any = true;
         this.rejectAll(batch, error);

@@ -92,7 +92,11 @@ export class ShareMember implements SessionHost {
         () => this.sessions.values(),
         (at) => worker.reclaimable(at),
       );
-    this.refresh = new LeaderRefresh(this.cluster, () => this.route());
+    this.refresh = new LeaderRefresh(
+      this.cluster,
+      () => this.route(),
+      (_topic, error) => this.report(error, 1, REFRESH_PAUSE_MS),
+    );
     this.membership = new ShareMembership(
       this.cluster,
       { ...identity, rackId: options.rack ?? null, takesAllPartitions: worker !== undefined },
