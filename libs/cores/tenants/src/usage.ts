@@ -35,8 +35,23 @@ function countTopics(image: Topics): Map<string, TopicUsage> {
   return byName;
 }
 
-/** Returns each tenant's assigned principals, and the SCRAM users that belong to it by their names. */
-export function usersByTenant(image: MetadataImage): Map<string, TenantUser[]> {
+type UsersByTenant = ReadonlyMap<string, readonly TenantUser[]>;
+
+const listedUsers = new WeakMap<object, { tenants: object; members: object; byName: UsersByTenant }>();
+
+/**
+ * Returns each tenant's assigned principals, and the SCRAM users that belong to it by their names. The result is kept until a
+ * user or a tenant changes, so that one tenant's requests do not each pass over the users of all.
+ */
+export function usersByTenant(image: MetadataImage): UsersByTenant {
+  const [tenants, members] = [tenantsOf(image), storedDocuments.tenantMembers.values(image)];
+  let known = listedUsers.get(image.scramCredentials);
+  if (known?.tenants !== tenants || known.members !== members)
+    listedUsers.set(image.scramCredentials, (known = { tenants, members, byName: listUsers(image) }));
+  return known.byName;
+}
+
+function listUsers(image: MetadataImage): UsersByTenant {
   const byName = new Map<string, TenantUser[]>();
   const add = (name: string, user: TenantUser) => addTo(byName, name, user);
   const members = storedDocuments.tenantMembers.member.all(image);
@@ -82,9 +97,10 @@ export function describeTenants(image: MetadataImage, tenants: readonly Tenant[]
   const offers = offersByTenant(image);
   return tenants.map((tenant) => {
     const { topics, partitions } = topicUsageOf(image, tenant.name);
-    const users = (byTenant.get(tenant.name) ?? []).sort((a, b) => (a.principal < b.principal ? -1 : 1));
+    const users = (byTenant.get(tenant.name) ?? []).toSorted((a, b) => (a.principal < b.principal ? -1 : 1));
     const usage = { partitions, users: users.length, acls: aclCountOf(image, tenant.name) };
     const aliases = aliasesOf(image, tenant.name);
-    return { ...tenant, topics, partitions, users, usage, offers: offers.get(tenant.name) ?? [], aliases };
+    const { incarnation: _incarnation, ...settings }: Tenant & { incarnation?: unknown } = tenant;
+    return { ...settings, topics, partitions, users, usage, offers: offers.get(tenant.name) ?? [], aliases };
   });
 }

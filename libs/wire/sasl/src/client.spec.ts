@@ -1,3 +1,4 @@
+import crypto from "node:crypto";
 import { credentialOf, saltPassword, saslClient } from "./index";
 import { fits } from "./scram/scram-credential";
 
@@ -15,6 +16,21 @@ it("SCRAM-SHA-256 has the messages of RFC 7677", () => {
     `c=biws,r=${nonce},p=dHzbZapWIk4jUhN+Ute9ytag9zjfMHgsqmmiz7AndVQ=`,
   );
   expect(client.next(Buffer.from("v=6rriTRBi23WpRR/wtup+mMhUZUn/dB5nLTJRsjl95G4="))).toBeUndefined();
+});
+
+it("a prepared SCRAM client sends the same proof, and hashes no password on the event loop", async () => {
+  const [prepared, plain] = [0, 1].map(() =>
+    saslClient({ mechanism: "SCRAM-SHA-512", username: "a", password: "b" }, "client"),
+  );
+  const challenge = Buffer.from(`r=clientserver,s=${salt},i=4096`);
+  const blocking = jest.spyOn(crypto, "pbkdf2Sync");
+  await expect(prepared!.prepare!(Buffer.from(`r=clientserver,s=${salt},i=1000001`))).rejects.toThrow("iterations");
+  await prepared!.prepare!(challenge);
+  const proof = prepared!.next(challenge);
+  expect(blocking).not.toHaveBeenCalled();
+  expect(proof).toEqual(plain!.next(challenge));
+  expect(blocking).toHaveBeenCalledTimes(1);
+  blocking.mockRestore();
 });
 
 // The values were computed with Python's hashlib.

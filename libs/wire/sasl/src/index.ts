@@ -14,6 +14,7 @@ export {
   isSame,
   keyLengthOf,
   saltPassword,
+  saltPasswordInBackground,
   SCRAM_ITERATIONS_MAX,
   SCRAM_ITERATIONS_MIN,
   type ScramCredential,

@@ -18,6 +18,11 @@ export interface SaslClient {
   /** The message that begins the login. */
   first(): Uint8Array;
   /**
+   * Does the slow part of `next` for the same message outside the event loop. Without this call, `next` does it itself.
+   * @throws LoginError as `next` does
+   */
+  prepare?(challenge: Uint8Array): Promise<void>;
+  /**
    * The response to a message of the server; undefined once the login is complete.
    * @throws LoginError if the server has rejected it, or does not know the account itself
    */

@@ -24,6 +24,7 @@ import { dispatch } from "../requests/dispatch";
 import { Gateway } from "../gateway";
 import { RequestMetrics } from "../requests/request-metrics";
 import { servedApis } from "../requests/served-apis";
+import type { TenantTraffic } from "../tenants/tenant-traffic";
 import { withThrottleTime } from "./throttle-time";
 
 const random = new SeededRandom(1);
@@ -77,6 +78,7 @@ class Bench {
   /** How long each call to the broker or coordinator occupies the thread. */
   workMs = 0;
   mutedMs = 0;
+  tenantTraffic: TenantTraffic | undefined;
   records = Buffer.alloc(0);
   readMaxBytes = 0;
   controllerThrottleMs = 0;
@@ -157,7 +159,7 @@ class Bench {
     this.mutedMs = 0;
     const origin = {
       identity: anonymousAt("127.0.0.1"),
-      client: { port: 1 },
+      client: { port: 1, tenantTraffic: this.tenantTraffic },
       listener: "PLAINTEXT",
       targetNode: undefined,
       signal: new AbortController().signal,
@@ -321,6 +323,13 @@ it("forwards the client's identity to the controller, and mutes the client for a
   bench.controllerThrottleMs = 10;
   bench.workMs = 50;
   expect((await create(7)).throttleTimeMs).toBe(1_000);
+});
+
+it("mutes the client of a tenant above its mutation rate, also while there are no quotas", async () => {
+  bench.controllerThrottleMs = 4_000;
+  bench.tenantTraffic = { limits: { mutationRate: 1 } } as TenantTraffic;
+  await bench.send(ApiKey.CreateTopics, 5, { topics: [] });
+  expect([bench.mutedMs, bench.gateway.quotas.enabled]).toEqual([4_000, false]);
 });
 
 it("describes quotas", async () => {

@@ -174,7 +174,8 @@ function finish(
     response = tenantCall.finish(response);
     if (beganMs !== undefined) call.laterWorkMs += gateway.clock.monotonicMs() - beganMs;
   }
-  if (quotas.enabled) {
+  // The controller enforces a tenant's mutation rate, but only the gateway can pause a client that ignores the throttle time.
+  if (quotas.enabled || call.client.tenantTraffic?.limits.mutationRate !== undefined) {
     if (throttling === "exempt") quotas.countExemptWork(call);
     else if (throttling !== "own") response = quotas.countWork(call, response);
   }

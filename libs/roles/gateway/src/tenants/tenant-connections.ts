@@ -3,11 +3,18 @@ import { type MetadataImage, storedDocuments } from "@moldau/metadata";
 import type { Connection } from "@moldau/net";
 import type { QuotaShares } from "@moldau/quotas";
 import { isSameMembership, type Membership, tenantNamed, tenantOf, tenantsOf } from "@moldau/tenants";
+import { sleep } from "@moldau/timers";
 import type { Identity } from "../connections/identity";
 import type { ClientInformation } from "../requests/call";
 import { CloseConnection } from "../requests/channel";
 import { ConnectionAdmission } from "./connection-admission";
 import { TenantTraffic, trafficCounters } from "./tenant-traffic";
+
+/**
+ * A client that has authenticated resets its back-off, and so reconnects at once. Each of its TLS handshakes delays the requests
+ * of all tenants, so a rejected connection stays open for this long.
+ */
+const REJECTED_OPEN_MS = 500;
 
 /** What is stored with a connection. */
 export interface TenantSession {
@@ -68,7 +75,8 @@ export class TenantConnections {
       this.admission.request(tenant, (isAdmitted) => {
         if (isAdmitted) return resolve(bind(connection, tenant));
         tenant.rejected.value++;
-        reject(new CloseConnection(`the tenant ${tenant.name} has reached its limit of ${limit} connections`));
+        const reason = `the tenant ${tenant.name} has reached its limit of ${limit} connections`;
+        void sleep(REJECTED_OPEN_MS, { ref: false }).then(() => reject(new CloseConnection(reason)));
       }),
     );
     return (tenancy.decided = decided.then(() => (tenancy.decided = undefined)));

@@ -58,9 +58,12 @@ export async function alterUserScramCredentials(
 }
 
 async function upsertionOf(change: Exclude<ScramChange, { delete: true }>) {
-  const [{ randomBytes }, { saltPassword }] = await Promise.all([import("node:crypto"), import("@moldau/sasl")]);
+  const [{ randomBytes }, { saltPasswordInBackground }] = await Promise.all([
+    import("node:crypto"),
+    import("@moldau/sasl"),
+  ]);
   const { user: name, mechanism, password, iterations = ITERATIONS } = change;
   const salt = randomBytes(SALT_BYTES);
-  const saltedPassword = saltPassword(mechanism, password, salt, iterations);
+  const saltedPassword = await saltPasswordInBackground(mechanism, password, salt, iterations);
   return { name, mechanism: codes[mechanism], iterations, salt, saltedPassword };
 }

@@ -48,6 +48,7 @@ export async function authenticate(sasl: SaslOptions, { address, encrypted, ask 
         const code = answer.errorCode;
         throw new KafkaClientError(`${address} rejected ${whoIn(detail)}: ${why}`, code, { detail });
       }
+      await client.prepare?.(answer.authBytes);
       message = client.next(answer.authBytes);
       if (message === undefined) return answer.sessionLifetimeMs;
     }

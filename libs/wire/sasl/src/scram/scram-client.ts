@@ -11,6 +11,7 @@ import {
   clientProof,
   isSame,
   saltPassword,
+  saltPasswordInBackground,
   SCRAM_ITERATIONS_MIN,
   serverKeyOf,
   serverSignature,
@@ -27,7 +28,10 @@ interface ScramLogin {
 /** More would block the client for over a second; Kafka's own accounts have 16384 at most. */
 const ITERATIONS_MAX = 1_000_000;
 
-type State = { awaits: "first" } | { awaits: "final"; signature: Uint8Array } | { awaits: "nothing" };
+type State =
+  | { awaits: "first"; salted?: Uint8Array }
+  | { awaits: "final"; signature: Uint8Array }
+  | { awaits: "nothing" };
 
 export function scramClient(login: ScramLogin, nonce: string): SaslClient {
   const { mechanism, username, password } = login;
@@ -37,7 +41,7 @@ export function scramClient(login: ScramLogin, nonce: string): SaslClient {
   const firstBare = `n=${escapeName(username)},r=${nonce}${extension}`;
   let state: State = { awaits: "first" };
 
-  function answerFirst(text: string): Uint8Array {
+  function readFirst(text: string) {
     const [, serverNonce, salt, count] = /^r=([^,]+),s=([^,]+),i=(\d{1,10})(?:,.*)?$/.exec(text) ?? [];
     if (serverNonce === undefined || salt === undefined) {
       throw new LoginError(`the server's ${mechanism} response is malformed`);
@@ -52,7 +56,12 @@ export function scramClient(login: ScramLogin, nonce: string): SaslClient {
       const bounds = `${SCRAM_ITERATIONS_MIN} to ${ITERATIONS_MAX}`;
       throw new LoginError(`the server requires ${iterations} iterations of the password hash; ${bounds} are safe`);
     }
-    const salted = saltPassword(mechanism, password, Buffer.from(salt, "base64"), iterations);
+    return { serverNonce, salt: Buffer.from(salt, "base64"), iterations };
+  }
+
+  function answerFirst(text: string, prepared: Uint8Array | undefined): Uint8Array {
+    const { serverNonce, salt, iterations } = readFirst(text);
+    const salted = prepared ?? saltPassword(mechanism, password, salt, iterations);
     const finalBare = `c=biws,r=${serverNonce}`;
     const authMessage = `${firstBare},${text},${finalBare}`;
     const proof = Buffer.from(clientProof(mechanism, salted, authMessage)).toString("base64");
@@ -74,9 +83,14 @@ export function scramClient(login: ScramLogin, nonce: string): SaslClient {
   return {
     mechanism,
     first: () => Buffer.from(`n,,${firstBare}`),
+    async prepare(challenge) {
+      if (state.awaits !== "first") return;
+      const { salt, iterations } = readFirst(Buffer.from(challenge).toString());
+      state = { awaits: "first", salted: await saltPasswordInBackground(mechanism, password, salt, iterations) };
+    },
     next(challenge) {
       const text = Buffer.from(challenge).toString();
-      if (state.awaits === "first") return answerFirst(text);
+      if (state.awaits === "first") return answerFirst(text, state.salted);
       if (state.awaits === "final") return checkFinal(text, state.signature);
       throw new LoginError("the server sent a message after authentication was complete");
     },

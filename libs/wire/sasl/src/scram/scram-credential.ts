@@ -1,5 +1,6 @@
 /** What is stored of a password, and what is computed with it. Source: RFC 5802 section 3, KIP-84. */
-import { createHash, createHmac, pbkdf2Sync, timingSafeEqual } from "node:crypto";
+import { createHash, createHmac, pbkdf2, pbkdf2Sync, timingSafeEqual } from "node:crypto";
+import { promisify } from "node:util";
 import type { ScramMechanism } from "../mechanism";
 
 /** What Kafka stores for an account: whoever reads it cannot log in, but can test passwords. */
@@ -35,6 +36,25 @@ export function saltPassword(
   iterations: number,
 ): Uint8Array {
   return pbkdf2Sync(password, salt, iterations, keyLengthOf(mechanism), hashOf(mechanism));
+}
+
+let lastHash: Promise<unknown> = Promise.resolve();
+
+/**
+ * Works like `saltPassword`, outside the event loop, which a service shares among all its callers. It hashes one password at a
+ * time, because file access and name resolution use the same threads.
+ */
+export function saltPasswordInBackground(
+  mechanism: ScramMechanism,
+  password: string,
+  salt: Uint8Array,
+  iterations: number,
+): Promise<Uint8Array> {
+  const salted = lastHash.then(() =>
+    promisify(pbkdf2)(password, salt, iterations, keyLengthOf(mechanism), hashOf(mechanism)),
+  );
+  lastHash = salted.catch(() => undefined);
+  return salted;
 }
 
 export function credentialOf(
