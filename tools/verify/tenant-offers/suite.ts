@@ -10,6 +10,7 @@ import { KafkaStreams, Serdes, StreamsBuilder } from "@moldau/streams";
 import { classPath, prepareReference } from "../../support/apache-kafka/reference.mjs";
 import { argumentsOf, check, describeUnless } from "../../support/suites";
 import { PASSWORD, type SecuredCluster, startSecuredCluster } from "../tenant-administration/secured-cluster";
+import { checkLastRelease } from "./last-release";
 
 argumentsOf(
   `One tenant offers a topic, and another reads it with Moldau's client, kcat and Apache Kafka's clients.
@@ -334,3 +335,5 @@ describeUnless(prepareReference())("Apache Kafka's clients", () => {
     );
   });
 });
+
+checkLastRelease();

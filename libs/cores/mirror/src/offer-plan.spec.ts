@@ -1,6 +1,6 @@
 import type { MirrorOptions, TenantDescription } from "@moldau/extensions";
 import { imageOf, type MetadataRecord, record, storedDocuments } from "@moldau/metadata";
-import { offerRecord } from "@moldau/tenants";
+import { offerRecords } from "@moldau/tenants";
 import { planOffers } from "./offer-plan";
 
 const OFFER = { owner: "shop", topic: "orders", reader: "billing" };
@@ -14,10 +14,14 @@ const copiedTopic = storedDocuments.mirroredTopic.state.record(
 const localAlias = (topic: string) =>
   storedDocuments.topicAliases.alias.record({ ...ALIAS, topic }, "billing", "sales");
 
-function planned(local: MetadataRecord[], { isOffered = true, isFailback = false, topics = ["*"], prefix = "shop." }) {
+function imageWith(local: MetadataRecord[]) {
   const tenants = ["shop", "billing"].map((name) => storedDocuments.tenants.tenant.record(tenant(name), name));
   const topic = record("TopicRecord", { name: "shop.orders", topicId });
-  const image = imageOf([...tenants, topic, ...local], { offset: 1, epoch: 1 });
+  return imageOf([...tenants, topic, ...local], { offset: 1, epoch: 1 });
+}
+
+function planned(local: MetadataRecord[], { isOffered = true, isFailback = false, topics = ["*"], prefix = "shop." }) {
+  const image = imageWith(local);
   const empty = { topics: 0, partitions: 0, users: [], offers: [], aliases: [] };
   const atSource: TenantDescription[] = [
     { ...empty, ...tenant("shop"), prefix },
@@ -36,7 +40,7 @@ it("offers only a copied topic of the same owner, to a selected reader", () => {
 });
 
 it("leaves this cluster's own offers and aliases alone, except in a failback", () => {
-  const own = [copiedTopic, offerRecord(OFFER), localAlias("orders")];
+  const own = [copiedTopic, ...offerRecords(imageWith([]), OFFER), localAlias("orders")];
   expect(planned(own, { isOffered: false })).toEqual([]);
   expect(planned(own, { isOffered: false, isFailback: true })).toEqual(["revoke", "remove-alias"]);
   expect(planned([localAlias("stock")], {})).toEqual(["conflict"]);

@@ -1,5 +1,5 @@
 import { applyRecords, imageOf, type MetadataRecord, record, storedDocuments } from "@moldau/metadata";
-import { offerRecord, offerRemoval } from "@moldau/tenants";
+import { offerRecords, offerRemoval } from "@moldau/tenants";
 import { AclAccess } from "./acl-access";
 import { AclOperation, AclPatternType, AclPermission, AclResourceType, CLUSTER_NAME } from "./acl-codes";
 import { TenantAccess } from "./tenant-access";
@@ -116,7 +116,8 @@ it("binds an administrator by a DENY that names it, and in a strict tenant by th
 it("lets a tenant only read an offered topic, with the ACLs of its alias", () => {
   const offer = { owner: "bank", topic: "rates", reader: "shop" };
   const alias = storedDocuments.topicAliases.alias.record({ ...offer, name: "fx" }, "shop", "fx");
-  const { allows, apply } = accessWith([offerRecord(offer), acl("User:bob", TOPIC, "bank.rates")]);
+  const { allows, apply } = accessWith([acl("User:bob", TOPIC, "bank.rates")]);
+  apply(...offerRecords(apply(record("TopicRecord", { name: "bank.rates", topicId: `${"B".repeat(21)}A` })), offer));
   const readers = () => ["ada", "bob"].filter((user) => allows(user, READ, TOPIC, "bank.rates", "shop"));
   expect(readers()).toEqual([]);
   apply(alias);

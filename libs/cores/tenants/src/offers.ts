@@ -5,7 +5,9 @@ import { type MetadataImage, type MetadataRecord, QUEUE_FEATURE, storedDocuments
 import { tenantNamed, tenantOwning, tenantsOf } from "./membership";
 
 type Configs = Pick<MetadataImage, "configs">;
+type Topics = Pick<MetadataImage, "configs" | "topicsByName">;
 
+const { tenant: storedTenant } = storedDocuments.tenants;
 const { offer: storedOffer } = storedDocuments.topicOffers;
 const { alias: storedAlias } = storedDocuments.topicAliases;
 
@@ -57,12 +59,24 @@ export function offersUnavailable({ features }: Pick<MetadataImage, "features">)
   return { errorCode: KafkaError.UNSUPPORTED_VERSION, errorMessage };
 }
 
-export function isOffered(image: Configs, offer: TopicOffer): boolean {
-  return storedDocuments.topicOffers.values(image, offer.owner ?? "").has(keyOf(offer));
+/** An offer holds only for the topic and the tenants that it was made for, and not for later ones with their names. */
+export function isOffered(image: Topics, offer: TopicOffer): boolean {
+  const stored = storedOffer.all(image, offer.owner ?? "").get(keyOf(offer));
+  return stored !== undefined && stored.parties === partiesOf(image, offer);
+}
+
+/** `assigned` is the incarnation of a tenant that has none yet. */
+function partiesOf(image: Topics, offer: TopicOffer, assigned?: number): string {
+  const incarnationOf = (name: string | undefined) => {
+    const tenant = name === undefined ? undefined : storedTenant.all(image).get(name);
+    return tenant === undefined || tenant.isDeleted ? "" : (tenant.incarnation ?? assigned);
+  };
+  const topicId = image.topicsByName.get(fullNameOf(image, offer) ?? "")?.id;
+  return `${topicId} ${incarnationOf(offer.owner)} ${incarnationOf(offer.reader)}`;
 }
 
 /** The alias under which a tenant may read a topic now. */
-export function offeredAlias(image: Configs, reader: string, fullName: string): TopicAlias | undefined {
+export function offeredAlias(image: Topics, reader: string, fullName: string): TopicAlias | undefined {
   const alias = aliasTableOf(image, reader).aliases.get(fullName);
   return alias && isOffered(image, alias) ? alias : undefined;
 }
@@ -77,7 +91,7 @@ export function aliasReserving(image: Configs, fullName: string): TopicAlias | u
   return reader && aliasNamed(image, { reader: reader.name, name: fullName.slice(reader.prefix.length) });
 }
 
-export function aliasesOf(image: Configs, reader: string): TopicAliasDescription[] {
+export function aliasesOf(image: Topics, reader: string): TopicAliasDescription[] {
   return Array.from(storedAlias.all(image, reader).values(), (alias) => ({
     ...alias,
     isOffered: isOffered(image, alias),
@@ -85,16 +99,17 @@ export function aliasesOf(image: Configs, reader: string): TopicAliasDescription
 }
 
 /** `owner` is undefined for the topics that belong to no tenant. */
-export function offersBy(image: Configs, owner: string | undefined): TopicOffer[] {
-  return [...storedOffer.all(image, owner ?? "").values()];
+export function offersBy(image: Topics, owner: string | undefined): TopicOffer[] {
+  const stored = Array.from(storedOffer.all(image, owner ?? "").values(), ({ parties: _parties, ...offer }) => offer);
+  return stored.filter((offer) => isOffered(image, offer));
 }
 
-export function allOffers(image: Configs): TopicOffer[] {
+export function allOffers(image: Topics): TopicOffer[] {
   return [undefined, ...tenantsOf(image).keys()].flatMap((owner) => offersBy(image, owner));
 }
 
 /** By tenant: the offers that it has made, and those that were made to it. */
-export function offersByTenant(image: Configs): Map<string, TopicOffer[]> {
+export function offersByTenant(image: Topics): Map<string, TopicOffer[]> {
   const byTenant = new Map<string, TopicOffer[]>();
   for (const offer of allOffers(image)) {
     addTo(byTenant, offer.reader, offer);
@@ -113,9 +128,18 @@ export function isOutdatedName(image: Configs, reader: Pick<Tenant, "name" | "pr
   return topics.size > 0 && topics.has(fullName.slice(reader.prefix.length));
 }
 
-export function offerRecord({ owner, topic, reader }: TopicOffer): MetadataRecord {
+/** The topic and the tenants must exist. */
+export function offerRecords(image: MetadataImage, { owner, topic, reader }: TopicOffer): MetadataRecord[] {
   const offer = { owner, topic, reader };
-  return storedOffer.record(offer, owner ?? "", keyOf(offer));
+  const tenants = (owner === undefined ? [reader] : [owner, reader]).map((name) => storedTenant.all(image).get(name)!);
+  return [
+    ...tenants.flatMap((tenant) =>
+      tenant.incarnation === undefined
+        ? storedTenant.record({ ...tenant, incarnation: image.offset }, tenant.name)
+        : [],
+    ),
+    storedOffer.record({ ...offer, parties: partiesOf(image, offer, image.offset) }, owner ?? "", keyOf(offer)),
+  ];
 }
 
 export function offerRemoval(offer: TopicOffer): MetadataRecord {
@@ -123,7 +147,7 @@ export function offerRemoval(offer: TopicOffer): MetadataRecord {
 }
 
 /** A later topic with the same name may have other contents, so the offers end with their topic. */
-export function offerRemovalsOf(image: Configs, fullName: string): MetadataRecord[] {
+export function offerRemovalsOf(image: Topics, fullName: string): MetadataRecord[] {
   const { owner, topic } = ownedTopicOf(image, fullName);
   return offersBy(image, owner).flatMap((offer) => (offer.topic === topic ? offerRemoval(offer) : []));
 }

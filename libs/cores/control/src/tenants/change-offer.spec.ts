@@ -86,6 +86,35 @@ it.each([
   expect([states(), aliasTableOf(world.image, "billing").topics.size]).toEqual([expected, 0]);
 });
 
+const recreated = (name: string) => [
+  storedDocuments.tenants.tenant.record({ name, prefix: `${name}.`, limits: {} }, name),
+];
+
+it.each([
+  [
+    "topic",
+    [
+      record("RemoveTopicRecord", { topicId: `${"B".repeat(20)}0A` }),
+      record("TopicRecord", { name: "shop.orders", topicId: `${"C".repeat(21)}A` }),
+    ],
+  ],
+  ["owner", recreated("shop")],
+  ["reader", recreated("billing")],
+])(
+  "voids an offer whose %s was recreated by a release that keeps offers, until it is made again",
+  (_party, records) => {
+    const { world, change, states } = accepted();
+    change({ action: "alter", name: "shop", limits: { groups: 1 } });
+    expect(states()).toEqual(["accepted"]);
+    world.apply(records);
+    expect(states()).toEqual(["revoked"]);
+    change({ action: "offer", ...ORDERS, topic: "stock" });
+    expect(states().sort()).toEqual(["offered", "revoked"]);
+    change({ action: "offer", ...ORDERS });
+    expect(states().sort()).toEqual(["accepted", "offered"]);
+  },
+);
+
 it("needs the feature for offers and for the limits that older nodes ignore, and then keeps it", () => {
   const { world, change } = twoTenants();
   world.apply([feature(0)]);

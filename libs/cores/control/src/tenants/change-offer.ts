@@ -13,7 +13,7 @@ import {
   allOffers,
   fullNameOf,
   isOffered,
-  offerRecord,
+  offerRecords,
   offerRemoval,
   offersBy,
   offersUnavailable,
@@ -87,7 +87,7 @@ function offer(image: MetadataImage, wanted: TopicOffer): Outcome {
   if (isOffered(image, wanted)) return [];
   if (offersBy(image, owner).length >= OFFERS_MAX)
     return apiError(POLICY_VIOLATION, `An owner can make at most ${OFFERS_MAX} offers. Revoke unused ones.`);
-  return [offerRecord(wanted)];
+  return offerRecords(image, wanted);
 }
 
 function accept(image: MetadataImage, { prefix }: Tenant, { reader, name, owner, topic }: TopicAlias): Outcome {

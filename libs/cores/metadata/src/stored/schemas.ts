@@ -2,13 +2,15 @@
 import type { NodeId, Uuid } from "@moldau/base";
 import type {
   BalancerMove,
-  MirroredGroupState,
-  MirroredTopicState,
   MirrorOptions,
   MirrorPhase,
   MirrorSource,
   MirrorStatus,
+  MirroredGroupState,
+  MirroredTopicState,
   RecordLoss,
+  Tenant,
+  TopicOffer,
 } from "@moldau/extensions";
 import type { AclEntry } from "../accounts";
 
@@ -157,4 +159,17 @@ export interface StoredRewind {
   readonly offset?: number;
   /** The end of the lost records, if the loss was found later. */
   readonly lostEndOffset?: number;
+}
+
+export interface StoredTenant extends Tenant {
+  /** Tells the tenant from a later one with its name. It is the metadata offset at the tenant's first offer, made or received. */
+  readonly incarnation?: number | undefined;
+}
+
+export interface StoredOffer extends TopicOffer {
+  /**
+   * The id of the topic and the incarnations of both tenants, without which the offer is void. After a rollback, release 0.6 keeps
+   * an offer when it deletes one of them.
+   */
+  readonly parties: string;
 }

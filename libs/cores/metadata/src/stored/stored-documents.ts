@@ -12,9 +12,7 @@ import type {
   MirrorReview,
   MirrorStop,
   Standby,
-  Tenant,
   TopicAlias,
-  TopicOffer,
   TopicPolicy,
   WorkloadRecord,
   WriterTerm,
@@ -35,6 +33,8 @@ import type {
   ReplicaDoubt,
   StoredMirrorSource,
   StoredRewind,
+  StoredOffer,
+  StoredTenant,
   TenantMember,
 } from "./schemas";
 
@@ -132,13 +132,13 @@ export const storedDocuments = {
   }),
 
   /** The tenants, by name. Tenants share a resource, so that one comparison tells whether any has changed. */
-  tenants: resource(MIRROR, "tenants", { tenant: short("*", json<Tenant>()) }),
+  tenants: resource(MIRROR, "tenants", { tenant: short("*", json<StoredTenant>()) }),
   /** The principals that are assigned to a tenant. */
   tenantMembers: resource(MIRROR, "tenant-members", { member: short("*", json<TenantMember>()) }),
   /** The values that a tenant has set itself, by `quotaEntityKey`, and then by quota key. All other quotas are the cluster's. */
   tenantQuota: resource(MIRROR, "tenant-quota:*", { value: short("*", decimal) }),
   /** The offers, by owner, which is empty for the topics of no tenant, and then by `TOPIC/READER`. */
-  topicOffers: resource(MIRROR, "topic-offers:*", { offer: short("*", json<TopicOffer>()) }),
+  topicOffers: resource(MIRROR, "topic-offers:*", { offer: short("*", json<StoredOffer>()) }),
   /** The aliases of offered topics, by reader, and then by name. */
   topicAliases: resource(MIRROR, "topic-aliases:*", { alias: short("*", json<TopicAlias>()) }),
   /** The policies, by name. */
