@@ -1,7 +1,7 @@
 // Share groups on one coordinator, with their state on another.
 import { KafkaError } from "@moldau/base";
-import { until, useStallFreeTime } from "@moldau/e2e-support";
-import { record } from "@moldau/metadata";
+import { eventually, until, useStallFreeTime } from "@moldau/e2e-support";
+import { record, storedDocuments } from "@moldau/metadata";
 import {
   type AlterShareGroupOffsetsResponse,
   ApiKey,
@@ -172,6 +172,22 @@ it("reports the leader's figures as lag, on request, and as metrics", async () =
   expect(await describe(true)).toMatchObject({ lag: 8, waiting: 5, running: 2, delayed: 1 });
   const lag = 'moldau_share_group_lag{group="jobs",topic="orders",partition="0"} 8';
   await until(async () => (await cluster.telemetry.metrics.render()).includes(lag));
+});
+
+it("bounds the series of idle share groups, and keeps those of a small tenant and of a group with members", async () => {
+  await start({ "moldau.group.lag.interval.ms": "10", "moldau.group.lag.idle.series.max": "4" });
+  cluster.write(
+    ["shop", "bank"].map((name) =>
+      storedDocuments.tenants.tenant.record({ name, prefix: `${name}.`, limits: {} }, name),
+    ),
+  );
+  const topics = [{ topicName: "orders", partitions: [{ partitionIndex: 0, startOffset: 7 }] }];
+  for (const idle of [...Array.from({ length: 10 }, (_, i) => `shop.${i}`), "bank.a"])
+    await ask(groups, ApiKey.AlterShareGroupOffsets, { groupId: idle, topics });
+  await beat("a", 0);
+  const owners = () =>
+    [...cluster.telemetry.metrics.read("moldau_share_group_lag")].map(([[id]]) => id!.split(".")[0]).sort();
+  await eventually(() => expect(owners()).toEqual(["bank", "jobs", "jobs", "shop", "shop", "shop"]));
 });
 
 it("the pruned log has the whole state, and the state of a deleted topic is dropped", async () => {

@@ -1,5 +1,5 @@
 import { KafkaError } from "@moldau/base";
-import { record, SECURITY_FEATURE } from "@moldau/metadata";
+import { record, SECURITY_FEATURE, storedDocuments } from "@moldau/metadata";
 import { World } from "../testing/world";
 import {
   createDelegationToken,
@@ -18,7 +18,10 @@ beforeEach(() => {
   world.apply([record("FeatureLevelRecord", { name: SECURITY_FEATURE, featureLevel: 1 })]);
 });
 
-function create(tokenId: string, more: { maxLifetimeMs?: number; renewers?: string[]; requester?: string } = {}) {
+function create(
+  tokenId: string,
+  more: { maxLifetimeMs?: number; renewers?: string[]; owner?: string; requester?: string } = {},
+) {
   const asked = { tokenId, owner: "User:alice", requester: "User:alice", renewers: [], maxLifetimeMs: -1, ...more };
   return world.decide(createDelegationToken(world.image, settings, asked, NOW));
 }
@@ -50,6 +53,21 @@ it("owner and renewers may renew it and let it expire, others may not", () => {
   expect(expire("t", 500, { at: NOW + 501 }).errorCode).toBe(KafkaError.DELEGATION_TOKEN_EXPIRED);
   expect(expire("t", -1, { at: NOW + 501 }).errorCode).toBe(0);
   expect(world.image.delegationTokens.size).toBe(0);
+});
+
+it("bounds the tokens of a tenant by its limit on users, and those of no other user", () => {
+  const tenant = (name: string) =>
+    storedDocuments.tenants.tenant.record({ name, prefix: `${name}.`, limits: { users: 2 } }, name);
+  world.apply([tenant("shop"), tenant("bank")]);
+  const createAs = (user: string, tokenId: string) =>
+    create(tokenId, { owner: `User:${user}`, requester: `User:${user}` }).errorCode;
+  // No requester reaches its own limit.
+  const codes = Array.from({ length: 201 }, (_, id) => createAs(`shop.app${id % 10}`, `t${id}`));
+  expect(codes).toEqual([...Array<number>(200).fill(KafkaError.NONE), KafkaError.POLICY_VIOLATION]);
+  expect([createAs("bank.app", "of-bank"), createAs("alice", "of-cluster")]).toEqual([0, 0]);
+  expect(renew("t0", -1, { principal: "User:shop.app0" }).errorCode).toBe(0);
+  expire("t0", -1, { principal: "User:shop.app0" });
+  expect([createAs("shop.app1", "a"), createAs("shop.app1", "b")]).toEqual([0, KafkaError.POLICY_VIOLATION]);
 });
 
 it("only users can renew tokens", () => {
