@@ -1,8 +1,9 @@
 // npm run verify -- tenant-services: two tenants use the cluster's registry, REST proxy and console.
 import assert from "node:assert/strict";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Admin, createAdmin, createConsumer, createProducer } from "@moldau/client";
-import { eventually, freePort } from "@moldau/e2e-support";
+import { callerOf, eventually, freePort } from "@moldau/e2e-support";
 import { createRegistryClient, type RegistryClient } from "@moldau/serdes";
 import { launcher, Program } from "../../support/cluster";
 import { argumentsOf, check, describeUnless } from "../../support/suites";
@@ -29,6 +30,7 @@ let cluster: SecuredCluster;
 let root: Admin;
 let registryAddress: string;
 let sqlAddress: string;
+let connectAddress: string;
 const programs: Program[] = [];
 const registries = new Map<Tenant, RegistryClient>();
 
@@ -46,8 +48,9 @@ function startService(user: string, ...args: string[]): Program {
 
 beforeAll(async () => {
   [registryAddress, sqlAddress] = [`127.0.0.1:${await freePort()}`, `127.0.0.1:${await freePort()}`];
-  const ownSql = `moldau.console.tenant.urls=shop:sql=http://${sqlAddress}`;
-  cluster = await startSecuredCluster("--serve-tenants", "--no-sql", "--no-connect", "-o", ownSql);
+  connectAddress = `127.0.0.1:${await freePort()}`;
+  const ownServices = `moldau.console.tenant.urls=shop:sql=http://${sqlAddress},shop:connect=http://${connectAddress}`;
+  cluster = await startSecuredCluster("--serve-tenants", "--no-sql", "--no-connect", "-o", ownServices);
   root = createAdmin(cluster.root);
   for (const name of TENANTS) {
     await root.createTenant(name);
@@ -180,21 +183,67 @@ test("the REST proxy registers schemas in the caller's tenant", async () => {
     assert.equal((await registryOf(tenant).version("memos-value")).schema, recordOf(tenant));
 });
 
+test("health takes the registry in a tenant's group for the cluster's", async () => {
+  await registryOf("shop").request("PUT", "/config", { normalize: true });
+  await using shop = createAdmin(cluster.clientOf("shop"));
+  assert.equal((await shop.describeGroups(["schema-registry"]))[0]!.members.length, 1);
+  for (const admin of [root, shop]) {
+    const { findings } = (await admin.describePipeline())!;
+    assert.deepEqual(
+      findings.filter(({ id }) => id === "service-unreported"),
+      [],
+    );
+  }
+});
+
+test("the REST proxy decodes a shared topic with its owner's schema, until the offer is revoked", async () => {
+  await writeNotes("letters");
+  const offer = await share("letters", "shop-letters");
+  await collideWith("bank", (await firstRecord("bank", "shop-letters")).bytes!);
+  const rest = await cluster.service("rest");
+  const headers = { authorization: basic("bank"), "content-type": "application/vnd.kafka.v2+json" };
+  const instance = "/consumers/readers/instances/one";
+  await rest("POST /consumers/readers", { name: "one", format: "avro", "auto.offset.reset": "earliest" }, headers);
+  const partitions = ["letters", "shop-letters"].map((topic) => ({ topic, partition: 0 }));
+  assert.equal((await rest(`POST ${instance}/assignments`, { partitions }, headers)).status, 204);
+  const read = () =>
+    rest(`GET ${instance}/records`, undefined, {
+      authorization: basic("bank"),
+      accept: "application/vnd.kafka.avro.v2+json",
+    });
+  const values: Record<string, unknown> = {};
+  await eventually(async () => {
+    const { status, text } = await read();
+    assert.equal(status, 200, text);
+    for (const { topic, value } of JSON.parse(text) as { topic: string; value: unknown }[]) values[topic] = value;
+    assert.deepEqual(values, { letters: { bank: "written by bank" }, "shop-letters": { shop: "written by shop" } });
+  });
+  await root.revokeTopicOffer(offer);
+  await eventually(async () => assert.equal((await read()).status, 403));
+  await rest(`DELETE ${instance}`, undefined, headers);
+});
+
 describeUnless(!findChromium() && "chromium is not on PATH")("the console", () => {
   let tester: Tester;
-  beforeAll(async () => (tester = await Tester.launch(findChromium()!, undefined)));
+  let site: { url: string };
+  beforeAll(async () => {
+    tester = await Tester.launch(findChromium()!, undefined);
+    site = { url: `${cluster.adminUrl}/console/` };
+  });
   afterAll(() => tester.close());
+
+  const shown = () => tester.page.locator("main").innerText();
+  async function openAs(user: string, path: string): Promise<void> {
+    await tester.open(site, path);
+    await tester.page.evaluate("localStorage.clear()");
+    await tester.open(site, path);
+    await tester.fill({ user, password: PASSWORD });
+    await tester.page.keyboard.press("Enter");
+  }
 
   test("shows each tenant its own schemas, records and SQL server", async () => {
     await writeNotes("notes");
-    await share("notes", "shop-notes");
-    const site = { url: `${cluster.adminUrl}/console/` };
-    const openAs = async (user: Tenant, path: string) => {
-      await tester.open(site, path);
-      await tester.fill({ user, password: PASSWORD });
-      await tester.page.keyboard.press("Enter");
-    };
-    const shown = () => tester.page.locator("main").innerText();
+    const offer = await share("notes", "shop-notes");
     const sql = startService(
       "shop",
       "sql",
@@ -215,9 +264,18 @@ describeUnless(!findChromium() && "chromium is not on PATH")("the console", () =
       await tester.sees("Schema id");
       assert.match(await shown(), /"shop"/);
       await tester.open(site, "sql");
-      await tester.sees("moldau.console.sql.url");
+      await tester.sees("moldau.console.tenant.urls");
     });
-    await tester.page.evaluate("localStorage.clear()");
+    await tester.check("after the revocation it sees neither", async () => {
+      await root.revokeTopicOffer(offer);
+      await tester.open(site, "tenants/offers");
+      await tester.sees("revoked", tester.rows.filter({ hasText: "shop-notes" }));
+      await tester.open(site, "schemas/shop-notes-value");
+      await tester.sees("does not offer");
+      assert.doesNotMatch(await shown(), /"shop"/);
+      await tester.open(site, "topics/shop-notes");
+      assert.doesNotMatch(await shown(), /written by/);
+    });
     await tester.check("the owner sees nothing of the reader, and queries its own SQL server", async () => {
       await eventually(() => assert.match(sql.output, /ready/), { timeoutMs: 60_000 });
       await openAs("shop", "schemas/notes-value");
@@ -228,5 +286,74 @@ describeUnless(!findChromium() && "chromium is not on PATH")("the console", () =
       await tester.press("Run");
       await tester.sees("notes", tester.rows);
     });
+  });
+
+  test("shows a tenant its own Connect worker", async () => {
+    const file = join(cluster.data, "worker.properties");
+    const topics = ["config", "offset", "status"].map((each) => `${each}.storage.topic=connect-${each}\n`);
+    writeFileSync(file, `group.id=connect\n${topics.join("")}`);
+    startService("shop", "connect", "worker", file, "--listen", connectAddress);
+    const config = { "connector.class": "Datagen", "kafka.topic": "views", quickstart: "pageviews", iterations: "1" };
+    await eventually(
+      async () => {
+        const { status, text } = await callerOf(`http://${connectAddress}`)(
+          "PUT /connectors/shop-views/config",
+          config,
+          { authorization: basic("shop") },
+        );
+        assert(status < 300, text);
+      },
+      { timeoutMs: 60_000 },
+    );
+    await tester.check("the team sees its connector, and the other team does not", async () => {
+      await openAs("shop", "connectors");
+      await tester.sees("shop-views", tester.rows);
+      await openAs("bank", "connectors");
+      await tester.sees("moldau.console.tenant.urls");
+      assert.doesNotMatch(await shown(), /shop-views/);
+    });
+  });
+
+  test("shows the use beside each limit", async () => {
+    const limits = {
+      partitions: 901,
+      storedBytes: 2 ** 30,
+      groups: 902,
+      transactionalIds: 903,
+      users: 904,
+      acls: 905,
+      connections: 906,
+    };
+    await root.alterTenant("shop", limits);
+    await root.alterUserScramCredentials([{ user: "shop.app", mechanism: "SCRAM-SHA-512", password: PASSWORD }]);
+    await using producer = createProducer(cluster.clientOf("shop"));
+    await producer.send({ topic: "log", value: "stored" });
+    await eventually(async () => {
+      const { usage } = (await root.describeTenant("shop"))!;
+      assert(
+        usage?.storedBytes && usage.connections && usage.groups && usage.transactionalIds === 0,
+        JSON.stringify(usage),
+      );
+    });
+    const { usage } = (await root.describeTenant("shop"))!;
+    const rows = {
+      "--max-partitions": `${usage!.partitions} 901`,
+      "--max-stored-bytes": "[1-9][\\d.]* \\w*B 1 GiB",
+      "--max-groups": `${usage!.groups} 902`,
+      "--max-transactional-ids": "0 903",
+      "--max-users": "2 904",
+      "--max-acls": "0 905",
+      "--max-connections": "[1-9]\\d* 906",
+    };
+    for (const user of ["shop", "shop.app"]) {
+      await tester.check(`${user} sees those of its tenant only`, async () => {
+        await openAs(user, "tenants");
+        await tester.sees("--max-acls", tester.rows);
+        const text = (await tester.rows.allInnerTexts()).join(" ").replace(/\s+/g, " ");
+        for (const [option, figures] of Object.entries(rows)) assert.match(text, new RegExp(`${option} ${figures} `));
+        assert.doesNotMatch(text, /bank/);
+        await tester.look("tenants");
+      });
+    }
   });
 });

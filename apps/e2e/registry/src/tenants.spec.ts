@@ -149,6 +149,7 @@ it.each([
   const shop = await newTenant({ limits });
   const { text } = await as(shop)("POST /subjects/orders-value/versions", { schema: recordOf("Shop") });
   expect(text).toMatch(option);
+  expect(text).not.toMatch(shop);
   expect((await as(shop)("GET /subjects")).body).toEqual([]);
 });
 
@@ -161,6 +162,7 @@ it("names the limit on stored bytes when the reserve of the services is used up"
   await eventually(() => expect(pad()).rejects.toThrow("--max-stored-bytes"));
   const { status, text } = await as(shop)("POST /subjects/items-value/versions", { schema: recordOf("Item") });
   expect([status, text]).toEqual([422, expect.stringContaining("--max-stored-bytes")]);
+  expect(text).not.toMatch(shop);
 });
 
 it("bounds the memory of a tenant, which can still read and delete", async () => {

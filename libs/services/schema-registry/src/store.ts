@@ -38,7 +38,7 @@ class MirroredError extends RegistryError {}
 const isTenantLimit = (error: unknown): boolean => (error as Error).message.includes("--max-");
 
 /** Clients would retry after a status of 500, although only an administrator can lift a limit. */
-export const limitError = (error: unknown) => new RegistryError(Code.notPermitted, (error as Error).message);
+export const limitError = (message: string) => new RegistryError(Code.notPermitted, message);
 
 /** The schemas and keys that a request reads and changes. */
 export interface Store {
@@ -65,6 +65,8 @@ export interface OnDemand {
   readonly idBase: number;
   /** Called with each record that is read. The record is ignored if the result is false. */
   admits(record: TopicRecord): boolean;
+  /** The message of an error, with the tenant's names for its topics. */
+  messageOf(error: unknown): string;
 }
 
 /** A node's copy of the schemas and encryption keys, and the only way to change them. */
@@ -144,7 +146,8 @@ export class RegistryStore implements Store {
       .change(kind, (write) => work(({ result, writes }) => write(writes).then(() => result)))
       .catch((error: unknown) => {
         if (!hasCode(error, KafkaError.POLICY_VIOLATION)) throw error;
-        throw isTenantLimit(error) ? limitError(error) : this.mirroredError(kind);
+        if (!isTenantLimit(error)) throw this.mirroredError(kind);
+        throw limitError(this.onDemand?.messageOf(error) ?? (error as Error).message);
       });
   }
 

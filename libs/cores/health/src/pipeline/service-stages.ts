@@ -12,6 +12,8 @@ import { isReporting, SILENT_MS } from "./stored-services";
 const MISSED_MS = 3_600_000;
 /** The groups of a SQL service; see `newApplicationId` of the SQL server. */
 export const SQL_GROUP = /^(_moldau-sql-.+-)(?:servers|tasks|query_(\w+)_[0-9a-f]{12})$/;
+/** The registry's default group after a tenant's prefix. */
+const TENANT_REGISTRY_GROUP = /[._-]schema-registry$/;
 
 type Groups = ReadonlyMap<string, GroupFacts>;
 
@@ -154,11 +156,19 @@ function unreportedStages(reported: readonly Stage[], groups: Groups): Stage[] {
     }
     const kind = groupId === `${prefix}servers` ? "sql" : group.kind;
     if (group.members === 0 || (kind !== "sql" && kind !== "connect" && kind !== "registry")) return [];
+    if (kind === "registry" && isServedForTenant(group, reported)) return [];
     const stage = newService(kind, undeclaredGroupsOf(kind, groupId));
     stage.serviceGroup = groupId;
     mark(stage, "unknown", finding("service-unreported", { kind, groupId }));
     return stage;
   });
+}
+
+/** A registry that serves all tenants joins a group in each of them, and reports only under its own. */
+function isServedForTenant({ groupId, clientIds }: GroupFacts, reported: readonly Stage[]): boolean {
+  const isOfRegistry = (clientId: string) =>
+    reported.some((stage) => stage.check === "registry" && stage.clientIds.includes(clientId));
+  return TENANT_REGISTRY_GROUP.test(groupId) && clientIds.every(isOfRegistry);
 }
 
 function unreportedQuery(id: string, group: GroupFacts, members: number): Stage {

@@ -41,6 +41,8 @@ export class UserContext {
     },
   ) {
     const { caller, authorization, settings, ofTenant = {} } = parts;
+    // The cluster's services do not serve a tenant, so their keys are no remedy for it.
+    const keyOf = (ofCluster: string) => (parts.ofTenant ? TENANT_URLS_KEY : ofCluster);
     const registryUrl = ofTenant.registry ?? settings.registryUrl;
     const admin = createAdmin(caller.client);
     this.principal = caller.principal;
@@ -71,13 +73,13 @@ export class UserContext {
     this.tenantTraceSources = [ofTenant.sql, ofTenant.connect].flatMap((url) => (url ? traceSourceAt(url) : []));
     this.sql = new ServiceClient({
       title: "SQL server",
-      key: ofTenant.sql ? TENANT_URLS_KEY : "moldau.console.sql.url",
+      key: keyOf("moldau.console.sql.url"),
       url: ofTenant.sql ?? settings.sqlUrl,
       ...credentials,
     });
     this.connect = new ServiceClient({
       title: "Connect worker",
-      key: ofTenant.connect ? TENANT_URLS_KEY : "moldau.console.connect.url",
+      key: keyOf("moldau.console.connect.url"),
       url: ofTenant.connect ?? settings.connectUrl,
       ...credentials,
     });

@@ -28,11 +28,14 @@ export class TenantStore implements Store {
   /** The ids of the topics that have been read. An id is undefined until the metadata show a new topic. */
   private readonly topicIds = new Map<TopicKind, string | undefined>();
 
-  private constructor(private readonly cluster: RegistryStore) {}
+  private constructor(
+    private readonly cluster: RegistryStore,
+    private readonly prefix: string,
+  ) {}
 
   /** Sends no request. */
   static async open(cluster: RegistryStore, prefix: string): Promise<TenantStore> {
-    const tenant = new TenantStore(cluster);
+    const tenant = new TenantStore(cluster, prefix);
     const settings: NodeSettings = {
       ...cluster.settings,
       topic: prefix + defaultSettings.topic,
@@ -41,8 +44,12 @@ export class TenantStore implements Store {
       log: logOf(cluster.settings.log, prefix),
     };
     const idBase = ID_STEP * randomInt(SEQUENTIAL_IDS_MAX / ID_STEP, ID_BASE_MAX / ID_STEP);
-    tenant.store = await RegistryStore.open(settings, { idBase, admits: (record) => tenant.admits(record) });
-    tenant.store.failed.catch((error: unknown) => (tenant.failure ??= storeError(error)));
+    tenant.store = await RegistryStore.open(settings, {
+      idBase,
+      admits: (record) => tenant.admits(record),
+      messageOf: (error) => tenant.messageOf(error),
+    });
+    tenant.store.failed.catch((error: unknown) => (tenant.failure ??= tenant.storeError(error)));
     return tenant;
   }
 
@@ -153,7 +160,7 @@ export class TenantStore implements Store {
 
   private load(kind: TopicKind): Promise<void> {
     return this.store.load(kind).catch((error: unknown) => {
-      throw storeError(error);
+      throw this.storeError(error);
     });
   }
 
@@ -191,13 +198,22 @@ export class TenantStore implements Store {
       `the tenant has reached its limit of ${tenantBytesMax} bytes in the registry (moldau.tenant.max.bytes); delete subjects permanently, or have the cluster's administrator raise the limit`,
     );
   }
-}
 
-/** The tenant can cause most of these failures, for example with a topic that is not compacted, so it gets the reason. */
-function storeError(error: unknown): Error {
-  if (error instanceof RegistryError) return error;
-  if (hasCode(error, KafkaError.POLICY_VIOLATION)) return limitError(error);
-  return new RegistryError(Code.storeFailed, `cannot use the tenant's schemas: ${(error as Error).message}`);
+  /** The tenant can cause most of these failures, for example with a topic that is not compacted, so it gets the reason. */
+  private storeError(error: unknown): Error {
+    if (error instanceof RegistryError) return error;
+    if (hasCode(error, KafkaError.POLICY_VIOLATION)) return limitError(this.messageOf(error));
+    return new RegistryError(Code.storeFailed, `cannot use the tenant's schemas: ${this.messageOf(error)}`);
+  }
+
+  /** The registry's own client uses full names, which the tenant's users do not know. */
+  private messageOf(error: unknown): string {
+    const { topic, keyTopic, groupId } = defaultSettings;
+    return [topic, keyTopic, groupId].reduce(
+      (text, name) => text.replaceAll(this.prefix + name, name),
+      (error as Error).message,
+    );
+  }
 }
 
 function logOf(log: Log, prefix: string): Log {
