@@ -16,6 +16,7 @@ import {
   type Source,
   SqlError,
   type StatementOf,
+  type ViewPlan,
   WithClause,
   withNullableKey,
 } from "@moldau/sql";
@@ -88,8 +89,14 @@ export async function draftView(statement: StatementOf<"createView">, text: stri
   };
   if (existing) {
     const isCorrected = plan.hasExtendedForms && !materializerOf(catalog, name.text)?.hasExtendedForms;
-    if (isRepeated && !hasGain(existing, sink, isCorrected))
+    const retyped = retypedColumnOf(plan, sources, materializerOf(catalog, name.text)?.sources ?? []);
+    if (isRepeated && !hasGain(existing, sink, isCorrected || retyped !== undefined)) {
+      if (retyped !== undefined)
+        session.warn?.(
+          `${quoteName(name.text)} still reads ${retyped} with its former type, because the view's columns cannot change. Drop the view, and create it again.`,
+        );
       return { change: { kind: "none", message: `View ${quoteName(name.text)} is unchanged, and keeps its columns.` } };
+    }
     checkReplacement(existing, sink, at);
     if (!view.followsCommits)
       session.warn?.(`${quoteName(name.text)} lacks rows until its new query has read its sources from the beginning.`);
@@ -121,7 +128,19 @@ export async function draftView(statement: StatementOf<"createView">, text: stri
   return { change: changeOf(sink), complete: async () => changeOf(await create()) };
 }
 
-/** Whether the same statement now follows commits, leaves the shared graph, has a corrected plan, or has further columns because `*` reads a source that has gained some. */
+/** The name of a column that the plan uses, and that has another type in the sources of the stored query. */
+function retypedColumnOf(plan: ViewPlan, sources: readonly Source[], stored: readonly Source[]): string | undefined {
+  for (const source of sources) {
+    const former = stored.find(({ name }) => name === source.name)?.columns ?? [];
+    const isRetyped = (column: Source["columns"][number]) =>
+      former.some((each) => each.name === column.name && describeColumns([each]) !== describeColumns([column]));
+    const column = source.columns.find((each) => isRetyped(each) && plan.uses(source, each.name));
+    if (column) return `${quoteName(source.name)}.${quoteName(column.name)}`;
+  }
+  return undefined;
+}
+
+/** Whether the same statement now follows commits, leaves the shared graph, has a corrected plan or input, or has further columns because `*` reads a source that has gained some. */
 function hasGain(existing: Source, next: Source, isCorrected: boolean): boolean {
   const [before, after] = [columnsOf(existing, "value"), columnsOf(next, "value")];
   const fits =

@@ -32,7 +32,12 @@ class Part {
   }
 
   encode(row: Row): string {
-    return binaryOf(this.serde.serialize(row, this.context) as Uint8Array | string);
+    try {
+      return binaryOf(this.serde.serialize(row, this.context) as Uint8Array | string);
+    } catch (cause) {
+      const problem = `A row does not fit the format of topic ${this.context.topic}: ${(cause as Error).message}`;
+      throw new Error(`${problem}. Correct the row, or create the view with another format.`, { cause });
+    }
   }
 
   decode(binary: string): Row {

@@ -30,6 +30,8 @@ export interface ViewPlan {
   /** What a `ViewGraph` runs. Its columns are those of the sink, unless the last one of the sink is generated. */
   readonly root: NodeOf<"project">;
   readonly context: PlanContext;
+  /** Whether the query uses this column of a source. */
+  uses(source: Source, column: string): boolean;
   /** The view on logged stores. It has one task for each partition of its sink. @throws SqlError */
   into(sink: Source): QueryTopology;
 }
@@ -103,6 +105,13 @@ export function planView(
     columns,
     root,
     context,
+    uses: ({ name }, column) =>
+      nodesOf(root).some(
+        (each) =>
+          each.kind === "read" &&
+          each.source.name === name &&
+          each.columns.some(({ reference }) => reference.name === column),
+      ),
     hasExtendedForms: hasExtendedForms || usesInheritedOrder(from),
     hasExtendedSteps: nodesOf(from).some((each) => each.kind === "join" && each.threshold !== undefined),
     hasLaterForms: () => isLater || !hasFormerSteps(from, binder.columns.typeOf),
