@@ -2,7 +2,7 @@
 import type { Environment } from "../../functions";
 import { MemoryArea } from "../state/memory-state";
 import type { StateArea } from "../state/state";
-import { StoreArea } from "../state/store-state";
+import { RowCaches, StoreArea } from "../state/store-state";
 import type { OrderedStore } from "./contract";
 
 /** The areas of one table or view. */
@@ -14,6 +14,7 @@ export interface Holdings {
 
 export class GraphState {
   private readonly areas = new Set<StateArea>();
+  private readonly caches = new RowCaches();
   private opened = 0;
 
   /** `seed` is that of all hashes. */
@@ -38,7 +39,9 @@ export class GraphState {
     };
     return {
       open: () => {
-        const area = store ? new StoreArea(store, this.opened++, environment) : new MemoryArea(environment, seed);
+        const area = store
+          ? new StoreArea(store, this.opened++, environment, this.caches)
+          : new MemoryArea(environment, seed);
         own.add(area);
         areas.add(area);
         return area;

@@ -16,21 +16,40 @@ const LAST_KEY = "\x7f";
 /** Many scans need only their first entry. */
 const FIRST_PAGE_ENTRIES = 4;
 const PAGE_CHARACTERS = 4 << 20;
-/** The size of each table's cache. */
-const CACHED_BYTES_MAX = 8 << 20;
+const CACHED_BYTES_MAX = 32 << 20;
+
+/** The decoded rows that joins have looked up, for all tables of a store. A join finds the rows of a small table again and again. */
+export class RowCaches {
+  private readonly filled = new Set<Map<Value, Row>>();
+  private bytes = 0;
+
+  add(cache: Map<Value, Row>, id: Value, row: Row): void {
+    if ((this.bytes += heapBytesOf(row)) > CACHED_BYTES_MAX) {
+      for (const each of this.filled) each.clear();
+      this.filled.clear();
+      this.bytes = 0;
+    }
+    this.filled.add(cache.set(id, row));
+  }
+}
 
 class PrefixedEntries implements TextEntries {
+  private lastKey: string | undefined;
+  private lastPrefixed = "";
+
   constructor(
     private readonly store: OrderedStore,
     private readonly prefix: string,
   ) {}
 
   get(key: string): string | null {
-    return this.store.get(this.prefix + key);
+    this.lastKey = key;
+    return this.store.get((this.lastPrefixed = this.prefix + key));
   }
 
   put(key: string, value: string | null): void {
-    this.store.put(this.prefix + key, value);
+    // Most writes follow a read of their key, which the store has already flattened and hashed.
+    this.store.put(key === this.lastKey ? this.lastPrefixed : this.prefix + key, value);
   }
 
   *range(from: string, to: string): ReturnType<TextEntries["range"]> {
@@ -65,14 +84,19 @@ export class StoreArea extends TextState implements StateArea {
   readonly prefixed: PrefixedEntries;
 
   /** `number` is unique in the store. */
-  constructor(store: OrderedStore, number: number, environment: Environment) {
+  constructor(
+    store: OrderedStore,
+    number: number,
+    environment: Environment,
+    private readonly caches: RowCaches,
+  ) {
     const prefixed = new PrefixedEntries(store, `${number.toString(36)} `);
     super(prefixed, environment);
     this.prefixed = prefixed;
   }
 
   rows(types: Types, keyLength: number): KeyedRows {
-    return new StoreRows(this.prefixed, this.environment, types, keyLength);
+    return new StoreRows(this.prefixed, this.environment, this.caches, types, keyLength);
   }
 
   drop(): Iterable<void> {
@@ -83,13 +107,12 @@ export class StoreArea extends TextState implements StateArea {
 class StoreRows implements KeyedRows {
   private readonly printKey: (row: Row) => string;
   private text: RowText;
-  /** A join finds the rows of a small table again and again. */
   private readonly cache = new Map<Value, Row>();
-  private cachedBytes = 0;
 
   constructor(
     private readonly entries: PrefixedEntries,
     private readonly environment: Environment,
+    private readonly caches: RowCaches,
     private types: Types,
     private readonly keyLength: number,
   ) {
@@ -105,12 +128,7 @@ class StoreRows implements KeyedRows {
     const text = this.entries.get(typeof id === "string" ? id : this.printKey(key));
     if (text === null) return undefined;
     const row = this.text.parse(text);
-    if (this.cachedBytes > CACHED_BYTES_MAX) {
-      this.cache.clear();
-      this.cachedBytes = 0;
-    }
-    this.cache.set(id, row);
-    this.cachedBytes += heapBytesOf(row);
+    this.caches.add(this.cache, id, row);
     return row;
   }
 
