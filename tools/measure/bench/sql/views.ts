@@ -1,4 +1,5 @@
 // npm run bench -- views: the CPU time for building views of a captured database, and how soon they follow its commits.
+import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
@@ -16,23 +17,27 @@ import { topOfProfile } from "../profile-summary";
 
 const usage = `Captures three tables of PostgreSQL, and measures views of them in the standalone SQL server. It needs Linux.
 
-  --parts LIST     build, latency (default: both)
-  --rows N         in all tables together (default 210000)
+  --parts LIST     build, aggregate, latency (default: all)
+  --rows LIST      in all tables together, for each build (default 200000,2000000)
   --seconds N      of 20 transactions a second (default 20)
   --heap MIB       the SQL server's heap; with too little for the views, their state moves to disk
-  --cpu-prof DIR   write a CPU profile of each part, and print the top functions`;
+  --limit MB       make the SQL server's allocations fail beyond this much private memory, with prlimit(1); the heap is then half of it
+  --cpu-prof DIR   write a CPU profile of each part, and print the top functions; its sampling about doubles the cost of a change`;
 
 const { values } = parseArgs({
   options: {
-    parts: { type: "string", default: "build,latency" },
-    rows: { type: "string", default: "210000" },
+    parts: { type: "string", default: "build,aggregate,latency" },
+    rows: { type: "string", default: "200000,2000000" },
     seconds: { type: "string", default: "20" },
     heap: { type: "string" },
+    limit: { type: "string" },
     "cpu-prof": { type: "string" },
     help: { type: "boolean" },
   },
 });
 const profiles = values["cpu-prof"] && resolve(values["cpu-prof"]);
+const limitBytes = values.limit === undefined ? undefined : 1e6 * Number(values.limit);
+const heapMib = values.heap ?? (limitBytes && Math.floor(limitBytes / 2 / 2 ** 20));
 
 const LINES_OF_ORDERS = "orders o JOIN lines l ON l.order_id = o.id";
 const BUILT_VIEWS = {
@@ -44,6 +49,19 @@ const BUILT_VIEWS = {
     "SELECT o.id, o.placed, o.status, o.total, c.name, c.country FROM orders o JOIN customers c ON c.id = o.customer_id",
   largest: "SELECT id, total FROM orders WHERE placed > NOW() - INTERVAL '7 days' ORDER BY total DESC, id LIMIT 20",
 };
+/** Each weighs a value by its key, so that a value in the wrong row changes the sum. */
+const CHECKSUMS = {
+  revenue: "total * (n % 97)",
+  products: "(total + sold) * (product % 97)",
+  unfilled: "total * (id % 97)",
+  buyers: "(total + n) * (customer_id % 97)",
+  details: "(total + LENGTH(name) + LENGTH(country)) * (id % 97)",
+  largest: "total + id",
+} satisfies Record<keyof typeof BUILT_VIEWS, string>;
+/** CPU seconds by the number of rows. */
+const BUILD_GOALS: Record<number, string> = { 200_000: "6", 2_000_000: "70" };
+const AGGREGATED_ROWS = 100_000;
+const AGGREGATIONS = 20;
 /** Each transaction raises the column `newest` in one row of each view. The last four read other views. */
 const FOLLOWING_VIEWS = [
   ...["status", "customer_id", "id % 7", "total > 50"].map(
@@ -63,12 +81,13 @@ const TRANSACTION_GAP_MS = 50;
 const WARM_UP_TRANSACTIONS = 100;
 const SALES = WARM_UP_TRANSACTIONS + (1000 * Number(values.seconds)) / TRANSACTION_GAP_MS;
 const CHANGES_IN_SALE = 4;
-const PATIENCE = { intervalMs: 250, timeoutMs: 600_000 };
+const PATIENCE = { intervalMs: 250, timeoutMs: 1_800_000 };
 
 interface Shop {
   readonly postgres: PostgresServer;
   readonly cluster: LocalCluster;
   readonly server: ServerProcess;
+  readonly rows: number;
   readonly orders: number;
 }
 
@@ -98,9 +117,10 @@ async function withShop<T>(rows: number, work: (shop: Shop) => Promise<T>): Prom
     const profiling = profiles ? ["--require", join(__dirname, "../cpu-profile.cjs")] : [];
     server = await ServerProcess.start(cluster.bootstrap, join(dir, `state-${rows}`), env, [
       ...profiling,
-      ...(values.heap ? [`--max-old-space-size=${values.heap}`] : []),
+      ...(heapMib ? [`--max-old-space-size=${heapMib}`] : []),
       bundleOf("sql"),
     ]);
+    limitMemory(server);
     for (const table of ["customers", "orders", "lines"]) {
       const text = `CREATE TABLE ${table} WITH (KAFKA_TOPIC='shop.public.${table}', CHANGE_FORMAT='debezium');`;
       await until(
@@ -115,11 +135,16 @@ async function withShop<T>(rows: number, work: (shop: Shop) => Promise<T>): Prom
     }
     await until("the snapshot has ended", () => isIdle(cluster.program.child.pid!), PATIENCE);
     say(`captured ${21 * customers} rows`);
-    return await work({ postgres, cluster, server, orders: 5 * customers });
+    return await work({ postgres, cluster, server, rows, orders: 5 * customers });
   } finally {
     await Promise.all([server?.program.stop("SIGKILL"), cluster.stop("SIGKILL")]);
     await postgres.stop();
   }
+}
+
+/** The limit counts all writable private mappings, also their untouched pages, so it is stricter than one on anonymous memory. */
+function limitMemory({ program }: ServerProcess): void {
+  if (limitBytes) execFileSync("prlimit", ["--pid", `${program.child.pid}`, `--data=${limitBytes}`]);
 }
 
 async function isIdle(pid: number): Promise<boolean> {
@@ -142,74 +167,124 @@ async function metered({ server, cluster }: Shop, work: () => Promise<void>): Pr
   return used;
 }
 
-/** Waits until each view has PostgreSQL's number of rows and sum of `column`. */
-async function create(
-  { postgres, server }: Shop,
-  views: [name: string, select: string][],
-  column: string,
-): Promise<void> {
-  await server.run(views.map(([name, select]) => `CREATE VIEW ${name} AS ${select};`).join("\n"));
-  for (const [name, select] of views) await postgres.query(`CREATE VIEW ${name} AS ${select}`);
-  await untilEqual(
-    { postgres, server },
-    views.map(([name]) => name),
-    column,
+async function create({ postgres, server }: Shop, views: Record<string, string>): Promise<void> {
+  const statements = Object.entries(views).map(([name, select]) => `CREATE VIEW ${name} AS ${select};`);
+  await postgres.query(statements.join("\n"));
+  await server.run(statements.join("\n"));
+}
+
+/** A query whose result is one row of numbers, and that row in PostgreSQL. */
+interface Summary {
+  readonly sql: string;
+  readonly expected: string;
+}
+
+async function summaryOf({ postgres }: Shop, sql: string): Promise<Summary> {
+  return { sql, expected: String(Object.values((await postgres.query(sql))[0]!).map(Number)) };
+}
+
+/** Each has the number of a view's rows, and the sum of an expression. */
+function checksumsOf(shop: Shop, expressions: Record<string, string>): Promise<Summary[]> {
+  return Promise.all(
+    Object.entries(expressions).map(([name, expression]) =>
+      summaryOf(shop, `SELECT COUNT(*) AS n, COALESCE(SUM(${expression}), 0) AS s FROM ${name}`),
+    ),
   );
 }
 
-async function untilEqual(
-  { postgres, server }: Pick<Shop, "postgres" | "server">,
-  names: string[],
-  column: string,
-): Promise<void> {
-  for (const name of names) {
-    const summary = `SELECT COUNT(*) AS n, COALESCE(SUM(${column}), 0) AS s FROM ${name}`;
-    const expected = Object.values((await postgres.query(summary))[0]!).map(Number);
+/**
+ * Waits until each result is PostgreSQL's, and has no warning. `mayDiffer` says which other results are allowed meanwhile: those that
+ * have a warning, any, or none.
+ */
+async function untilEqual({ server }: Shop, summaries: Summary[], mayDiffer: "warned" | "any" | "none"): Promise<void> {
+  for (const { sql, expected } of summaries) {
     const isEqual = async () => {
-      const body = JSON.stringify({ sql: `${summary};`, properties: { "moldau.sql.dialect": "standard" } });
+      const body = JSON.stringify({ sql: `${sql};`, properties: { "moldau.sql.dialect": "standard" } });
       const response = await fetch(`${server.url}/query-stream`, { method: "POST", body });
       const [text, warning] = [await response.text(), response.headers.get("moldau-warning")];
-      if (/being computed|behind|not started|not caught up|up to date\./.test(warning ?? "")) return false;
       if (response.status === 409 || response.status === 503) return false;
-      if (response.ok && !warning && String(JSON.parse(text.split("\n")[1]!)) === String(expected)) return true;
-      throw new Error(`${name} should have ${String(expected)}: ${warning ?? ""} ${text}`);
+      const isBehind = /being computed|behind|not started|not caught up|up to date\./.test(warning ?? "");
+      if (response.ok && (isBehind || !warning)) {
+        const isRight = String(JSON.parse(text.split("\n")[1]!)) === expected;
+        if (isRight || mayDiffer === "any" || (mayDiffer === "warned" && isBehind)) return isRight && !isBehind;
+      }
+      throw new Error(`${sql} should return ${expected}: ${warning ?? ""} ${text}`);
     };
-    await until(`${name} equals PostgreSQL's`, isEqual, PATIENCE);
+    await until(`${sql} returns ${expected}`, isEqual, PATIENCE);
   }
 }
 
 async function measureBuild(shop: Shop): Promise<string[][]> {
+  const { server, rows } = shop;
   const startedMs = performance.now();
-  const peak = new PeakMemory(shop.server.program.child.pid!);
-  const [server, cluster] = await metered(shop, () => create(shop, Object.entries(BUILT_VIEWS), "total"));
-  const seconds = (performance.now() - startedMs) / 1000;
-  const [ofChanges, ofCapture] = await metered(shop, () => sell(shop, () => undefined));
-  peak.stop();
-  await shop.server.program.stop();
-  await shop.server.restart();
-  const [ofRestart] = await metered(shop, () => untilEqual(shop, Object.keys(BUILT_VIEWS), "total"));
-  const rowOf = (name: string, value: number, goal = "") => [
-    `Six views of ${values.rows} rows: ${name}`,
-    value.toFixed(1),
-    "",
-    "",
-    "1",
-    goal,
-  ];
+  let peak = new PeakMemory(server.program.child.pid!);
+  const [ofBuild, ofCluster] = await metered(shop, async () => {
+    await create(shop, BUILT_VIEWS);
+    await untilEqual(shop, await checksumsOf(shop, CHECKSUMS), "warned");
+  });
+  const [seconds, buildMb] = [(performance.now() - startedMs) / 1000, peak.mb];
+  say(`built the views with ${(ofBuild! + ofCluster!).toFixed(1)} CPU s and ${buildMb.toFixed(0)} MB`);
+
+  const [ofChanges, ofCapture] = await metered(shop, async () => {
+    await sell(shop, () => undefined);
+    const last = `SELECT id FROM details WHERE id = ${shop.orders + SALES};`;
+    await until("the views have the last order", async () => (await server.rows(last)).length > 0, PATIENCE);
+  });
+  const published = await checksumsOf(shop, CHECKSUMS);
+  await untilEqual(shop, published, "any");
+  const changesMb = peak.mb;
+  say(`followed the changes with ${ofChanges!.toFixed(2)} CPU s`);
+
+  await server.program.stop();
+  await server.restart();
+  limitMemory(server);
+  peak = new PeakMemory(server.program.child.pid!);
+  // Also while the views are computed again, each read must return the last commit that was published.
+  const [ofRestart] = await metered(shop, () => untilEqual(shop, published, "none"));
+  const rowOf = (name: string, value: number, goal = "") =>
+    tableRow(`Six views of ${rows} rows: ${name}`, value.toFixed(1), goal);
+  const changes = CHANGES_IN_SALE * SALES;
   return [
-    rowOf("CPU seconds", server! + cluster!, (3e-5 * Number(values.rows)).toFixed(0)),
-    rowOf("of these in the SQL server", server!),
+    rowOf("CPU seconds", ofBuild! + ofCluster!, BUILD_GOALS[rows]),
+    rowOf("of these in the SQL server", ofBuild!),
     rowOf("seconds", seconds),
-    rowOf(
-      "changes per CPU second of the SQL server, at 20 transactions/s",
-      (CHANGES_IN_SALE * SALES) / ofChanges!,
-      "1500",
-    ),
-    rowOf("the same with the cluster and its capture", (CHANGES_IN_SALE * SALES) / (ofChanges! + ofCapture!)),
-    rowOf("peak anonymous memory of the SQL server, MB", peak.mb),
+    rowOf("peak anonymous memory of the SQL server, MB", buildMb),
+    rowOf("changes per CPU second of the SQL server, at 20 transactions/s", changes / ofChanges!, "1500"),
+    rowOf("the same with the cluster and its capture", changes / (ofChanges! + ofCapture!)),
+    rowOf("peak anonymous memory until then, MB", changesMb),
     rowOf("CPU seconds of the SQL server after a restart", ofRestart!),
+    rowOf("peak anonymous memory after the restart, MB", peak.mb),
   ];
 }
+
+/** The first scan decodes the view, and the others read its copy. */
+async function measureAggregate(shop: Shop): Promise<string[][]> {
+  await create(shop, { sold: `SELECT id, product, quantity, price FROM lines WHERE id <= ${AGGREGATED_ROWS}` });
+  await untilEqual(shop, [await summaryOf(shop, "SELECT id, price FROM sold WHERE id = 1")], "warned");
+  const summaries = [];
+  for (let price = 0; price <= AGGREGATIONS; price++) {
+    const groups = `SELECT product % 30 AS k, SUM(price) AS s FROM sold WHERE price > ${price} GROUP BY 1`;
+    summaries.push(await summaryOf(shop, `SELECT COUNT(*) AS n, SUM(k * s) AS s FROM (${groups}) g`));
+  }
+  const peak = new PeakMemory(shop.server.program.child.pid!);
+  const [first, later] = [summaries.slice(0, 1), summaries.slice(1)];
+  const [ofFirst] = await metered(shop, () => untilEqual(shop, first, "none"));
+  const [ofLater] = await metered(shop, () => untilEqual(shop, later, "none"));
+  const name = `Aggregate of a view of ${AGGREGATED_ROWS} rows`;
+  return [
+    tableRow(`${name}: CPU seconds`, (ofLater! / AGGREGATIONS).toFixed(3), "0.06"),
+    tableRow(`${name}: CPU seconds of the first scan`, ofFirst!.toFixed(2)),
+    tableRow(`${name}: peak anonymous memory of the SQL server, MB`, peak.mb.toFixed(1)),
+  ];
+}
+
+async function measureBuilds(): Promise<string[][]> {
+  const table = [];
+  for (const rows of values.rows.split(",")) table.push(...(await withShop(Number(rows), measureBuild)));
+  return table;
+}
+
+const tableRow = (name: string, value: string, goal = "") => [name, value, "", "", "1", goal];
 
 /** Commits orders with three lines each, at a fixed rate. */
 async function sell({ postgres, orders }: Shop, onCommitted: (id: number) => void): Promise<void> {
@@ -226,11 +301,9 @@ async function sell({ postgres, orders }: Shop, onCommitted: (id: number) => voi
 
 /** From the return of COMMIT until a consumer with read_committed has the change from a view's topic. */
 async function measureLatency(shop: Shop): Promise<string[][]> {
-  await create(
-    shop,
-    FOLLOWING_VIEWS.map((select, index) => [`f${index}`, select]),
-    "s",
-  );
+  const views = FOLLOWING_VIEWS.map((select, index) => [`f${index}`, select] as const);
+  await create(shop, Object.fromEntries(views));
+  await untilEqual(shop, await checksumsOf(shop, Object.fromEntries(views.map(([name]) => [name, "s"]))), "warned");
   const committedMs = new Map<number, number>();
   const samples = FOLLOWING_VIEWS.map((): number[] => []);
   const reached = FOLLOWING_VIEWS.map(() => shop.orders);
@@ -258,14 +331,8 @@ async function measureLatency(shop: Shop): Promise<string[][]> {
   });
   await readers.close();
   const all = samples.flat().sort((a, b) => a - b);
-  const rowOf = (name: string, value: number, goal = "") => [
-    `14 views at 20 transactions/s: ${name}`,
-    value.toFixed(0),
-    "",
-    "",
-    "1",
-    goal,
-  ];
+  const rowOf = (name: string, value: number, goal = "") =>
+    tableRow(`14 views at 20 transactions/s: ${name}`, value.toFixed(0), goal);
   return [
     rowOf("median delay, ms", median(all), "200"),
     rowOf("of the views of views, ms", median(samples.slice(-4).flat())),
@@ -280,7 +347,8 @@ const whyNot = () => (findPostgres() === undefined ? "PostgreSQL is not installe
 
 runParts(
   {
-    build: { whyNot, measure: () => withShop(Number(values.rows), measureBuild) },
+    build: { whyNot, measure: measureBuilds },
+    aggregate: { whyNot, measure: () => withShop(1.5 * AGGREGATED_ROWS, measureAggregate) },
     latency: { whyNot, measure: () => withShop(2100, measureLatency) },
   },
   { usage, values, trials: { verdicts: [] } },
