@@ -10,6 +10,7 @@ const batch = (sizeBytes = 10) =>
 let cluster: TestCluster;
 let topics = 0;
 beforeEach(async () => {
+  topics = 0;
   const config = {
     "replica.fetch.backoff.ms": "10",
     "replica.fetch.wait.max.ms": "10",
