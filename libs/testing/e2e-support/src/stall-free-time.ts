@@ -51,8 +51,10 @@ export function useStallFreeTime(): Pick<StallFreeClock, "skip"> {
     setInterval: setting(clock.every),
     clearTimeout: clear,
     clearInterval: clear,
-    performance: { now: clock.monotonicMs, timeOrigin, eventLoopUtilization },
-    Date: new Proxy(Object.assign(Date, { now: clock.nowMs }), {
+    // Jest deletes the properties of new globals after the file, while a last timer may still read the time.
+    performance: Object.freeze({ now: clock.monotonicMs, timeOrigin, eventLoopUtilization }),
+    Date: new Proxy(Date, {
+      get: (target, name) => (name === "now" ? clock.nowMs : (Reflect.get(target, name) as unknown)),
       construct: (target, args, kind) =>
         Reflect.construct(target, args.length > 0 ? args : [clock.nowMs()], kind) as Date,
     }),
