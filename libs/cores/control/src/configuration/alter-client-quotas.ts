@@ -6,14 +6,20 @@ import {
   quotaEntityKey,
   quotaEntityParts,
   QuotaEntityType,
-  record,
 } from "@moldau/metadata";
 import type { AlterClientQuotasRequest } from "@moldau/protocol";
 import { clientQuotaKeys, ipQuotaKeys, type QuotaValueType } from "@moldau/quotas";
-import type { Membership } from "@moldau/tenants";
+import { type Membership, tenantOf } from "@moldau/tenants";
 import { type ApiError, apiError, type Decision, noError, WrittenRecords } from "../decision";
 import { roomOfUsers } from "../tenants/account-limits";
-import { liftedQuota, ownershipRecords } from "../tenants/tenant-quotas";
+import {
+  liftedQuota,
+  type Quota,
+  type QuotaChange,
+  quotaRecords,
+  tenantQuotas,
+  withdrawal,
+} from "../tenants/tenant-quotas";
 
 type Entry = AlterClientQuotasRequest["entries"][number];
 
@@ -35,6 +41,7 @@ const FRACTION_MAX = 1e-6;
 /**
  * Sets and removes quotas. Each entity is handled separately, so an invalid one does not affect the others. If an entity is
  * listed twice, only its first change takes effect. `isHost` tells whether a name is an IP address or resolves to one.
+ * `onOverruled` receives the quotas of strict tenants that are removed, because they would lift the new ones.
  * Source: AlterClientQuotas 0–1, ClientQuotaControlManager, KIP-546, KIP-612.
  */
 export function* alterClientQuotasInSteps(
@@ -42,7 +49,9 @@ export function* alterClientQuotasInSteps(
   request: AlterClientQuotasRequest,
   isHost: (name: string) => boolean,
   requester?: QuotaRequester,
+  onOverruled?: (quotas: string[]) => void,
 ): Steps<Decision<AlteredQuotas[]>> {
+  const accepted: QuotaChange[] = [];
   const written = new WrittenRecords();
   const reply = new Map<string, AlteredQuotas>();
   const takeRoom = roomOfUsers("quotas", image, requester?.name);
@@ -63,8 +72,14 @@ export function* alterClientQuotasInSteps(
     const noRoom = isNew ? takeRoom() : undefined;
     const error = noRoom ?? (Array.isArray(outcome) ? written.add(outcome) : outcome);
     reply.set(id, { entity: parts, ...(error ?? noError) });
+    if (error !== undefined) continue;
+    for (const { key, value, remove } of ops) accepted.push({ entity, key, value: remove ? undefined : value });
   }
-  return { records: request.validateOnly ? [] : written.all, reply: [...reply.values()] };
+  if (request.validateOnly) return { records: [], reply: [...reply.values()] };
+  const overruled = requester === undefined ? yield* overruledBy(image, accepted) : [];
+  if (overruled.length > 0) onOverruled?.(overruled.map(({ entity, key }) => `${key} of ${nameOf(entity)}`));
+  const withdrawals = overruled.flatMap((quota) => withdrawal(image, quota));
+  return { records: [...written.all, ...withdrawals], reply: [...reply.values()] };
 }
 
 export function alterClientQuotas(...request: Parameters<typeof alterClientQuotasInSteps>): Decision<AlteredQuotas[]> {
@@ -108,21 +123,36 @@ function changes(
   requester: QuotaRequester | undefined,
 ): MetadataRecord[] | ApiError {
   const current = image.clientQuotas.get(asked.id)?.values;
-  const entity = [...asked.entity].map(([entityType, entityName]) => ({ entityType, entityName }));
   const records: MetadataRecord[] = [];
   for (const { key, value, remove } of asked.ops) {
     const problem = remove ? undefined : valueProblem(asked.types, key, value);
     if (problem !== undefined) return invalid(problem);
     const change = { entity: asked.entity, key, value: remove ? undefined : value };
-    if (current?.get(key) !== change.value) {
-      const lifted = requester && liftedQuota(image, change);
-      if (lifted !== undefined && requester?.isStrict) return apiError(KafkaError.POLICY_VIOLATION, lifted);
-      if (lifted !== undefined) requester?.onLifted(lifted);
-      records.push(record("ClientQuotaRecord", { entity, key, value: change.value ?? 0, remove }));
+    const withdrawn = remove && requester?.isStrict ? withdrawal(image, change) : [];
+    if (withdrawn.length > 0) {
+      records.push(...withdrawn);
+      continue;
     }
-    records.push(...ownershipRecords(image, change, requester !== undefined));
+    const lifted = requester && current?.get(key) !== change.value ? liftedQuota(image, change) : undefined;
+    if (lifted !== undefined && requester?.isStrict) return apiError(KafkaError.POLICY_VIOLATION, lifted);
+    if (lifted !== undefined) requester?.onLifted(lifted);
+    records.push(...quotaRecords(image, change, { isByTenant: requester !== undefined }));
   }
   return records;
+}
+
+/** The quotas of strict tenants that would keep the cluster's new quotas from applying. */
+function* overruledBy(image: MetadataImage, changed: readonly QuotaChange[]): Steps<Quota[]> {
+  const set = changed.filter((each): each is Quota => each.value !== undefined);
+  if (set.length === 0) return [];
+  const addressOf = ({ entity, key }: QuotaChange) => `${key} ${quotaEntityKey(entity)}`;
+  const takenOver = new Set(changed.map(addressOf));
+  const overruled: Quota[] = [];
+  for (const quota of tenantQuotas(image, (principal) => tenantOf(image, principal)?.isStrict === true)) {
+    yield;
+    if (!takenOver.has(addressOf(quota)) && liftedQuota(image, quota, set) !== undefined) overruled.push(quota);
+  }
+  return overruled;
 }
 
 function valueProblem(types: ReadonlyMap<string, QuotaValueType>, key: string, value: number): string | undefined {

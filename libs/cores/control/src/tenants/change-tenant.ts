@@ -30,6 +30,7 @@ import {
   tenantByUserName,
   tenantNamed,
   tenantNameProblem,
+  tenantOf,
   tenantsOf,
   topicUsageOf,
   USER_TYPE,
@@ -38,6 +39,7 @@ import { type ApiError, apiError, type Decision, noError } from "../decision";
 import { changeOffer, offerRemovalsOfTenant } from "./change-offer";
 import { settingsUnavailable } from "./finalized-settings";
 import { accountRemovals, grantRemovals } from "./tenant-accounts";
+import { liftingWithdrawals } from "./tenant-quotas";
 
 type Change<Action> = Extract<TenantChange, { action: Action }>;
 type Outcome = MetadataRecord[] | ApiError;
@@ -68,7 +70,7 @@ function outcomeOf(image: MetadataImage, change: TenantChange): Outcome {
   if (tenant === undefined) return apiError(RESOURCE_NOT_FOUND, `The tenant ${change.name} does not exist.`);
   switch (change.action) {
     case "alter":
-      return store(image, altered(tenant, change));
+      return alter(image, tenant, change);
     case "delete":
       return remove(image, tenant, change);
     case "forget":
@@ -101,6 +103,12 @@ function create(image: MetadataImage, change: Change<"create">): Outcome {
 
 function store(image: MetadataImage, tenant: Tenant): Outcome {
   return settingsUnavailable(image, tenant) ?? [storedTenant.record(tenant, tenant.name)];
+}
+
+function alter(image: MetadataImage, tenant: Tenant, change: Change<"alter">): Outcome {
+  const stored = store(image, altered(tenant, change));
+  if (!Array.isArray(stored) || !change.isStrict || tenant.isStrict) return stored;
+  return [...stored, ...liftingWithdrawals(image, (principal) => tenantOf(image, principal)?.name === tenant.name)];
 }
 
 function altered(
@@ -233,6 +241,7 @@ function assign(
   const former = before && before.tenant !== tenant.name ? tenantNamed(image, before.tenant) : undefined;
   return [
     ...(former ? grantRemovals(image, former, principal) : []),
+    ...(tenant.isStrict ? liftingWithdrawals(image, (each) => each === principal) : []),
     storedMember.record({ tenant: tenant.name, admin, ...(isBlocked && { isBlocked }) }, principal),
   ];
 }

@@ -1,11 +1,14 @@
 import { KafkaError } from "@moldau/base";
-import { storedDocuments } from "@moldau/metadata";
+import { QUEUE_FEATURE, record, storedDocuments } from "@moldau/metadata";
 import { alterClientQuotas, type QuotaRequester } from "../configuration/alter-client-quotas";
+import { noError } from "../decision";
 import { World } from "../testing/world";
+import { changeTenant } from "./change-tenant";
 
 type Entity = { user?: string | null; "client-id"?: string | null };
 
 const strict: QuotaRequester = { name: "shop", isStrict: true, onLifted: () => undefined };
+const lenient: QuotaRequester = { name: "shop", onLifted: () => undefined };
 const ada = { user: "ada" };
 let world: World;
 beforeEach(() => (world = new World()));
@@ -18,7 +21,16 @@ function set(names: Entity, value: number | null, requester?: QuotaRequester): b
   return world.decide(alterClientQuotas(world.image, request, () => true, requester))[0]!.errorCode === KafkaError.NONE;
 }
 
-it.each<[Entity, Entity, number, boolean]>([
+const values = () => [...world.image.clientQuotas.values()].flatMap((quota) => [...quota.values.values()]).sort();
+
+function createShop(isStrict: boolean): void {
+  world.apply([
+    storedDocuments.tenants.tenant.record({ name: "shop", prefix: "shop.", limits: {}, isStrict }, "shop"),
+    storedDocuments.tenantMembers.member.record({ tenant: "shop", admin: true }, "User:ada"),
+  ]);
+}
+
+describe.each<[Entity, Entity, number, boolean]>([
   [{ user: null }, ada, 25, true],
   [{ user: null }, ada, 26, false],
   [{ "client-id": "app" }, ada, 26, false],
@@ -27,25 +39,51 @@ it.each<[Entity, Entity, number, boolean]>([
   [ada, { ...ada, "client-id": null }, 1, false],
   [{ user: "bob" }, ada, 26, true],
 ])(
-  "under the cluster's quota of 25 for %j, a strict tenant sets %j to %d: %s",
-  (ofCluster, entity, value, isAccepted) => {
-    set(ofCluster, 25);
-    expect(set(entity, value, strict)).toBe(isAccepted);
+  "under the cluster's quota of 25 for %j, a strict tenant has %j at %d: %s",
+  (ofCluster, entity, value, isAllowed) => {
+    const expected = (isAllowed ? [25, value] : [25]).sort();
+
+    it("if the tenant sets it later", () => {
+      set(ofCluster, 25);
+      expect([set(entity, value, strict), values()]).toEqual([isAllowed, expected]);
+    });
+
+    it("if the tenant has set it first", () => {
+      createShop(true);
+      expect([set(entity, value, strict), set(ofCluster, 25), values()]).toEqual([true, true, expected]);
+    });
+
+    it("if the tenant becomes strict later", () => {
+      createShop(false);
+      set(entity, value, lenient);
+      set(ofCluster, 25);
+      expect(values()).toEqual([25, value].sort());
+      expect(becomeStrict()).toEqual(expected);
+    });
   },
 );
+
+function becomeStrict(): number[] {
+  world.apply([record("FeatureLevelRecord", { name: QUEUE_FEATURE, featureLevel: 1 })]);
+  expect(world.decide(changeTenant(world.image, { action: "alter", name: "shop", limits: {}, isStrict: true }))).toEqual(noError);
+  return values();
+}
+
+it("brings back the cluster's value that a tenant has raised before it became strict", () => {
+  createShop(false);
+  set(ada, 25);
+  set(ada, 30, lenient);
+  expect([values(), becomeStrict()]).toEqual([[30], [25]]);
+});
 
 it("lets a strict tenant change its own quota freely, and only lower the cluster's", () => {
   expect([5, 50, null, 10].map((value) => set(ada, value, strict))).toEqual([true, true, true, true]);
   // The same value becomes the cluster's.
   set(ada, 10);
-  expect([10, 11, null, 9, 10, null].map((value) => set(ada, value, strict))).toEqual([
-    true,
-    false,
-    false,
-    true,
-    false,
-    false,
-  ]);
+  expect([10, 11, null].map((value) => set(ada, value, strict))).toEqual([true, false, false]);
+  expect([5, 9, 11].map((value) => set(ada, value, strict))).toEqual([true, true, false]);
+  expect([set(ada, null, strict), values()]).toEqual([true, [10]]);
+  expect([set(ada, null, strict), set(ada, 5, strict)]).toEqual([false, true]);
   set(ada, null);
   expect([...world.image.configuredResources()]).toEqual([]);
 });

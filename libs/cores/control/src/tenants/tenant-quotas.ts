@@ -1,15 +1,18 @@
 /**
  * Of the quotas that match a client, only the most specific applies (KIP-55). A tenant's quota for one of its users would
- * therefore replace those that the cluster's administrators have set.
+ * therefore replace those that the cluster's administrators have set, whichever was set first.
  */
 import {
   type MetadataImage,
   type MetadataRecord,
   type QuotaEntity,
   quotaEntityKey,
+  quotaEntityParts,
   QuotaEntityType,
+  record,
   storedDocuments,
 } from "@moldau/metadata";
+import { USER_TYPE } from "@moldau/tenants";
 
 const { USER, CLIENT_ID, IP } = QuotaEntityType;
 const { tenantQuota } = storedDocuments;
@@ -24,26 +27,53 @@ export interface QuotaChange {
   readonly value: number | undefined;
 }
 
-/** Returns undefined if the quota is not set, or if a tenant has set it. */
-function clusterValue(image: MetadataImage, id: string, key: string): number | undefined {
-  const value = image.clientQuotas.get(id)?.values.get(key);
-  return value === tenantQuota.value.read(image, id, key) ? undefined : value;
+export interface Quota extends QuotaChange {
+  readonly value: number;
 }
 
-/** Why a tenant's change would give a client more than the cluster's quotas do. */
-export function liftedQuota(image: MetadataImage, { entity, key, value }: QuotaChange): string | undefined {
-  const id = quotaEntityKey(entity);
-  const exceeds = (max: number) =>
-    `The cluster's administrator has limited ${key} to ${max}, and a tenant can only lower that.`;
-  const same = clusterValue(image, id, key);
+function isTenants(image: MetadataImage, id: string, key: string): boolean {
+  const own = tenantQuota.value.read(image, id, key);
+  return own !== undefined && own === image.clientQuotas.get(id)?.values.get(key);
+}
+
+/** The value of the cluster's administrators, also while a tenant's value replaces it. */
+function clusterValue(image: MetadataImage, id: string, key: string): number | undefined {
+  return isTenants(image, id, key)
+    ? tenantQuota.replaced.read(image, id, key)
+    : image.clientQuotas.get(id)?.values.get(key);
+}
+
+function clusterQuotas(image: MetadataImage, key: string): Quota[] {
+  return [...image.clientQuotas].flatMap(([id, { entity }]) => {
+    const value = clusterValue(image, id, key);
+    return value === undefined ? [] : { entity, key, value };
+  });
+}
+
+/** The quotas that tenants have set for these users. */
+export function tenantQuotas(image: MetadataImage, isIncluded: (principal: string) => boolean): Quota[] {
+  return [...image.clientQuotas].flatMap(([id, { entity, values }]) => {
+    const own = [...values].flatMap(([key, value]) => (isTenants(image, id, key) ? { entity, key, value } : []));
+    return own.length > 0 && isIncluded(USER_TYPE + (entity.get(USER) ?? "")) ? own : [];
+  });
+}
+
+/** Why a tenant's change would give a client more than the cluster's quotas do. `others` limits the quotas that are compared. */
+export function liftedQuota(
+  image: MetadataImage,
+  { entity, key, value }: QuotaChange,
+  others: readonly Quota[] = clusterQuotas(image, key),
+): string | undefined {
+  const limited = (max: number) => `The cluster's administrator has limited ${key} to ${max}`;
+  const exceeds = (max: number) => `${limited(max)}, and a tenant can only lower that.`;
+  const same = clusterValue(image, quotaEntityKey(entity), key);
   if (same !== undefined) return (value ?? Infinity) > same ? exceeds(same) : undefined;
   if (value === undefined) return undefined;
-  for (const [otherId, other] of image.clientQuotas) {
-    const max = sharesClients(entity, other.entity) ? clusterValue(image, otherId, key) : undefined;
-    if (max === undefined) continue;
-    if (value > max) return exceeds(max);
+  for (const other of others) {
+    if (other.key !== key || !sharesClients(entity, other.entity)) continue;
+    if (value > other.value) return exceeds(other.value);
     if (entity.has(CLIENT_ID) && !other.entity.has(CLIENT_ID))
-      return `The cluster's administrator has limited ${key} to ${max} for all clients of this user together. A quota for a client id would add to that.`;
+      return `${limited(other.value)} for all clients of this user together. A quota for a client id would add to that.`;
   }
   return undefined;
 }
@@ -53,14 +83,36 @@ function sharesClients(a: QuotaEntity, b: QuotaEntity): boolean {
   return !b.has(IP) && overlaps(USER) && overlaps(CLIENT_ID);
 }
 
-/** Records whose quota it is after the change. One that a tenant has only lowered remains the cluster's. */
-export function ownershipRecords(
+/** The records that end a tenant's quota, and bring back the cluster's value that it has replaced. None for another quota. */
+export function withdrawal(image: MetadataImage, { entity, key }: QuotaChange): MetadataRecord[] {
+  const id = quotaEntityKey(entity);
+  if (!isTenants(image, id, key)) return [];
+  return quotaRecords(image, { entity, key, value: clusterValue(image, id, key) }, { isByTenant: false });
+}
+
+/** Withdraws the quotas of these users that a strict tenant could not set now. */
+export function liftingWithdrawals(image: MetadataImage, isIncluded: (principal: string) => boolean): MetadataRecord[] {
+  const own = tenantQuotas(image, isIncluded);
+  const others = [...new Set(own.map(({ key }) => key))].flatMap((key) => clusterQuotas(image, key));
+  return own.flatMap((quota) => (liftedQuota(image, quota, others) === undefined ? [] : withdrawal(image, quota)));
+}
+
+/** The records of a change, and of whose quota it is afterwards. */
+export function quotaRecords(
   image: MetadataImage,
   { entity, key, value }: QuotaChange,
-  isByTenant: boolean,
+  { isByTenant }: { isByTenant: boolean },
 ): MetadataRecord[] {
   const id = quotaEntityKey(entity);
-  const owned =
-    isByTenant && id.length <= ENTITY_LENGTH_MAX && clusterValue(image, id, key) === undefined ? value : undefined;
-  return owned === tenantQuota.value.read(image, id, key) ? [] : [tenantQuota.value.record(owned, id, key)];
+  const ofCluster = clusterValue(image, id, key);
+  const owned = isByTenant && id.length <= ENTITY_LENGTH_MAX && value !== ofCluster ? value : undefined;
+  const replaced = owned === undefined ? undefined : ofCluster;
+  const parts = quotaEntityParts(entity).map(([entityType, entityName]) => ({ entityType, entityName }));
+  const records: MetadataRecord[] = [];
+  if (value !== image.clientQuotas.get(id)?.values.get(key))
+    records.push(record("ClientQuotaRecord", { entity: parts, key, value: value ?? 0, remove: value === undefined }));
+  if (owned !== tenantQuota.value.read(image, id, key)) records.push(tenantQuota.value.record(owned, id, key));
+  if (replaced !== tenantQuota.replaced.read(image, id, key))
+    records.push(tenantQuota.replaced.record(replaced, id, key));
+  return records;
 }

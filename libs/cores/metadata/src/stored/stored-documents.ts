@@ -135,8 +135,11 @@ export const storedDocuments = {
   tenants: resource(MIRROR, "tenants", { tenant: short("*", json<StoredTenant>()) }),
   /** The principals that are assigned to a tenant. */
   tenantMembers: resource(MIRROR, "tenant-members", { member: short("*", json<TenantMember>()) }),
-  /** The values that a tenant has set itself, by `quotaEntityKey`, and then by quota key. All other quotas are the cluster's. */
-  tenantQuota: resource(MIRROR, "tenant-quota:*", { value: short("*", decimal) }),
+  /** The values that a tenant has set itself, and the cluster's that they replace, by `quotaEntityKey`, and then by quota key. */
+  tenantQuota: resource(MIRROR, "tenant-quota:*", {
+    value: short("*", decimal),
+    replaced: short("replaced.*", decimal),
+  }),
   /** The offers, by owner, which is empty for the topics of no tenant, and then by `TOPIC/READER`. */
   topicOffers: resource(MIRROR, "topic-offers:*", { offer: short("*", json<StoredOffer>()) }),
   /** The aliases of offered topics, by reader, and then by name. */

@@ -17,6 +17,7 @@ import { controllerApi } from "./controller-api";
 
 /** Limits the host names of a request that are resolved, since each occupies a thread until the resolver answers. */
 const LOOKUPS_MAX = 100;
+const LOGGED_MAX = 20;
 
 export const alterClientQuotas = controllerApi({
   read: readAlterClientQuotasRequest,
@@ -37,6 +38,7 @@ export const alterClientQuotas = controllerApi({
     const known = new Set<string>();
     await Promise.all([...names].map(async (name) => (await context.isHost(name)) && known.add(name)));
     let lifted: string | undefined;
+    let overruled: string[] = [];
     const { reply, offset } = await context.queue.decide((image) => {
       const tenant = tenantOf(image, principal);
       const requester = tenant && {
@@ -44,8 +46,13 @@ export const alterClientQuotas = controllerApi({
         isStrict: tenant.isStrict,
         onLifted: (reason: string) => (lifted = reason),
       };
-      return decideQuotas(image, request, (name) => isIP(name) !== 0 || known.has(name), requester);
+      const isHost = (name: string) => isIP(name) !== 0 || known.has(name);
+      return decideQuotas(image, request, isHost, requester, (quotas) => (overruled = quotas));
     });
+    if (overruled.length > 0) {
+      const message = "removed quotas of strict tenants, because they would lift the cluster's new quota";
+      context.log.warn({ principal, count: overruled.length, quotas: overruled.slice(0, LOGGED_MAX) }, message);
+    }
     if (lifted !== undefined && !request.validateOnly) {
       const message = "a tenant has lifted a quota of the cluster; moldau tenant alter --strict prevents that";
       context.log.warn({ principal, reason: lifted }, message);
