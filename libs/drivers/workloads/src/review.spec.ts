@@ -84,6 +84,14 @@ describe("an application", () => {
     expect(markers).toEqual(isStopped ? ["shop-v2-stopped-by-restore"] : []);
   });
 
+  it.each([
+    ["in", { isStopped: true, repair: expect.stringContaining("--input-topics in`") as string }],
+    ["shop-other-repartition", { isStopped: false }],
+  ])("whose offsets in %s were not saved", async (topic, expected) => {
+    const group = { ...reading("shop-by-item-repartition"), omittedTopics: [topic] };
+    expect((await review({ "shop-sums-changelog": {} }, { shop: group })).workloads).toMatchObject([expected]);
+  });
+
   it("with a record is judged by its own outputs, unless it chooses them at run time", async () => {
     const markersOf = async (record: Partial<WorkloadRecord>) =>
       (

@@ -38,6 +38,8 @@ export interface SavedTopic {
 export interface SavedGroup {
   groupId: string;
   offsets: { topic: string; partition: number; offset: number; metadata: string }[];
+  /** The topics in which the group has further offsets, which are left out. Earlier releases did not save them. */
+  omittedTopics?: string[];
 }
 
 export interface SavedTenant extends Tenant {
@@ -132,9 +134,13 @@ export function summaryOf(snapshot: Snapshot): SnapshotSummary {
 export function groupsOf(groups: readonly SavedGroup[], topics: readonly SavedTopic[]): SavedGroup[] {
   const counts = new Map(topics.map(({ name, partitions }) => [name, partitions.length]));
   return groups
-    .map(({ groupId, offsets }) => ({
-      groupId,
-      offsets: offsets.filter(({ topic, partition }) => partition < (counts.get(topic) ?? 0)),
-    }))
+    .map(({ groupId, offsets, omittedTopics = [] }) => {
+      const omitted = new Set([...omittedTopics, ...offsets.flatMap(({ topic }) => (counts.has(topic) ? [] : topic))]);
+      return {
+        groupId,
+        offsets: offsets.filter(({ topic, partition }) => partition < (counts.get(topic) ?? 0)),
+        ...(omitted.size > 0 && { omittedTopics: [...omitted] }),
+      };
+    })
     .filter(({ offsets }) => offsets.length > 0);
 }

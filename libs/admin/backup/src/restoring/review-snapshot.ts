@@ -45,7 +45,8 @@ export async function reviewSnapshot(
   const { activity } = snapshot;
   const timeMs = Date.parse(snapshot.time);
   const planned = new Map(plan.topics.map((topic) => [topic.name, topic]));
-  const offsetCounts = new Map(snapshot.groups.map(({ groupId, offsets }) => [groupId, offsets.length]));
+  const aliases = new Set(snapshot.offers?.tenant === undefined ? [] : snapshot.offers.aliases.map(({ name }) => name));
+  const savedGroups = new Map(snapshot.groups.map((group) => [group.groupId, group]));
 
   function topicOf(name: string): RestoredTopic {
     const saved = planned.get(name);
@@ -62,9 +63,18 @@ export async function reviewSnapshot(
     };
   }
 
+  /** The offsets of a revoked alias are hidden from a tenant's backup, so only the workload records show that they are missing. */
+  function aliasesReadBy(groupId: string): string[] {
+    if (aliases.size === 0) return [];
+    const readers = (snapshot.workloads ?? []).filter(({ groups }) => groups.includes(groupId));
+    return readers.flatMap(({ inputs }) => inputs.filter((topic) => aliases.has(topic)));
+  }
+
   function groupOf({ groupId, offsets }: SavedGroup): RestoredGroup {
-    const isWhole = offsets.length === offsetCounts.get(groupId);
+    const saved = savedGroups.get(groupId);
+    const isWhole = offsets.length === saved?.offsets.length;
     return {
+      omittedTopics: [...new Set([...(saved?.omittedTopics ?? []), ...aliasesReadBy(groupId)])],
       exact: isWhole && activity && !activity.groups.includes(groupId) ? ALWAYS : NEVER,
       // The offsets were read before the ends of the topics.
       committedMs: timeMs,

@@ -15,8 +15,10 @@ export function disagreementOf(
   group: RestoredGroup | undefined,
   written: readonly RestoredTopic[],
 ): string | undefined {
-  if (!group)
-    return written.every(({ isEmpty }) => isEmpty) ? undefined : "its results were restored without its offsets";
+  const hasResults = written.some(({ isEmpty }) => !isEmpty);
+  if (!group) return hasResults ? "its results were restored without its offsets" : undefined;
+  const omitted = omittedInputsOf(group);
+  if (hasResults && omitted.length > 0) return `its results were restored without its offsets in ${listed(omitted)}`;
   const lost = group.offsets.filter(({ topic, isAhead }) => isAhead && !isRepartitionTopic(topic));
   if (lost.length > 0)
     return `it has processed records of ${listed(lost.map(({ topic }) => topic))} that are not restored`;
@@ -26,6 +28,10 @@ export function disagreementOf(
   return missing.length > 0
     ? `its results in ${listed(missing.map(({ name }) => name))} are not restored`
     : "its offsets, state and output may be of different moments";
+}
+
+function omittedInputsOf({ omittedTopics = [] }: RestoredGroup): string[] {
+  return omittedTopics.filter((topic) => !isRepartitionTopic(topic));
 }
 
 /** `reviewed`: the application ids of SQL queries. `dataTopics`: the topics that an application without a record may write. */
@@ -49,7 +55,7 @@ export function reviewApplications(
       record !== undefined || own.length > 0 || group.offsets.some(({ metadata }) => isStreamsMetadata(metadata));
     // An application id is part of topic names.
     if (reviewed.has(name) || !isApplication || !/^[\w.-]{1,249}$/.test(marker)) continue;
-    const inputs = [...new Set(group.offsets.map(({ topic }) => topic))].filter(
+    const inputs = [...new Set([...group.offsets.map(({ topic }) => topic), ...omittedInputsOf(group)])].filter(
       (topic) => record?.inputs.includes(topic) || !hasStateTopicName(topic),
     );
     const outputs =

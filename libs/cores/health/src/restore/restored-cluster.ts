@@ -35,6 +35,8 @@ export interface RestoredGroup {
   readonly committedMs: number;
   /** `isAhead`: the group has processed records that are not restored. */
   readonly offsets: readonly { readonly topic: string; readonly metadata: string; readonly isAhead: boolean }[];
+  /** The topics that the former group has read, but whose offsets were not saved. */
+  readonly omittedTopics?: readonly string[] | undefined;
 }
 
 export interface TextRecord {
