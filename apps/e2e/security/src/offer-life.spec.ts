@@ -4,7 +4,14 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { KafkaError } from "@moldau/base";
-import { type Admin, createAdmin, createConsumer, createProducer } from "@moldau/client";
+import {
+  type Admin,
+  createAdmin,
+  createConsumer,
+  createProducer,
+  createWorker,
+  RejectedJobError,
+} from "@moldau/client";
 import { eventually, until } from "@moldau/e2e-support";
 import { offerStatesOf } from "@moldau/extensions";
 import { startCluster } from "@moldau/testkit";
@@ -131,6 +138,43 @@ it("lets each tenant apply, back up and restore its own side", async () => {
   expect(await restored.moldau("shop", "restore of-shop")).toMatch(/^0 /);
   expect(await restored.moldau("billing", "restore of-billing")).toMatch(/^0 /);
   expect(await restored.read("billing", "sales")).toEqual(["tea"]);
+});
+
+it("stops the reader's application after the reader's own restore, which has no offsets for the alias", async () => {
+  await using site = await startSite();
+  await site.apply("root", PLATFORM);
+  const billing = site.as("billing");
+  for (const name of ["sums-n-repartition", "sums-n-changelog"]) await billing.createTopic({ name });
+  await site.produce("billing.sums-n-changelog", "1");
+  const offsets = ["sales", "sums-n-repartition"].map((topic) => ({ topic, partition: 0, offset: 0 }));
+  await billing.commitOffsets("sums", offsets);
+  expect(await site.moldau("billing", "backup of-reader")).toMatch(/^0 /);
+  await billing.deleteGroup("sums");
+  for (const name of ["sums-n-repartition", "sums-n-changelog"]) await billing.deleteTopic(name);
+  expect(await site.moldau("billing", "restore of-reader")).toMatch(
+    /^0 [^]*application sums is stopped, because .* without its offsets in sales/,
+  );
+  expect(await site.moldau("billing", "cluster health")).toMatch(/tenants cannot see the free space/);
+});
+
+it("sends the dead letters of a reader's queue only to a topic of the reader", async () => {
+  await using site = await startSite();
+  await site.apply("root", PLATFORM);
+  const queue = await site.as("billing").createQueue({ name: "sales" });
+  await site.as("billing").createTopic({ name: "again" });
+  await site.produce("shop.orders", "tea");
+  const done = new AbortController();
+  const worker = createWorker({
+    ...site.clientOf("billing"),
+    ...queue,
+    signal: done.signal,
+    onFailure: () => done.abort(),
+  });
+  await worker.run(() => Promise.reject(new RejectedJobError("no tea")));
+  await eventually(async () => expect(await site.read("billing", "dlq.sales")).toEqual(["tea"]));
+  expect(await site.moldau("billing", "group redrive sales --execute")).toMatch(/^1 [^]*records to another one/);
+  expect(await site.moldau("billing", "group redrive sales --execute --to again")).toMatch(/^0 /);
+  expect(await site.read("billing", "again")).toEqual(["tea"]);
 });
 
 it("restores them with the readers' offsets, and follows them with a mirror", async () => {

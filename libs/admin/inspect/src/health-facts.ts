@@ -50,8 +50,10 @@ export async function readHealthFacts(admin: Admin): Promise<HealthFacts & { top
       ),
     ),
   );
+  const lacksSizes = logDirs.flat().some((broker) => broker?.dirs.some(({ totalBytes }) => totalBytes < 0));
   return {
     ...cluster,
+    isTenant: lacksSizes && (await admin.ownTenant().catch(() => undefined)) !== undefined,
     topics,
     reassigning,
     minInSync: new Map([...values].map(([name, value]) => [name, Number(value)])),

@@ -55,6 +55,7 @@ const CHUNK_BYTES = 4 * 1024 * 1024;
 /** Their target partitions are stored in an offset's metadata, which has at most 4,096 characters by default. */
 const CHUNK_TARGETS_LENGTH = 1_500;
 const SKIPPED_LISTED = 100;
+const DENIED_REMEDY = "; get the Write permission on that topic, or send the records to another one";
 const GROUPS_CACHED = 1_000;
 
 interface EarlierRuns {
@@ -237,7 +238,8 @@ class Redrive {
         continue;
       }
       await this.advance(offset, { isLast: true });
-      throw this.stoppedAt({ partition, offset }, error.message, error);
+      const isDenied = this.options.to === undefined && hasCode(error, KafkaError.TOPIC_AUTHORIZATION_FAILED);
+      throw this.stoppedAt({ partition, offset }, error.message + (isDenied ? DENIED_REMEDY : ""), error);
     }
     await this.advance(next, { isLast });
     this.hasFailed = false;

@@ -58,7 +58,7 @@ export async function runExport(session: Session, words: readonly string[], flag
       } catch (error) {
         // A tenant's administrator may export everything else.
         if (type === "policy" && named.length === 0 && hasCode(error, KafkaError.CLUSTER_AUTHORIZATION_FAILED)) {
-          warn("the type policy is left out, because only the cluster's administrators may read it");
+          warn("the type policy is left out, because only the cluster's administrators manage it");
           continue;
         }
         const service = SERVICE_OF[type];

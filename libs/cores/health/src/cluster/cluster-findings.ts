@@ -61,13 +61,15 @@ export function* weaknesses(facts: HealthFacts, figures: ClusterFigures): Genera
   yield* restoreFindings(facts.topics.map(({ name }) => name));
 }
 
-export function* diskFindings({ logDirs = [] }: HealthFacts): Generator<HealthFinding> {
+export function* diskFindings({ logDirs = [], isTenant }: HealthFacts): Generator<HealthFinding> {
+  if (isTenant) yield finding("disk-space-unknown", {});
   for (const { brokerId, dirs } of logDirs) {
     for (const { path, error, totalBytes, usableBytes } of dirs) {
       const dir = { path, brokerId, subject: String(brokerId) };
       const share = usableBytes / totalBytes;
       if (error !== null) yield finding("disk-offline", { error: error.message, ...dir });
-      else if (totalBytes <= 0) yield finding("disk-space-unknown", dir);
+      else if (isTenant) continue;
+      else if (totalBytes <= 0) yield finding("disk-space-unknown", { dir, subject: dir.subject });
       else if (share > 0 && share < FREE_SHARE_MIN) yield finding("disk-almost-full", { share, ...dir });
     }
   }

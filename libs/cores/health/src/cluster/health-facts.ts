@@ -56,6 +56,8 @@ export interface HealthFacts {
   /** The minimum number of in-sync replicas of each topic that has replicas out of sync. */
   minInSync: ReadonlyMap<string, number>;
   logDirs?: readonly BrokerLogDirs[];
+  /** Whether the sizes of the log directories are withheld, because the user belongs to a tenant. */
+  isTenant?: boolean;
   stuckDeadLetters?: readonly StuckDeadLetters[];
   replicas?: ReplicaComparison | undefined;
   balancer?: BalancerStatus | undefined;

@@ -304,8 +304,9 @@ export const STORAGE_PROBLEMS = {
   "disk-space-unknown": {
     checks: ["disks"],
     level: "unsupported",
-    text: (dir: Directory) => `${directory(dir)} does not report its free space`,
-    cause: "A broker does not report the size of a disk, as before Apache Kafka 3.3.",
+    text: ({ dir }: { dir?: Directory }) =>
+      dir ? `${directory(dir)} does not report its free space` : "tenants cannot see the free space of the brokers",
+    cause: "A broker does not report the size of a disk, as before Apache Kafka 3.3, or the user belongs to a tenant.",
     remedy: "Upgrade the broker, or monitor the disk in another way.",
   },
   "stray-logs": {
