@@ -52,7 +52,7 @@ export function useStallFreeTime(): Pick<StallFreeClock, "skip"> {
     clearTimeout: clear,
     clearInterval: clear,
     // Jest deletes the properties of new globals after the file, while a last timer may still read the time.
-    performance: Object.freeze({ now: clock.monotonicMs, timeOrigin, eventLoopUtilization }),
+    performance: Object.seal({ now: clock.monotonicMs, timeOrigin, eventLoopUtilization }),
     Date: new Proxy(Date, {
       get: (target, name) => (name === "now" ? clock.nowMs : (Reflect.get(target, name) as unknown)),
       construct: (target, args, kind) =>
