@@ -26,3 +26,11 @@ it("rejects keys of the other protocol with Kafka's error texts", () => {
   );
   expect(() => of({ "partition.assignment.strategy": "org.x.StickyAssignor" })).toThrow("only RangeAssignor");
 });
+
+it("treats blank values as unset, and rejects a time that is not a number", () => {
+  const blanks = { "partition.assignment.strategy": "", "session.timeout.ms": " ", "group.remote.assignor": "" };
+  expect(of({ "group.protocol": "consumer", ...blanks })).toEqual({ groupProtocol: "consumer" });
+  expect(() => of({ "session.timeout.ms": "45s" })).toThrow(
+    "Invalid value 45s for configuration session.timeout.ms: Not a number of type INT",
+  );
+});

@@ -21,22 +21,27 @@ export function groupSettings(
       `Invalid value ${named} for configuration group.protocol: String must be one of: (case insensitive) CLASSIC, CONSUMER`,
     );
   }
-  const given = unsupported[groupProtocol].filter((key) => (properties.get(key) ?? "").trim() !== "");
+  // A blank value counts as unset.
+  const valueOf = (key: string): string | undefined => properties.get(key)?.trim() || undefined;
+  const given = unsupported[groupProtocol].filter((key) => valueOf(key) !== undefined);
   if (given.length > 0) {
     throw new ToolError(`${given.join(", ")} cannot be set when group.protocol=${groupProtocol.toUpperCase()}`);
   }
-  const strategy = properties.get("partition.assignment.strategy");
+  const strategy = valueOf("partition.assignment.strategy");
   if (strategy !== undefined && !strategy.split(",").some((name) => /(?:^|\.)RangeAssignor$/.test(name.trim()))) {
     throw new ToolError(`partition.assignment.strategy: this client supports only RangeAssignor, not ${strategy}`);
   }
   const number = (key: string): number | undefined => {
-    const text = properties.get(key);
-    return text === undefined ? undefined : Number(text);
+    const text = valueOf(key);
+    if (text === undefined) return undefined;
+    if (Number.isNaN(Number(text)))
+      throw new ToolError(`Invalid value ${text} for configuration ${key}: Not a number of type INT`);
+    return Number(text);
   };
   return {
     groupProtocol,
     groupInstanceId: properties.get("group.instance.id"),
-    serverAssignor: properties.get("group.remote.assignor"),
+    serverAssignor: valueOf("group.remote.assignor"),
     sessionTimeoutMs: number("session.timeout.ms"),
     heartbeatIntervalMs: number("heartbeat.interval.ms"),
   };
