@@ -6,6 +6,12 @@ import { coreKind, type KubernetesApi } from "./api";
 export type SecretApi = Pick<KubernetesApi, "get" | "save">;
 type Entries = Readonly<Record<string, string | undefined>>;
 
+/** The resource that a Secret belongs to, and the labels and annotations that the resource wants on it. */
+interface Ownership {
+  readonly owner: KubeObject;
+  readonly template: Marks;
+}
+
 /** A Secret as it was read, which need not exist. */
 export interface OpenSecret {
   readonly object: Secret | undefined;
@@ -14,7 +20,7 @@ export interface OpenSecret {
    * Sets these entries, removes the undefined ones, and keeps the others. It writes nothing, and returns false, if
    * that changes nothing.
    */
-  write(entries: Entries, user?: { owner: KubeObject; template: Marks }): Promise<boolean>;
+  write(entries: Entries, ownership?: Ownership): Promise<boolean>;
 }
 
 export async function openSecret(api: SecretApi, metadata: { name: string; namespace: string }): Promise<OpenSecret> {
@@ -24,23 +30,29 @@ export async function openSecret(api: SecretApi, metadata: { name: string; names
   return {
     object,
     entries,
-    async write(wanted, user) {
-      const { labels = {}, annotations = {}, ownerReferences } = object?.metadata ?? {};
-      const marks = user && withTemplate({ labels, annotations }, user.template);
-      const isMarked =
-        !user ||
-        (ownerReferences?.some(({ uid }) => uid === user.owner.metadata.uid) &&
-          isDeepStrictEqual(marks, { labels, annotations }));
-      if (isMarked && Object.entries(wanted).every(([key, value]) => entries[key] === value)) return false;
+    async write(wanted, ownership) {
+      const changedMetadata = ownership && metadataChangeOf(object, ownership);
+      const hasEntries = Object.entries(wanted).every(([key, value]) => entries[key] === value);
+      if (hasEntries && !changedMetadata) return false;
       const former = object ?? reference;
       await api.save({
         ...former,
-        metadata: { ...former.metadata, ...marks, ...(user && { ownerReferences: [ownerReferenceOf(user.owner)] }) },
+        metadata: { ...former.metadata, ...changedMetadata },
         data: { ...object?.data, ...recoded(wanted, { from: "utf8", to: "base64" }) },
       });
       return true;
     },
   };
+}
+
+/** Returns the metadata that the Secret needs, or undefined if it has them. Owners of other kinds are kept. */
+function metadataChangeOf(secret: Secret | undefined, { owner, template }: Ownership) {
+  const { labels = {}, annotations = {}, ownerReferences = [] } = secret?.metadata ?? {};
+  const marks = withTemplate({ labels, annotations }, template);
+  const isOwned = ownerReferences.some(({ uid }) => uid === owner.metadata.uid);
+  if (isOwned && isDeepStrictEqual(marks, { labels, annotations })) return undefined;
+  const others = ownerReferences.filter(({ kind }) => kind !== owner.kind);
+  return { ...marks, ownerReferences: [...others, ownerReferenceOf(owner)] };
 }
 
 function ownerReferenceOf({ apiVersion, kind, metadata: { name, uid } }: KubeObject) {
