@@ -91,7 +91,7 @@ interface StandardRequest extends Pick<QueryRequest, "caller" | "authorization" 
   readonly control: AbortController;
 }
 
-/** The queries that return rows to a caller, and the inserts. They keep nothing in the cluster or on disk. */
+/** The queries that return rows to a caller, and the inserts. They keep no state in the cluster or on disk. */
 export class TransientQueries {
   readonly routes: readonly Route[] = [
     { method: "POST", path: "/query", handle: (exchange) => this.query("/query", exchange) },

@@ -66,7 +66,7 @@ export const damageMutants: readonly Mutant[] = [
     name: "recovery-ends-at-corrupt-batch",
     ...inProfile,
     file: `${STORE}/recovery/recover-segments.ts`,
-    find: "if (part.to === Infinity) break;",
+    find: "if (reachesLogEnd) break;",
     replace: "break;",
     breaks: ["copy-erased"],
     direct: "batches after a corrupt one survive a recovery",

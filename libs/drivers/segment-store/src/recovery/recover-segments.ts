@@ -21,10 +21,13 @@ export interface Evidence {
   /** The listed segments, by base offset. */
   listed: ReadonlyMap<number, ListedSegment>;
   damaged: readonly OffsetRange[];
-  /** Exclusive: everything below was on the disk. */
+  /** All lower offsets were on the disk. The inventory or a clean stop can prove more than the recovery point does. */
   syncedOffset: number;
+  /** The checkpointed recovery point. */
   recoveryPoint: number;
+  /** The checkpointed high watermark. */
   highWatermark: number;
+  /** The cleaner's checkpoint, below which the log was compacted. */
   cleanOffset: number;
   epochs: LeaderEpochs;
   indexIntervalBytes: number;
@@ -69,7 +72,10 @@ export interface SegmentRecovery {
   firstLostWrite?: number | undefined;
 }
 
-/** Checks every batch of a segment, removes unfinished writes, notes its damage, and rebuilds its indexes in memory. */
+/**
+ * Checks every batch of a segment, removes unfinished writes, notes its damage, and rebuilds its indexes in memory.
+ * @param keepFrom saves the intact batches from that position on, before they are truncated with an unfinished write
+ */
 export async function recoverTail(
   environment: Environment,
   evidence: Evidence,
@@ -106,46 +112,47 @@ export async function recoverTail(
   return recovery;
 }
 
-/** `resumesAt` is the position of the intact batches after an unfinished write. */
-async function judgeSegment(
-  environment: Environment,
-  evidence: Evidence,
-  placed: Placed,
-): Promise<SegmentRecovery & { keptBytes: number; resumesAt?: number | undefined }> {
+interface Judgement extends SegmentRecovery {
+  keptBytes: number;
+  /** The position of the intact batches after an unfinished write. */
+  resumesAt?: number | undefined;
+}
+
+/**
+ * Decides how much of a segment is kept. Three common cases need no search for damage: the last batch has a wrong base offset, the
+ * segment is intact, or it ends in a torn write.
+ */
+async function judgeSegment(environment: Environment, evidence: Evidence, placed: Placed): Promise<Judgement> {
   const { segment, endOffset } = placed;
   const { baseOffset, sizeBytes, logPath } = segment;
   const { indexIntervalBytes } = evidence;
   const scan = (bytes: number) =>
     recoverSegment(environment, logPath, { baseOffset, sizeBytes: bytes, indexIntervalBytes, damage: segment.damage });
   const first = await scan(sizeBytes);
+  const isLastSegment = endOffset === Infinity;
   const known = knownDamage(evidence, placed);
   // A power failure may lose the end of a segment and keep the next one. Below the cleaner's checkpoint, gaps come from compaction.
   const explainedEnd = Math.max(first.nextOffset, evidence.listed.get(baseOffset)?.to ?? evidence.cleanOffset);
-  const suspected = endOffset > explainedEnd && endOffset < Infinity ? [...known, lastOffsetBelow(endOffset)] : known;
+  const suspected = !isLastSegment && endOffset > explainedEnd ? [...known, lastOffsetBelow(endOffset)] : known;
   if (suspected.length === 0 && !first.isDisordered && first.nextOffset <= endOffset) {
-    // The last batch has no successor that would contradict a wrong base offset, but the checkpoint may.
-    if (
-      endOffset === Infinity &&
-      first.validBytes === sizeBytes &&
-      first.lastGap?.nextOffset === evidence.highWatermark
-    ) {
-      const keptBytes = first.lastGap.position;
-      if (first.nextOffset > evidence.recoveryPoint)
-        return { found: await scan(keptBytes), keptBytes, ending: "behindCorruption" };
+    if (first.validBytes === sizeBytes) {
+      const keptBytes = isLastSegment ? misplacedBatchIn(first, evidence) : undefined;
+      if (keptBytes !== undefined) return { found: await scan(keptBytes), keptBytes, ending: "behindCorruption" };
+      return { found: first, keptBytes: sizeBytes, ending: undefined };
     }
-    if (first.validBytes === sizeBytes) return { found: first, keptBytes: sizeBytes, ending: undefined };
-    // The usual result of a crash needs no second pass.
+    // After a torn write, which is the usual result of a crash, no intact batch follows.
     const rest = { from: first.validBytes, to: sizeBytes };
     const next = (file: OpenFile) =>
       findNextBatch(environment, file, rest, (header) => header.baseOffset >= first.nextOffset);
-    if (endOffset === Infinity && (await withFile(environment, segment, next)) === sizeBytes)
+    if (isLastSegment && (await withFile(environment, segment, next)) === sizeBytes)
       return { found: first, keptBytes: first.validBytes, ending: "behindCorruption" };
   }
   const parts = await readDamage(environment, evidence, placed, suspected);
   const kept: DamagedPart[] = [];
   let firstLostWrite: number | undefined;
   for (const part of parts) {
-    if (part.to === Infinity) break;
+    const reachesLogEnd = part.to === Infinity;
+    if (reachesLogEnd) break;
     const wasSynced = part.from < evidence.syncedOffset || known.some((range) => overlap(range, part));
     if (!wasSynced && (await looksUnwritten(environment, segment, part))) {
       if (part.to >= evidence.highWatermark) break;
@@ -167,7 +174,19 @@ async function judgeSegment(
   };
 }
 
-/** Whether a power failure can explain the part. It cuts files short and leaves zeros, but changes no single bits. */
+/**
+ * Returns the position of the log's last batch if its base offset, which no CRC covers, is wrong. No later batch can contradict it,
+ * but the checkpoints can: if offset 9 is followed by a batch at 522 to 523, and the high watermark is 12, that batch began at 10.
+ */
+function misplacedBatchIn({ lastGap, nextOffset }: RecoveredSegment, evidence: Evidence): number | undefined {
+  const isContradicted = lastGap?.nextOffset === evidence.highWatermark && nextOffset > evidence.recoveryPoint;
+  return isContradicted ? lastGap.position : undefined;
+}
+
+/**
+ * Whether a power failure can explain the part. It cuts files short and leaves zeros, but changes no single bits. A part that is too
+ * large to be inspected counts as unwritten.
+ */
 async function looksUnwritten(environment: Environment, segment: Segment, part: DamagedPart): Promise<boolean> {
   const bytes = Buffer.alloc(Math.min(part.endPosition - part.position, INSPECTED_BYTES));
   await withFile(environment, segment, ({ descriptor }) => environment.disk.read(descriptor, bytes, part.position));

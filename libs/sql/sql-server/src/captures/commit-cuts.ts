@@ -1,5 +1,7 @@
-// Tells the runtime up to which offsets views may read. A capture marks the commits of its database. Other writers do not, but they
-// write a transaction without a pause, so their topics are cut when all of them have been quiet for a moment.
+// Finds cuts for views. A cut is one end offset for each source topic, up to which the topics are consistent with each other.
+// A capture publishes these offsets as a mark after a commit of its database. Other writers publish no marks, but they write a
+// transaction without a pause, so the ends of their topics form a cut once all of them have been quiet for a moment.
+// Only views whose sources have one partition follow commits.
 import { setTimeout as delay } from "node:timers/promises";
 import type { Admin } from "@moldau/client";
 import type { CutSource } from "@moldau/streams";
@@ -13,7 +15,8 @@ const QUIET_MS = 25;
 const QUIET_CHECKS_MAX = 10;
 
 export class CommitCuts implements CutSource {
-  private marksUsed = -1;
+  private markCountAtLastCut = -1;
+  /** The topics that views in lockstep write, as of that sequence number of the command topic. */
   private derived = { sequence: -1, topics: new Set<string>() };
 
   constructor(
@@ -38,11 +41,14 @@ export class CommitCuts implements CutSource {
     const isUnmarked = (topic: string) => marks.markOf(topic) === undefined;
     let ends = new Map<string, number | undefined>();
     if (changed.some(isUnmarked)) ends = await this.quietEndsOf(topics.filter(isUnmarked));
-    else if (changed.length > 0) await marks.changed.until(() => marks.count !== this.marksUsed, MARK_WAIT_MS);
-    this.marksUsed = marks.count;
+    // A mark follows its records, so the mark for the new records may still be on its way.
+    else if (changed.length > 0) await marks.changed.until(() => marks.count !== this.markCountAtLastCut, MARK_WAIT_MS);
+    this.markCountAtLastCut = marks.count;
     for (const topic of topics) {
       const mark = marks.markOf(topic);
-      if (mark) ends.set(topic, mark.stale && mark.stale.forMs < STALE_MS_MAX ? undefined : mark.ends[0]);
+      if (!mark) continue;
+      const readersMustWait = mark.stale && mark.stale.forMs < STALE_MS_MAX;
+      ends.set(topic, readersMustWait ? undefined : mark.ends[0]);
     }
     return ends;
   }

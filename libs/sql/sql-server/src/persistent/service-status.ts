@@ -74,6 +74,7 @@ export async function localStatus(
 ): Promise<Record<string, QueryStatus>> {
   const visible = await authorizer.visibleQueries(caller, store.state.queries.values());
   const readable = new Set(await authorizer.permitted(caller, "read", visible, (query) => topicsOfQuery(query).reads));
+  // An error of the type USER is the server's own explanation, such as the reason for a pause.
   const redact = (error: QueryError): QueryError =>
     error.type === "USER" ? error : { ...error, errorMessage: HIDDEN };
   const entries = visible.flatMap((query) => {
