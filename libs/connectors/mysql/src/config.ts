@@ -56,7 +56,7 @@ export const mysqlConfig = {
     type: "boolean",
     default: false,
     documentation:
-      "Whether the first snapshot of a capture is incremental, so that changes arrive meanwhile, and a locked table holds up no other. " +
+      "Whether the first snapshot of a capture is incremental, so that changes arrive meanwhile. " +
       "Its events then have the `source.snapshot` `incremental`, and none is marked as the first or the last.",
   },
   "snapshot.lock.timeout.ms": {
@@ -64,7 +64,8 @@ export const mysqlConfig = {
     default: 10_000,
     min: 0,
     importance: "low",
-    documentation: "How long a snapshot waits for its lock before the task restarts.",
+    documentation:
+      "How long a snapshot waits for its lock before the task restarts. A capture waits that long for a locked table, and then reads it after the others.",
   },
   "time.precision.mode": { ...changeCaptureConfig["time.precision.mode"], default: "adaptive_time_microseconds" },
   "bigint.unsigned.handling.mode": {

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { createAdmin } from "@moldau/client";
 import { eventually, openIncidents, until } from "@moldau/e2e-support";
 import { moldau, type Site, WAIT } from "../copy/site";
-import { type Place, place, remove } from "./places";
+import { type Place, place, remove, untilEqual } from "./places";
 
 const untilRows = (at: Place, sql: string, rows: unknown) =>
   eventually(async () => assert.deepEqual(await at.select(sql), rows), WAIT);
@@ -76,6 +76,47 @@ export function ownRowTests(site: Site): void {
       }[];
       assert.deepEqual(removed.map(({ text }) => (JSON.parse(text) as { note: string }).note).sort(), ["of c", "of k"]);
       const expected = ["removed-rows:public.c", "removed-rows:public.k", "unconverted-rows:public.r"];
+      await eventually(async () => assert.deepEqual((await site.incidentsOf(name)).sort(), expected), WAIT);
+      await remove(site, name);
+    });
+
+  for (const kind of ["postgres", "mariadb"] as const)
+    test(`in ${kind}, a key with other columns saves the values of applications once, and no others`, async () => {
+      const name = `keyed${kind}`;
+      const [from, to] = [await place(site.postgres, name), await place(site[kind], `${name}_copy`)];
+      const rename = () => "RENAME id TO number";
+      const replace = (table: string) => `DROP CONSTRAINT ${table}_pkey, ADD PRIMARY KEY (code)`;
+      // In an idle table, the deletes of the former key are the first events after the migration.
+      const migrations = {
+        renamed_idle: rename,
+        renamed_busy: rename,
+        replaced_idle: replace,
+        replaced_busy: replace,
+        plain_idle: rename,
+        plain_busy: rename,
+      };
+      const tables = Object.keys(migrations);
+      const annotated = tables.filter((table) => !table.startsWith("plain")).sort();
+      for (const table of tables)
+        await from.query(`CREATE TABLE ${table} (id int PRIMARY KEY, code int NOT NULL);
+          INSERT INTO ${table} VALUES (1, 11), (2, 12)`);
+      await site.copy(0, from.url, to.url, "--name", name);
+      for (const table of annotated)
+        await to.query(`ALTER TABLE ${table} ADD note text; UPDATE ${table} SET note = '${table}' WHERE id = 1`);
+      for (const [table, migration] of Object.entries(migrations)) {
+        const write = table.endsWith("busy") ? `INSERT INTO ${table} VALUES (3, 13)` : "";
+        await from.query(`ALTER TABLE ${table} ${migration(table)}; ${write}`);
+      }
+
+      for (const table of annotated) await untilRows(to, `SELECT note FROM ${table} WHERE code = 11`, [{ note: null }]);
+      for (const table of ["plain_idle", "plain_busy"])
+        await untilEqual(from, to, `SELECT number, code FROM ${table} ORDER BY code`);
+      assert.match(await site.copy(0, from.url, to.url, "--name", name), /Equal: 6 of 6 tables/);
+      const removed = (await to.select("SELECT concat(row_data) AS text FROM moldau_removed_rows")) as {
+        text: string;
+      }[];
+      assert.deepEqual(removed.map(({ text }) => (JSON.parse(text) as { note: string }).note).sort(), annotated);
+      const expected = annotated.map((table) => `removed-rows:public.${table}`);
       await eventually(async () => assert.deepEqual((await site.incidentsOf(name)).sort(), expected), WAIT);
       await remove(site, name);
     });

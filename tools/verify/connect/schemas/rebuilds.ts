@@ -136,26 +136,39 @@ export function rebuildTests(site: Site): void {
     for (const name of ["longest", "too-long"]) await remove(site, name);
   });
 
-  test("tables with a float, an enum or bits in their key are read in parts, verified and rebuilt", async () => {
+  test("tables with a float, an enum, a set or bits in their key are read in parts, verified and rebuilt", async () => {
     const [from, to] = [await place(site.mariadb, "odd"), await place(site.mariadb, "odd_copy")];
     const keys = {
       f: ["float", "n / 10"],
       d: ["double", "pow(-10, n)"],
       e: ["enum('z', 'a', 'm')", "1 + n % 3"],
       b: ["bit(9)", "n * 20"],
+      unclear: ["enum('z', '?', '', 'a')", "1 + n % 4"],
+      s: ["set('z', 'a', 'm')", "n % 8"],
+      wide: [`set(${Array.from({ length: 64 }, (_, n) => `'m${n}'`).join()})`, "(n % 4) << 62 | n % 3"],
     };
     for (const [table, [type, value]] of Object.entries(keys))
       await from.query(`CREATE TABLE ${table} (k ${type}, id int, v int, PRIMARY KEY (k, id));
         INSERT INTO ${table} SELECT ${value}, n, 20260102 FROM ${rowsOf(25)}`);
     const copy = () =>
       site.copy(0, from.url, to.url, "--name", "odd", "--source-config", "incremental.snapshot.chunk.size=4");
-    assert.equal((await copy()).match(/ 25 {2}equal/g)?.length, 4);
+    assert.equal((await copy()).match(/ 25 {2}equal/g)?.length, Object.keys(keys).length);
     for (const table of Object.keys(keys))
       await from.query(`DELETE FROM ${table} WHERE id = 3; ALTER TABLE ${table} MODIFY v date`);
     for (const table of Object.keys(keys)) await untilEqual(from, to, `SELECT id, v FROM ${table} ORDER BY id`);
-    assert.equal((await copy()).match(/ 24 {2}equal/g)?.length, 4);
+    assert.equal((await copy()).match(/ 24 {2}equal/g)?.length, Object.keys(keys).length);
     await untilQuiet("odd");
     await remove(site, "odd");
+  });
+
+  test("a delete reaches the copy although the replica identity lacks the new primary key", async () => {
+    const [from, to] = [await place(site.postgres, "rekeyed"), await place(site.postgres, "rekeyed_copy")];
+    await from.query("CREATE TABLE t (code int NOT NULL UNIQUE); INSERT INTO t VALUES (7), (8), (9)");
+    await site.copy(0, from.url, to.url, "--name", "rekeyed", "--source-config", "use.unique.index=true");
+    await from.query("ALTER TABLE t ADD id serial PRIMARY KEY; DELETE FROM t WHERE code = 8");
+    await untilEqual(from, to, "SELECT id, code FROM t ORDER BY id");
+    await untilQuiet("rekeyed");
+    await remove(site, "rekeyed");
   });
 
   for (const kind of ["postgres", "mariadb"] as const)

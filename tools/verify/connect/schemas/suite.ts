@@ -7,7 +7,7 @@ import { APPLICATIONS, checkApplication, missingApplications } from "./applicati
 import { ownRowTests } from "./own-rows";
 import { checkPairs } from "./pairs";
 import { rebuildTests } from "./rebuilds";
-import { checkFirstSnapshot, swapWaitTests } from "./waits";
+import { checkFirstSnapshot, checkLockedTables, swapWaitTests } from "./waits";
 
 describeUnless(!(findPostgres() && findMysql("mariadb")) && "PostgreSQL or MariaDB is not installed")("schemas", () => {
   const site = new Site();
@@ -24,9 +24,12 @@ describeUnless(!(findPostgres() && findMysql("mariadb")) && "PostgreSQL or Maria
   describe("own rows", () => ownRowTests(site));
   describe("waits", () => {
     swapWaitTests(site);
-    for (const kind of includesLong && findMysql("mysql") ? (["mariadb", "mysql"] as const) : (["mariadb"] as const))
+    for (const kind of includesLong && findMysql("mysql") ? (["mariadb", "mysql"] as const) : (["mariadb"] as const)) {
       test(`no migration waits for the first snapshot of ${kind}`, async () =>
         checkFirstSnapshot(site, await servers[kind]()));
+      test(`locked tables do not hold up the first snapshot of ${kind}`, async () =>
+        checkLockedTables(site, await servers[kind]()));
+    }
   });
   describe("pairs", () => {
     const add = (source: keyof typeof servers, target: keyof typeof servers, ...words: string[]) =>

@@ -69,7 +69,8 @@ export async function checkFirstSnapshot(site: Site, server: MysqlServer): Promi
   // The snapshot waits for this lock, and is paused before it can go on.
   const application = await server.connect({ database: name });
   await application.query("SET lock_wait_timeout = 1; LOCK TABLES b WRITE");
-  await site.copy(0, from.url, to.url, "--name", name, "--no-wait");
+  const options = ["--name", name, "--source-config", "snapshot.lock.timeout.ms=600000"];
+  await site.copy(0, from.url, to.url, ...options, "--no-wait");
   const waits =
     "SELECT id FROM information_schema.processlist WHERE state LIKE 'Waiting for table metadata%' AND time > 0";
   await until("the snapshot waits", async () => ((await from.select(waits)) as unknown[]).length > 0, WAIT);
@@ -86,7 +87,7 @@ export async function checkFirstSnapshot(site: Site, server: MysqlServer): Promi
   assert.equal((await site.statesOf(source)).b, "SNAPSHOTTING");
   await site.api.call("PUT", `/connectors/${source}/resume`);
 
-  await site.copy(0, from.url, to.url, "--name", name);
+  await site.copy(0, from.url, to.url, ...options);
   await eventually(async () => assert.deepEqual(await site.incidentsOf(name), []), WAIT);
   await using admin = createAdmin({ bootstrap: site.cluster.bootstrap });
   const markers = (await readTopic({ bootstrap: site.cluster.bootstrap, admin }, `${name}.changes`)).flatMap(
@@ -95,5 +96,36 @@ export async function checkFirstSnapshot(site: Site, server: MysqlServer): Promi
   const snapshot = markers.slice(0, markers.indexOf("last") + 1);
   assert.deepEqual([snapshot[0], snapshot.includes("incremental")], ["first", false]);
   assert(snapshot.length > ROWS && markers.lastIndexOf("last") === snapshot.length - 1);
+  await remove(site, name);
+}
+
+export async function checkLockedTables(site: Site, server: MysqlServer): Promise<void> {
+  const name = `locked${server.flavor}`;
+  const [from, to] = [await place(server, name), await place(site.postgres, `${name}_copy`)];
+  for (const table of ["a", "b", "c", "d"])
+    await from.query(`CREATE TABLE ${table} (id int PRIMARY KEY); INSERT INTO ${table} VALUES (1), (2)`);
+  const options = ["--name", name, "--source-config", "snapshot.lock.timeout.ms=1000"];
+  const application = await server.connect({ database: name });
+  try {
+    await application.query("LOCK TABLES b WRITE, d WRITE");
+    await site.copy(0, from.url, to.url, ...options, "--no-wait");
+    for (const table of ["a", "c"]) {
+      await untilEqual(from, to, `SELECT id FROM ${table} ORDER BY id`);
+      await from.query(`DELETE FROM ${table} WHERE id = 1`);
+      await untilEqual(from, to, `SELECT id FROM ${table} ORDER BY id`);
+    }
+    await from.query("CREATE TABLE e (id int PRIMARY KEY)");
+    await untilEqual(from, to, "SELECT id FROM e");
+    // The next task must still know of the tables that the snapshot has passed over.
+    await site.api.call("POST", `/connectors/${name}-source/tasks/0/restart`);
+    const states = { a: "IN_SYNC", b: "SNAPSHOTTING", c: "IN_SYNC", d: "SNAPSHOTTING", e: "IN_SYNC" };
+    await eventually(async () => assert.deepEqual(await site.statesOf(`${name}-source`), states), WAIT);
+    await application.query("UPDATE b SET id = 3 WHERE id = 1");
+  } finally {
+    await application.end();
+  }
+  for (const table of ["b", "d"]) await untilEqual(from, to, `SELECT id FROM ${table} ORDER BY id`);
+  assert.match(await site.copy(0, from.url, to.url, ...options), /Equal: 5 of 5 tables/);
+  await eventually(async () => assert.deepEqual(await site.incidentsOf(name), []), WAIT);
   await remove(site, name);
 }

@@ -15,6 +15,8 @@ const RETRY_MS = { min: 5_000, max: 120_000 };
 /** Attempts that fail late, as a rebuild can, take at most a quarter of the time. */
 const PAUSE_FACTOR = 3;
 const JOBS_MAX = 4;
+/** A snapshot that has read nothing for this long waits for a locked table. */
+const STALLED_MS = 10_000;
 /** The name of the source's table follows the problem. */
 const INCIDENT_KEY = /^(?:rebuilding-copy|outdated-columns):(.*)/s;
 
@@ -32,6 +34,8 @@ interface Watch {
   /** The tables that are due whatever the last attempt has found. */
   readonly requested: Set<string>;
   reported: SchemaRequest["reported"];
+  /** How far the capture's snapshots are, and since when. */
+  snapshots?: { readonly progress: string; readonly sinceMs: number };
   running: AbortController | undefined;
 }
 
@@ -114,13 +118,14 @@ export class CopySchemas {
   }
 
   /** While the capture compares or repairs a table, its topic still has rows in the former types. */
-  private dueTables({ copy, attempts, requested, reported }: Watch): TableStatus[] {
+  private dueTables(watch: Watch): TableStatus[] {
+    const { copy, attempts, requested, reported } = watch;
     const tables = this.services.store.statuses.tables.get(copy.source.name)?.tables ?? [];
     const names = new Set(tables.map(({ name }) => name));
     for (const name of attempts.keys()) if (!names.has(name)) attempts.delete(name);
     for (const name of requested) attempts.delete(name);
     requested.clear();
-    const isSnapshotting = tables.some(({ state }) => state === "SNAPSHOTTING");
+    const isSnapshotting = isSnapshotAdvancing(watch, tables);
     return tables.filter(({ name, state, revision }) => {
       if ((state !== "IN_SYNC" && state !== "STALE") || (isSnapshotting && !reported.has(name))) return false;
       const last = attempts.get(name);
@@ -166,4 +171,11 @@ export class CopySchemas {
     if (left.size > 0) this.incidentsDueMs = 0;
     watch.running = undefined;
   }
+}
+
+/** The jobs wait for a snapshot, whose events create most tables anyway, but not for one that waits itself. */
+function isSnapshotAdvancing(watch: Watch, tables: readonly TableStatus[]): boolean {
+  const progress = tables.flatMap(({ state, rows }) => (state === "SNAPSHOTTING" ? (rows ?? 0) : [])).join();
+  if (watch.snapshots?.progress !== progress) watch.snapshots = { progress, sinceMs: performance.now() };
+  return progress !== "" && performance.now() < watch.snapshots.sinceMs + STALLED_MS;
 }

@@ -137,6 +137,13 @@ export class IncrementalSnapshots<P> {
     this.context.log.info(`An incremental snapshot of ${qualifiedName(table)} is requested.`);
   }
 
+  /** Whether the first snapshot has left the table to an incremental one that has not ended. */
+  hasInitialRequest(table: TableId): boolean {
+    return this.work.requests.some(
+      (each) => each.kind === "initial" && qualifiedName(each.table) === qualifiedName(table),
+    );
+  }
+
   /** Call it with each batch of the stream, before the batch is yielded. It may insert the rows of a chunk. */
   async observe(batch: SourceItem[]): Promise<void> {
     const hasSignalTable = this.context.config["signal.data.collection"] !== undefined;

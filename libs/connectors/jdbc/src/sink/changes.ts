@@ -25,6 +25,7 @@ import {
   type Placeholder,
   tombstoneOrigin,
 } from "@moldau/connectors-kit";
+import { REPLACED_KEY_HEADER } from "@moldau/extensions";
 import { KEEPS_SCALE } from "@moldau/rows";
 import type { SinkSettings } from "./config";
 
@@ -52,6 +53,8 @@ export interface Change {
   readonly cascades: readonly ForeignKey[] | undefined;
   /** The new key of a delete event that is part of a change of the key. */
   readonly newKey?: readonly FieldValue[] | undefined;
+  /** Set for the deletes with which a capture removes all rows of a former key, before it writes them with the present one. */
+  readonly hasFormerKey?: boolean | undefined;
   /** Set if the record lacks values, which the existing row keeps. After `superseded`, another record deletes the row. */
   readonly partial?: "current" | "superseded" | undefined;
   /** A field that is left out only because its value equals the placeholder. No header says whether that value is real. */
@@ -99,11 +102,12 @@ export function fieldsWithParameters({ keys, others, valueSchema }: Change): Fie
   return [...keys.map((key) => ({ ...key, schema: fieldSchema(row, key.name) ?? key.schema })), ...others];
 }
 
-/** A write without values, which has the definition that a delete event shows. */
+/** A write without values, which has the definition that a delete event shows. It has no key if the delete has a former one. */
 export function exampleOfDelete(change: Change): Change {
   const row = fieldSchema(change.valueSchema, "after");
-  const fields = row?.type === "struct" ? row.fields.filter(({ name }) => !hasField(change.keys, name)) : [];
-  return { ...change, kind: "write", others: fields.map(({ name, schema }) => ({ name, schema, value: null })) };
+  const keys = change.hasFormerKey ? [] : change.keys;
+  const fields = row?.type === "struct" ? row.fields.filter(({ name }) => !hasField(keys, name)) : [];
+  return { ...change, kind: "write", keys, others: fields.map(({ name, schema }) => ({ name, schema, value: null })) };
 }
 
 /** @throws DataError */
@@ -137,6 +141,7 @@ export function changeOf(
       keys: keysOf(record, [], settings),
       others: [],
       newKey,
+      hasFormerKey: record.headers?.some(({ key }) => key === REPLACED_KEY_HEADER),
       ...originOf(record, event, settings, source),
     };
   }

@@ -132,6 +132,14 @@ export class Catalog implements TableCatalog {
     }
   }
 
+  /** False also for a table that is gone or may not be read, which its reader then reports. */
+  isLocked(id: TableId): Promise<boolean> {
+    return this.holdTable(id).then(
+      (isHeld) => !isHeld,
+      (error: unknown) => (isRejection(error) ? false : Promise.reject(error as Error)),
+    );
+  }
+
   async createStatement(table: TableId): Promise<string> {
     const [row] = await this.connection.query(`SHOW CREATE TABLE ${quoteTable(table)}`);
     const statement = row?.["Create Table"];

@@ -15,6 +15,9 @@ import {
 import { formatDate, formatDateTime } from "../columns/format-times";
 import { quoteBytes, quoteName, quoteText } from "../server/sql";
 
+/** A row that was selected in the order of its key also has the numbers of the key's ENUMs and SETs, by the index of the column. */
+export type SelectedRow = RawRow & { readonly memberNumbers?: readonly string[] };
+
 interface KeyType {
   format(this: void, value: RawValue, column: ColumnDefinition): string;
   /** It compares with other literals as the column's values do. */
@@ -42,8 +45,16 @@ const keyTypes: Partial<Record<Kind, KeyType>> = {
     literal: (text) => numberOf(text, /^-?\d+(\.\d+)?(e[+-]\d+)?$/).replace(/^[^e]*$/, "$&e0"),
   },
   bit: { ...number, format: (value) => String(BigInt(`0x0${(value as Buffer).toString("hex")}`)) },
-  // The members sort by their numbers, and 0 is the empty text that replaces an invalid value.
-  enum: { ...number, format: (value, { members }) => String(members!.indexOf(value as string) + 1) },
+  // These two sort by their numbers, and 0 is the empty text, which replaces an invalid value. If a text is unclear, the result
+  // is the least number that it can have.
+  enum: { ...number, format: (value, { members }) => String(value ? members!.indexOf(value as string) + 1 : 0) },
+  set: {
+    ...number,
+    format(value, { members }) {
+      const bits = (value as string).split(",").map((member) => (member ? members!.indexOf(member) : -1));
+      return String(bits.reduce((sum, bit) => (bit < 0 ? sum : sum | (1n << BigInt(bit))), 0n));
+    },
+  },
   text: {
     format: (value) => value as string,
     literal: (text, { charset = "", collation = "" }) =>
@@ -66,23 +77,34 @@ const keyTypes: Partial<Record<Kind, KeyType>> = {
   time: { format: (value) => formatMicros(value as number), literal: cast("TIME(6)") },
 };
 
-/** An empty member looks like an invalid value, and the catalog shows `?` for a character of four bytes. */
-function marksPlace(column: ColumnDefinition): boolean {
-  const hasUnclearMember = column.members?.some((member) => member === "" || member.includes("?"));
-  return keyTypes[kindOf(column)] !== undefined && !hasUnclearMember;
-}
+/** The values of a SET with more members are too many to list in a condition. */
+const LISTED_SET_MEMBERS_MAX = 10;
 
 function orderOf(column: ColumnDefinition): string {
-  if (kindOf(column) === "enum") return `enum ${crc32(JSON.stringify(column.members))}`;
+  if (column.members) return `${kindOf(column)} ${crc32(JSON.stringify(column.members))}`;
   return column.collation ?? kindOf(column);
 }
 
-/** The server uses the index of an ENUM only to find equal values. */
+function isLargeSet(column: ColumnDefinition): boolean {
+  return kindOf(column) === "set" && column.members!.length > LISTED_SET_MEMBERS_MAX;
+}
+
+/** SQL for the number of an ENUM or a SET. Without the cast, the 64th member would be its sign. */
+export function memberNumberOf(column: ColumnDefinition): string {
+  return `CAST(${quoteName(column.name)} AS UNSIGNED)`;
+}
+
+function operandOf(column: ColumnDefinition): string {
+  return isLargeSet(column) ? memberNumberOf(column) : quoteName(column.name);
+}
+
+/** The server uses the index of an ENUM or a SET only to find equal values. */
 function isGreater(column: ColumnDefinition, literal: string): string {
-  const name = quoteName(column.name);
-  if (kindOf(column) !== "enum") return `${name} > ${literal}`;
-  const later = column.members!.map((_, index) => index + 1).slice(Number(literal));
-  return later.length > 0 ? `${name} IN (${later.join(", ")})` : "FALSE";
+  const { members } = column;
+  if (members === undefined || isLargeSet(column)) return `${operandOf(column)} > ${literal}`;
+  const length = kindOf(column) === "set" ? 2 ** members.length - 1 : members.length;
+  const later = Array.from({ length }, (_, index) => index + 1).slice(Number(literal));
+  return later.length > 0 ? `${operandOf(column)} IN (${later.join(", ")})` : "FALSE";
 }
 
 function keyTextOf(column: ColumnDefinition, value: Struct[string]): string | undefined {
@@ -94,11 +116,11 @@ function keyTextOf(column: ColumnDefinition, value: Struct[string]): string | un
 }
 
 export class KeyOrder {
-  /** Undefined if the table has no primary key, or one with a type that cannot mark a place in it, such as SET. */
+  /** Undefined if the table has no primary key, or one with a type that cannot mark a place in it, such as a geometry. */
   static of(table: TableDefinition): KeyOrder | undefined {
     const indexes = table.primaryKey.map((name) => table.columns.findIndex((column) => column.name === name));
     const columns = indexes.map((index) => table.columns[index]!);
-    const isUsable = columns.length > 0 && columns.every(marksPlace);
+    const isUsable = columns.length > 0 && columns.every((column) => keyTypes[kindOf(column)] !== undefined);
     return isUsable ? new KeyOrder(columns, indexes) : undefined;
   }
 
@@ -112,9 +134,17 @@ export class KeyOrder {
     return this.columns.map((column) => `${column.name} ${orderOf(column)}`).join(", ");
   }
 
+  /**
+   * Whether the key of a row from the binlog can seem less than it is. An empty member looks like an invalid value, and the catalog
+   * shows `?` for a character of four bytes.
+   */
+  get hasUnclearMembers(): boolean {
+    return this.columns.some(({ members }) => members?.some((member) => member === "" || member.includes("?")));
+  }
+
   /** The conditions for checksums compare keys as text or bytes, which sort differently for these types. */
   get allowsChecksums(): boolean {
-    return this.columns.every((column) => kindOf(column) !== "enum" && kindOf(column) !== "bit");
+    return this.columns.every((column) => column.members === undefined && kindOf(column) !== "bit");
   }
 
   /** The same order for the rows of another definition of the table. Undefined if that lacks a column of the key. */
@@ -126,14 +156,17 @@ export class KeyOrder {
     return isSameKey ? new KeyOrder(this.columns, indexes) : undefined;
   }
 
-  keyOf(row: RawRow): string[] {
-    return this.columns.map((column, at) => keyTypes[kindOf(column)]!.format(row[this.indexes[at]!]!, column));
+  keyOf(row: SelectedRow): string[] {
+    return this.columns.map((column, at) => {
+      const index = this.indexes[at]!;
+      return row.memberNumbers?.[index] ?? keyTypes[kindOf(column)]!.format(row[index]!, column);
+    });
   }
 
   /** The condition for the rows after a key. A comparison of row constructors would not use the index in MariaDB. */
   after(key: readonly string[]): string {
     const literals = this.literals(key);
-    const equalities = this.columns.map(({ name }, at) => `${quoteName(name)} = ${literals[at]}`);
+    const equalities = this.columns.map((column, at) => `${operandOf(column)} = ${literals[at]}`);
     const alternatives = this.columns.map((column, at) => [
       ...equalities.slice(0, at),
       isGreater(column, literals[at]!),

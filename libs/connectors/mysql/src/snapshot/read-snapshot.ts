@@ -4,13 +4,14 @@
 // the new view's position with the binlog, and then reads the remaining rows from that view.
 //
 // A capture lets migrations pass, and continues in the same way when it has given way to one, or meets a table that one has changed.
-// With `snapshot.initial.incremental`, it reads here only what an incremental snapshot cannot read.
+// It leaves a table that stays locked to an incremental snapshot, and with `snapshot.initial.incremental` all tables that allow one.
 import { ConfigError, type SourceItem } from "@moldau/connect";
 import { qualifiedName, type TableId } from "@moldau/connectors-change-capture";
 import { dumpTransactions } from "../binlog/dump";
 import { ChangeStream } from "../capture/change-stream";
 import { NOTHING_READ, type Offset, type SnapshotProgress } from "../capture/offset";
 import type { Task } from "../capture/task";
+import type { TableDefinition } from "../columns/definition";
 import { openHistory } from "../history/open-history";
 import type { SchemaHistory } from "../history/schema-history";
 import { compareTables, type ListedTable } from "../server/catalog";
@@ -30,13 +31,22 @@ const BATCH_RECORDS = 500;
 
 /** `interrupted` is the offset of an unfinished snapshot. Returns the position from which the binlog continues. */
 export async function* readSnapshot(task: Task, interrupted?: Offset): AsyncGenerator<SourceItem[], Offset> {
-  let offset = yield* readInOneView(task, interrupted);
-  while (offset.snapshot) offset = yield* readInOneView(task, offset);
-  return offset;
+  let end = yield* readInOneView(task, { offset: interrupted });
+  while (end.offset.snapshot) end = yield* readInOneView(task, end);
+  return end.offset;
 }
 
-/** Returns the offset of its last checkpoint. */
-async function* readInOneView(task: Task, interrupted: Offset | undefined): AsyncGenerator<SourceItem[], Offset> {
+interface ViewEnd {
+  /** The offset of the view's last checkpoint. */
+  readonly offset: Offset;
+  /** Whether a table has stayed locked for `snapshot.lock.timeout.ms`. */
+  readonly hasTimedOut?: boolean;
+}
+
+async function* readInOneView(
+  task: Task,
+  { offset: interrupted, hasTimedOut = false }: { offset: Offset | undefined; hasTimedOut?: boolean },
+): AsyncGenerator<SourceItem[], ViewEnd> {
   const { context, settings, catalog, selection } = task;
   const connection = await connect(context);
   let locks: TableLocks | undefined;
@@ -55,10 +65,16 @@ async function* readInOneView(task: Task, interrupted: Offset | undefined): Asyn
     const position = { ...view.position, schemaVersion: history.mark };
     const records = new SnapshotRecords({ context, selection, position, isFirst: progress.table.name === "" });
     const unread = view.tables.filter(
-      (id) => compareTables(id, progress.table) >= (progress.key ? 0 : 1) && selection.capture.snapshots(id),
+      (id) =>
+        compareTables(id, progress.table) >= (progress.key ? 0 : 1) &&
+        selection.capture.snapshots(id) &&
+        !(interrupted && task.snapshots.hasInitialRequest(id)),
     );
     const isIncremental = choosesIncremental(task);
-    const remaining = isIncremental ? await postponeTables(task, unread, progress) : unread;
+    const remaining =
+      isIncremental || hasTimedOut
+        ? await postponeTables(task, unread, { progress, isOnlyLocked: !isIncremental })
+        : unread;
     // Without a lock, MySQL's view can contain changes that the binlog then repeats.
     if (context.tableTopics) task.snapshots.noteReplay();
     selection.capture.states.publish(remaining);
@@ -75,18 +91,23 @@ async function* readInOneView(task: Task, interrupted: Offset | undefined): Asyn
         yield* readTable(task, { connection, locks, id, after, records });
         await locks?.release();
       } catch (error) {
-        if (!locks || !(locks.hasGivenWay || (await isMigrated(task, id, error)))) throw error;
-        context.log.info(`The snapshot has given way to a migration while it was reading ${qualifiedName(id)}.`);
+        const isLocked = hasErrno(error, Errno.lockWaitTimeout, Errno.deadlock);
+        if (!locks || !(isLocked || locks.hasGivenWay || (await isMigrated(task, id, error)))) throw error;
+        context.log.info(
+          isLocked
+            ? `The snapshot has stopped waiting for ${qualifiedName(id)}, which is locked.`
+            : `The snapshot has given way to a migration while it was reading ${qualifiedName(id)}.`,
+        );
         const { items, offset } = records.interrupt();
         yield items;
-        return offset;
+        return { offset, hasTimedOut: isLocked };
       }
       if (id.engine !== "InnoDB") await reportRepeatedChanges(task, id, view.position);
       selection.capture.states.noteRead(id, "all");
     }
     yield records.finish();
     context.log.info("The snapshot is complete.");
-    return position;
+    return { offset: position };
   } finally {
     locks?.close();
     connection.close();
@@ -113,14 +134,15 @@ function choosesIncremental({ context }: Task): boolean {
 async function postponeTables(
   { catalog, selection, snapshots }: Task,
   tables: readonly ListedTable[],
-  progress: SnapshotProgress,
+  { progress, isOnlyLocked }: { progress: SnapshotProgress; isOnlyLocked: boolean },
 ): Promise<ListedTable[]> {
   const others: ListedTable[] = [];
   for (const id of tables) {
     const definition = await catalog.table(id);
     if (definition === undefined || selection.table(definition, "snapshot").events.isSkipped) continue;
     const after = compareTables(id, progress.table) === 0 ? progress.key : undefined;
-    if (KeyOrder.of(definition)) snapshots.request(id, { kind: "initial", after });
+    if (KeyOrder.of(definition) && (!isOnlyLocked || (await catalog.isLocked(id))))
+      snapshots.request(id, { kind: "initial", after });
     else others.push(id);
   }
   return others;
@@ -144,13 +166,19 @@ export async function* describeTables({ selection, catalog }: Task, view: ReadVi
 }
 
 /** Undefined unless a table is partly read, and its rows are still in the same order. */
-async function orderToContinue({ context, catalog, selection }: Task, { table, key }: SnapshotProgress) {
-  const definition = key && (await catalog.table(table));
+async function orderToContinue(task: Task, { table, key }: SnapshotProgress) {
+  const definition = key && (await task.catalog.table(table));
   if (definition === undefined) return undefined;
-  const order = selection.capture.snapshotOverride(table) === undefined ? KeyOrder.of(definition) : undefined;
+  const order = orderOf(task, definition);
   if (order?.description === key?.order) return order;
-  context.log.warn(`The key or the query of ${qualifiedName(table)} has changed, so its snapshot starts again.`);
+  task.context.log.warn(`The key or the query of ${qualifiedName(table)} has changed, so its snapshot starts again.`);
   return undefined;
+}
+
+/** Undefined if the table must be read in one statement. A capture prefers a repeated row to a migration that waits. */
+function orderOf({ context, selection }: Task, definition: TableDefinition): KeyOrder | undefined {
+  const order = selection.capture.snapshotOverride(definition) === undefined ? KeyOrder.of(definition) : undefined;
+  return order?.hasUnclearMembers && context.isExactlyOnce && !context.tableTopics ? undefined : order;
 }
 
 function catchUp(
@@ -173,7 +201,7 @@ function catchUp(
 }
 
 async function* readTable(
-  { context, catalog, selection }: Task,
+  task: Task,
   options: {
     connection: Connection;
     /** Only a capture has it. */
@@ -183,18 +211,15 @@ async function* readTable(
     records: SnapshotRecords;
   },
 ): AsyncGenerator<SourceItem[]> {
+  const { catalog, selection } = task;
   const { connection, locks, id, after, records } = options;
   try {
-    if (locks && !(await catalog.holdTable(id)))
-      context.log.warn(
-        `The snapshot waits for ${qualifiedName(id)}, which is locked. With snapshot.initial.incremental=true, the other tables would go on.`,
-      );
     await lockTable(connection, id);
     const definition = await catalog.table(id);
     if (definition === undefined) throw new Error(`${qualifiedName(id)} was dropped during the snapshot.`);
     const table = selection.table(definition, "snapshot");
     const override = selection.capture.snapshotOverride(id);
-    const order = override === undefined ? KeyOrder.of(definition) : undefined;
+    const order = orderOf(task, definition);
     locks?.noteLocked(id, { canContinue: order !== undefined });
     if (table.events.isSkipped) return;
     const from = { table, order, isContinued: after !== undefined };

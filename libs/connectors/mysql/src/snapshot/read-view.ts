@@ -9,6 +9,7 @@ import { Errno, hasErrno } from "../server/packets";
 import { endOfBinlog, positionOfReadView } from "../server/positions";
 import type { ServerSettings } from "../server/server-settings";
 import { quoteTable } from "../server/sql";
+import { limitLockWaits } from "./table-locks";
 
 export interface ReadView {
   readonly position: DumpStart;
@@ -61,8 +62,7 @@ export async function openReadView(connection: Connection, options: ReadViewOpti
 }
 
 async function blockWrites(locker: Connection, { context, listTables }: ReadViewOptions): Promise<void> {
-  const timeoutSeconds = Math.max(1, Math.ceil(context.config["snapshot.lock.timeout.ms"] / 1000));
-  await locker.query(`SET lock_wait_timeout = ${timeoutSeconds}`);
+  const timeoutSeconds = await limitLockWaits(locker, context.config);
   try {
     await locker.query("FLUSH TABLES WITH READ LOCK").catch(async (error: unknown) => {
       // Managed servers such as Amazon RDS do not allow the global lock.

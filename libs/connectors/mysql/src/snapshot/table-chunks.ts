@@ -60,10 +60,7 @@ export class TableChunks implements ChunkSource<BinlogPosition> {
   }
 
   isLocked(table: TableId): Promise<boolean> {
-    return this.options.catalog.holdTable(table).then(
-      (isHeld) => !isHeld,
-      (error: unknown) => (isRejection(error) ? false : Promise.reject(error as Error)),
-    );
+    return this.options.catalog.isLocked(table);
   }
 
   /**

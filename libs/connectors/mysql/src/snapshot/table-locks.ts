@@ -7,6 +7,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { timerMs } from "@moldau/base";
 import type { TableId } from "@moldau/connectors-change-capture";
 import type { Task } from "../capture/task";
+import type { MysqlConfig } from "../config";
 import { connect } from "../server/connect";
 import type { Connection } from "../server/connection";
 import { Errno, hasErrno } from "../server/packets";
@@ -27,6 +28,7 @@ const TABLES_PER_CHECK = 200;
 
 /** Call it before the connection's transaction has read a table. */
 export async function openTableLocks({ context, settings }: Task, connection: Connection): Promise<TableLocks> {
+  await limitLockWaits(connection, context.config);
   if (settings.flavor === "mariadb") {
     const [session] = await connection.query<{ id: number }>("SELECT CONNECTION_ID() AS id");
     return new WatchedLocks(await connect(context), { connection, id: Number(session!.id) });
@@ -38,6 +40,13 @@ export async function openTableLocks({ context, settings }: Task, connection: Co
     release: async () => void (await connection.query("ROLLBACK TO SAVEPOINT unlocked")),
     close() {},
   };
+}
+
+/** Applies `snapshot.lock.timeout.ms` to the session, and returns it in seconds. */
+export async function limitLockWaits(connection: Connection, config: MysqlConfig): Promise<number> {
+  const seconds = Math.max(1, Math.ceil(config["snapshot.lock.timeout.ms"] / 1000));
+  await connection.query(`SET lock_wait_timeout = ${seconds}`);
+  return seconds;
 }
 
 /** The transaction keeps the metadata lock of this statement, so the definition cannot change afterwards. */

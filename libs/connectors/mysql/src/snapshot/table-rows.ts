@@ -6,9 +6,11 @@ import { ByteReader } from "../server/byte-reader";
 import type { Connection } from "../server/connection";
 import { COM_QUERY, commandPacket, isEnd } from "../server/packets";
 import { quoteName, quoteTable } from "../server/sql";
-import type { KeyOrder } from "./key-order";
+import { type KeyOrder, memberNumberOf, type SelectedRow } from "./key-order";
 
 const NULL_VALUE = 0xfb;
+/** The alias of a column's member number is its index and this suffix. No column's name can end with a space. */
+const NUMBER_SUFFIX = " number ";
 
 export function selectStatement(
   { definition, needed }: CapturedTable,
@@ -22,6 +24,10 @@ export function selectStatement(
     // The server prints only six digits of a FLOAT, but all digits of a DOUBLE.
     return kindOf(column) === "float" ? `${name} * 1e0 AS ${name}` : name;
   });
+  for (const column of order?.columns.filter(({ members }) => members) ?? []) {
+    const index = definition.columns.findIndex(({ name }) => name === column.name);
+    columns.push(`${memberNumberOf(column)} AS '${index}${NUMBER_SUFFIX}'`);
+  }
   const conditions = [after && order?.after(after), filter].flatMap((each) => (each ? `(${each})` : []));
   const where = conditions.length > 0 ? ` WHERE ${conditions.join(" AND ")}` : "";
   // The name alone would mean the expression for a float, for which the server would sort the table.
@@ -75,17 +81,20 @@ function columnNameOf(definition: Buffer): string {
   return reader.text(reader.packed());
 }
 
-function rowReader({ columns }: TableDefinition, names: readonly string[]): (packet: Buffer) => RawRow {
+function rowReader({ columns }: TableDefinition, names: readonly string[]): (packet: Buffer) => SelectedRow {
+  const numbered = names.map((name) => (name.endsWith(NUMBER_SUFFIX) ? parseInt(name) : -1));
   const indexes = names.map((name) => columns.findIndex((column) => column.name.toLowerCase() === name.toLowerCase()));
   const readers = indexes.map((index) => (index < 0 ? undefined : textReader(columns[index]!)));
   return (packet) => {
     const reader = new ByteReader(packet);
-    const row = new Array<RawValue>(columns.length);
+    const row: RawValue[] & { memberNumbers?: string[] } = new Array<RawValue>(columns.length);
     for (let at = 0; at < readers.length; at++) {
       const isNull = packet[reader.offset] === NULL_VALUE;
       const start = reader.skip(isNull ? 1 : reader.packed());
       const read = readers[at];
       if (read) row[indexes[at]!] = isNull ? null : read(packet, start, reader.offset);
+      else if (numbered[at]! >= 0)
+        (row.memberNumbers ??= [])[numbered[at]!] = packet.toString("latin1", start, reader.offset);
     }
     return row;
   };

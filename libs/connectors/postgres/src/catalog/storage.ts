@@ -17,6 +17,8 @@ export interface TableStorage {
   readonly types?: Readonly<Record<string, string>> | undefined;
   /** The OID of each generated column's expression, by `attnum`. It is kept only by a capture. */
   readonly expressions?: Readonly<Record<string, string>> | undefined;
+  /** The `attnum`s of the primary key, or else of the replica identity's index. It is kept only by a capture. */
+  readonly key?: string | null | undefined;
   /** The labels of the enums in its columns, by OID. */
   readonly labels: Readonly<Record<string, string>>;
   /** The entries of the publication that include it, each with the version of the publication. */
@@ -67,6 +69,8 @@ export function describeStorage(
        (SELECT coalesce(json_object_agg(attnum, d.oid ORDER BY attnum), '{}')
         FROM pg_attribute JOIN pg_attrdef d ON adrelid = attrelid AND adnum = attnum
         WHERE attrelid = c.oid AND attgenerated <> '') AS expressions,
+       (SELECT (indkey::int2[])[:indnkeyatts - 1]::text FROM pg_index
+        WHERE indrelid = c.oid AND (indisprimary OR indisreplident) ORDER BY indisprimary DESC LIMIT 1) AS key,
        (SELECT coalesce(json_object_agg(e.oid, enumlabel ORDER BY e.oid), '{}') FROM pg_enum e WHERE enumtypid IN (
           SELECT unnest(ARRAY[t.oid, typelem, typbasetype]) FROM pg_attribute JOIN pg_type t ON t.oid = atttypid
           WHERE attrelid = c.oid AND attnum > 0

@@ -62,7 +62,8 @@ export function noteVersion(
     for (const each of retyping(`The column ${column} of ${name}`, { from, to, capture: config.capture }))
       capture.states.suspect(table, each);
   }
-  if (JSON.stringify(known?.columns ?? columns) !== JSON.stringify(columns)) capture.states.noteRedefined(table);
+  if (known && JSON.stringify([known.columns, known.key]) !== JSON.stringify([columns, now.key]))
+    capture.states.noteRedefined(table);
   for (const column of known && !isReadAgain ? captured.columns : [])
     if (column.schema.defaultValue !== undefined && !known!.columns.some(([each]) => each === column.name))
       capture.states.repairs?.noteNewDefault(table, column.name);

@@ -82,7 +82,7 @@ export async function reviewStorage(scope: TableScope, connection: Connection, r
   for (const { now, known } of tables) {
     const table = streamed.get(now.oid)!;
     const isSame = isDeepStrictEqual([known?.columns, known?.labels], [now.columns, now.labels]);
-    if (!isSame && newest !== undefined) states.noteRedefined(table);
+    if ((!isSame || hasOtherKey({ now, known })) && newest !== undefined) states.noteRedefined(table);
     await reviewWritten(scope, connection, { table, now, isSettled: review.settled.has(table) });
   }
   const existing = new Set(review.all.map(({ oid }) => oid));
@@ -100,9 +100,9 @@ export async function reviewStorage(scope: TableScope, connection: Connection, r
     const name = qualifiedName(streamed.get(now.oid)!);
     if (!known && Number(state.get(`name:${name}`) ?? now.oid) !== now.oid) states.suspect(name, replacement(name));
   }
-  for (const { oid, parts, columns, types, expressions, labels, memberships } of tables.map(({ now }) => now)) {
+  for (const { oid, parts, columns, types, expressions, key, labels, memberships } of tables.map(({ now }) => now)) {
     const known: KnownStorage = { name: qualifiedName(streamed.get(oid)!), parts, columns, types, labels, memberships };
-    state.set(`storage:${oid}`, JSON.stringify(config.capture ? { ...known, expressions } : known));
+    state.set(`storage:${oid}`, JSON.stringify(config.capture ? { ...known, expressions, key } : known));
   }
   state.set(TABLES, JSON.stringify([...streamed.keys()]));
   state.set(NEWEST, String(review.all.at(-1)?.oid ?? 0));
@@ -204,6 +204,7 @@ function causeOfArrival({ name, now, known, filled, wasSkipped, publishesAllTabl
 function causeOfRemoval(comparison: Comparison): string | undefined {
   const { name, now, known, changedParts } = comparison;
   if (known && known.name !== name) return `${known.name} was renamed to ${name}`;
+  if (hasOtherKey(comparison)) return `The key of ${name} has changed`;
   const removed = Object.keys({ ...known?.parts, ...changedParts }).find((oid) => !(oid in now.parts));
   if (removed) return `The partition ${known?.parts[removed]?.[0] ?? changedParts[removed]} has left ${name}`;
   const returned = reattachedPart(comparison);
@@ -214,6 +215,10 @@ function causeOfRemoval(comparison: Comparison): string | undefined {
   const oid = rewrittenPart(comparison);
   if (oid === undefined || Number(oid) === now.oid || causeOfRewrite(comparison)) return undefined;
   return `The partition ${now.parts[oid]![0]} was rewritten or truncated`;
+}
+
+function hasOtherKey({ now, known }: Pick<Comparison, "now" | "known">): boolean {
+  return Boolean(known?.key && now.key) && known!.key !== now.key;
 }
 
 /** A detached partition has no events, unless it is published by itself. */

@@ -122,8 +122,9 @@ export class ChangeTranslator {
     const ownOffset = successor ? undefined : offset;
     const start = out.length;
     if (after === undefined) {
-      if (!this.scope.config["skipped.operations"].includes("d")) requireKey(table, change);
-      table.events.delete(out, before!, source, ownOffset);
+      const lacking = !this.scope.config["skipped.operations"].includes("d") && lackingKeyOf(table, change);
+      if (lacking) this.noteUnknownDelete(table, lacking);
+      else table.events.delete(out, before!, source, ownOffset);
     } else if (change.kind === "INSERT") table.events.create(out, after, source, ownOffset);
     else table.events.update(out, before ?? null, after, source, ownOffset);
     if (out.length === start) return;
@@ -131,6 +132,19 @@ export class ChangeTranslator {
     if (successor === undefined) return;
     table.events.create(out, successor, source, offset);
     this.markUnavailable(out, table, { after: change.successor }, GAPS.migrated);
+  }
+
+  /**
+   * A capture finds the deleted row by a comparison. Such deletes occur until a table with a new primary key has its identity.
+   * @throws DataError in other connectors
+   */
+  private noteUnknownDelete({ table }: CapturedTable, column: string): void {
+    const { states } = this.scope.capture;
+    const cause = `A delete in ${qualifiedName(table)} lacks the key column ${column}, which is not in the table's replica identity`;
+    if (states.repairs) return states.suspect(table, { cause, reach: "removed", isFrequent: true });
+    throw new DataError(
+      `${cause}. Name the identity's columns in message.key.columns, or set REPLICA IDENTITY FULL for later deletes.`,
+    );
   }
 
   /** Adds headers to the last record. */
@@ -195,11 +209,7 @@ function withRecordKey({ keyIndexes }: CapturedTable, { before, after, isKeyOnly
 }
 
 /** A required column that the replica identity lacks would get an invented value, which can be the key of another row. */
-function requireKey({ table, keyIndexes }: CapturedTable, { before, isKeyOnly }: RowChange): void {
+function lackingKeyOf({ table, keyIndexes }: CapturedTable, { before, isKeyOnly }: RowChange): string | undefined {
   const missing = keyIndexes.find((index) => isKeyOnly && before![index] === null && table.columns[index]!.isRequired);
-  if (missing === undefined) return;
-  throw new DataError(
-    `A delete in ${qualifiedName(table)} lacks the key column ${table.columns[missing]!.name}, which is not in the table's replica identity. ` +
-      "Name the identity's columns in message.key.columns, or set REPLICA IDENTITY FULL for later deletes.",
-  );
+  return missing === undefined ? undefined : table.columns[missing]!.name;
 }

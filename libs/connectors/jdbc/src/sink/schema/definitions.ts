@@ -13,6 +13,15 @@ export const signatureOf: (schema: Schema) => string = cachedBySchema((schema: S
   return digestOf(JSON.stringify([schema.type, schema.name, parameters, partsOf(schema)]));
 });
 
+/** A column of the key can need another type than other columns with its schema. */
+export function columnSignatureOf(schema: Schema, { isKey }: { isKey: boolean }): string {
+  return `${signatureOf(schema)}${isKey ? " key" : ""}`;
+}
+
+export function isOfKey(columnSignature: string): boolean {
+  return columnSignature.endsWith(" key");
+}
+
 function partsOf(schema: Schema): unknown {
   if (schema.type === "array") return signatureOf(schema.items);
   return schema.type === "struct" && schema.fields.map(({ name, schema }) => [name, signatureOf(schema)]);
@@ -21,7 +30,15 @@ function partsOf(schema: Schema): unknown {
 /** Undefined for a change that shows no definition. The same for all events of one version of a table. */
 export function definitionOf({ kind, event, valueSchema, keys }: Change): string | undefined {
   if (kind !== "write" || event === undefined || valueSchema === undefined) return undefined;
-  return `${signatureOf(valueSchema)} ${keys.map(({ name }) => name).join()}`;
+  return `${signatureOf(valueSchema)} ${keyNamesOf(keys)}`;
+}
+
+export function hasKey(definition: string, keys: Change["keys"]): boolean {
+  return definition.slice(definition.indexOf(" ") + 1) === keyNamesOf(keys);
+}
+
+export function keyNamesOf(keys: Change["keys"]): string {
+  return keys.map(({ name }) => name).join();
 }
 
 /** Cuts the changes before each one that has another definition than the previous one of its table. */

@@ -7,6 +7,7 @@ import { createRemovedRows, saveRows } from "../../verify/removed-rows";
 import { type Change, sourceTableOf } from "../changes";
 import type { TargetTable } from "../target-table";
 import { isSameFamily, keepsValues } from "./column-types";
+import { definitionOf, hasKey, isOfKey } from "./definitions";
 import { type SavedNote, type SchemaRecord, type SchemaRecords, SessionLock } from "./schema-records";
 
 export type Notes = Pick<SchemaRecords, "readNote" | "writeNote" | "inTurn">;
@@ -53,19 +54,29 @@ export async function saveOwnValues(
 }
 
 /** Those that a new field takes over, and all that the source lacks if the capture will delete the rows under their former keys. */
-function endangeredColumns(table: TargetTable, { keys, others }: Change, { known, done }: Migration): string[] {
-  if (known === undefined || [known.definition, known.savedFor].includes(done.definition)) return [];
+function endangeredColumns(table: TargetTable, change: Change, { known, done }: Migration): string[] {
+  const { keys, others } = change;
+  if (known === undefined || known.definition === done.definition) return [];
+  // The deletes of a former key do not show the present one.
+  if (known.savedFor && [done.definition, definitionOf({ ...change, keys: [] })].includes(known.savedFor)) return [];
   const typeOf = ({ columns }: SchemaRecord, field: string) => columns.find(({ name }) => name === field)?.type;
-  const hasNewKeys = keys.some(({ name }) => {
-    const [from, to] = [typeOf(known, name), typeOf(done, name)];
-    return from === undefined || to === undefined || !isSameFamily(from, to) || !keepsValues({ from, to });
-  });
+  const hasNewKeys =
+    !hasKey(known.definition, keys) ||
+    keys.some(({ name }) => {
+      const [from, to] = [typeOf(known, name), typeOf(done, name)];
+      return from === undefined || to === undefined || !isSameFamily(from, to) || !keepsValues({ from, to });
+    });
   const fields = [...keys, ...others];
+  // A renamed column of the key looks like a dropped one, but the source still has its values.
+  const added = done.columns.filter(({ name }) => typeOf(known, name) === undefined);
+  const renamed = known.columns
+    .filter(({ signature, type }) => isOfKey(signature) && added.some((each) => isSameFamily(type, each.type)))
+    .map(({ name }) => table.columnOf(name)?.name);
   return table.allColumns
     .filter(({ name, isGenerated }) => {
       if (isGenerated) return false;
       const field = fields.find((each) => table.columnOf(each.name)?.name === name);
-      return field ? typeOf(known, field.name) === undefined : hasNewKeys;
+      return field ? typeOf(known, field.name) === undefined : hasNewKeys && !renamed.includes(name);
     })
     .map(({ quoted }) => quoted);
 }

@@ -13,7 +13,7 @@ import {
   keepsValues,
   type Retype,
 } from "./column-types";
-import { definitionOf, signatureOf } from "./definitions";
+import { columnSignatureOf, definitionOf, hasKey, keyNamesOf, signatureOf } from "./definitions";
 import { saveOwnValues } from "./saved-rows";
 import type { SchemaRecord, SchemaRecords } from "./schema-records";
 
@@ -72,22 +72,24 @@ export class SchemaFollower {
    */
   async admitsDeletes(table: TargetTable, changes: readonly Change[]): Promise<boolean> {
     const last = this.deletes.get(displayName(table.name));
-    const deletion = changes.findLast(({ kind, event, valueSchema }) => kind === "delete" && event && valueSchema);
+    const deletions = changes.filter(({ kind, event, valueSchema }) => kind === "delete" && event && valueSchema);
+    const deletion = deletions.find(({ hasFormerKey }) => hasFormerKey) ?? deletions.at(-1);
     if (deletion === undefined) return last?.isAdmitted ?? true;
-    const signature = signatureOf(deletion.valueSchema!);
+    const signature = `${signatureOf(deletion.valueSchema!)} ${deletion.hasFormerKey ? keyNamesOf(deletion.keys) : ""}`;
     if (last?.isAdmitted && last.signature === signature) return true;
-    const isAdmitted = await this.records.inTurn(sourceTableOf(deletion)!, () =>
-      this.saveBefore(table, exampleOfDelete(deletion)),
-    );
+    const isAdmitted = await this.records.inTurn(sourceTableOf(deletion)!, () => this.saveBefore(table, deletion));
     this.deletes.set(displayName(table.name), { signature, isAdmitted });
     return isAdmitted;
   }
 
-  private async saveBefore(table: TargetTable, example: Change): Promise<boolean> {
+  private async saveBefore(table: TargetTable, deletion: Change): Promise<boolean> {
     const { records, log } = this;
+    const example = exampleOfDelete(deletion);
     const source = sourceTableOf(example)!;
     const known = await records.read(source);
     if (known === undefined || known.definition === definitionOf(example)) return true;
+    // The first write with the present key has saved the values.
+    if (deletion.hasFormerKey && !hasKey(known.definition, deletion.keys)) return true;
     await this.checkWriter();
     await table.describe();
     const { done } = await planOf(table, example, { known, log });
@@ -169,7 +171,7 @@ export async function planOf(
   for (const field of fieldsWithParameters(change)) {
     const { name } = field;
     const isKey = change.keys.some((key) => key.name === name);
-    const signature = `${signatureOf(field.schema!)}${isKey ? " key" : ""}`;
+    const signature = columnSignatureOf(field.schema!, { isKey });
     const [former, column] = [columns.get(name), table.columnOf(name)];
     if (former?.signature === signature && !isResync) continue;
     const mayChange = column !== undefined && !column.isGenerated && (isResync || former !== undefined);
