@@ -13,7 +13,8 @@ function filesIn(folder: string): string[] {
 }
 
 const connectSuites = ["incidents", "copy", "captures", "schemas"].map((name) => `tools/verify/connect/${name}`);
-const files = ["libs", "apps", "tools/verify/problems", "tools/verify/sql/view-copies", ...connectSuites]
+const otherSuites = ["problems", "sql/view-copies", "tenant-administration"].map((name) => `tools/verify/${name}`);
+const files = ["libs", "apps", ...otherSuites, ...connectSuites]
   .flatMap(filesIn)
   .filter((path) => !path.startsWith("libs/cores/problems/") && !path.endsWith("problems/catalog.spec.ts"));
 const read = (path: string) => readFileSync(join(root, path), "utf8");

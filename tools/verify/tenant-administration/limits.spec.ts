@@ -2,7 +2,7 @@
 import { join } from "node:path";
 import { KafkaError } from "@moldau/base";
 import { type Admin, createAdmin, createConsumer, createProducer } from "@moldau/client";
-import { eventually, quietPeriod } from "@moldau/e2e-support";
+import { eventually, quietPeriod, remedied } from "@moldau/e2e-support";
 import { KafkaStreams, Serdes, StreamsBuilder } from "@moldau/streams";
 import { PASSWORD, type SecuredCluster, startSecuredCluster } from "./secured-cluster";
 
@@ -124,6 +124,12 @@ it("limits connections across both gateways", async () => {
     } finally {
       await Promise.all(atOne.map((admin) => admin.close()));
     }
+  });
+
+  const findings = async () => (await root.describePipeline())!.findings.filter(({ tenant }) => tenant === "few");
+  await remedied("tenant-connections-rejected", findings, async (message) => {
+    expect(message).toMatch(/^tenant few: .*limit of 5 connections \(--max-connections\)/);
+    await root.alterTenant("few", { connections: 20 });
   });
 });
 

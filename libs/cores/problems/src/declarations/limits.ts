@@ -16,6 +16,17 @@ export const LIMIT_PROBLEMS = {
     remedy: "Delete what the tenant no longer needs, or raise the limit with `moldau tenant alter`.",
     page: "security/tenants.md#limits",
   },
+  "tenant-connections-rejected": {
+    checks: ["gateways"],
+    level: "warning",
+    isSelfContained: true,
+    text: ({ limit }: { limit: number }) =>
+      `Connections were closed, because the tenant has reached its limit of ${limit} connections (--max-connections). Stop unused clients, or have the cluster's administrator raise the limit.`,
+    cause:
+      "A gateway has closed a new connection of a tenant in the last 5 minutes. Kafka's protocol cannot tell the client why.",
+    remedy: "Stop unused clients, or raise the limit with `moldau tenant alter`.",
+    page: "security/tenants.md#limits",
+  },
   "coordinator-memory-full": {
     checks: ["coordinators"],
     level: "degraded",

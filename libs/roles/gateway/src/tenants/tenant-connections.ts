@@ -1,6 +1,8 @@
+import { type HealthFinding, TENANT_LIMIT_OPTIONS } from "@moldau/extensions";
 import type { RoleContext } from "@moldau/host";
 import { type MetadataImage, storedDocuments } from "@moldau/metadata";
 import type { Connection } from "@moldau/net";
+import { finding } from "@moldau/problems";
 import type { QuotaShares } from "@moldau/quotas";
 import { isSameMembership, type Membership, tenantNamed, tenantOf, tenantsOf } from "@moldau/tenants";
 import { sleep } from "@moldau/timers";
@@ -15,6 +17,8 @@ import { TenantTraffic, trafficCounters } from "./tenant-traffic";
  * of all tenants, so a rejected connection stays open for this long.
  */
 const REJECTED_OPEN_MS = 500;
+/** Health reports a rejection for this long, unless the limit changes. */
+const REJECTION_KEPT_MS = 300_000;
 
 /** What is stored with a connection. */
 export interface TenantSession {
@@ -40,13 +44,17 @@ export class TenantConnections {
   limitsRequestTime = false;
 
   constructor(
-    private readonly context: Pick<RoleContext<"gateway">, "nodeId" | "observer" | "peers" | "telemetry">,
+    private readonly context: Pick<
+      RoleContext<"gateway">,
+      "nodeId" | "observer" | "peers" | "telemetry" | "clock" | "facts"
+    >,
     private readonly shares: QuotaShares,
     private readonly connections: () => Iterable<TenantConnection>,
   ) {
     const { metrics } = context.telemetry;
     this.admission = new ConnectionAdmission(context, this.traffic);
     this.counters = trafficCounters(metrics);
+    context.facts?.provide(() => ({ findings: this.findings() }));
     metrics.gauge("moldau_tenant_connections", "Open connections of a tenant's users.", ["tenant"], () =>
       [...this.traffic.values()].map(({ name, connections }) => [[name], connections]),
     );
@@ -75,6 +83,7 @@ export class TenantConnections {
       this.admission.request(tenant, (isAdmitted) => {
         if (isAdmitted) return resolve(bind(connection, tenant));
         tenant.rejected.value++;
+        tenant.lastRejection = { atMs: this.context.clock.monotonicMs(), limit };
         const reason = `the tenant ${tenant.name} has reached its limit of ${limit} connections`;
         void sleep(REJECTED_OPEN_MS, { ref: false }).then(() => reject(new CloseConnection(reason)));
       }),
@@ -116,6 +125,15 @@ export class TenantConnections {
 
   stop(): void {
     this.admission.report(false);
+  }
+
+  private findings(): HealthFinding[] {
+    const sinceMs = this.context.clock.monotonicMs() - REJECTION_KEPT_MS;
+    return [...this.traffic.values()].flatMap(({ name, limits, lastRejection: last }) => {
+      if (last === undefined || last.atMs < sinceMs || last.limit !== limits.connections) return [];
+      const details = { subject: TENANT_LIMIT_OPTIONS.connections, limit: last.limit };
+      return { tenant: name, ...finding("tenant-connections-rejected", details) };
+    });
   }
 
   private trafficOf(name: string): TenantTraffic {

@@ -37,6 +37,8 @@ export class TenantTraffic {
   /** The admitted connections that are open. */
   connections = 0;
   readonly rejected: Cell;
+  /** The last rejection of a connection, with the limit of that time. */
+  lastRejection: { atMs: number; limit: number } | undefined;
   private readonly produced: Cell;
   private readonly consumed: Cell;
   private readonly throttled: Cell;
