@@ -59,10 +59,10 @@ export interface Verification {
 const rounded = (value: number | null | undefined): number | undefined =>
   typeof value === "number" ? Math.round(value * 10) / 10 : undefined;
 
-/** Records and errors come from other systems, and must not control the terminal. */
+/** Replaces control characters, because records and errors come from other systems and must not control the terminal. */
 export const printable = (text: string): string => text.replace(/\p{Cc}/gu, " ");
 
-/** Kafka shows a connector as RUNNING while all its tasks have failed. */
+/** Returns the failed connector or task, if any. Kafka shows a connector as RUNNING even if all its tasks have failed. */
 export const failureOf = ({ connector, tasks }: Status): StatusEntry | undefined =>
   [connector, ...tasks].find(({ state }) => state === "FAILED");
 

@@ -1,4 +1,7 @@
-// What the cluster side of a worker uses. Nothing here knows of the worker group or of the configuration and status topics.
+// The interface through which a worker runs plug-ins. Nothing here knows of the worker group or of the config and status topics.
+//
+// A capture is a source connector that keeps its topics equal to the tables of a database. A copy of such a table is either its
+// topic, or the table to which a sink writes that topic.
 import type { CaptureFormat } from "@moldau/extensions";
 import type { ClientOptions } from "@moldau/client";
 import type { KeyDefinition, Position, Properties, SinkConnector, TableStatus } from "@moldau/connect";
@@ -182,7 +185,7 @@ export interface CaptureRemoval {
 
 export interface VerifyRequest {
   readonly table: string;
-  /** The connector whose table is the copy. Without it, the topic is. */
+  /** The sink whose table is compared with the source's table. Without a sink, the topic is compared. */
   readonly sink?: ResolvedConfig | undefined;
   /** Whether to create the sink's table for an empty table. */
   readonly createsTable?: boolean;
@@ -233,14 +236,14 @@ export interface Verification {
 
 export interface Replay {
   readonly replayed: number;
-  /** Records that failed again. They are in the dead-letter topic once more, or still. */
+  /** Records that failed again and became new dead letters, or that cannot be replayed. */
   readonly failed: number;
 }
 
 /** The runtime's methods reject with a `ConfigError` if the caller is at fault. No error contains a secret. */
 export interface TaskRuntime {
   readonly isExactlyOnce: boolean;
-  /** One for each of the worker's keys that has no effect. */
+  /** One warning for each of the worker's keys that has no effect. */
   readonly warnings: readonly string[];
   plugins(): Promise<readonly PluginInfo[]>;
   /** Finds a plug-in by its class name or an alias. The `ConfigError` for an unknown name lists the nearest names. */
@@ -271,7 +274,7 @@ export interface TaskRuntime {
   verifyTables(config: ResolvedConfig, request: VerifyTablesRequest): Promise<readonly TableOutcome[]>;
   /** Rebuilds the sink's table beside the present one, swaps the two, and compares it. */
   resync(config: ResolvedConfig, request: VerifyRequest): Promise<Verification>;
-  /** Gives the sink's tables the definitions in the source's catalog. Returns those that need another attempt. */
+  /** Gives the sink's tables the definitions in the source's catalog. Returns the tables that need another attempt. */
   followSchemas(config: ResolvedConfig, request: SchemaRequest): Promise<readonly string[]>;
   /** The source's tables whose copies a sink lists as pending, because they may differ from their topics. */
   pendingRepairs(sink: ResolvedConfig): Promise<readonly string[]>;

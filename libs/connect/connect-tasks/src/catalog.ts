@@ -52,7 +52,10 @@ export class Catalog<P extends Named> {
   }
 }
 
-/** An operator's plug-in keeps its name, and its short name, when a later release includes a transform of that name. */
+/**
+ * Whether an operator's plug-in takes precedence over this built-in transform. It then keeps its name and its short name when a
+ * later release includes a transform of that name.
+ */
 export function isReplaceable({ name }: Named): boolean {
   return /^((io\.confluent\.connect|io\.debezium)\.transforms|com\.github\.jcustenborder)\./.test(name);
 }

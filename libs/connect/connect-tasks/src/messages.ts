@@ -104,7 +104,7 @@ export function zeroCounters(): Counters {
   return { records: 0, bytes: 0, filtered: 0, skipped: 0, deadLetters: 0, retries: 0 };
 }
 
-/** A task sends one each second, which also shows that its thread responds. */
+/** A task sends a report each second, which also shows that its thread responds. */
 export interface Report {
   /** The counts since the previous report. */
   readonly counters: Counters;

@@ -60,7 +60,8 @@ class Runtime implements TaskRuntime {
       tls,
       sasl: hasTokens ? { mechanism: sasl.mechanism, extensions: sasl.extensions } : sasl,
     };
-    const { sampleRatio } = (this.spans = new TaskSpans(options, this.config));
+    this.spans = new TaskSpans(options, this.config);
+    const { sampleRatio } = this.spans;
     this.pool = new ThreadPool({
       data: { client: copied, groupId, configTopic, offsetsTopic, properties, config: this.config, sampleRatio },
       spans: this.spans,
@@ -182,7 +183,7 @@ class Runtime implements TaskRuntime {
     return this.runComparison("followSchemas", config, { ...request, onProgress() {} });
   }
 
-  /** It can take hours, so it has a thread outside the pool's limits. */
+  /** Runs a comparison in a thread outside the pool's limits, because it can take hours. */
   private async runComparison<N extends "verify" | "verifyTables" | "resync" | "followSchemas">(
     name: N,
     config: ResolvedConfig,

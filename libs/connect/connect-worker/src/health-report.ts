@@ -6,7 +6,7 @@ import { connectorStatusView, taskStatusView } from "./http/views";
 import type { StoredConnector } from "./state/config-state";
 import { taskIdOf } from "./state/task-id";
 
-/** A few retries are normal. */
+/** A task is reported as retrying only after an outage of this length, because a few retries are normal. */
 const OUTAGE_MS_MIN = 15_000;
 
 /** Reports this worker and its connectors to the cluster. Returns the function that ends the reports. */

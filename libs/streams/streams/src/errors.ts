@@ -24,7 +24,7 @@ export class StreamsRuntimeError extends Error {
   }
 }
 
-/** A task has found out something with which it will succeed when it starts again. */
+/** Requests a rollback and a restart of a task that has learned something with which its next start will succeed. */
 export class RestartNeeded extends Error {}
 
 /** The error or the first of its causes that has this type. */

@@ -84,7 +84,10 @@ export class RunningTopology {
     return snapshotOf(this.#topology, store, partition);
   }
 
-  /** The offset before which the output of a topology with `inLockstep` is the result of one cut, if this instance has a whole one. */
+  /**
+   * Returns the end offset of the output at the last committed cut of a topology with `inLockstep`. Undefined if this instance
+   * has committed no cut yet, or only a part of the latest one.
+   */
   committedEnd(): number | undefined {
     const { tasks, plan } = this.#topology;
     return tasks?.context.lockstep?.committedEndOf(plan.applicationId);

@@ -15,7 +15,7 @@ import { type RecordedApplication, withWorkloadRecord } from "./workload-record"
 export class StreamsRuntime {
   readonly #settings: RuntimeSettings;
   readonly #declaresWorkloads: boolean;
-  /** A topology stays here until its record shows that it has ended. */
+  /** A topology stays here until its workload record shows that it has ended. */
   readonly #records = new Map<HostedTopology, RecordedApplication>();
   #opening: Promise<Engine> | undefined;
   #engine: Engine | undefined;

@@ -1,3 +1,4 @@
+// Keeps an application's workload record: the entry in the cluster that lists its groups, topics and incidents.
 import { createWorkloadReporter, type WorkloadDeclaration } from "@moldau/client";
 import type { TopologyPlan } from "@moldau/topology";
 import { incident, STREAMS_WARNINGS } from "@moldau/problems";

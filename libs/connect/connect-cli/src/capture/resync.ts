@@ -12,7 +12,9 @@ export async function resync(call: CaptureCall, table: string): Promise<void> {
   if (sink === undefined) throw new CliError(`${call.name} is not a copy; name its JDBC sink with --sink`);
   let shown = "";
   const data = await runVerification(call, { connector, route: "resyncs", table, sink }, async (progress) => {
-    if (progress !== shown) await note(session, printable((shown = progress)));
+    if (progress === shown) return;
+    shown = progress;
+    await note(session, printable(progress));
   });
   if (data.state === "FAILED") throw new CliError(printable(data.message));
   if (data.differences.length > 0) session.exitCode = 1;

@@ -12,6 +12,7 @@ import type { Config } from "./plan";
 type Keys = Readonly<Record<string, string>>;
 export type Sides<T> = Record<"source" | "sink", T>;
 
+/** What the user has requested: the planned connectors, and the options that change them. */
 export interface Wishes {
   readonly plan: Sides<Config>;
   /** The keys from `--source-config` and `--sink-config`. */
@@ -21,6 +22,7 @@ export interface Wishes {
   readonly hasFormerDefaults: boolean;
 }
 
+/** The decisions for a copy, together with its existing connectors. */
 export interface Form {
   readonly isCapture: boolean;
   readonly format: CaptureFormat;

@@ -130,7 +130,10 @@ export async function ensureConnectors(session: Session, api: WorkerApi, wishes:
   return configs;
 }
 
-/** A connector of an earlier release lacks some keys of the plan. */
+/**
+ * Throws if the stored connector differs. Planned keys that it lacks are mostly ignored, because an earlier release did not set
+ * them.
+ */
 function checkSame(stored: Config, config: Config, given: Keys): void {
   const selection = ["table.include.list", "schema.include.list", "exact.schema.enabled"];
   const keys = [...Object.keys({ ...stored, ...given }), ...selection];

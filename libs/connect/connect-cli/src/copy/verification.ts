@@ -73,7 +73,7 @@ function verifierOf({ source, sink, repairs }: Copy) {
   return { connector: source.name, route: repairs ? "repairs" : "copies", sink: sink.name } as const;
 }
 
-/** The result throws if a connector has stopped. */
+/** Returns a progress callback, which throws if one of the connectors has stopped. */
 function watcherOf({ api, source, sink }: Copy, show: Show): Show {
   return async (progress, finished) => {
     for (const each of [source, sink]) await runningStatus(api, each.name);
@@ -99,7 +99,10 @@ function resultOf(
   return { name, rows, repaired, problem: state === "STALE" && isCapture(source) ? `stale: ${detail}` : undefined };
 }
 
-/** The worker runs few verifications at once, and that of an interrupted command lasts for another minute. */
+/**
+ * Retries `start` after status 429. The worker runs few verifications at once, and one of an interrupted command lasts for
+ * another minute.
+ */
 async function whenAdmitted<T>(session: Session, start: () => Promise<T>, show: Show): Promise<T> {
   for (;;) {
     try {

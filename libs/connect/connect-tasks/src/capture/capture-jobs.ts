@@ -26,7 +26,10 @@ export async function formatInTopics({
   return undefined;
 }
 
-/** Removes what a capture has created. Each step can be repeated, and the marks, which list the topics, go last. */
+/**
+ * Removes what a capture has created. Each step can be repeated, because the topic of commit marks, which list the topics, is
+ * deleted last.
+ */
 export async function removeCapture(connector: Connector, request: RemovalRequest): Promise<CaptureRemoval> {
   const { admin, context, scope } = connector;
   const plugin = connector.plugin as SourceConnector;

@@ -1,4 +1,8 @@
 // The worker's part of a capture's task: it keeps the topics, notices when one has lost records, and marks the commits.
+//
+// A commit mark is a record in the capture's marks topic. It lists the end offsets of all table topics after one commit of the
+// database, and the tables that are stale. A review checks the topics and their settings, at an interval and when the tables
+// change.
 import { isDeepStrictEqual } from "node:util";
 import { timerMs } from "@moldau/base";
 import type { CapturedTables, Position, SourceConnector, SourceState, TableReader, TableTopics } from "@moldau/connect";
@@ -18,6 +22,7 @@ import { findDifference } from "./topic-difference";
 interface Options {
   readonly commits: Commits;
   readonly state: SourceState;
+  /** Returns the task's last stored source offset. */
   stored(this: void): Position | undefined;
 }
 
@@ -120,11 +125,11 @@ export class CaptureTask implements TableTopics {
     for (const [name, topic] of topics) {
       const { origin, ranges } = described.get(topic)!;
       const isEmpty = ranges.every(({ end }) => end === 0);
-      const cause = known.has(name)
-        ? (known.get(name) !== origin || endsBefore(ranges, marked)) && `The topic ${topic} may have lost records`
-        : !(isEmpty && isStart && this.isFirstStart) && `${name} has not been compared with the topic ${topic} yet`;
-      if (cause) this.tables!.suspect(name, cause);
-      else if (isEmpty && !known.has(name)) unregistered.push(name);
+      if (known.has(name)) {
+        const mayHaveLostRecords = known.get(name) !== origin || endsBefore(ranges, marked);
+        if (mayHaveLostRecords) this.tables!.suspect(name, `The topic ${topic} may have lost records`);
+      } else if (isEmpty && isStart && this.isFirstStart) unregistered.push(name);
+      else this.tables!.suspect(name, `${name} has not been compared with the topic ${topic} yet`);
       if (known.get(name) !== origin || !this.cuts.ends.has(topic))
         this.cuts.ends.set(
           topic,
@@ -133,8 +138,10 @@ export class CaptureTask implements TableTopics {
       origins.set(name, origin);
     }
     state.set(ORIGINS, JSON.stringify([...origins]));
-    [this.reviewed, this.topics, this.reviewDueMs] = [wanted, topics, performance.now() + timerMs(REVIEW_MS)];
-    // One connection is open at a time.
+    this.reviewed = wanted;
+    this.topics = topics;
+    this.reviewDueMs = performance.now() + timerMs(REVIEW_MS);
+    // Registrations run one after another, so that only one database connection is open for them.
     if (unregistered.length > 0)
       this.registering = this.registering.then(() => this.registerSchemas(unregistered)).catch(() => undefined);
     if (!hasMarks) return;

@@ -14,7 +14,7 @@ const DELETE_RETENTION = "delete.retention.ms";
 const TABLE_TOPIC = {
   "cleanup.policy": "compact",
   "max.message.bytes": String(RECORD_BYTES_MAX),
-  // A reader that is less far behind sees every event, and every commit as it was.
+  // A reader that lags by less than this sees every event, and therefore the exact state at every commit.
   "min.compaction.lag.ms": String(HOUR_MS),
   // A sink can stand still for any time, and its offsets may expire meanwhile. Raising this value only when a reader is behind
   // would be too late, because the first compaction fixes the end of a tombstone (KIP-534). No value means "unlimited".
@@ -42,7 +42,10 @@ function settingsOf({ topicGroups }: Connector, name: string) {
   };
 }
 
-/** Returns false if the principal may not: the ACLs of a copy of release 0.5 can cover only the names that begin with `PREFIX.`. */
+/**
+ * Creates the topic for commit marks. Returns false if the principal lacks the permission: the ACLs of a copy from release 0.5
+ * may cover only the names that begin with `PREFIX.`.
+ */
 export async function createMarksTopic(connector: Connector): Promise<boolean> {
   const settings = settingsOf(connector, marksTopicOf(connector));
   const created = ensureTopic(connector.admin, { ...settings, partitions: 1, configs: MARKS_TOPIC });
@@ -100,7 +103,7 @@ export async function prepareTopics(
   return unchanged;
 }
 
-/** Returns undefined if the capture has written none. */
+/** Returns the capture's last commit mark, or undefined if it has written none. */
 export async function lastMark(connector: Connector): Promise<CommitMark | undefined> {
   const { admin, clients, scope } = connector;
   const ranges = await rangesOf(admin, await partitionsOf(admin, marksTopicOf(connector)), "read_committed");

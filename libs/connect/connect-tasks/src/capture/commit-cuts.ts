@@ -1,19 +1,25 @@
 // Finds the ends of a capture's topics at each commit of the database. Offsets are known only from acknowledgements, which
 // arrive later and in any order between topics, so each record is counted in the stretch between two commits.
+//
+// These ends are the cut of that commit.
 
+/** The tables whose topics do not match them, each with the cause. */
 export type Stale = ReadonlyMap<string, string>;
 
 /** The records between two commits. */
 export class Stretch {
   /** The number of records in this stretch that are neither acknowledged nor skipped. */
   pending = 0;
-  /** Set at the commit that ends it. */
+  /** The stale tables at the commit that ends this stretch. Undefined until then. */
   stale: Stale | undefined;
   readonly ends = new Map<string, number[]>();
 
   acknowledged(topic: string, { partition, offset }: { partition: number; offset: number }): void {
     let ends = this.ends.get(topic);
-    if (ends === undefined) this.ends.set(topic, (ends = []));
+    if (ends === undefined) {
+      ends = [];
+      this.ends.set(topic, ends);
+    }
     ends[partition] = Math.max(ends[partition] ?? 0, offset + 1);
     this.pending--;
   }

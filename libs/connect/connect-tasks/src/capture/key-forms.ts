@@ -1,5 +1,5 @@
-// Compaction compares the bytes of keys, and those include the key's schema. After a migration of the key, a row's earlier
-// record would therefore outlive the later ones, and even the tombstone.
+// Classifies the keys in a table's topic. Compaction compares the bytes of keys, which include the key's schema. After a
+// migration of the key, a row's earlier record would therefore outlive its later records, and even its tombstone.
 import { isDeepStrictEqual } from "node:util";
 import { cachedBySchema, type Schema } from "@moldau/connect";
 
@@ -23,7 +23,10 @@ function valuesOf(schema: Schema): string {
   );
 }
 
-/** All schemas are those that a reader of the topic gets. */
+/**
+ * Returns a function that classifies a record's key against the `current` key schema. All schemas must be as a reader of the
+ * topic gets them.
+ */
 export function keyFormsOf(
   current: Schema | undefined,
 ): (record: { key: unknown; keySchema?: Schema | undefined }) => KeyForm {

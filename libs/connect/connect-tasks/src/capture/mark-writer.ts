@@ -1,4 +1,5 @@
-// Writes the marks of a capture's commits. One is on its way at a time, and the next has the latest commit.
+// Writes a capture's commit marks: records with the end offsets of its topics after a commit of the database. Only one mark is
+// in flight at a time, and the next one describes the latest commit, so commits in between get no mark.
 import { hasCode, KafkaError, timerMs } from "@moldau/base";
 import { createProducer } from "@moldau/client";
 import type { CapturedTables } from "@moldau/connect";
@@ -68,7 +69,8 @@ export class MarkWriter {
 
   private async sendAll(): Promise<void> {
     const { connector } = this.task;
-    for (this.isSending = true; this.next !== undefined && !connector.scope.isStopping;) {
+    this.isSending = true;
+    while (this.next !== undefined && !connector.scope.isStopping) {
       const value = this.next;
       this.next = undefined;
       try {

@@ -1,7 +1,8 @@
-// Whether a row may refer to one of the deleted parents. The database compares by the column's collation, so in doubt it may.
+// Tests whether a row's foreign key may refer to one of the deleted parent rows. The database compares by the column's
+// collation, which is unknown here, so a doubtful row counts as referring.
 import type { Reference, Struct, Value } from "@moldau/connect";
 
-/** No collation takes two such texts for equal, unless they differ only in case or in final spaces. */
+/** In every collation, two such texts are equal only if they differ at most in case and in trailing spaces. */
 const PLAIN_TEXT = /^[\w.@:/ -]*$/;
 
 /** Equal values have the same token, whose first letter is their type. Undefined if the value has none. */

@@ -1,8 +1,9 @@
 // Finds the rows in which a capture's topic differs from its table.
 //
-// The repair writes each of them that the table still has. A key among them whose last record is older than the comparison is
-// then known to have no row, and is deleted. That also holds for a key that is only thought to differ, so a filter can stand
-// for the keys, and "all keys" for a comparison that has failed. If the extent of the difference is known, the table is not compared.
+// The repair writes each of these rows that the table still has. If a differing key's last record is then still older than the
+// comparison, the key has no row, and is deleted. This is also correct for a key that does not really differ. The keys can
+// therefore be kept in a Bloom filter, and a comparison that has failed can report all keys. If the extent of the difference is
+// known, the table is not compared.
 import { isDeepStrictEqual } from "node:util";
 import { cachedBySchema, formatJson, type Position, type Schema, type SinkRecord } from "@moldau/connect";
 import type { ConnectRecord, Extent, SourceConnector, TopicDifference } from "@moldau/connect";
@@ -126,7 +127,10 @@ function referringKeys(
   });
 }
 
-/** Stands before the key of a record whose bytes are not those of the present key. No JSON text begins with it. */
+/**
+ * A record with an outdated key form is compared under `~FN~KEY`, where F is the first letter of its `KeyForm`, and N numbers
+ * its key schema. No JSON text begins with this character.
+ */
 const OUTDATED = "~";
 
 function compareKeys(

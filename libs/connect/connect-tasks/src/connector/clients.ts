@@ -34,7 +34,7 @@ const PLAIN_KEY =
   /^(?:bootstrap\.servers|ssl\.(?:\w+\.(?:password|type)|endpoint\.identification\.algorithm|enabled\.protocols|cipher\.suites))$/;
 const TOKEN_URL = "sasl.oauthbearer.token.endpoint.url";
 
-/** Returns undefined if `findings` has got errors. */
+/** Returns undefined after it has added errors to `findings`. */
 export async function resolveClients(
   properties: Properties,
   worker: ThreadServices,

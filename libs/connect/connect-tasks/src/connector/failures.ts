@@ -117,7 +117,10 @@ const CALLER_ERRORS: readonly number[] = [
   KafkaError.SASL_AUTHENTICATION_FAILED,
 ];
 
-/** Awaits a request of the admin client that a sink can do without. Only its consumer may have been given credentials. */
+/**
+ * Awaits an optional request, and returns undefined if authentication or authorization fails. A sink may have credentials only
+ * for its consumer, and none for its admin client.
+ */
 export async function unlessForbidden<T>(request: Promise<T>): Promise<T | undefined> {
   try {
     return await request;
@@ -128,7 +131,10 @@ export async function unlessForbidden<T>(request: Promise<T>): Promise<T | undef
   }
 }
 
-/** A setting or a change of the target repairs any other failure without a loss, so only unreadable bytes are worth skipping. */
+/**
+ * Suggests skipping only for unreadable bytes. Any other failure can be fixed without a loss, by a setting or a change of the
+ * target.
+ */
 function remedyOf({ step, record, cause }: BadRecord): string {
   const isRead = step.stage.endsWith("_CONVERTER") && record?.offset !== undefined;
   const namesConverter = /converter/i.test(messageOf(cause));

@@ -2,7 +2,7 @@ import { createWorkloadReporter, type WorkloadReporter } from "@moldau/client";
 import type { Log } from "@moldau/connect";
 import type { Connector } from "./connector";
 
-/** Stores the incidents of a task in its connector's record, as the worker's principal. */
+/** Stores the incidents of a task in its connector's workload record, as the worker's principal. */
 export function storeIncidents({ name, common, scope }: Connector, log: Log = scope.log): WorkloadReporter {
   const { worker, redact } = scope;
   const reporter = createWorkloadReporter({
@@ -23,7 +23,8 @@ export function storeIncidents({ name, common, scope }: Connector, log: Log = sc
 }
 
 /**
- * Waits for an incident that nothing would open again. A cluster that stores none leaves only the warning in the log.
+ * Waits until the incidents are stored, for one that no later run would report again. If the cluster does not support
+ * incidents, only the warning in the log remains.
  * @throws if the cluster cannot be reached
  */
 export async function ensureStored(reporter: WorkloadReporter, subject: string): Promise<void> {

@@ -114,7 +114,7 @@ export interface CodecOptions {
   readonly incompatibleSchemas?: "fail" | "relax" | undefined;
 }
 
-/** Returns undefined if `findings` has got errors. */
+/** Returns undefined after it has added errors to `findings`. */
 export async function createRecordCodec(
   properties: Properties,
   scope: Scope,

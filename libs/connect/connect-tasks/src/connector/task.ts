@@ -21,10 +21,10 @@ export class Task<P extends ConnectorPlugin = ConnectorPlugin> {
   lag: () => Pick<Report, "lagSeconds" | "lagRecords"> = () => ({});
   tables: (() => readonly TableStatus[] | undefined) | undefined;
   tracer: Tracer | undefined;
-  /** A capture goes on after a bad row of one of its tables. Returns whether the record is such a row. */
+  /** Set by a capture, which continues after a bad row of one of its tables. It returns whether the record is such a row. */
   onBadRecord: ((error: BadRecord) => boolean) | undefined;
   readonly deadLetters: DeadLetterQueue | undefined;
-  /** A commit waits for it, because the task does not meet the cause of an incident again afterwards. */
+  /** Each commit first flushes the incidents, because the task will not see their cause again after the commit. */
   readonly incidents: Pick<WorkloadReporter, "flush">;
   readonly isTolerant: boolean;
   private lastError: TaskError | undefined;
@@ -123,7 +123,9 @@ export class Task<P extends ConnectorPlugin = ConnectorPlugin> {
 
   private changedTables(): Report["tables"] {
     const tables = this.tables?.();
-    return isDeepStrictEqual(tables, this.reportedTables) ? undefined : (this.reportedTables = tables);
+    if (isDeepStrictEqual(tables, this.reportedTables)) return undefined;
+    this.reportedTables = tables;
+    return tables;
   }
 
   private countRetry(error: unknown): string {

@@ -6,7 +6,7 @@ export function partitionName({ topic, partition }: TopicPartition): string {
   return `${topic}-${partition}`;
 }
 
-/** None if the topic does not exist. */
+/** Returns an empty list if the topic does not exist. */
 export async function partitionsOf(admin: Admin, topic: string): Promise<TopicPartition[]> {
   try {
     const [description] = await admin.describeTopics([topic]);
@@ -70,7 +70,10 @@ export async function* readRanges(
       let isIdle = true;
       for (const [reader, end] of unread) {
         const records = reader.read(BATCH_RECORDS_MAX).filter(({ offset }) => offset < end);
-        if (reader.position >= end && unread.delete(reader)) reader.close();
+        if (reader.position >= end) {
+          unread.delete(reader);
+          reader.close();
+        }
         if (records.length === 0) continue;
         isIdle = false;
         yield records;

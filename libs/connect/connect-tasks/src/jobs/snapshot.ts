@@ -5,7 +5,7 @@ import type { Connector } from "../connector/connector";
 import { sendSignal } from "../source/signals";
 import { withinTimeLimit } from "./task-configs";
 
-/** The job closes the reader. @throws ConfigError */
+/** Opens a reader of the table, which is closed when the job ends. @throws ConfigError */
 export async function openTable(connector: Connector, table: string): Promise<TableReader> {
   const { context, scope } = connector;
   const open = tableOpener(connector);
@@ -13,6 +13,7 @@ export async function openTable(connector: Connector, table: string): Promise<Ta
 }
 
 export async function snapshot(connector: Connector, { tables, stop }: SnapshotRequest): Promise<void> {
+  // This throws for a connector that captures no tables.
   tableOpener(connector);
   if (connector.context.config["snapshot.mode"] === "initial_only") {
     throw new ConfigError("An incremental snapshot is part of the stream, and snapshot.mode=initial_only has none.");

@@ -5,7 +5,10 @@ import type { Connector } from "../connector/connector";
 const POLL_MS = 1_000;
 const WAIT_MS = 600_000;
 
-/** A copy differs for as long as it follows a migration, so such a result is replaced by a comparison after that. */
+/**
+ * Runs `verify`. If that finds differences or fails while the copy follows a migration, waits for the migration and verifies
+ * again, because a copy is expected to differ until then.
+ */
 export async function despiteMigration(
   { scope }: Connector,
   { table, schemas }: { table: string; schemas: () => Promise<CopySchemas | undefined> },

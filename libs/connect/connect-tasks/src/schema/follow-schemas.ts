@@ -76,10 +76,10 @@ class SchemaJob {
     });
   }
 
-  /** The source shares the job's log, and must not open incidents for the sink. */
+  /** A copy of the job's log, with the sink's incidents. The source uses the job's log, and must not open incidents for the sink. */
   private readonly log: Log;
   private readonly incidents;
-  /** Any table's reader serves for the catalog. */
+  /** The reader of the first table. Its `sibling` method reads the definitions of all other tables. */
   private catalog: TableReader | undefined;
   /** The pending waits, by topic. The tables that share one wait for it once. */
   private readonly waits = new Map<string, Promise<void>>();
@@ -195,6 +195,7 @@ class SchemaJob {
     }
   }
 
+  /** Opens incidents for the rows that migrations have saved. Returns false if another session is swapping the table. */
   private async reportSaved(subject: string, known?: SinkRecord): Promise<boolean> {
     const example = known ?? (await this.exampleOf(subject));
     if (example === undefined) return true;

@@ -14,7 +14,7 @@ export interface RebuildOptions extends CompareOptions {
   readonly isRequested: boolean;
 }
 
-/** The table is locked for the last events, so they are first caught up with a few times. */
+/** The rounds that write new events before the swap. They leave few events for the swap itself, which locks the table. */
 const CATCH_UPS = 2;
 
 /** Returns whether a delete may have missed both tables. */
@@ -38,7 +38,8 @@ export async function rebuildTable(source: Connector, options: RebuildOptions) {
     for await (const records of table.records()) {
       const transformed = records.flatMap((record) => source.transform(record) ?? []);
       await rebuild.write(await receivedBy({ source, sink }, transformed));
-      onProgress(`Rebuilding the copy of ${name}`, (count += records.length));
+      count += records.length;
+      onProgress(`Rebuilding the copy of ${name}`, count);
     }
     await untilStored(await table.mark());
     for (let round = 0; round < CATCH_UPS; round++) {

@@ -15,20 +15,20 @@ interface Block extends PartitionOffset {
 export class BlockedPartitions {
   private readonly blocks = new Map<string, Block>();
   /** The partitions for which an earlier task may have left an incident open. */
-  private readonly unproven = new Set<string>();
+  private readonly mayHaveIncident = new Set<string>();
 
   constructor(
     private readonly consumer: Pick<Consumer, "seek" | "pause" | "resume">,
     private readonly log: Log,
   ) {}
 
-  /** The consumer must not fetch them. */
+  /** The blocked partitions that wait for their next attempt. The consumer must not fetch them. */
   get paused(): TopicPartition[] {
     return [...this.blocks.values()].filter(({ retryAtMs }) => retryAtMs !== undefined);
   }
 
   assigned(partitions: readonly TopicPartition[]): void {
-    for (const partition of partitions) this.unproven.add(partitionName(partition));
+    for (const partition of partitions) this.mayHaveIncident.add(partitionName(partition));
   }
 
   revoked(partitions: readonly TopicPartition[]): void {
@@ -41,7 +41,7 @@ export class BlockedPartitions {
     if (this.blocks.get(subject)?.message !== message)
       reportIncident(this.log, incident("blocked-partition", { subject, error: message }));
     this.blocks.set(subject, { topic, partition, offset, message, retryAtMs: performance.now() + RETRY_MS });
-    this.unproven.add(subject);
+    this.mayHaveIncident.add(subject);
     this.consumer.pause([{ topic, partition }]);
     this.consumer.seek({ topic, partition, offset });
   }
@@ -59,7 +59,8 @@ export class BlockedPartitions {
   committed(offsets: readonly PartitionOffset[]): void {
     for (const position of offsets) {
       const subject = partitionName(position);
-      if (position.offset <= (this.blocks.get(subject)?.offset ?? -1) || !this.unproven.delete(subject)) continue;
+      if (position.offset <= (this.blocks.get(subject)?.offset ?? -1) || !this.mayHaveIncident.delete(subject))
+        continue;
       this.blocks.delete(subject);
       this.log.incidents?.resolve(incidentKeyOf("blocked-partition", { subject }));
     }

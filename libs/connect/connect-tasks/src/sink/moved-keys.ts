@@ -29,7 +29,7 @@ const SAMPLE_RECORDS = 100;
 
 export class MovedKeyReader {
   private readonly layouts = new Map<string, Layout>();
-  /** Each partition has been read from a time up to an offset. */
+  /** What has been read of each partition: the records from the time `sinceMs` up to `offset`. */
   private readonly cursors = new Map<string, { readonly sinceMs: number; offset: number }>();
 
   constructor(

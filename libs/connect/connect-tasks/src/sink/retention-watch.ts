@@ -1,4 +1,4 @@
-// A record that a sink only buffers is lost in a crash once its topic has deleted it.
+// Finds the buffered records that a sink should write soon. Once its topic has deleted such a record, a crash would lose it.
 import type { TopicPartition } from "@moldau/connect";
 import type { Connector } from "../connector/connector";
 import { messageOf, sentence } from "../connector/failures";
@@ -34,6 +34,7 @@ export class RetentionWatch {
   private retentionOf(topic: string): Retention {
     const known = this.topics.get(topic) ?? { retention: ASSUMED, refreshAtMs: 0 };
     if (performance.now() < known.refreshAtMs) return known.retention;
+    // No further request is sent until this one has ended.
     known.refreshAtMs = Infinity;
     this.topics.set(topic, known);
     void this.describe(topic).then((retention) => {

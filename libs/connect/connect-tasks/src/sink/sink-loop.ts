@@ -240,7 +240,10 @@ export class SinkLoop {
     }
   }
 
-  /** The records that replace the lost ones are polled later, so their turn comes after this one. */
+  /**
+   * Discards the unwritten records that the log has lost. The records that replace them are polled later, so `inTurn` handles
+   * them afterwards.
+   */
   private onTruncated(truncation: LogTruncation): void {
     const { divergingOffset: offset } = truncation;
     reportTruncation(this.task.connector, truncation);

@@ -45,7 +45,10 @@ export class SinkProgress {
     return this.of(partition) !== undefined;
   }
 
-  /** A sink that fails at its first record commits that offset, so that it notices if retention overtakes it. */
+  /**
+   * Sets the offsets at a partition's first record. A sink that fails there still commits that offset, so it notices if
+   * retention deletes the record.
+   */
   polled(record: PartitionOffset): void {
     const progress = this.of(record);
     if (progress?.handled === -1) progress.handled = progress.accepted = progress.confirmed = record.offset;

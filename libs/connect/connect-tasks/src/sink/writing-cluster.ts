@@ -4,7 +4,10 @@ import type { WritingCluster } from "@moldau/connect";
 import { unlessForbidden } from "../connector/failures";
 import type { ThreadServices } from "../thread/scope";
 
-/** It asks as the worker, because a connector's own principal may not know the worker's topics. */
+/**
+ * Identifies the cluster for which tasks write. It uses the worker's credentials, because a connector's principal may lack
+ * access to the worker's topics.
+ */
 export async function writingClusterOf({ client, configTopic }: ThreadServices): Promise<WritingCluster | undefined> {
   if (configTopic === undefined) return undefined;
   const admin = createAdmin(client);

@@ -19,6 +19,7 @@ export interface Commits {
   /** False while a transaction is open that cannot end before more records have been read. */
   readonly canRest: boolean;
   start(): Promise<void>;
+  /** Call it before an item is written. */
   before(): Promise<void> | undefined;
   /** Call it when an item has been written. With `endsBatch`, no later item of its batch has an offset. */
   after(item: SourceItem, endsBatch: boolean): Promise<void> | undefined;
@@ -46,7 +47,10 @@ class PendingOffsets {
     if (this.state.hasChanges)
       for (const change of this.state.takeChanges()) this.offsets.set(partitionId(change.partition), change);
     if (this.last?.partition === partition) this.last.offset = offset;
-    else this.offsets.set(partitionId(partition), (this.last = { partition, offset }));
+    else {
+      this.last = { partition, offset };
+      this.offsets.set(partitionId(partition), this.last);
+    }
   }
 
   take(): SourceOffset[] {
@@ -121,7 +125,7 @@ export class PeriodicCommits implements Commits {
     const offsets = this.pending.take();
     await Promise.all([this.writer.flush(), this.task.incidents.flush()]);
     if (offsets.length === 0) return;
-    // An offset, or the deletion of a signal, relies on the entries of the state before it.
+    // State entries are written first, because an offset, or the deletion of a signal, relies on them.
     const changed = offsets.filter((each) => this.isNew(each));
     const isEntry = (each: SourceOffset): boolean => isState(each) && each.offset !== null;
     for (const part of [changed.filter(isEntry), changed.filter((each) => !isEntry(each))]) {
@@ -198,7 +202,7 @@ export class TransactionalCommits implements Commits {
     const boundary = common["transaction.boundary"];
     this.intervalMs = boundary === "interval" ? boundaryIntervalMs(common, scope) : POLL_INTERVAL_MS;
     this.needsEnd = boundary === "connector";
-    // Other sources may never give an offset.
+    // A source that does not declare exactly-once may never give an offset, so its transactions cannot wait for one.
     this.needsOffset = plugin.exactlyOnce?.(context.config) ?? false;
   }
 

@@ -42,11 +42,12 @@ function placeOf(partition: Position): { partition?: number } {
 /** One connector's offsets. Its own topic, if it has one, takes precedence over the worker's (KIP-618). */
 export class OffsetStore {
   readonly state = new OffsetState((partition) => this.get(partition));
-  /** Where the signals after `load` appear. */
+  /** The offset from which to read the signals that are sent after `load`. */
   signalsStart: (Location & { readonly offset: number }) | undefined;
   private readonly shared: Location;
   private readonly own: Location | undefined;
   private readonly stored = new Map<string, Stored>();
+  /** All record keys that each source partition has had, by partition id. A deletion must cover each of them. */
   private readonly keys = new Map<string, Set<string>>();
 
   constructor(private readonly connector: Connector) {
@@ -106,7 +107,8 @@ export class OffsetStore {
     let isSending = false;
     // One request at a time, so that memory is bounded while the worker's cluster is unavailable.
     const send = async (): Promise<void> => {
-      for (isSending = true; latest.size > 0;) {
+      isSending = true;
+      while (latest.size > 0) {
         const records = [...latest.values()].map((each) => ({ ...this.recordOf(each), topic: shared.topic }));
         latest.clear();
         await producer

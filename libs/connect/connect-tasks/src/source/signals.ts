@@ -1,5 +1,6 @@
-// Signals reach a task through Kafka, so any worker can send one, also while the connector is stopped. The worker's own
-// are entries of the source's state, which the task deletes with its next offset.
+// A signal is a JSON command for a source, such as a request for a snapshot. Signals reach a task through Kafka, so any worker
+// can send one, even while the connector is stopped. The worker stores its own signals as entries of the source's state, which
+// the task deletes with its next offset.
 import { randomUUID } from "node:crypto";
 import { type ClientOptions, createPartitionReaders } from "@moldau/client";
 import { OffsetState, type SignalOptions, type SourceState } from "@moldau/connect";

@@ -44,8 +44,9 @@ export async function runSource(task: Task<SourceConnector>): Promise<void> {
   let stored = store.list().find((each) => !isState(each))?.offset ?? undefined;
   listeners.push((offset) => (stored = offset));
   const capture = task.connector.isCapture
-    ? (commits.writer.capture = new CaptureTask(task, { commits, state: store.state, stored: () => stored }))
+    ? new CaptureTask(task, { commits, state: store.state, stored: () => stored })
     : undefined;
+  commits.writer.capture = capture;
   listeners.push(() => capture?.onCommitted());
   let lag: LagReport | undefined;
   task.lag = () => ({ lagSeconds: lag && lagSecondsAt(performance.now(), lag) });
@@ -76,7 +77,7 @@ export async function runSource(task: Task<SourceConnector>): Promise<void> {
   const items = plugin.read(context)[Symbol.asyncIterator]();
   await pump(items, { commits, capture }, scope).catch((error: unknown) => scope.fail(error));
   await commits.finish().catch((error: unknown) => {
-    // The rejected record may have been the only one.
+    // A restart repeats records only if one was written. The rejected record may have been the only one.
     scope.repeatsRecords = commits.writer.hasWritten;
     scope.fail(error);
   });
@@ -130,5 +131,6 @@ async function pump(
     if (!mayRead()) await scope.until(mayRead);
   }
   await commits.sourceEnded();
+  // The task stays RUNNING until it is stopped.
   await scope.until(() => false);
 }

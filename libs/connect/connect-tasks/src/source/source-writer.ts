@@ -83,7 +83,7 @@ export class SourceWriter {
   /** Set for a capture. */
   capture: { readonly cuts: CommitCuts; onAcknowledged(): void } | undefined;
   private readonly topics = new Map<string, Topic>();
-  /** A record is neither in Kafka nor among the dead letters, so no later offset may be stored. */
+  /** Set once a record is neither in Kafka nor among the dead letters. No later offset may then be stored. */
   private loss: { readonly error: unknown } | undefined;
 
   constructor(
@@ -204,9 +204,12 @@ export class SourceWriter {
     const traced = tracer?.startSource(delivery.topic, delivery.headers);
     if (traced) ({ span: delivery.span, headers: delivery.headers } = traced);
     connector.scope.usesTopic(delivery.topic);
-    if (this.capture) (delivery.stretch = this.capture.cuts.current).pending++;
+    if (this.capture) {
+      delivery.stretch = this.capture.cuts.current;
+      delivery.stretch.pending++;
+    }
     this.producer.enqueue(delivery, delivery);
-    // The producer has copied them, and each garbage collection would copy these views. A dead letter needs the key.
+    // The producer has copied the bytes, so the views are released to spare the garbage collector. A dead letter needs the key.
     delivery.value = null;
     if (!this.task.isTolerant) delivery.key = null;
   }

@@ -98,7 +98,9 @@ export class SupervisedTask implements RunningTask {
       const run: Run = { redact: (text) => text, isEnding: false, silentMs: 0, reportsOverLimit: 0 };
       const startMs = performance.now();
       this.run = run;
-      const failure = await (this.runEnded = this.execute(run));
+      const execution = this.execute(run);
+      this.runEnded = execution;
+      const failure = await execution;
       this.run = undefined;
       if (run.isEnding || performance.now() - startMs > pauses.maxMs) failures = 0;
       if (failure !== undefined && run.isEnding) this.log("warn", run.redact(failure.message));
@@ -134,6 +136,7 @@ export class SupervisedTask implements RunningTask {
     }
   }
 
+  /** Reports the failure, and waits before the restart. If `pauseMs` is Infinity, only `restart` or `stop` ends the wait. */
   private pauseAfter({ message, stack, record }: Failure, { redact }: Run, pauseMs: number): Promise<void> {
     const cause = redact(message).replace(/\s*\n\s*/g, " ");
     this.totals.lastError = redactError({ message: cause, atMs: Date.now(), record }, redact);
@@ -149,7 +152,10 @@ export class SupervisedTask implements RunningTask {
     });
   }
 
-  /** It counts its own calls instead of the time, so that a suspended process does not look like a hanging task. */
+  /**
+   * Ends a thread that has stopped reporting. It counts its own calls instead of the time, so that a suspended process does not
+   * look like a hanging task.
+   */
   private watch(run: Run): void {
     const limitMs = this.supervision.config["task.hang.timeout.ms"];
     run.silentMs += REPORT_MS;

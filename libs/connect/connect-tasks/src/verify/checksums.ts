@@ -1,8 +1,8 @@
 // Finds the ranges of keys in which a table may differ from its copy, by checksums that their databases compute.
 //
-// The two databases may order the keys differently. The ranges then still cover all rows of the copy, but could overlap, and
-// a row that is equal in one range would be extra in another. That takes a range whose end is not after its start, which is
-// empty. So the checksums count only if each range between two keys has a row in the copy.
+// The two databases may order the keys differently. The ranges then still cover all rows of the copy, but could overlap, so that
+// a row is equal in one range and extra in another. An overlap requires a range whose end is not after its start, and such a
+// range is empty. The checksums are therefore used only if each range between two keys has a row in the copy.
 import { isDeepStrictEqual } from "node:util";
 import type { CopyReader, KeyRange, TableChecksums } from "@moldau/connect";
 
@@ -14,14 +14,20 @@ export interface Sides {
 }
 
 export interface SummedRanges {
-  /** The rows in the other ranges. */
+  /** The number of rows outside the `unequal` ranges. */
   readonly equalRows: number;
   readonly unequal: readonly KeyRange[];
 }
 
-/** A range that differs is compared row by row, which takes far longer than the round trips for a further one. */
+/**
+ * The size of a range. It is limited, because a range that differs is compared row by row, which takes far longer than an extra
+ * range.
+ */
 const ROWS = { min: 16, first: 256, max: 8192 };
-/** A statement keeps a migration of its table waiting, and with it all who come after that. */
+/**
+ * The target duration of a checksum statement. A running statement blocks a migration of its table, and all statements queued
+ * after it.
+ */
 const STATEMENT_MS = 200;
 /** If none of so many ranges is equal, a column probably has a type that spells its values differently. */
 const TRIAL_RANGES = 6;

@@ -41,7 +41,7 @@ export interface Copy {
 /** A row of the table, before and after the source's transforms. */
 export type Sample = Readonly<Record<"original" | "transformed", ConnectRecord>>;
 
-/** Another attempt may succeed. */
+/** The table was altered or truncated during a comparison. Another attempt may succeed. */
 export class TableChangedError extends Error {}
 
 function originOf(record: ConnectRecord): string | undefined {
@@ -97,7 +97,7 @@ export async function throughConverters(
   return received;
 }
 
-/** `entriesOf` may replace the entry of a record of the topic. */
+/** Returns the table's topic as a `Copy`. `entriesOf` may replace the entry of a record. */
 export async function topicCopy(
   source: Connector,
   sample: Sample,
@@ -140,7 +140,7 @@ export function checkSink(sink: Connector, topic: string): void {
   if (!readsTopic(common, topic)) throw new ConfigError(`The connector ${name} does not read the topic ${topic}.`);
 }
 
-/** Whether its transforms change at most the topic. */
+/** Whether the connector's transforms change at most the topic of a record. */
 export function keepsRows({ common, context }: Connector): boolean {
   const typeOf = (alias: string): string => context.properties[`transforms.${alias}.type`]?.trim() ?? "";
   return common.transforms.every((alias) =>
@@ -171,7 +171,10 @@ export async function receivedBy(
   return throughTransforms(sink, await throughConverters(records, { source, reader: sink }));
 }
 
-/** The rows bypass the converters, which may lose their types, unless those change the names of fields. */
+/**
+ * Returns the sink's table as a `Copy`. The source's rows bypass the converters, which may lose their types, unless the
+ * converters change the names of fields.
+ */
 export async function tableCopy(
   { source, sink }: Connectors,
   sample: Sample,
@@ -210,7 +213,10 @@ export async function tableCopy(
   };
 }
 
-/** A record of the topic keeps its place. Spreading the fields instead would be the slowest step of a comparison. */
+/**
+ * Makes a sink record, and keeps its position if it has one. The fields are listed, because a spread would be the slowest step
+ * of a comparison.
+ */
 function placed(
   record: ConnectRecord & Partial<Pick<SinkRecord, "originalTopic" | "offset">>,
   readFrom: string,
@@ -220,7 +226,10 @@ function placed(
   return { topic, originalTopic, partition, offset, timestampMs, key, keySchema, value, valueSchema, headers };
 }
 
-/** Trying the converters takes several requests to the registry, which cost more than the comparison of a small table. */
+/**
+ * Whether the converters are known to keep all field names. Trying them takes several requests to the registry, which cost more
+ * than the comparison of a small table.
+ */
 function hasPlainNames({ source, sink }: Connectors, { transformed }: Sample): boolean {
   const steps = [source, sink].flatMap(({ codec }) => [codec.steps.key, codec.steps.value]);
   const names = JSON.parse(namesIn(transformed)) as (string[] | false)[];

@@ -22,7 +22,7 @@ export function digestOf(text: string): readonly [number, number] {
 
 const FILTER_BITS = 1 << 25;
 
-/** A set of a fixed size. It may also contain keys that were not added, and more of them as it fills. */
+/** A Bloom filter of a fixed size. It may also contain keys that were not added, and more of them as it fills. */
 export class KeyFilter {
   private bits: Uint8Array | undefined;
 

@@ -16,7 +16,7 @@ export interface RoundOptions extends CompareOptions {
   readonly sink: Connector;
   readonly repair: CopyRepair;
   readonly deletes: boolean;
-  /** With it, a row without a delete event is kept, or saved first. */
+  /** If this is set, a row without a delete event is either kept, or saved before it is deleted. */
   readonly caution?: Caution | undefined;
 }
 
@@ -31,13 +31,13 @@ const BATCH_ROWS = 500;
 const BATCH_CHARACTERS = 1 << 20;
 
 export class RepairRound {
-  /** The rows that it has tried to change. An event may have made that needless. */
+  /** The number of rows that the round has tried to change. An event may have made a change unnecessary. */
   found = 0;
   written = 0;
   deleted = 0;
   /** Why a row could not be written, although another round may succeed. */
   obstacle: string | undefined;
-  /** Why it has kept extra rows, although it was to delete them. */
+  /** Why the round has kept extra rows that it was meant to delete. */
   keptBecause: string | undefined;
   private copy!: Copy;
   private sample!: Sample;
@@ -45,9 +45,9 @@ export class RepairRound {
   private unequalKeys: readonly KeyRange[] | undefined;
   /** The offset of each partition up to which `changed` has the keys of the events. */
   private readonly ends = new Map<number, number>();
-  /** A key that it has by mistake is left to the next round. */
+  /** The keys that have had an event since the comparison began. A false positive leaves that row to the next round. */
   private readonly changed = new KeyFilter();
-  /** A key that it has by mistake is written with the values that it has. Deletions need the exact keys. */
+  /** The keys whose rows must be written. A false positive only rewrites an equal row. Deletions need the exact keys. */
   private outdated: KeyFilter | undefined;
 
   constructor(
@@ -144,12 +144,16 @@ export class RepairRound {
         characters += row.cells.reduce((sum, cell) => sum + (cell?.length ?? 0), 0);
         if (batch.length >= BATCH_ROWS || characters > BATCH_CHARACTERS) await flush();
       }
-      onProgress(`Repairing the copy of ${name}`, (count += records.length));
+      count += records.length;
+      onProgress(`Repairing the copy of ${name}`, count);
     }
     if (batch.length > 0) await flush();
   }
 
-  /** Repeats a transaction without the rows that have had an event. Returns the number of the others. */
+  /**
+   * Runs `change` for the rows without an event, and repeats it if one of them gets an event meanwhile. Returns the number of
+   * rows changed.
+   */
   private async unlessChanged<Row extends { readonly key: string }>(
     all: readonly Row[],
     change: (rows: readonly Row[], mayCommit: () => Promise<boolean>) => Promise<void>,
@@ -180,7 +184,10 @@ export class RepairRound {
   }
 }
 
-/** The announcement precedes the commit, so that no crash can leave rows removed without it. */
+/**
+ * Returns a deletion that saves the rows, and calls `onSaving` before the commit, so that no crash can remove rows without an
+ * incident.
+ */
 function announcing(archive: RowArchive, caution: Caution): CopyRepair["delete"] {
   return (table, locators, mayCommit) =>
     archive.remove(table, locators, async () => {

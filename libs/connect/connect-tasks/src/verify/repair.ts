@@ -41,7 +41,7 @@ export async function verifyOrRepair(
   return (await Verifier.open(source, input)).verify(input.table, input.directory);
 }
 
-/** A thread and its connections cost more than the comparison of a small table, so these tables share them. */
+/** Verifies several tables with one thread and one set of connections, which cost more than the comparison of a small table. */
 export async function verifyTables(source: Connector, input: InputOf<"verifyTables">): Promise<TableOutcome[]> {
   const { scope } = source;
   const verifier = await Verifier.open(source, input);
@@ -65,7 +65,7 @@ class Verifier {
   }
 
   private readonly readers: Readers;
-  /** The source shares the job's log, and must not open incidents for the sink. */
+  /** A copy of the job's log, with the sink's incidents. The source uses the job's log, and must not open incidents for the sink. */
   private readonly log: Log;
   private incidents: WorkloadReporter | undefined;
   private repair: CopyRepair | undefined;

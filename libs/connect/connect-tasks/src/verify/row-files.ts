@@ -66,7 +66,7 @@ function isSameCell(a: Cell, b: Cell): boolean {
   return a[0] === b[0] && a[1] === b[1];
 }
 
-/** Only their times order the records of different partitions. */
+/** Orders the records of one partition by offset, and records of different partitions by timestamp. False if a place is unknown. */
 function isBefore(a: Place | null | undefined, b: Place | null | undefined): boolean {
   if (!a || !b) return false;
   const [partitionOfA, offsetOfA, timestampMsOfA] = a;

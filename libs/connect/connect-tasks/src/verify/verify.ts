@@ -1,7 +1,7 @@
 // Compares a table with its copy while both change.
 //
-// The topic's end is noted before either side is read, and again when the source has written all changes up to the end of
-// the reading. A key without an event between the two has not changed on either side, so any difference in it is real.
+// The topic's end offsets are noted before either side is read, and again once the source has captured all changes up to the end
+// of the reading. A key without an event between these offsets has not changed on either side, so any difference in it is real.
 import { statfs } from "node:fs/promises";
 import { isDeepStrictEqual } from "node:util";
 import { ConfigError, formatJson, type KeyRange, type Position, type TableReader } from "@moldau/connect";
@@ -215,7 +215,10 @@ async function throwIfBlocked({ name, admin, common }: Connector, partitions: re
   if (blocked) throw new Error(`${blocked.message} ${blocked.repair}`);
 }
 
-/** `lagging` returns the connector's position for as long as that is behind. */
+/**
+ * Waits until `lagging` returns undefined. Until then, it must return the connector's position, and the wait fails if that
+ * stands still.
+ */
 async function untilCaughtUp({ name, scope }: Connector, lagging: () => Promise<string | undefined>): Promise<void> {
   const limitMs = STALL_MS + scope.worker.config["offset.flush.interval.ms"];
   scope.emit({ type: "progress", text: `Waiting for the connector ${name} to catch up` });

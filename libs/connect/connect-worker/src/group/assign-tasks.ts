@@ -1,5 +1,8 @@
 // Sticky, cooperative assignment (KIP-415). A task that must move is assigned to no worker in one round, and to its new
 // worker in a later round, after the old one no longer claims it.
+//
+// A worker claims the tasks that it may be running. A task is held, and stays unassigned, while it may still run on a worker
+// that has dropped out of the group.
 import { assert } from "@moldau/base";
 import { parseTaskId, type TaskId } from "../state/task-id";
 
@@ -41,6 +44,7 @@ class Share {
 
   constructor(readonly id: string) {}
 
+  /** Returns how many tasks of the same connector this worker has. */
   siblingsOf(task: TaskId): number {
     return this.counts.get(parseTaskId(task).connector) ?? 0;
   }
@@ -101,6 +105,7 @@ function assertSafe({ assigned, held, nextRoundInMs }: Plan, { workers, tasks }:
   assert(!isFinal || given.length === tasks.length, "a task is left without a worker and without another round");
 }
 
+/** Finds the unclaimed tasks whose holder has left the group less than `holdMs` ago. `waitMs` is the time until the first is free. */
 function holdBack(unclaimed: ReadonlySet<TaskId>, view: GroupView) {
   const present = new Set(view.workers.map(({ id }) => id));
   const missingSinceMs = new Map<string, number>();

@@ -148,7 +148,8 @@ export class WorkerGroup {
   private accept(bytes: Uint8Array): void {
     if (this.isLeaving) return;
     if (bytes.length === 0) return this.member!.rejoin();
-    const assignment = (this.assignment = decode<Assignment>(bytes));
+    const assignment = decode<Assignment>(bytes);
+    this.assignment = assignment;
     const { leader, workers, tasks, held, nextRoundInMs } = assignment;
     this.rebalances++;
     this.problem = undefined;
@@ -165,7 +166,7 @@ export class WorkerGroup {
   private async prepareToJoin(isLost: boolean): Promise<void> {
     clearTimeout(this.nextRound);
     if (isLost) this.giveUp("the group has continued without this worker");
-    // Any worker may become the leader, which needs the current state. The wait must stay within the others' leases.
+    // Any worker may become the leader, which needs the current state. The wait must stay within the other workers' leases.
     const waitMs = this.settings.sessionTimeoutMs / 2;
     await Promise.all([this.listener.whenReleased(waitMs), this.isLeaving || this.store.refresh(waitMs)]);
   }

@@ -19,7 +19,7 @@ export class ConnectorSupervisor {
   /** The target that stores the connector's offsets, for the workload record. Undefined until the plug-in is known. */
   offsetsTarget: string | undefined;
   private seen: StoredConnector | undefined;
-  /** The last result of the plug-in. `dueMs` is when it is asked again. */
+  /** The task configurations that the plug-in last returned. They are requested again at `dueMs`, or never if it is Infinity. */
   private generated: { revision: number; tasks: readonly Properties[]; dueMs: number } | undefined;
   private version: string | undefined;
   private configOffset: number | undefined;
@@ -32,7 +32,8 @@ export class ConnectorSupervisor {
     private readonly services: Services,
     private readonly leadership: Leadership,
   ) {
-    // Until the connector's release is stored, each status must keep the version from which it follows.
+    // The connector's release is derived from the version in its status, so each status keeps that version until the release is
+    // stored.
     this.version = services.store.statuses.connectors.get(name)?.version ?? undefined;
     this.reconciler = new Reconciler(
       () => this.reconcile(),
@@ -50,7 +51,7 @@ export class ConnectorSupervisor {
     this.reconciler.wake();
   }
 
-  /** With `isFinal`, no other worker has taken over yet. */
+  /** Stops supervising. `isFinal` means that this worker is shutting down, and no other worker has taken over yet. */
   close({ isFinal }: { isFinal: boolean }): void {
     const { services, version } = this;
     const key = StatusKey.connector(this.name);
@@ -93,7 +94,7 @@ export class ConnectorSupervisor {
     return dueMs < Infinity && connector.targetState === "STARTED" ? dueMs - performance.now() : undefined;
   }
 
-  /** The new record causes another run. */
+  /** Stores the release in the connector's record. Reading that record back triggers another `reconcile`. */
   private storeRelease(connector: StoredConnector, release: string | undefined): Promise<void> {
     return this.leadership.change(this.name, async (write) => {
       if (this.isClosed || this.seen !== connector) return;

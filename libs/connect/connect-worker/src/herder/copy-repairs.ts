@@ -1,5 +1,7 @@
-// On the leader, repairs the tables that the sinks of copies list as pending. The list is in each target, and reading it takes a
-// thread, so it is read only after a change of the leader or of the writing cluster, during an incident, and at long intervals.
+// On the leader, repairs the tables of copies. A copy is a capture (a source connector) and a sink that writes its tables to
+// another database. The sink lists the tables that need a repair in that database. A review reads the list and repairs them.
+// It takes a thread, so it runs only after a change of the leader or of the writing cluster, during an incident, and at long
+// intervals.
 import { isCapture, SOURCE_CONNECTOR_KEY } from "@moldau/extensions";
 import { type Copy, CopySchemas } from "./copy-schemas";
 import { Reconciler } from "./reconciler";
@@ -11,14 +13,14 @@ const RETRY_MS = 10_000;
 /** Failed comparisons of large tables take at most a quarter of the time. */
 const PAUSE_FACTOR = 3;
 const REVIEW_MS = 600_000;
-/** Apache Kafka stores no incidents. */
-const BLIND_REVIEW_MS = 60_000;
-/** The name of the source's table follows it. */
+/** The interval of reviews if incidents cannot be read, as with Apache Kafka, which stores none. */
+const REVIEW_WITHOUT_INCIDENTS_MS = 60_000;
+/** The key of such an incident is this prefix, followed by the name of the source's table. */
 const INCIDENT_PREFIX = "pending-repair:";
 
 interface Review {
   readonly atMs: number;
-  /** The term of the writing cluster in which the list was read. Undefined if that has failed. */
+  /** The start of the writing cluster's term in which the list was read. Undefined if reading the list has failed. */
   readonly sinceMs: number | undefined;
   /** The tables that have failed, or could not be compared yet. */
   readonly left: readonly string[];
@@ -90,7 +92,7 @@ export class CopyRepairs {
       const ageMs = performance.now() - (last?.atMs ?? -Infinity);
       const isDue =
         last?.sinceMs !== sinceMs ||
-        ageMs > (workloads ? REVIEW_MS : BLIND_REVIEW_MS) ||
+        ageMs > (workloads ? REVIEW_MS : REVIEW_WITHOUT_INCIDENTS_MS) ||
         [...reported, ...last.left].some((table) => this.canCompare(copy, table));
       if (isDue && ageMs >= (last?.pauseMs ?? 0) && this.isCurrent(copy))
         this.reviews.set(copy.sink.name, await this.review(copy, { sinceMs, reported }));
@@ -98,7 +100,7 @@ export class CopyRepairs {
     return POLL_MS;
   }
 
-  /** A status that lists only some tables leaves out those that are in sync. */
+  /** Whether the capture has finished the table's snapshot. A shortened status omits the tables that are in sync first. */
   private canCompare({ source }: Copy, table: string): boolean {
     const status = this.services.store.statuses.tables.get(source.name);
     const state = status?.tables.find(({ name }) => name === table)?.state;
@@ -137,7 +139,8 @@ export class CopyRepairs {
 
   private async repair(copy: Copy, table: string): Promise<void> {
     const { services } = this;
-    const { cancel } = (this.running = { copy, cancel: new AbortController() });
+    const cancel = new AbortController();
+    this.running = { copy, cancel };
     try {
       await services.runtime.verify(services.resolve(copy.source.config), {
         table,

@@ -1,5 +1,5 @@
-// On the leader, has the tables of copies follow their sources' catalogs. A capture's status tells which tables have a new
-// definition, and a sink's incidents which ones wait for the worker. A new leader looks at all tables once.
+// On the leader, applies the schema changes of source tables to their copies. A capture's status shows which tables have a new
+// definition, and a sink's incidents show which tables wait for the worker. A new leader checks all tables once.
 import { addTo } from "@moldau/base";
 import type { TableStatus } from "@moldau/connect";
 import type { SchemaRequest } from "@moldau/connect-tasks";
@@ -7,6 +7,7 @@ import type { StoredConnector } from "../state/config-state";
 import { Reconciler } from "./reconciler";
 import type { Services } from "./services";
 
+/** A capture, and the sink that writes its tables to another database. */
 export type Copy = Readonly<Record<"source" | "sink", StoredConnector>>;
 
 const POLL_MS = 1_000;
@@ -22,7 +23,7 @@ const INCIDENT_KEY = /^(?:rebuilding-copy|outdated-columns):(.*)/s;
 
 interface Attempt {
   readonly revision: number | undefined;
-  /** Set if it has failed. */
+  /** Set if the attempt has failed. */
   readonly retry?: { readonly atMs: number; readonly pauseMs: number };
   readonly endedMs: number;
 }
@@ -45,7 +46,7 @@ export class CopySchemas {
   private readonly reconciler: Reconciler;
   private incidentsDueMs = 0;
 
-  /** `copies` returns those that this worker is to look after now. */
+  /** `copies` returns the copies for which this worker is currently responsible. */
   constructor(
     private readonly services: Services,
     private readonly copies: () => readonly Copy[],
@@ -58,7 +59,7 @@ export class CopySchemas {
     this.reconciler.wake();
   }
 
-  /** A resync that has failed may have saved rows without storing their incident. */
+  /** Makes a table due again after a failed resync, which may have saved rows without storing their incident. */
   review({ sink, table }: Record<"sink" | "table", string>): void {
     this.watches.get(sink)?.requested.add(table);
   }
@@ -135,6 +136,7 @@ export class CopySchemas {
     });
   }
 
+  /** Returns the tables that have an incident, but that the capture no longer lists. */
   private goneTables({ copy, reported }: Watch): string[] {
     const status = this.services.store.statuses.tables.get(copy.source.name);
     if (status === undefined || status.tables.length < status.table_count) return [];
@@ -147,7 +149,8 @@ export class CopySchemas {
   ): Promise<void> {
     const { services } = this;
     const { copy, attempts } = watch;
-    const { signal } = (watch.running = new AbortController());
+    watch.running = new AbortController();
+    const { signal } = watch.running;
     const tables = due.map(({ name }) => name);
     const beganMs = performance.now();
     let left = new Set(tables);

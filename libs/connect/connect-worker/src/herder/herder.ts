@@ -45,7 +45,8 @@ export class Herder implements Services {
     this.failed = new Promise((_, reject) => (this.fail = reject));
     this.failed.catch(() => undefined);
     this.loggers = new Loggers(settings.log, settings.logLevel);
-    const log = (this.log = this.loggers.create("moldau.connect.worker"));
+    this.log = this.loggers.create("moldau.connect.worker");
+    const { log } = this;
     const configTopic = settings.topics.config.name;
     this.runtime = createTaskRuntime({
       client: settings.client,
@@ -181,7 +182,10 @@ export class Herder implements Services {
     this.deleteOrphanedStatuses();
   }
 
-  /** After a crash or a restore, a removed task can still name this worker as its holder, which blocks changes of offsets. */
+  /**
+   * Deletes the statuses of removed tasks that still name this worker as their holder after a crash or a restore. They would
+   * block changes of offsets.
+   */
   private deleteInheritedStatuses(): void {
     const { config, statuses } = this.store;
     for (const [id, { holder }] of statuses.tasks) {
@@ -190,7 +194,10 @@ export class Herder implements Services {
     }
   }
 
-  /** A worker deletes the status of its own task when the task has stopped. */
+  /**
+   * Deletes the statuses of deleted connectors and tasks. A task whose holder is in the group is skipped, because that worker
+   * deletes the status when the task has stopped.
+   */
   private deleteOrphanedStatuses(): void {
     const { config, statuses } = this.store;
     const workers = new Set<string | undefined>(this.group.assignment!.workers.map(({ id }) => id));
@@ -210,7 +217,9 @@ export class Herder implements Services {
 
   private reportWork(): void {
     const hasConnectors = this.store.config.connectors.size > 0;
-    if (hasConnectors !== this.hadConnectors) this.settings.onWork?.((this.hadConnectors = hasConnectors));
+    if (hasConnectors === this.hadConnectors) return;
+    this.hadConnectors = hasConnectors;
+    this.settings.onWork?.(hasConnectors);
   }
 }
 

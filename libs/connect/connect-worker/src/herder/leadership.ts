@@ -12,7 +12,10 @@ export type WriteConfigs = (records: readonly StoredRecord[]) => Promise<void>;
 
 /** The right to write to the config topic. */
 export class Leadership {
-  /** Whether the state is known to include everything that earlier leaders, and failed writes, have left. */
+  /**
+   * Resolves when the state includes everything that earlier leaders and failed writes have left in the config topic. Undefined
+   * until this worker acts as the leader, and again after `resign`.
+   */
   private takeOver: Promise<void> | undefined;
   private readonly queues = new Map<string, Promise<unknown>>();
 

@@ -7,6 +7,9 @@
 // Two instances of a task must not run at once. Here, the steps run one at a time, and each awaits the stop of the
 // former instance. Among workers, the task is announced before it starts, and is released only after it has stopped. An
 // exactly-once source also waits until the producers of its former generation are fenced (KIP-618).
+//
+// The generation is the offset of the record that committed the connector's task configurations. To announce a task is to write
+// a status that names this worker as its holder.
 import { assert } from "@moldau/base";
 import type { RunningTask, TaskStatistics } from "@moldau/connect-tasks";
 import type { StoredConnector } from "../state/config-state";
@@ -70,7 +73,10 @@ export class LocalTask {
     if (connector === undefined) return void this.release();
     if (this.running === undefined) return void (await this.start(connector));
     const isPaused = connector.targetState !== "STARTED";
-    if (isPaused !== this.running.isPaused) this.running.task.setPaused((this.running.isPaused = isPaused));
+    if (isPaused !== this.running.isPaused) {
+      this.running.isPaused = isPaused;
+      this.running.task.setPaused(isPaused);
+    }
     return undefined;
   }
 
@@ -119,7 +125,10 @@ export class LocalTask {
     this.running = { task, generation, isPaused };
   }
 
-  /** A fencing round that ended before the task created its producer has not fenced it (KIP-618). */
+  /**
+   * Rejects if the task was reconfigured or moved. A fencing round that ended before the task created its producer has not
+   * fenced it (KIP-618).
+   */
   private async confirm(generation: number): Promise<void> {
     await this.services.store.readConfigs();
     if (this.stored()?.taskGeneration !== generation) throw new Error("The task was reconfigured or moved.");

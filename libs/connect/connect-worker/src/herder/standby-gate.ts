@@ -1,8 +1,8 @@
 /**
  * Keeps a worker's tasks from starting while a standby of its cluster may be running them.
  *
- * - closed -> open: all standbys have confirmed that they follow this cluster, an operator has forgotten the others, or
- *   those without `primaryWaits` have been silent for a while.
+ * - closed -> open: all standbys have confirmed that they follow this cluster, or an operator has forgotten the
+ *   standbys that have not. A standby without `primaryWaits` is also ignored after it has been silent for `SILENCE_MS`.
  * - open -> closed: the worker has lost its group. It may have been cut off for long enough for a failover.
  *
  * A takeover does not close the gate, because it may be a rehearsal.
@@ -22,13 +22,17 @@ interface GateOptions {
   readonly admin: Pick<Admin, "mirror">;
   readonly configTopic: string;
   readonly log: Logger;
-  /** The gate has opened, or has another obstacle. */
+  /** Called when the gate has opened, or `obstacle` has changed. */
   readonly onChange: () => void;
 }
 
 export class StandbyGate {
-  /** Why the tasks wait, if that is more than the usual moment. */
+  /** Why tasks cannot start. Undefined during a normal check. */
   obstacle: string | undefined;
+  /**
+   * The state since the gate was last closed. `asked.question` is the sequence number of the request that each standby must
+   * confirm.
+   */
   private round: { isOpen: boolean; asked?: { question: number; atMs: number } } = { isOpen: false };
   private readonly reconciler: Reconciler;
 
@@ -51,6 +55,7 @@ export class StandbyGate {
     this.reconciler.close();
   }
 
+  /** Returns the delay before the next check in milliseconds, or undefined once the gate is open. */
   private async check(): Promise<number | undefined> {
     const { round, options } = this;
     if (round.isOpen) return undefined;
@@ -85,7 +90,10 @@ export class StandbyGate {
   }
 }
 
-/** Apache Kafka and release 0.4 have no standbys that could be asked. */
+/**
+ * Returns an empty response if the cluster cannot report standbys, as with Apache Kafka and release 0.4, or if this worker
+ * lacks the permission to request them. Rethrows any other error.
+ */
 export function unlessUnsupported(error: unknown): MirrorResponse {
   const { UNSUPPORTED_VERSION, INVALID_REQUEST, CLUSTER_AUTHORIZATION_FAILED } = KafkaError;
   if (!hasCode(error, UNSUPPORTED_VERSION, INVALID_REQUEST, CLUSTER_AUTHORIZATION_FAILED)) throw error;

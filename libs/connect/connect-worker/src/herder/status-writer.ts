@@ -27,7 +27,7 @@ export class StatusWriter {
     this.reconciler = new Reconciler(() => this.flush(), onError, CHECK_MS);
   }
 
-  /** Writes the value, and keeps the key at it. */
+  /** Writes the value, and writes it again whenever another worker overwrites it. */
   keep(key: string, value: object): void {
     this.set(key, { value: JSON.stringify(value), isKept: true, isWritten: false });
   }

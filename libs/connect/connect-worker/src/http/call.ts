@@ -23,11 +23,11 @@ export interface WorkerRoute {
   readonly isReadOnly?: true;
   /** How long a forwarded request may take, if that is longer than usual. */
   readonly timeoutMs?: number;
-  /** It may throw `Elsewhere`, and then runs again on another worker. */
+  /** If the handler throws `Elsewhere`, the request is forwarded to the worker that the error names. */
   handle(call: Call): unknown;
 }
 
-/** The messages differ between routes, as in Kafka. */
+/** Returns the connector in the path, or throws status 404. The message differs between routes, as in Kafka. */
 export function connectorOf(
   { herder, params }: Call,
   message = `Connector ${params.connector} not found`,

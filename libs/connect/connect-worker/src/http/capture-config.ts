@@ -4,7 +4,10 @@ import { convertersOf, isCapture, isConverterKey } from "@moldau/extensions";
 import type { Herder } from "../herder/herder";
 import { resolveConfig } from "../security/resolve-config";
 
-/** Without converters, a capture keeps those that it has, or else the format of its records. A new one has Avro if it can. */
+/**
+ * Adds converters to a capture that names none: the stored ones, or else those for the records in its topics. A new capture
+ * gets Avro if the worker has a registry, and JSON otherwise.
+ */
 export async function withCaptureFormat(herder: Herder, config: Properties): Promise<Properties> {
   if (!isCapture(config) || !config["topic.prefix"] || Object.keys(config).some(isConverterKey)) return config;
   const stored = herder.store.config.connectors.get(config.name ?? "")?.config;

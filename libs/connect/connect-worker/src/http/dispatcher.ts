@@ -60,7 +60,7 @@ export class Dispatcher {
     const body = await readBody(request, BODY_BYTES_MAX);
     const getFrom: Call["getFrom"] = (worker, path) => this.get(worker, path, request.headers.authorization);
 
-    // A request outlasts the session of a dead leader.
+    // Retries continue for longer than the session of a dead leader.
     const deadlineMs = performance.now() + 2 * herder.settings.sessionTimeoutMs;
     for (;;) {
       await herder.refresh();
@@ -116,7 +116,10 @@ export class Dispatcher {
     return JSON.parse(text);
   }
 
-  /** Any principal that may read the group can join it, and must not receive the credentials of callers. */
+  /**
+   * Whether the worker has written to the status topic. Membership is no proof: any principal that may read the group can join
+   * it, and must not receive the credentials of callers.
+   */
   private isTrusted(url: string): boolean {
     return !this.authenticator.required || this.herder.store.statuses.text(StatusKey.worker(url)) !== null;
   }

@@ -41,7 +41,10 @@ export async function statusView(call: Call, connector: StoredConnector) {
   };
 }
 
-/** After a change of the configuration, the states of the previous task's tables may no longer hold. */
+/**
+ * Returns the states of a connector's tables. They are marked as outdated if they were reported before the last change of the
+ * configuration.
+ */
 function tablesView({ store }: Herder, { name, config, tasks: [task = config], taskGeneration }: StoredConnector) {
   const stored = store.statuses.tables.get(name);
   if (stored === undefined) return {};
@@ -77,7 +80,10 @@ export function taskStatusView({ store, group }: Herder, connector: string, task
   return { id: task, ...viewOf(isHeld ? { ...status, state: "UNASSIGNED", trace: null } : status) };
 }
 
-/** After a change of the configuration, neither the success nor the failure of the previous one is shown. */
+/**
+ * Shows a status of an earlier configuration as RESTARTING, because neither its success nor its failure applies to the current
+ * one.
+ */
 function asOf(configOffset: number, status: Status | undefined): Status | undefined {
   const isOutdated = status?.config_offset !== undefined && status.config_offset < configOffset;
   return isOutdated ? { ...status, state: "RESTARTING", trace: null } : status;

@@ -29,7 +29,7 @@ async function list(call: Call): Promise<unknown> {
 }
 
 /**
- * The connector goes last, so a request that fails leaves a stopped capture, and can be repeated.
+ * Removes a capture. The connector is deleted last, so a request that fails leaves a stopped capture, and can be repeated.
  * The source of a copy is removed in the same way if its settings have kept it from being a capture.
  */
 function remove(call: Call): Promise<unknown> {
@@ -48,7 +48,8 @@ function remove(call: Call): Promise<unknown> {
     await whenTasksHaveStopped(herder, name);
     const request = { keepsTopics: flagOf(call, "keepTopics"), isForced: flagOf(call, "force"), usedTopics };
     const removal = await herder.runtime.removeCapture(resolved, request);
-    // No repair can follow, and a new capture with this name compares its tables. The sink of a copy goes with its source.
+    // The incidents are resolved, because no repair can follow, and a new capture with this name compares its tables. The sink
+    // of a copy is removed together with its source.
     const sinkGoes = sinkName !== undefined && (sink === undefined || !isCapture(config));
     for (const each of sinkGoes ? [name, sinkName] : [name]) {
       const workload = { kind: "connector", name: each, service: herder.settings.groupId } as const;

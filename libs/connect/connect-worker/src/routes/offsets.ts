@@ -36,7 +36,7 @@ function alter(call: Call): Promise<unknown> {
   return modify(call, "altered", (config) => call.herder.runtime.alterOffsets(config, offsets));
 }
 
-/** It runs as a change on the leader, so that the connector cannot be resumed meanwhile. */
+/** Changes the offsets of a stopped connector. It runs in `Leadership.change`, so that the connector cannot be resumed meanwhile. */
 function modify(call: Call, verb: string, apply: (config: ResolvedConfig) => Promise<void>): Promise<unknown> {
   const { herder } = call;
   return herder.leadership.change(connectorOf(call).name, async (write) => {
@@ -60,7 +60,7 @@ function modify(call: Call, verb: string, apply: (config: ResolvedConfig) => Pro
   });
 }
 
-/** A task commits its offsets once more while it stops. */
+/** Waits until no worker holds a task of the connector, because a task commits its offsets once more while it stops. */
 export async function whenTasksHaveStopped({ store, settings }: Herder, name: string): Promise<void> {
   const haveStopped = (): boolean =>
     [...store.statuses.tasks].every(([id, { holder }]) => holder === undefined || parseTaskId(id).connector !== name);

@@ -11,7 +11,7 @@ export const recordRoutes: readonly WorkerRoute[] = [
   { method: "POST", path: "/connectors/:connector/replay", needs: "alter", timeoutMs: REPLAY_MS, handle: replay },
 ];
 
-/** Without a body, it runs the stored configuration, with the same checks as if the caller had sent it. */
+/** Runs the configuration in the body, or else the stored one, with the same checks as if the caller had sent it. */
 async function dryRun(call: Call): Promise<unknown> {
   const { herder, body, params } = call;
   const given = body.length > 0 ? configOf(settingsBody(body)) : await configView(herder, connectorOf(call).config);
@@ -25,7 +25,7 @@ async function dryRun(call: Call): Promise<unknown> {
   };
 }
 
-/** Two replays at once would write the same records twice, so it runs as a change on the leader. */
+/** Replays the dead letters. `Leadership.change` serializes replays, because two at once would write the same records twice. */
 function replay(call: Call): Promise<unknown> {
   const { herder } = call;
   const { name } = connectorOf(call);

@@ -29,7 +29,10 @@ export async function statisticsOf(call: Call, connectors: readonly StoredConnec
   const remote = peers.map(({ url }) =>
     call.getFrom(url, LOCAL_PATH).then(
       (tasks) => Object.entries(tasks as Record<TaskId, TaskView>),
-      ({ message }: Error) => (herder.log("debug", `cannot get statistics from ${url}: ${message}`), []),
+      ({ message }: Error) => {
+        herder.log("debug", `cannot get statistics from ${url}: ${message}`);
+        return [];
+      },
     ),
   );
   const known = new Map((await Promise.all([...remote, localStatistics(call)])).flat());

@@ -37,11 +37,11 @@ export function unmaskConfig(given: Properties, stored: Properties, secretKeys: 
     return { problem: { key: unknown, message } };
   }
   const config = { ...given, ...Object.fromEntries(restoredKeys.map((key) => [key, stored[key]!])) };
-  const moved = Object.keys({ ...stored, ...config }).find(
+  const changedDestination = Object.keys({ ...stored, ...config }).find(
     (key) => config[key] !== stored[key] && isDestination(key, config[key] ?? "", secretKeys),
   );
-  if (moved === undefined || restoredKeys.length === 0) return { config, restoredKeys };
-  const message = `The request changes ${moved}, which affects where secrets are sent. Send the value of ${restoredKeys.join(" and ")} again.`;
+  if (changedDestination === undefined || restoredKeys.length === 0) return { config, restoredKeys };
+  const message = `The request changes ${changedDestination}, which affects where secrets are sent. Send the value of ${restoredKeys.join(" and ")} again.`;
   return { problem: { key: restoredKeys[0]!, message } };
 }
 

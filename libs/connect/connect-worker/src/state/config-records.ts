@@ -52,7 +52,10 @@ export function loggerRecord(namespace: string, level: string): StoredRecord {
   return record(ConfigKey.logger + namespace, { level });
 }
 
-/** Kafka keeps these records forever, with the passwords in them. It ignores the tombstones. */
+/**
+ * Deletes the records of removed tasks. Kafka's workers would keep them forever, including their passwords, and ignore these
+ * tombstones.
+ */
 function taskTombstones(name: string, from: number, to: number): StoredRecord[] {
   return Array.from({ length: to - from }, (_, i) => tombstone(ConfigKey.task + taskIdOf(name, from + i)));
 }

@@ -20,7 +20,7 @@ export interface Status {
   readonly config_offset?: number | undefined;
 }
 
-/** `tables` may be only a part of `table_count`. */
+/** The states of a connector's tables. `tables` has fewer entries than `table_count` if the list was shortened. */
 export interface TablesStatus {
   readonly tables: readonly TableStatus[];
   readonly table_count: number;
@@ -31,7 +31,7 @@ export interface TablesStatus {
 /** The record must stay below the default of max.message.bytes. */
 const TABLES_BYTES_MAX = 500_000;
 
-/** The tables that are not in sync come first, and then the latest to be migrated, so that they are the last to be left out. */
+/** Limits the list to `TABLES_BYTES_MAX`. Tables that are not in sync are kept first, and then the most recently migrated ones. */
 export function tablesStatusOf(all: readonly TableStatus[]): TablesStatus {
   let bytes = 0;
   const byState = (a: TableStatus, b: TableStatus) => Number(a.state === "IN_SYNC") - Number(b.state === "IN_SYNC");

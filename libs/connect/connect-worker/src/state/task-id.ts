@@ -4,8 +4,8 @@ export type TaskId = string;
 export const taskIdOf = (connector: string, task: number): TaskId => `${connector}-${task}`;
 
 /**
- * Splits a task's id at its last dash, because a connector's name may contain dashes. @throws if the id ends in no task
- * number
+ * Splits a task's id at its last dash, because a connector's name may contain dashes.
+ * @throws if the id does not end in a task number
  */
 export function parseTaskId(id: TaskId): { connector: string; task: number } {
   const match = /^(.*)-(\d+)$/s.exec(id);

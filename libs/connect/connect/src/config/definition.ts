@@ -6,7 +6,7 @@ export type { ConfigDefinition, ConfigOf, KeyDefinition, KeyType } from "@moldau
 /** A connector's configuration, as the REST API and the configuration topic hold it. */
 export type Properties = Readonly<Record<string, string>>;
 
-/** In these names, a final `*` matches any suffix. */
+/** The keys that a plug-in accepts. In the lists of key names, a final `*` matches any suffix. */
 export interface Configurable<D extends ConfigDefinition = ConfigDefinition> {
   readonly config?: D;
   /** Keys that the plug-in reads from its `properties`, such as `column.mask.*`. */

@@ -98,7 +98,10 @@ export function cachedBySchema<S extends Schema, T>(compute: (schema: S) => T): 
   const results = new WeakMap<S, T>();
   return (schema) => {
     let result = results.get(schema);
-    if (result === undefined) results.set(schema, (result = compute(schema)));
+    if (result === undefined) {
+      result = compute(schema);
+      results.set(schema, result);
+    }
     return result;
   };
 }

@@ -1,9 +1,12 @@
-// What the worker needs from a sink to give a copy the schema of its source. An example is the `example` of a `TableReader`, as
-// the sink would get it, and `source` is the name of its table.
+// What the worker needs from a sink to give a copied table the schema of its source table. In these methods, `example` is the
+// `example` record of a `TableReader` as the sink would receive it, and `source` is the name of the source table.
 import type { SinkRecord } from "../data/record";
 
 export interface CopySchemas {
-  /** `new` if the sink has had no event with this definition, so it may have yet to write those with an earlier one. */
+  /**
+   * Returns `new` if the sink has had no event with this table definition, so events with an earlier one may remain to be
+   * written.
+   */
   inspect(example: SinkRecord): Promise<"followed" | "unfinished" | "new">;
   /** Creates or alters the table. `obstacle` tells why it has kept types that can change the source's values. */
   follow(example: SinkRecord): Promise<{
@@ -21,14 +24,14 @@ export interface CopySchemas {
   resume(source: string): Promise<void>;
   /** `version` changes with each step of a migration that can change the table's rows. */
   progressOf(source: string): Promise<{ readonly isUnderway: boolean; readonly version: string }>;
-  /** Call the result when the table has been compared and repaired. */
+  /** Returns a function to call when the table has been compared and repaired. */
   beginComparison(source: string): Promise<() => Promise<void>>;
 }
 
 /** `place` is that of a `RowArchive`, and `table` is one that a swap has left. */
 export type SavedRows = { readonly place: string } | { readonly rows: number; readonly table: string };
 
-/** An empty table beside that of a copy. */
+/** A new table beside the copy's table. It starts empty, is filled with `write`, and replaces that table with `swap`. */
 export interface TableRebuild {
   /** Writes both rows and events. It rejects if one has another definition than the example. */
   write(records: readonly SinkRecord[]): Promise<void>;

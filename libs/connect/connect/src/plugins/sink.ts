@@ -15,7 +15,7 @@ export interface ReportTopic {
   readonly replicationFactor?: number | undefined;
 }
 
-/** It is written as it is, without transforms or converters. */
+/** A record for a `ReportTopic`. It is written as it is, without transforms or converters. */
 export interface Report {
   readonly key: string | null;
   readonly value: string;
@@ -77,7 +77,7 @@ export interface SinkTask {
   put(records: readonly SinkRecord[]): Promise<void> | void;
   /**
    * This method is for a task that buffers records. The worker calls it about once a second, and commits no further
-   * than the offsets that it returns.
+   * than the offsets that the method returns.
    * With `isFinal`, partitions are about to be revoked or the task is stopping. The buffered records of the partitions in `expiring`
    * have used half of their topic's retention, and should be written now.
    */

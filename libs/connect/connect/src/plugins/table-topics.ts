@@ -6,9 +6,9 @@ import type { Struct, Value } from "../data/value";
 export interface CapturedTables {
   /** The topic of each table that has events. It is the same object until that changes. */
   topics(): ReadonlyMap<string, string>;
-  /** The tables that their topics do not give now, each with the cause. Undefined if no commit can be marked yet. */
+  /** The tables whose topics do not currently match them, each with the cause. Undefined if no commit can be marked yet. */
   stale(): ReadonlyMap<string, string> | undefined;
-  /** The table's topic may lack records. `cause` is a sentence without its period. */
+  /** Reports that the table's topic may lack records. `cause` is a sentence without its period. */
   suspect(table: string, cause: string): void;
   /** A row of the table could not be written, and was skipped. `message` may quote it. */
   noteBadRow(table: string, message: string): void;
@@ -38,7 +38,7 @@ export interface Reference {
   readonly values: readonly (readonly Value[])[];
 }
 
-/** All that can have happened to a table without events. It spares the comparison of the whole table. */
+/** The most that can have changed in a table without events. With an extent, the whole table need not be compared. */
 export type Extent =
   | { readonly kind: "new-columns" }
   | { readonly kind: "references"; readonly references: readonly Reference[]; readonly carried: readonly string[] };

@@ -19,7 +19,7 @@ export interface TopicComparison {
   readonly stale: number | undefined;
   /** The number of stale rows that the topic has with other values. */
   readonly different?: number;
-  /** The rows that only the topic has. Undefined likewise. */
+  /** The rows that only the topic has. Undefined if only expired records could tell. */
   readonly surplus: number | undefined;
   /** The topic has one partition. */
   readonly isOrdered: boolean;
@@ -31,7 +31,7 @@ export interface KeyRange {
   readonly last?: readonly string[] | undefined;
 }
 
-/** Computed by a database. If those of a table and its copy are equal, so are their rows. */
+/** A checksum that a database computes. If a table and its copy have equal checksums, their rows are equal. */
 export interface Checksum {
   readonly rows: number;
   readonly sum: string;
@@ -123,12 +123,12 @@ export interface CopyRepair {
     readonly isPending: boolean;
     /** Another cluster has written the table, so it may have rows of the source of which the topic has no record. */
     readonly isTakenOver?: boolean;
-    /** A clause, if the rows that only the copy has may belong to another writer. */
+    /** If the rows that only the copy has may belong to another writer, the reason as a clause for a message. */
     readonly keepsExtraRowsBecause: string | undefined;
-    /** The table is no longer pending. It returns false instead if the sink has left out changes meanwhile. */
+    /** Removes the table from the pending ones. Returns false instead if the sink has left out changes meanwhile. */
     end(this: void, result: { readonly hasExtraRows: boolean }): Promise<boolean>;
   }>;
-  /** A clause, if `table`, the name of a `CopyReader`, also has the rows of others than this table of the source. */
+  /** Returns the reason as a clause if `table`, the name of a `CopyReader`, also has rows that are not from the `source` table. */
   isSharedBecause(table: string, source: string): Promise<string | undefined>;
   /** Creates or extends the table, as the sink would for this record. */
   adapt(example: SinkRecord): Promise<void>;
@@ -136,7 +136,7 @@ export interface CopyRepair {
   write(records: readonly SinkRecord[], mayCommit: () => Promise<boolean>): Promise<string | undefined>;
   /** `table` is the name of a `CopyReader`. */
   delete(table: string, locators: readonly string[], mayCommit: () => Promise<boolean>): Promise<void>;
-  /** Prepares the place for the rows that a repair removes without a delete event. Returns a clause if that is impossible. */
+  /** Prepares the place for the rows that a repair removes without a delete event. Returns the reason if that is impossible. */
   openArchive?(): Promise<RowArchive | string>;
   close(): Promise<void> | void;
 }

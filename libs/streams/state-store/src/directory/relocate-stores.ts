@@ -1,4 +1,5 @@
-// A task's id begins with the number of its subtopology, which changes when streams are added or reordered. A store's name does not.
+// Moves stores between the files of tasks. A task's id begins with the number of its subtopology, which changes when streams are
+// added or reordered, whereas a store's name stays the same.
 import { setImmediate as nextIteration } from "node:timers/promises";
 import type { StorePlan, SubtopologyPlan } from "@moldau/topology";
 import { type ChangelogOffsets, filterOffsets, mergeOffsets } from "../offsets";
@@ -29,7 +30,7 @@ export async function relocateStores(
     const source = await TaskFiles.open({ ...location, taskId }, []);
     try {
       for (const { store, to } of moves) {
-        if (source.layoutOf(store.name) !== store.layout || !holds(source, store.name)) continue;
+        if (source.layoutOf(store.name) !== store.layout || !hasCompleteStore(source, store.name)) continue;
         const target = await TaskFiles.open({ ...location, taskId: to }, [store]);
         // Closing syncs the copy before the original is removed.
         await copy(store.name, { source, target }).finally(() => target.close());
@@ -41,14 +42,14 @@ export async function relocateStores(
   }
 }
 
-function holds(files: TaskFiles, name: string): boolean {
+function hasCompleteStore(files: TaskFiles, name: string): boolean {
   const offsets = files.offsets.get(name);
   return offsets === undefined ? files.store(name).approximateCount() > 0 : !offsets.has(INCOMPLETE);
 }
 
-/** A target that has the store already has used it more recently, or is a finished copy. */
+/** Copies a store, unless the target has it already. The target's store is then more recent, or is a finished copy. */
 async function copy(name: string, { source, target }: { source: TaskFiles; target: TaskFiles }): Promise<void> {
-  if (holds(target, name)) return;
+  if (hasCompleteStore(target, name)) return;
   target.clear(name);
   const others = target.offsets;
   const batch: Change[] = [];
@@ -57,7 +58,8 @@ async function copy(name: string, { source, target }: { source: TaskFiles; targe
   let bytes = 0;
   for (const entry of source.store(name).range({})) {
     batch.push(entry);
-    if ((bytes += sizeOf(...entry)) < BATCH_BYTES) continue;
+    bytes += sizeOf(...entry);
+    if (bytes < BATCH_BYTES) continue;
     write(new Map([[name, new Map([[INCOMPLETE, 0]])]]));
     bytes = 0;
     await nextIteration();

@@ -43,7 +43,8 @@ let fileCount = 0;
 let policy = writePolicyOf(fileCount);
 
 function countFiles(change: number): void {
-  policy = writePolicyOf((fileCount += change));
+  fileCount += change;
+  policy = writePolicyOf(fileCount);
   openFiles.countMax = policy.openFilesMax;
 }
 
@@ -51,7 +52,7 @@ export class OpenTaskState implements TaskState {
   readonly #stores = new Map<string, OverlayStore>();
   readonly #onDisk = new Map<string, OverlayStore>();
   readonly #tables = new Map<string, MirroredTable>();
-  /** Without a changelog, a commit that is not written would be lost. */
+  /** The stores without a changelog. Each commit writes their changes to the file, because they could not be restored. */
   readonly #unlogged: OverlayStore[] = [];
   readonly #files: TaskFiles | undefined;
   readonly #onClosed: () => void;

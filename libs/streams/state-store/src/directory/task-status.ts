@@ -15,7 +15,7 @@ export type Boot = string | number;
 
 export interface TaskStatus {
   readonly taskId: string;
-  /** Absent if the task was closed. */
+  /** The boot in which the task was opened. Absent if the task was closed. */
   readonly openIn?: Boot | undefined;
   /** A copy for the assignor, which must not wait until the LMDB file is verified. */
   readonly offsets: ChangelogOffsets;

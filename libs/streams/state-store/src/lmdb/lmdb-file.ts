@@ -19,6 +19,7 @@ const SCAN_ENTRIES_FIRST = 16;
 const SCAN_ENTRIES_MAX = 256;
 /** Sorts after the hashes of all long keys. */
 const AFTER_HASHES = "\xff".repeat(33);
+/** The placeholder value in a scan that needs only keys. */
 const UNREAD = new Uint8Array(0);
 /**
  * The errors of lmdb.h that mean an inconsistent file or allocator: MDB_NOTFOUND, MDB_PAGE_NOTFOUND, MDB_CORRUPTED, MDB_VERSION_MISMATCH,
@@ -39,7 +40,7 @@ export class LmdbFile {
   readonly #path: string;
   readonly #tablesMax: number;
   #environment: OpenEnvironment | undefined;
-  /** Undefined until the first write creates the file. */
+  /** The inode and size that the file had when it was last checked. Undefined until the first write creates the file. */
   #known: { ino: number; size: number } | undefined;
   #isClosed = false;
   /** After a failure, every call throws it. */
@@ -98,6 +99,7 @@ export class LmdbFile {
     this.#transact([[SYSTEM_TABLE, METADATA_KEY, Buffer.from(metadata)]], table);
   }
 
+  /** Closes the LMDB environment. The next read or write opens it again. */
   release(): void {
     this.#environment?.close();
     this.#environment = undefined;
@@ -244,6 +246,7 @@ export class LmdbFile {
   }
 }
 
+/** Returns a bound after all long keys that share their first `SHORT_KEY_BYTES_MAX` bytes with `key`. */
 function afterGroupOf(key: StoreKey): string {
   return key.slice(0, SHORT_KEY_BYTES_MAX) + AFTER_HASHES;
 }

@@ -16,7 +16,10 @@ export class MirroredTable implements ReadableStore {
   /** Undefined until a copy is first allowed; null once the table has outgrown it. */
   #copy: MemoryStore | null | undefined;
   #bytes = 0;
-  /** It has all keys of the table. Undefined before the first write; null unless that has begun a bulk load. */
+  /**
+   * A Bloom filter of all keys in the table. Undefined before the first write; null if that was no bulk load, or the filter is
+   * full.
+   */
   #filter: KeyFilter | null | undefined;
 
   /** `bytesMax` returns 0 while no copy is needed. */

@@ -33,7 +33,7 @@ export class OverlayStore implements ByteStore {
   readonly #file: ReadableStore | undefined;
   /** Null hides a key of the file. */
   readonly #overlay = new OrderedMap<Uint8Array | null>();
-  /** The overlay's entries at the last commit; undefined if it had none. */
+  /** What the overlay had at the last commit for each key that has changed since. Undefined means that it had no entry. */
   readonly #undo = new OrderedMap<Uint8Array | null | undefined>();
   /** Keys that the overlay did not have at the last commit. They override the undo log, and cost a write no lookup in it. */
   #added: StoreKey[] = [];
@@ -43,7 +43,10 @@ export class OverlayStore implements ByteStore {
   #generation = 0;
   /** Each open snapshot has a function that keeps an entry that the next commit replaces. */
   readonly #snapshots = new Set<(key: StoreKey) => void>();
-  /** A range without entries. A store that serves as a queue would otherwise pass all its deleted keys in every scan. */
+  /**
+   * A key range that is known to be empty. Scans skip it, so a store that serves as a queue does not pass all its deleted keys
+   * again.
+   */
   #gap: { from: StoreKey; to: StoreKey } | undefined;
   /** Becomes `expired` with the next commit. */
   #expiring: Bounds | undefined;

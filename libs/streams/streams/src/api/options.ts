@@ -33,7 +33,7 @@ export interface SharedOptions extends ClientOptions {
   sessionTimeoutMs?: number | undefined;
   /** Default: 500. */
   heartbeatIntervalMs?: number | undefined;
-  /** It must exceed the duration of the slowest asynchronous step. Default: 30,000. */
+  /** The transaction timeout must exceed the duration of the slowest asynchronous step. Default: 30,000. */
   transactionTimeoutMs?: number | undefined;
   /** The compression for all records that the application writes. Default: "none". */
   compression?: ProducerOptions["compression"];
@@ -101,7 +101,7 @@ export interface TopologyOptions {
   inLockstep?: boolean | undefined;
   /** Records that are too late for a window, a join or a versioned table are written to this topic, with the headers of dead letters. */
   lateRecordTopic?: string | undefined;
-  /** Called for each such record. */
+  /** Called for each record that is too late for a window, a join or a versioned table. */
   onLateRecord?: ((late: UntimelyRecord) => void) | undefined;
   /** Called for each record that a step skips because it needs a key or a value, and the record has none. */
   onSkippedRecord?: ((skipped: SkippedRecord) => void) | undefined;
@@ -124,7 +124,7 @@ export interface KafkaStreamsOptions extends SharedOptions, TopologyOptions {
   applicationId: string;
 }
 
-/** Finds offsets at which several topics are consistent with each other, such as the commits of a database. */
+/** Finds cuts. A cut is one end offset for each topic, at which the topics are consistent, such as after a database commit. */
 export interface CutSource {
   /** Whether a topology in lockstep writes the topic. Its readers then wait for that topology. */
   isDerived(topic: string): boolean;

@@ -64,7 +64,7 @@ export interface TaskStatus {
   readonly lag: number;
   /** The part of `lag` that existed when the task started. It is absent once the task has caught up with that input. */
   readonly initialLag?: number;
-  /** Set while the task has processed a part of that input without committing its results. */
+  /** Set while the task has processed a part of its initial input (see `initialLag`) without committing its results. */
   readonly hasUncommittedInitialInput?: true;
   /** The changelog offsets that remain to be restored. */
   readonly restoreLag: number;
@@ -95,7 +95,7 @@ export interface StreamsMetric extends ClientMetric {
 /** A store as of one commit. Close it, because it keeps the entries that later commits replace. */
 export interface StoreSnapshot {
   readonly store: StoreView;
-  /** Why it can no longer be read, as a clause. */
+  /** Why the snapshot can no longer be read, as a clause. Undefined while it is readable. */
   readonly problem: string | undefined;
   /** An estimate of the heap for the entries that later commits have replaced. */
   readonly retainedBytes: number;

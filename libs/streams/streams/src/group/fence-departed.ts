@@ -1,3 +1,4 @@
+// Fences the producers of instances that have left the group, so that the next owners of their tasks can start safely.
 import { randomInt } from "node:crypto";
 import { setTimeout as delay } from "node:timers/promises";
 import { hasCode, KafkaError, timerMs } from "@moldau/base";
@@ -6,7 +7,10 @@ import type { Admin, TopicPartitionName } from "@moldau/client";
 const RESULTS = "-results";
 const FENCE_PAUSE_MS_MAX = 300;
 
-/** Java's form, with a random number in place of a thread's, because copies of a state directory have the same process id. */
+/**
+ * Returns an id in the format of Kafka Streams. A random number replaces the thread number, because copies of a state directory
+ * have the same process id.
+ */
 export function newTransactionalId(groupId: string, processId: string): string {
   return `${groupId}-${processId}-${randomInt(2 ** 47)}`;
 }
@@ -58,9 +62,9 @@ export async function fenceResultsOfDeparted(
       );
     });
     if (unfenced.length === 0) return;
-    const due = unfenced.filter(({ state }) => state !== "PrepareAbort");
+    const toFence = unfenced.filter(({ state }) => state !== "PrepareAbort");
     const hasCollided = await Promise.all(
-      due.map((each) => admin.fenceProducer(each.transactionalId, { partitions })),
+      toFence.map((each) => admin.fenceProducer(each.transactionalId, { partitions })),
     ).then(
       () => false,
       (error: unknown) => {

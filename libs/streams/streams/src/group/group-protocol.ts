@@ -2,7 +2,7 @@
 import { consumerProtocol, type TopicPartitionName } from "@moldau/client";
 import { type AssignmentRules, assignTasks, type MemberState, type MemberTasks, type TaskKey } from "@moldau/topology";
 
-/** Fields may be added. Any other change needs a new name, which members offer beside this one. */
+/** The protocol may gain fields. Any other change needs a new protocol name, which members offer beside this one. */
 export const PROTOCOL_NAME = "moldau-streams";
 
 export interface MemberData extends Omit<MemberState, "memberId"> {
@@ -15,6 +15,7 @@ export interface MemberData extends Omit<MemberState, "memberId"> {
 export interface Assignment extends MemberTasks {
   /** The version of each topology that the group runs. */
   readonly versions: readonly (readonly [name: string, version: string])[];
+  /** The tasks that are moving between members. */
   readonly inTransit: readonly TaskKey[];
   /** The transactional ids of all members. */
   readonly members?: readonly string[];
@@ -34,7 +35,7 @@ export function readAssignment(bytes: Uint8Array): Assignment {
   return decode(consumerProtocol.readAssignment(bytes).userData);
 }
 
-/** The leader's part. It needs no request, and no knowledge of the topologies. */
+/** Computes the assignments on the group leader, from the members' data alone. The leader need not know the topologies. */
 export function computeAssignments(
   groupId: string,
   members: readonly (MemberData & MemberState)[],

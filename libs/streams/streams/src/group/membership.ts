@@ -39,11 +39,15 @@ export class Membership {
     return this.state.name === "outside" ? 0 : this.state.sessionMs;
   }
 
-  /** It ends before the lease, so that the results can still be sent, and does not grow with the session, so that a slow record fits. */
+  /**
+   * Whether tasks may process records. This permission ends before the lease, so that the results can still be sent. It does
+   * not grow with an extended session, which leaves the extra time for a slow record.
+   */
   get mayProcess(): boolean {
     return this.state.name !== "outside" && this.ageMs() < this.settings.sessionTimeoutMs - 2 * this.marginMs;
   }
 
+  /** Whether the lease is still valid. */
   get mayWrite(): boolean {
     return this.state.name !== "outside" && this.ageMs() < this.state.sessionMs - this.marginMs;
   }

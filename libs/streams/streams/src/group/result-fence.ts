@@ -21,7 +21,7 @@ export class ResultFence {
 
   constructor(private readonly services: FenceServices) {}
 
-  /** `members`: their transactional ids; undefined if the leader runs a release that does not name them. */
+  /** `members` are the transactional ids of all members, or undefined if the leader's release does not report them. */
   onAssigned(members: readonly string[] | undefined): void {
     this.members = members;
     this.fenced = undefined;

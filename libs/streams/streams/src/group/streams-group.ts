@@ -19,7 +19,7 @@ const JAVA_MEMBER_WAIT_MS = 60_000;
 export interface GroupListener {
   memberData(): MemberData;
   sessionTimeoutMs(): number;
-  /** The member joins when this resolves. `isLost`: other members may already run its tasks. */
+  /** The member joins when this resolves. If `isLost` is true, other members may already run its tasks. */
   beforeJoin(isLost: boolean): Promise<void>;
   onAssigned(assignment: Assignment): void;
   warn: TaskContext["warn"];

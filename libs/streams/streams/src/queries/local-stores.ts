@@ -78,7 +78,7 @@ export function compositeView(
   return view as unknown as StoreView;
 }
 
-/** Throws rather than return a part of what this instance is responsible for. */
+/** Returns a view of each selected local partition. Throws if one is unavailable, so that no query gets a partial result. */
 export function localViews(topology: HostedTopology, name: string, options: StoreQueryOptions): StoreView[] {
   const { subtopology } = findStore(topology, name);
   const { tasks } = assigned(topology, name);

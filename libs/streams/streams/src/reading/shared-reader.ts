@@ -14,23 +14,27 @@ export interface Cursor {
   readonly partition: number;
   /** The next offset that the cursor needs. */
   readonly position: number;
-  /** The end that the cursor has last received, if it needs no `receive` while neither that nor its position changes. */
+  /**
+   * The end offset that the cursor last received. If it is set, `receive` is skipped while the end and the position stay the
+   * same.
+   */
   readonly endOffset?: number;
-  /** The leader epochs of what it has received, if it needs them. */
+  /** The leader epochs of the records received so far, for a cursor that tracks them. */
   readonly epochs?: ReadEpochs;
-  /** "more" causes a read. "enough" accepts what is read for other cursors. "none" falls behind instead. */
+  /** "more" causes a read. "enough" only accepts what is read for other cursors. "none" accepts nothing, and falls behind. */
   demand(): "more" | "enough" | "none";
-  /** `records` may be empty; `position` is the offset after them. It must not throw, nor change shared records. */
+  /** `records` may be empty, and `position` is the offset after them. The method must not throw or change shared records. */
   receive(records: readonly IncomingRecord[], position: number, endOffset: number, isShared: boolean): void;
   /** The cursor has been removed, because its position cannot be read. */
   fail(error: Error): void;
 }
 
-/** Every collection of the young generation copies the decoded records that wait in queues. */
+/** Reads are small, because each minor garbage collection copies the decoded records that wait in queues. */
 const RECORDS_PER_READ = 128;
 /** How long the second fetch stays at one position while cursors at other positions wait. */
 const TURN_MS = 1000;
 
+/** The two fetches of a partition: one at the highest position, and one for the cursors that are behind. */
 type Lane = "head" | "catchUp";
 
 interface Partition {
@@ -90,6 +94,7 @@ export class SharedReader {
     await Promise.all(Object.values(this.lanes).map((readers) => readers.close()));
   }
 
+  /** Returns the cursor whose turn it is on the catch-up fetch. Cursors whose turn has ended move to the back of the queue. */
   private nextBehind(partition: Partition, nowMs: number): Cursor | undefined {
     const { cursors, head, catchUp } = partition;
     if (head === undefined || (cursors.size === 1 && catchUp === undefined)) return undefined;
@@ -144,7 +149,7 @@ export class SharedReader {
       if (position < from || position > to || (position === to && cursor.endOffset === endOffset)) continue;
       if (cursor.demand() === "none") continue;
       const unread = position === from ? records : records.filter(({ offset }) => offset >= position);
-      // The last epoch stands for the whole read. It ends no sooner than those before it, so it cannot feign a truncation.
+      // The last epoch is recorded for the whole read. It ends no sooner than the earlier ones, so no false truncation results.
       if (to > position)
         cursor.epochs?.add({ leaderEpoch: reader.leaderEpochBefore(to), firstOffset: position, endOffset: to });
       cursor.receive(unread, to, endOffset, isShared);

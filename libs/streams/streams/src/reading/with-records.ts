@@ -4,7 +4,7 @@ import { nameOf, type OffsetLookup } from "./offset-lookup";
 
 const POLL_MS = 10;
 
-/** The partitions that have a committed record. Their offsets alone do not tell, because aborted transactions have offsets too. */
+/** Returns the partitions that have a committed record. It must read them, because aborted transactions take offsets too. */
 export async function withRecords(
   partitions: readonly TopicPartitionName[],
   {

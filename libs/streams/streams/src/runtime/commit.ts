@@ -1,4 +1,7 @@
 // One commit of all tasks that have done work: drain → flush the caches → results → held state → offsets → transaction → local stores.
+//
+// "Drain" waits for asynchronous steps. "Held state" are the records that at-least-once sends only after the results have been
+// acknowledged; see `tasks/output.ts`.
 import { setImmediate as nextIteration } from "node:timers/promises";
 import { assert, hasCode, KafkaError } from "@moldau/base";
 import { type Admin, type GroupMember, KafkaClientError } from "@moldau/client";
@@ -35,7 +38,7 @@ export interface CommitServices {
   isOverdue(): boolean;
 }
 
-/** `groups`: the tasks by application id, which is the group that holds their offsets. */
+/** `groups` has the tasks by application id, which is also the id of the consumer group that stores their offsets. */
 export async function commit(
   groups: ReadonlyMap<string, readonly ActiveTask[]>,
   services: CommitServices,
@@ -60,11 +63,11 @@ export async function commit(
   // looked up the offsets of any group, and will wait for those that are pending (KIP-447).
   const identity = member.groupMetadata();
   const offsetsOf = (members: readonly ActiveTask[]): Offsets => members.flatMap((task) => positions.get(task)!);
-  const [any] = offsetsOf(tasks);
-  assert(any !== undefined, "a commit has no offsets");
+  const [anyOffset] = offsetsOf(tasks);
+  assert(anyOffset !== undefined, "a commit has no offsets");
   const ownTasks = groups.get(identity.groupId);
   // The offset -1 means that nothing is committed, so tools show no lag for the shared group.
-  const own = ownTasks ? offsetsOf(ownTasks) : [{ ...any, offset: -1, metadata: "" }];
+  const own = ownTasks ? offsetsOf(ownTasks) : [{ ...anyOffset, offset: -1, metadata: "" }];
   if (output.transactions === undefined) await member.commit(own);
   for (const [groupId, members] of groups) {
     if (members === ownTasks) continue;
@@ -81,7 +84,10 @@ export async function commit(
   await inSlices(tasks, (task) => task.onCommitted(positions.get(task)!));
 }
 
-/** A group that has a member, such as one that protects its offsets, accepts those of others only in a transaction. */
+/**
+ * Commits to a group of which this instance is no member. While that group has a member, such as one that protects its offsets,
+ * it accepts such offsets only in a transaction.
+ */
 async function commitToOtherGroup(groupId: string, offsets: Offsets, { output, admin }: CommitServices): Promise<void> {
   if (output.transactions) return output.transactions.sendOffsetsToTransaction(offsets, { groupId });
   try {
@@ -92,7 +98,10 @@ async function commitToOtherGroup(groupId: string, offsets: Offsets, { output, a
   }
 }
 
-/** With hundreds of tasks, one pass would block heartbeats and the host application. */
+/**
+ * Calls `work` for each task, and yields regularly. With hundreds of tasks, one pass would block heartbeats and the
+ * application.
+ */
 async function inSlices(tasks: readonly ActiveTask[], work: (task: ActiveTask) => void): Promise<void> {
   let endMs = performance.now() + SLICE_MS;
   for (const task of tasks) {
@@ -101,6 +110,7 @@ async function inSlices(tasks: readonly ActiveTask[], work: (task: ActiveTask) =
   }
 }
 
+/** Runs `work`, and wraps any error in a `TaskError` for this task. */
 export function attributed<T>(task: LocalTask, work: () => T): T {
   try {
     return work();
@@ -109,13 +119,17 @@ export function attributed<T>(task: LocalTask, work: () => T): T {
   }
 }
 
-/** A failed record fails the records of all other tasks in its transaction. This throws the cause, if it is among them. */
+/**
+ * Throws the failure of a task, if there is one. One failed record also fails the other tasks in its transaction with client
+ * errors, so an error of another type is preferred as the likely cause.
+ */
 export function throwFailures(tasks: readonly LocalTask[]): void {
   const failed = tasks.filter(({ failure }) => failure !== undefined);
   const first = failed.find(({ failure }) => !(failure instanceof KafkaClientError)) ?? failed[0];
   if (first !== undefined) throw new TaskError(first, first.failure!);
 }
 
+/** Waits until no task has an asynchronous step in flight. */
 async function drain(tasks: readonly ActiveTask[], services: CommitServices): Promise<void> {
   for (;;) {
     const busy = tasks.filter((task) => !attributed(task, () => task.drain(Date.now())));

@@ -37,7 +37,7 @@ const LAST_OFFSET_CHECK_MS = 2000;
 type State =
   | { readonly name: "waiting" }
   | { readonly name: "running"; readonly member: GroupMember }
-  /** It has a member if it was running. `error` is the first failure; without one, the work is committed. */
+  /** `member` is set if the engine was running. `error` is the first failure; without one, the work is committed. */
   | { readonly name: "stopping"; readonly member: GroupMember | undefined; readonly error: Error | undefined };
 
 export class Engine {
@@ -198,7 +198,10 @@ export class Engine {
     }
   }
 
-  /** Work that has outlasted the session is not repeated before a longer session has begun. */
+  /**
+   * Returns what the processor may do now. Work that has outlasted the session is repeated only once a longer session has
+   * begun.
+   */
   private permissions(): { mayProcess: boolean; mayCommit: boolean } {
     const { mayProcess, mayCommit, sessionMs } = this.parts.membership;
     return { mayProcess: mayProcess && sessionMs >= this.parts.timeouts.sessionMs, mayCommit };
@@ -236,7 +239,7 @@ export class Engine {
     this.dispatch(topology, "changed");
   }
 
-  /** Offsets that are deleted or outdated become part of the next commit. */
+  /** Makes the next commit include the tasks whose committed offsets are deleted or outdated. */
   private async restoreOffsets(topologies: readonly HostedTopology[]): Promise<void> {
     const exposed = topologies.filter(
       ({ error, history }) => (this.settings.mode === "runtime" || !history?.isComplete) && error === undefined,
@@ -270,7 +273,7 @@ export class Engine {
     });
   }
 
-  /** Uncommitted work is discarded, because its offsets may belong to a deleted topic. */
+  /** Closes the tasks for a restart. Uncommitted work is discarded, because its offsets may belong to a deleted topic. */
   private unload(topology: HostedTopology): Promise<void> {
     return this.exclusively(async () => {
       if (topology.isLive) await this.parts.processor.rollBack([], () => this.withdraw(topology));
@@ -328,7 +331,7 @@ export class Engine {
     return this.error;
   }
 
-  /** Work can be committed only with an assignment. */
+  /** Waits up to one session timeout for an assignment, without which the remaining work cannot be committed. */
   private async awaitAssignment(): Promise<void> {
     const { membership, processor } = this.parts;
     const untilMs = performance.now() + this.settings.sessionTimeoutMs;
@@ -337,12 +340,13 @@ export class Engine {
     }
   }
 
+  /** Commits the uncommitted work, or rolls it back if this instance has no assignment. */
   private settle(): Promise<void> {
     const { membership, processor } = this.parts;
     return membership.isAssigned ? processor.settle() : processor.rollBack();
   }
 
-  /** An error stops the engine. */
+  /** Runs `work` under the mutex. An error stops the engine. */
   private exclusively(work: () => Promise<void>): Promise<void> {
     return this.mutex.run(work).catch((error: unknown) => this.stop(asError(error)));
   }
@@ -352,7 +356,7 @@ export class Engine {
     return [...this.topologies.values()].filter(({ tasks, error }) => tasks !== undefined && error === undefined);
   }
 
-  /** An error stops only its topology. */
+  /** Runs `work` for all hosted topologies concurrently. An error stops only the topology that caused it. */
   private async forEachTopology(
     work: (tasks: TopologyTasks, topology: HostedTopology) => Promise<void> | void,
   ): Promise<void> {

@@ -28,9 +28,9 @@ export class HostedTopology {
   directory: StateDirectory | undefined;
   /** Undefined while the topics are being checked, and after the end. */
   tasks: TopologyTasks | undefined;
-  /** It outlasts `tasks`, which are replaced when a topic changes. */
+  /** The history survives when `tasks` are replaced after a topic has changed. */
   history: InputHistory | undefined;
-  /** The last assignment that knew `tasks`. */
+  /** The last assignment that has included this topology since `tasks` were created. */
   assignment: Assignment | undefined;
   readonly counters: StreamsCounters = {
     processed: 0,
@@ -87,7 +87,8 @@ export class HostedTopology {
   }
 
   beginToStop(error: Error | undefined): void {
-    if (!this.isLive && (this.state !== "PENDING_SHUTDOWN" || error === undefined)) return;
+    const failsDuringShutdown = this.state === "PENDING_SHUTDOWN" && error !== undefined;
+    if (!this.isLive && !failsDuringShutdown) return;
     this.error = error;
     this.setState(error === undefined ? "PENDING_SHUTDOWN" : "PENDING_ERROR");
   }

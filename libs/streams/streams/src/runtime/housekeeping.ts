@@ -74,7 +74,7 @@ export async function purgeChangelogs(admin: Admin, { tasks, warn }: HostedTopol
   }
 }
 
-/** Fetch responses report the ends too, but a task that is slow, paused or restoring fetches nothing. */
+/** Reports partition ends to the tasks. Fetch responses have them too, but a slow, paused or restoring task fetches nothing. */
 export async function observeEnds(admin: Admin, topologies: readonly HostedTopology[]): Promise<void> {
   const observers = () => topologies.flatMap(({ tasks }) => tasks?.all().flatMap((task) => task.endObservers()) ?? []);
   const partitions = new Map(
@@ -90,8 +90,8 @@ export async function observeEnds(admin: Admin, topologies: readonly HostedTopol
 }
 
 /**
- * The tasks whose last commit lacks an input that another instance has begun to read, or has been deleted. The group that holds the
- * offsets of a runtime's topology has no members, so it can be deleted while the topology runs.
+ * Returns the tasks that must commit again: their last commit has been deleted, or does not name an input that another
+ * instance has begun to read. In a runtime, a topology's offsets are in a group without members, which can be deleted at any time.
  */
 export async function findTasksToRecommit(admin: Admin, topology: HostedTopology): Promise<ActiveTask[]> {
   const tasks = topology.tasks?.active() ?? [];

@@ -13,7 +13,8 @@ type Phase = "preparing" | "hosted" | "unloading" | "cancelled" | "retiring";
 export type LifeEvent = "add" | "prepared" | "changed" | "unloaded" | "remove" | "retired";
 
 /**
- * - prepare, prepareAgain: check the topics and create the tasks. Only the second outlasts an outage. Both end with "prepared".
+ * - prepare, prepareAgain: check the topics and create the tasks. Only prepareAgain retries during an outage. Both end with
+ * "prepared".
  * - host: offer the tasks to the group.
  * - unload: discard uncommitted work and close the tasks. It ends with "unloaded".
  * - retire: commit and close the tasks. It ends with "retired".

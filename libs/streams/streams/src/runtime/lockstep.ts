@@ -1,4 +1,5 @@
-// Advances topologies together from one consistent cut of their input to the next, such as the commits of a database.
+// Advances topologies together from one cut of their input to the next. A cut is one end offset for each topic, at which the
+// topics are consistent with each other, such as after a database commit.
 //
 // A follower is the only task of such a topology:
 //   at rest → reading      a newer cut has the ends of all its inputs
@@ -31,9 +32,11 @@ export interface Follower {
 }
 
 interface Progress {
-  /** Earlier cuts may be older than the task's offsets. */
+  /** The follower takes only cuts with a higher number, because earlier ones may be older than its committed offsets. */
   readonly joinedAfter: number;
+  /** The cut that the follower is reading up to. It equals `published` while the follower is at rest. */
   target: Cut | undefined;
+  /** The last cut whose results the follower has committed. */
   published: Cut | undefined;
   outputEnd: number;
 }
@@ -48,8 +51,8 @@ interface LockstepServices {
 }
 
 /** How long the next cut waits for a follower. */
-const PATIENCE_MS = 500;
-/** The backoff for records that precede the end of their cut. */
+const FOLLOWER_WAIT_MS = 500;
+/** The backoff while new records exist, but the source has no cut that includes them yet. */
 const BACKOFF = { firstMs: 2, maxMs: 50 };
 /** While a follower has not reached its cut, the ends are requested at least this often. */
 const RECHECK_MS = 5000;
@@ -61,7 +64,7 @@ export class Lockstep {
   private current: Cut = { number: 0, takenMs: -Infinity, ends: new Map() };
   private isTaking = false;
   private requestedMs = -Infinity;
-  private fruitless = 0;
+  private attemptsWithoutNewCut = 0;
 
   constructor(private readonly services: LockstepServices) {}
 
@@ -89,7 +92,7 @@ export class Lockstep {
     const running = [...this.followers].filter(([follower]) => !follower.isPaused());
     const isAwaited = ({ target, published }: Progress) =>
       target === current && published !== undefined && published !== current;
-    if (nowMs < current.takenMs + PATIENCE_MS && running.some(([, progress]) => isAwaited(progress))) return;
+    if (nowMs < current.takenMs + FOLLOWER_WAIT_MS && running.some(([, progress]) => isAwaited(progress))) return;
     const changed = new Set<string>();
     let isDue = false;
     for (const [follower, { joinedAfter, target, published, outputEnd }] of running) {
@@ -132,7 +135,10 @@ export class Lockstep {
     });
   }
 
-  /** The exclusive end of a topology's output at its last cut. Undefined before the first one, and within a partly committed one. */
+  /**
+   * Returns the exclusive end of a topology's output at its last cut. Undefined before the first cut, and while a cut is partly
+   * committed.
+   */
   committedEndOf(id: string): number | undefined {
     const [follower, progress] = [...this.followers].find(([{ applicationId }]) => applicationId === id) ?? [];
     return progress?.published && !follower!.hasPartialOutput ? progress.outputEnd : undefined;
@@ -154,7 +160,7 @@ export class Lockstep {
     return hasPublished;
   }
 
-  /** The end of a topic moves back if a failover has lost its last records. */
+  /** Whether an input now ends before the target. The end of a topic moves back if a failover has lost its last records. */
   private isUnreachable(target: Cut, { inputs }: Follower): boolean {
     return inputs.some((topic) => this.current.ends.get(topic)! < target.ends.get(topic)!);
   }
@@ -173,7 +179,8 @@ export class Lockstep {
   }
 
   private publish({ output }: Follower, progress: Progress): void {
-    const { ends } = (progress.published = progress.target!);
+    progress.published = progress.target!;
+    const { ends } = progress.published;
     if (!ends.has(output)) ends.set(output, progress.outputEnd);
     for (const listener of this.listeners) listener();
   }
@@ -197,8 +204,8 @@ export class Lockstep {
       }
       if (isDue || [...ends].some(([topic, end]) => before.ends.get(topic) !== end)) {
         this.current = { number: before.number + 1, takenMs: performance.now(), ends };
-        this.fruitless = 0;
-      } else await sleep(backoffMs(BACKOFF, this.fruitless++, Math.random()));
+        this.attemptsWithoutNewCut = 0;
+      } else await sleep(backoffMs(BACKOFF, this.attemptsWithoutNewCut++, Math.random()));
     } catch (error) {
       if (!signal.aborted) this.services.warn(`The next cut of the input is unknown: ${(error as Error).message}`);
       await sleep(RETRY_MS);

@@ -9,7 +9,7 @@ import { SAMPLE_MS, type Timeouts } from "./timeouts";
 const SAMPLE_RATES_MS = 1000;
 const WATCH_TOPICS_MS = 5000;
 const WATCH_ENDS_MS = 2000;
-/** Each topology costs a request, so they take turns. */
+/** The number of topologies whose offsets are checked in one round. Each costs a request, so they take turns. */
 const OFFSET_CHECKS_PER_WATCH = 20;
 const PURGE_MS = 30_000;
 /** Each partition of a changelog costs two requests. The first purge comes early, for instances that run only briefly. */

@@ -10,7 +10,7 @@ export class Preparations {
   /** The latest preparation of each topology, also after its end. None rejects. */
   private readonly latest = new Map<HostedTopology, Promise<void>>();
 
-  /** `onEnded` also follows a failure, which has begun to remove the topology by then. */
+  /** `onEnded` is also called after a failure. The removal of the topology has then already begun. */
   constructor(
     private readonly parts: EngineParts,
     private readonly onEnded: (topology: HostedTopology) => void,

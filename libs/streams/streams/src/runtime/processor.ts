@@ -37,12 +37,16 @@ export interface ProcessorServices {
   onFailed(topology: HostedTopology, error: Error): void;
 }
 
+/** With a backlog, tasks work this many times as long as the last commit took, up to `SPACED_MS_MAX`. */
 const WORK_PER_COMMIT = 9;
 const SPACED_MS_MAX = 2000;
-/** Early commits would defeat the caches of a busier topology, whose records rarely wait, because most writers have a next one. */
+/**
+ * The highest rate, in records per second, at which a topology commits early. Early commits would defeat the caches of a busier
+ * topology, and its records rarely wait, because most upstream tasks soon send another record.
+ */
 const EARLY_RATE_MAX = 200;
 const IDLE_MS = 200;
-/** Responses free the producer's buffer without waking the loop. */
+/** The sleep while the producer's buffer is full. It is short, because responses free the buffer without waking the loop. */
 const BUFFER_FULL_MS = 1;
 
 export class Processor {
@@ -206,7 +210,10 @@ export class Processor {
     this.lastCommit = { endedMs, tookMs: endedMs - startedMs };
   }
 
-  /** Later tasks learn from a commit that a task has no backlog, so each repartition would otherwise add up to a commit interval. */
+  /**
+   * Returns the time of a commit before the regular one, or Infinity if none is needed. Downstream tasks learn only from a
+   * commit that a task has no backlog, so each repartition would otherwise add up to one commit interval of latency.
+   */
   private earlyCommitMs(): number {
     // The pace of the cuts limits these commits.
     if (this.active.some((task) => task.hasReachedCut)) return 0;
@@ -226,7 +233,10 @@ export class Processor {
     return hasBacklog ? spacedMs : commitIntervalMs;
   }
 
-  /** Rejects with an error that concerns all topologies and that retrying cannot fix. */
+  /**
+   * Rolls back after an error, and restarts or fails the affected tasks. Rejects if the error concerns all topologies and is
+   * permanent.
+   */
   private async recover(thrown: unknown): Promise<void> {
     const error = thrown instanceof TaskError ? thrown.cause : asError(thrown);
     const entry = this.entries.find(({ task }) => thrown instanceof TaskError && task === thrown.task);
@@ -237,7 +247,7 @@ export class Processor {
       return this.rollBack(entry === undefined ? [] : [entry.task]);
     }
     const { task, topology } = entry;
-    // Active tasks hold the global stores.
+    // Active tasks keep references to the global stores, so they restart together with the global task.
     const affected = task.role === "global" ? topology.tasks!.all() : [task];
     if (findCause(error, StateStoreError)?.code === "DAMAGED")
       return this.rollBack(affected, () => task.stores.close());
@@ -272,7 +282,7 @@ function isRunnable({ isPaused, isLive, tasks }: HostedTopology): boolean {
   return !isPaused && isLive && tasks?.hasGlobalState === true;
 }
 
-/** The errors of a transactional producer add advice for its caller, which is the runtime. */
+/** Removes the advice that a transactional producer adds to its errors. That advice is meant for the runtime, not for the user. */
 function causeOf(error: KafkaClientError): Error {
   return error.remedy !== undefined && error.cause instanceof Error ? error.cause : error;
 }

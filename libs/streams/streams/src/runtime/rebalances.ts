@@ -10,6 +10,7 @@ import type { TopologyTasks } from "../tasks/topology-tasks";
 import type { EngineParts } from "./engine-parts";
 import type { HostedTopology } from "./hosted-topology";
 
+/** With fewer topologies than this, the engine rejoins at once. */
 const FEW_TOPOLOGIES = 10;
 const REJOIN_MS_PER_TOPOLOGY = 5;
 

@@ -40,6 +40,7 @@ export class Alarm {
 
 /** Permits a few actions in quick succession, and one in each interval in the long run. */
 export class Pace {
+  /** Each action advances this time by one interval. It may run ahead of the clock by up to `burst` intervals. */
   private paidUntilMs = -Infinity;
   private lastMs = -Infinity;
 
@@ -47,11 +48,13 @@ export class Pace {
     private readonly limits: { readonly gapMs: number; readonly intervalMs: number; readonly burst: number },
   ) {}
 
+  /** The earliest time of the next action. */
   get nextMs(): number {
     const { gapMs, intervalMs, burst } = this.limits;
     return Math.max(this.lastMs + gapMs, this.paidUntilMs - (burst - 1) * intervalMs);
   }
 
+  /** Records an action. */
   count(nowMs: number): void {
     const { intervalMs, burst } = this.limits;
     this.lastMs = nowMs;

@@ -1,5 +1,6 @@
-// Heartbeats share their thread with the application's functions, so long synchronous work ends the session and the transaction. Long
-// timeouts for all would delay every failover. Instead, an instance that has lost work in this way repeats it with longer ones.
+// Heartbeats share their thread with the application's functions, so long synchronous work ends the session and the
+// transaction. Long
+// default timeouts would delay every failover. Instead, an instance that has lost work in this way repeats it with longer timeouts.
 import { performance as thread } from "node:perf_hooks";
 import { StreamsRuntimeError } from "../errors";
 import type { RuntimeSettings } from "../settings";
@@ -34,7 +35,10 @@ export class Timeouts {
     return (this.settings.client.timeoutMs ?? DELIVERY_MS) + this.extensionMs;
   }
 
-  /** Called by a timer, which cannot run while the thread is blocked. A process that is frozen while it is idle is not active. */
+  /**
+   * Measures how long the thread was blocked. A timer calls it, so a blocked thread shows as a long active time between two
+   * calls. A process that is frozen while it is idle adds no active time.
+   */
   sample(): void {
     const { active } = thread.eventLoopUtilization();
     if (active - this.activeMs > 2 * SAMPLE_MS) this.observe(active - this.activeMs);
@@ -45,6 +49,7 @@ export class Timeouts {
     this.longestMs = Math.max(this.longestMs, workMs);
   }
 
+  /** Removes the extension once no work has needed it for `EXTENDED_FOR_MS`. */
   onCommitted(nowMs: number): void {
     if (this.longestMs > (this.shortestMs - this.extensionMs) / 2) this.neededAtMs = nowMs;
     else if (nowMs - this.neededAtMs > EXTENDED_FOR_MS) this.extensionMs = 0;

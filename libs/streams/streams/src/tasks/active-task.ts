@@ -38,7 +38,7 @@ export class ActiveTask extends LocalTask {
   readonly role = "active";
   /** Whether the next commit must include this task. */
   isDirty = false;
-  /** Whether it has processed records for whose commit the records of later tasks may wait. */
+  /** Whether downstream tasks may be waiting for the commit of records that this task has processed. */
   isAwaited = false;
   /** The last committed positions. */
   committed: readonly InputPosition[] = [];
@@ -53,16 +53,17 @@ export class ActiveTask extends LocalTask {
   /** The high watermark of the output when the task started, if it runs in lockstep. */
   private outputStart = 0;
   private unfollowProgress: (() => void) | undefined;
+  /** The `InputHistory.sources` that this task's last commit has recorded. */
   private namedSources: readonly SourceEntry[] | undefined;
   private hasWork = false;
   private nextDeadlineMs = Infinity;
   private stepEndsMs = 0;
-  /** The global is a getter, which would be called for each record. */
+  /** `performance` is a getter on the global object, which would otherwise be called for each record. */
   private readonly clock = performance;
   private readonly isOverdue = (): boolean => this.clock.now() > this.stepEndsMs;
   private cacheBytesMax = 0;
   private counted = { processed: 0, droppedLate: 0, droppedInvalid: 0 };
-  /** Entries that stores had before they had a changelog. */
+  /** The store entries that remain to be written to a changelog that lacks them. */
   private backfill: Iterator<OutputRecord> | undefined;
   /** The last stable offsets of the inputs, by topic. */
   private readonly ends = new Map<string, number>();
@@ -87,7 +88,7 @@ export class ActiveTask extends LocalTask {
     return this.cursors.some(({ lag }) => lag > 0);
   }
 
-  /** Whether it has results of a cut, which readers and later topologies see after the next commit. */
+  /** Whether the task has all results of a new cut (see `Lockstep`). Readers see them after the next commit. */
   get hasReachedCut(): boolean {
     return this.follower?.phase === "reached" && this.follower.hasNewCut;
   }
@@ -271,7 +272,10 @@ export class ActiveTask extends LocalTask {
     };
   }
 
-  /** Stable offsets show that the last owner's commit is decided, so the changelog ends that are looked up next include it. */
+  /**
+   * Looks up the start positions. It waits for stable offsets, which show that the previous owner's commit is decided, so the
+   * changelog ends that are looked up next include that commit.
+   */
   protected async lookUpInputs(signal: AbortSignal): Promise<InputPosition[]> {
     const { inputs, offsets } = this.context;
     await this.context.fencePredecessors();
@@ -368,7 +372,10 @@ export class ActiveTask extends LocalTask {
     context.wake();
   }
 
-  /** High watermarks, because the records after an open transaction may be older than those of another input. */
+  /**
+   * Looks up the high watermarks of the inputs. Last stable offsets would not do, because the records after an open transaction
+   * may be older than the records of another input.
+   */
   private lookUpEnds(onEnds: (ends: ReadonlyMap<string, number>) => void): void {
     const { offsets, warn } = this.context;
     const { signal } = this.attempt;
@@ -417,6 +424,10 @@ export class ActiveTask extends LocalTask {
     this.send(this.context.outputChecks?.fitted(letter, Date.now()) ?? letter);
   }
 
+  /**
+   * Retries a serde call until its outage ends. Returns undefined if the error is no outage, or the task does not wait for
+   * outages.
+   */
   private outlast<T>(error: unknown, call: () => T | Promise<T>, signal: AbortSignal): Promise<T> | undefined {
     const { deadLetterTopic, onFailure, waitsDuringOutages } = this.context.options;
     const waits = waitsDuringOutages ?? (deadLetterTopic !== undefined && onFailure === undefined);
@@ -424,6 +435,7 @@ export class ActiveTask extends LocalTask {
     return this.context.outages.outlast(error, call, () => !signal.aborted);
   }
 
+  /** Decides whether processing continues after a failed record, and writes the dead letter if it does. */
   private handle(failure: RecordFailure): "fail" | "continue" {
     const { deadLetterTopic, onFailure, waitsDuringOutages } = this.context.options;
     const decidesOutages = onFailure !== undefined && waitsDuringOutages === undefined;

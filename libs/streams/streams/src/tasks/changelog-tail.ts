@@ -4,9 +4,12 @@
 import type { IncomingRecord } from "@moldau/client";
 import { type OutputRecord, toBytes } from "@moldau/topology";
 
-/** A power of two. With several, some offsets remain to be compared if one has become a transaction marker. */
+/**
+ * The length of the tail, a power of two. With several records, some can still be compared if one offset now has a transaction
+ * marker.
+ */
 const RECORDS = 4;
-/** The numbers of `toNumbers`. */
+/** The length of the result of `toNumbers`. */
 export const TAIL_NUMBERS = 2 * RECORDS;
 
 type Content = Pick<OutputRecord, "key" | "value" | "timestampMs">;
@@ -16,7 +19,10 @@ interface Entry {
   readonly hash: number;
 }
 
-/** FNV-1a. The bytes of a value may be in use again when its record is acknowledged, so only their number counts. */
+/**
+ * Returns an FNV-1a hash. Only the length of the value counts, because its buffer may have been reused when the record is
+ * acknowledged.
+ */
 function hashOf({ key, value, timestampMs }: Content): number {
   let hash = 0x811c9dc5;
   const length = value === null ? -1 : Buffer.byteLength(value);
@@ -45,7 +51,7 @@ export class ChangelogTail {
     return this.entries[0]?.offset;
   }
 
-  /** The first of these records, which precede the store's offset, that the store has not had. */
+  /** Returns the first record that differs from the remembered tail. `records` must precede the store's offset. */
   findForeign(records: readonly IncomingRecord[]): IncomingRecord | undefined {
     return records.find((record) => {
       const entry = this.entries.find(({ offset }) => offset === record.offset);
@@ -66,7 +72,9 @@ export class ChangelogTail {
     this.offsets[this.loggedCount++ & (RECORDS - 1)] = offset;
   }
 
-  /** All records that were sent must have been acknowledged. */
+  /**
+   * Returns the tail as pairs of offset and hash, with offset -1 in unused pairs. All sent records must have been acknowledged.
+   */
   toNumbers(): number[] {
     const logged = this.sent.map((record, index) => ({ offset: this.offsets[index]!, hash: hashOf(record) }));
     this.append(logged.sort((a, b) => a.offset - b.offset));

@@ -20,7 +20,10 @@ export class CommitQuota {
     this.wasSlow = true;
   }
 
-  /** The records were committed or rolled back. */
+  /**
+   * Starts a new period after a commit or rollback. The limit shrinks after a slow commit, and doubles if it was reached
+   * without one.
+   */
   renew(): void {
     if (this.wasSlow) this.limit = Math.max(1, Math.floor(this.taken / 4));
     else if (this.remaining === 0) this.limit *= 2;

@@ -1,4 +1,7 @@
 // The part of an active task that follows the cuts of `Lockstep`.
+//
+// A cut is one end offset for each input. The task reads up to these ends while its barrier steps hold the results back, and
+// then releases the results, so that one commit has them together.
 import type { Task } from "@moldau/topology";
 import type { Follower } from "../runtime/lockstep";
 import type { InputCursor } from "./input-cursor";
@@ -16,7 +19,7 @@ export class CutFollower implements Follower {
   /** Where the task must have arrived in each topic. */
   private readonly ends = new Map<string, number>();
 
-  /** A task that reads its own output takes it as it arrives, and has first read what `outputEnd` includes. */
+  /** If the task reads its own output, cuts do not limit that input. The task must first read it up to `outputEnd`. */
   constructor(
     private readonly task: Task,
     private readonly cursors: readonly InputCursor[],

@@ -45,12 +45,16 @@ export class Follower implements Cursor {
   readonly topic: string;
   readonly partition: number;
   position: number;
-  /** Behind `position` while records wait for their schemas, and ahead of it while the tail is compared. */
+  /**
+   * The offset up to which the store is restored. It is behind `position` while records wait for their schemas, and ahead of it
+   * while the tail is compared.
+   */
   private applied: number;
   private end: number;
   private state: "reading" | "loading" | "stopped" = "reading";
+  /** Until this time, compaction cannot have removed a tombstone that the store lacks. */
   private trustedUntilMs = -Infinity;
-  /** An end that the partition had at that time, and that the store has not reached yet. */
+  /** An end offset that the partition had at `timeMs`, and that the store has not reached yet. */
   private goal: { readonly end: number; readonly timeMs: number } | undefined;
   private readonly stopping = new AbortController();
 

@@ -2,7 +2,7 @@ import { type IncomingRecord, ReadEpochs } from "@moldau/client";
 import type { InputState, Task } from "@moldau/topology";
 import type { Cursor } from "../reading/shared-reader";
 
-/** A cursor that holds more stops sharing the fetches of the others. */
+/** A cursor that has buffered this many records beyond its limit stops accepting the records that are read for other cursors. */
 const HELD_RECORDS_MAX = 512;
 
 /** Fills the queue of one input partition of a task. */
@@ -16,7 +16,7 @@ export class InputCursor implements Cursor {
   private readonly input: InputState;
   /** The task receives no record from this offset on. */
   private limit = Infinity;
-  /** Records from the limit on, and the position after them. */
+  /** The buffered records at or after `limit`, and the position after them. */
   private held: { records: readonly IncomingRecord[]; position: number } | undefined;
 
   constructor(
@@ -60,11 +60,12 @@ export class InputCursor implements Cursor {
     if (this.held) this.pass(this.held.records, this.held.position, true);
   }
 
+  /** Passes the records before `limit` to the task, and buffers the rest. `end` is the position after `all`. */
   private pass(all: readonly IncomingRecord[], end: number, isShared: boolean): void {
-    const first = end <= this.limit ? -1 : all.findIndex(({ offset }) => offset >= this.limit);
-    const [records, position] = first < 0 ? [all, end] : [all.slice(0, first), all[first]!.offset];
-    this.held = first < 0 ? undefined : { records: all.slice(first), position: end };
-    if (first === 0 && position === this.input.readOffset) return;
+    const firstHeld = end <= this.limit ? -1 : all.findIndex(({ offset }) => offset >= this.limit);
+    const [records, position] = firstHeld < 0 ? [all, end] : [all.slice(0, firstHeld), all[firstHeld]!.offset];
+    this.held = firstHeld < 0 ? undefined : { records: all.slice(firstHeld), position: end };
+    if (firstHeld === 0 && position === this.input.readOffset) return;
     this.task.add(this.topic, records, isShared, this.reading);
     this.task.advance(this.topic, { position, lag: this.endOffset - position }, this.reading);
     this.onReceived(records);

@@ -1,4 +1,6 @@
 // Finds where the tasks of a topology start to read, so that input is neither skipped nor applied twice.
+//
+// A suspect is an input partition that has no committed offset, although it may have been processed before; see `InputHistory`.
 import { setTimeout as delay } from "node:timers/promises";
 import type { Admin, CommittedOffset, TopicPartitionName } from "@moldau/client";
 import type { StateDirectory } from "@moldau/state-store";

@@ -15,7 +15,7 @@ type Phase = "stopped" | TaskStatus["phase"];
 
 const PREVIOUS = { starting: "stopped", restoring: "starting", running: "restoring" } as const;
 
-/** Needs to know the end of a partition also while nothing is fetched from it. */
+/** An observer that needs the end offset of a partition even while nothing is fetched from it. */
 export interface EndObserver extends TopicPartitionName {
   /** `end` is the last stable offset, which was requested at `timeMs`. */
   observeEnd(end: number, timeMs: number): void;
@@ -38,6 +38,7 @@ export abstract class LocalTask {
   /** The next start loads this schema first. */
   missingSchema: SchemaNotLoaded | undefined;
   protected reportedError: Error | undefined;
+  /** Each `start` creates a new controller, and `stop` aborts it. */
   protected attempt = new AbortController();
 
   constructor(
@@ -60,7 +61,7 @@ export abstract class LocalTask {
   /** Does a bounded amount of work. Returns whether there may be more. */
   abstract step(nowMs: number, mayProcess: boolean): boolean;
 
-  /** When `step` has work without new records. */
+  /** The wall-clock time at which `step` has work without new records; Infinity if there is none. */
   get deadlineMs(): number {
     return Infinity;
   }
@@ -71,7 +72,8 @@ export abstract class LocalTask {
 
   start(): void {
     this.enter("starting");
-    const { signal } = (this.attempt = new AbortController());
+    this.attempt = new AbortController();
+    const { signal } = this.attempt;
     const fail = (error: unknown): void => {
       if (!signal.aborted) this.fail(asError(error));
     };

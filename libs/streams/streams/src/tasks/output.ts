@@ -51,7 +51,10 @@ export interface OutputServices {
 }
 
 export class Output {
-  /** The producer of all records, with exactly-once. Otherwise that of the held records, from the first commit that has any. */
+  /**
+   * With exactly-once, the producer of all records. With at-least-once, the producer of the held records, which the first
+   * commit with such records creates.
+   */
   transactions: (TransactionalProducer & ProducerQueue) | undefined;
   /** The values for the records that wait for asynchronous steps. */
   readonly values: ValueSpool;
@@ -88,7 +91,7 @@ export class Output {
     return this.overflow.bytes > 0 || !this.hasSpace(this.producer);
   }
 
-  /** Never throws, because a step would take the error for its own. */
+  /** Sends or queues a record. Never throws, because the calling step would treat the error as its own failure. */
   send(record: OutputRecord, listener: DeliveryListener): void {
     // Tasks stop at the limit, so only a step with a large fan-out reaches twice as much.
     const fits = this.overflow.bytes === 0 && this.producer.pendingBytes < 2 * this.services.settings.bufferBytesMax;
@@ -166,12 +169,15 @@ export class Output {
     ));
   }
 
-  /** The cluster forgets a transactional id that is not used, after which it cannot be fenced. */
+  /**
+   * Uses the transactional id of the results again. The cluster forgets an unused id, after which the producer cannot be
+   * fenced.
+   */
   renewIdentity(): void {
     if (this.isFenceable) this.producer.identifyWith(() => this.nextIdentity());
   }
 
-  /** Works like `flush`, for the held records. */
+  /** Sends the held records, and waits for them as `flush` does. */
   release(): Promise<void> {
     assert(this.overflow.bytes === 0 && this.producer.pendingBytes === 0, "state is written before its results");
     return this.write(this.held, this.transactions ?? this.producer);
@@ -209,7 +215,10 @@ export class Output {
     await Promise.all([abandon(this.producer), this.transactions && abandon(this.transactions)]);
   }
 
-  /** The producer id stays, so a partition that has a record of the new epoch rejects the delayed ones of this instance too. */
+  /**
+   * Bumps the producer epoch. The producer id stays, so a partition that has seen the new epoch also rejects this instance's
+   * delayed records.
+   */
   private nextIdentity(): ReturnType<Admin["fenceProducer"]> {
     return this.services.admin.fenceProducer(resultsIdOf(this.transactionalId));
   }

@@ -1,11 +1,12 @@
-// Steps are synchronous, so one input record can produce any number of records before the producer can send one.
+// Buffers output records in memory and on disk. Steps are synchronous, so one input record can produce any number of records
+// before the producer can send one.
 import { closeSync, openSync, readSync, rmSync, writeSync } from "node:fs";
 import { assert } from "@moldau/base";
 import type { DeliveryListener } from "@moldau/client";
 import type { OutputRecord } from "@moldau/topology";
 
 const CHUNK_BYTES = 128 * 1024;
-/** The route, the partition, the timestamp, the number of headers, and the lengths of the key and the value. */
+/** The fixed part of a record: its route index, partition, timestamp, number of headers, and the lengths of its key and value. */
 const RECORD_BYTES = 28;
 
 type Data = Uint8Array | string | null;
@@ -15,7 +16,7 @@ interface Chunk {
   bytes: Buffer | undefined;
   position: number;
   length: number;
-  /** A record begins with its index in this list. */
+  /** The destinations of the chunk's records. Each record begins with an index into this list. */
   readonly routes: { readonly topic: string; readonly listener: DeliveryListener }[];
 }
 

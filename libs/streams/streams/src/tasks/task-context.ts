@@ -23,7 +23,7 @@ export interface TaskContext {
   /** The cluster's id as commits record it. */
   readonly clusterId: string;
   readonly topics: Topics;
-  /** Undefined unless a record that its topic would reject is to fail like any other. */
+  /** Set with the option `checksOutput`: a record that its topic would reject then fails like any other record. */
   readonly outputChecks: OutputChecks | undefined;
   /** How long each topic that a store is restored from keeps tombstones. */
   readonly tombstoneMs: ReadonlyMap<string, number>;

@@ -44,7 +44,10 @@ const currentAtOf = (partition: number): number => -3 - partition;
 /** The last records that the store has of a partition. */
 const tailOf = (partition: number, index: number): number => -(2 ** 30) - partition * TAIL_NUMBERS - index;
 
-/** That time is saved only this often within the lifetime of a tombstone, so that an idle store is rarely written. */
+/**
+ * The time at `currentAtOf` is saved only this often within the lifetime of a tombstone, so that an idle store is rarely
+ * written.
+ */
 const SAVES_PER_TOMBSTONE = 100;
 const RESTORED_BYTES_PER_COMMIT = 1024 * 1024;
 
@@ -67,12 +70,16 @@ export class TaskStores {
   private readonly tails = new Map<string, ChangelogTail>();
   /** The changelogs that have had records since the last commit. */
   private readonly grown = new Set<Changelog>();
-  /** What was acknowledged, in a form that costs a record no lookup. The next commit takes it over. */
+  /**
+   * The acknowledged end of each changelog. `writesTo` keeps each entry in a closure, so a record costs no lookup. The next
+   * commit reads the entries.
+   */
   private readonly written = new Map<Changelog, { end: number; hasGrown: boolean }>();
   /** Stores with entries from a time without a changelog. The entries are kept if the changelog turns out to be empty. */
   private readonly unlogged = new Set<string>();
   /** The offset of each store's changelog from which it has no committed record. */
   private readonly ends = new Map<string, number>();
+  /** A hash of the id of the process that has last processed a record, if the task has stores without a changelog. */
   private writer: number | undefined;
 
   constructor(
@@ -132,7 +139,10 @@ export class TaskStores {
     );
   }
 
-  /** Release 0.3 did not save that time. A recent timestamp up to the store's offset shows that all later records are recent too. */
+  /**
+   * Returns when the store last had all records, or 0 if that is unknown. Release 0.3 did not save that time. In that case, a
+   * recent timestamp at or before the store's offset shows that all later records are recent too.
+   */
   private async currentAtMs(changelog: Changelog): Promise<number> {
     const offset = this.state && this.offsetOf(changelog);
     if (offset === undefined) return 0;
@@ -253,7 +263,9 @@ export class TaskStores {
     await state?.close();
   }
 
-  /** The store agrees with the committed offsets, so it is written to the changelog again. */
+  /**
+   * Schedules a backfill of a truncated changelog. The store still agrees with the committed offsets, so its entries are valid.
+   */
   private onTruncated({ store, topic, partition }: Changelog, offset: number): void {
     this.setOffset(store.name, IS_BACKFILLING, 1);
     this.context.warn(
@@ -263,6 +275,10 @@ export class TaskStores {
     );
   }
 
+  /**
+   * Checks the entries that a store has from a time without a changelog. They are cleared if another instance has run the task
+   * since.
+   */
   private checkUnlogged(store: StorePlan): void {
     const { name, changelog } = store;
     if (changelog === undefined) this.setOffset(name, TOPIC_ID, NO_CHANGELOG);
@@ -287,7 +303,10 @@ export class TaskStores {
     if (reason !== undefined) this.rebuild(store, reason);
   }
 
-  /** If the commit names no end, one last offset can only be the marker of the transaction that wrote the store. */
+  /**
+   * Whether the store has all committed records. If the commit names no end, one remaining offset can only be the marker of the
+   * transaction that wrote the store.
+   */
   private isComplete({ end, committedEnd }: Log, offset: number): boolean {
     const hasMarker = this.taskId !== GLOBAL && !this.context.output.holdsState;
     return offset >= (committedEnd ?? end - Number(hasMarker));
@@ -395,6 +414,7 @@ function hashOf(id: string): number {
   return createHash("sha256").update(id).digest().readUIntBE(0, 6);
 }
 
+/** Describes the records that a changelog has lost, or returns undefined if none are known to be lost. */
 function lossIn({ store, start, end, committedEnd = 0 }: Log, hasLocalState: boolean): string | undefined {
   if (committedEnd > end)
     return `ends at offset ${end} instead of ${committedEnd}, so store ${store.name} lacks its last updates`;

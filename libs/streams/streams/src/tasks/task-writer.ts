@@ -11,6 +11,7 @@ export class TaskWriter implements DeliveryListener {
   unacknowledged = 0;
   /** The end of the acknowledged results of a task that writes one partition, or 0. */
   outputEnd = 0;
+  /** The number of records that wait in `Output.hold` for the next commit. */
   private held = 0;
   private state: "open" | "rejected" | "closed" = "open";
   private readonly storesByTopic: ReadonlyMap<string, ChangelogWrites>;

@@ -123,6 +123,7 @@ export class TopologyTasks {
     this.offsetSums = Object.fromEntries(stored.map(([id, offsets]) => [this.keyOf(id), offsetSumOf(offsets)]));
   }
 
+  /** Returns what this instance reports to the group leader: its tasks, and how current their local state is. */
   claims(acceptableLag: number): Required<Pick<MemberState, "active" | "standby" | "caughtUp" | "offsetSums">> {
     const keys = (matches: (task: LocalTask) => boolean): string[] =>
       [...this.assigned.values()].filter(matches).map(({ id }) => this.keyOf(id));

@@ -37,9 +37,9 @@ export interface TestDriverOptions {
   /** Works like the option of an application. There is no limit by default, so that a test can close windows with any timestamp. */
   readonly futureMsMax?: number;
   /**
-   * This option is for comparisons with Java's driver. It keeps three of its faults: the aggregate of a suppressed
-   * table subtracts values that it never
-   * received, an expired session that a late record extends is not deleted, and a late record extends a session after its final result.
+   * This option is for comparisons with Java's driver. It keeps three of its faults: the aggregate of a suppressed table
+   * subtracts values that it never received, an expired session that a late record extends is not deleted, and a late record
+   * extends a session after its final result.
    */
   readonly retractsAsJava?: boolean;
   /** Receives the records that are too late. */

@@ -3,7 +3,10 @@ import { Chain, type Link, type TimeOrder } from "./time-order";
 /** A topology that is replaced is first removed, and its readers must continue waiting for it meanwhile. */
 const KEPT_AFTER_REMOVAL_MS = 10_000;
 
-/** The topologies of a runtime that others may wait for. One that has failed stays, because it is likely to continue. */
+/**
+ * The topologies of a runtime whose output other topologies may wait for, each as a `Link`. A topology that has failed stays
+ * listed, because it is likely to be added again.
+ */
 export class Links {
   private readonly links = new Map<string, Link>();
   private readonly removedAtMs = new Map<string, number>();

@@ -1,4 +1,6 @@
 // Samples committed offsets and log ends for the local tasks. `UpstreamProgress` and `IdleInputs` interpret them.
+//
+// A sample is one reading of these offsets. A writer is an upstream task that writes a topic which a local task merges by time.
 import {
   IdleInputs,
   idleLimitsOf,
@@ -114,7 +116,10 @@ export class ProgressWatch {
     return holdsResults === true || this.order.feedingWindows.has(id);
   }
 
-  /** The inputs whose idle partitions advance: on request, or because their held results would keep back the windows of later tasks. */
+  /**
+   * Returns the inputs whose idle partitions get an advancing watermark: with `closeWindowsAfterIdleMs`, or if the subtopology
+   * holds results that would keep the windows of downstream tasks open.
+   */
   private advancedInputsOf(subtopology: SubtopologyPlan): readonly string[] {
     const { id, holdsResults, sourceTopics } = subtopology;
     const advances =
@@ -145,9 +150,11 @@ export class ProgressWatch {
       if (!isTransient(error) && !this.services.signal.aborted)
         this.warn("RETRY", `The progress of upstream tasks is unknown: ${asError(error).message}`);
     }
-    this.pace.count((this.sampledMs = performance.now()));
+    this.sampledMs = performance.now();
+    this.pace.count(this.sampledMs);
   }
 
+  /** Returns the interval between samples: 0 for the fastest pace, Infinity if none is needed. It also warns of long waits. */
   private intervalMs(nowMs: number): number {
     let intervalMs = Infinity;
     for (const [{ subtopology, partition, task }, wait] of this.readers) {

@@ -9,7 +9,7 @@ import { describeExisting, type Topics } from "../topics/prepare-topics";
 /** A shared round is followed by a pause of this many times its duration, in which further topologies gather. */
 const PAUSE_PER_ROUND = 3;
 const PAUSE_MS_MAX = 1000;
-/** After this time, each topology repeats its own part, so that the unavailable partition of another does not hold it. */
+/** After this time, each topology repeats its own requests, so that another topology's unavailable partition does not block it. */
 const SHARED_MS_MAX = 5000;
 
 interface SampleRequest {
@@ -19,7 +19,7 @@ interface SampleRequest {
   readonly partitions: readonly TopicPartitionName[];
 }
 
-/** The parts of a sample, in the order in which the parts were requested. It may have more than one topology has requested. */
+/** The responses, in the order in which they were requested. They may also cover the requests of other topologies. */
 interface RawSample {
   readonly offsets: ReadonlyMap<string, readonly CommittedOffset[]>;
   readonly atMs: number;

@@ -1,4 +1,6 @@
 // Decides which inputs of a topology are merged by time, and finds the tasks that write them, in this topology or in others.
+//
+// A writer is a task that writes a topic. A reader that merges the topic by time waits for all of its writers.
 import { addTo } from "@moldau/base";
 import {
   firstWriterIdOf,
@@ -25,7 +27,7 @@ export interface TimeOrder {
   readonly upstreams: ReadonlyMap<string, readonly Upstream[]>;
   /** The partition counts of the topics that the topology or one of these writers reads. */
   readonly partitionCounts: ReadonlyMap<string, number>;
-  /** The number of tasks of each subtopology, if they name themselves in output topics. */
+  /** The number of tasks of each subtopology whose output records carry the `__writer` header. */
   readonly outputWriters: ReadonlyMap<number, number>;
   /** The subtopologies whose every update matters, because a later topology depends on time. They have no cache. */
   readonly eager: ReadonlySet<number>;
@@ -39,6 +41,7 @@ export interface TimeOrder {
   readonly warnings: readonly string[];
 }
 
+/** One subtopology of a linked topology, with its number of tasks. */
 interface Part {
   readonly link: Link;
   readonly subtopology: SubtopologyPlan;
@@ -164,7 +167,7 @@ export class Chain {
     };
   }
 
-  /** Whether the results of the part reach such a reader. `isOutput`: it reads them from an output topic. */
+  /** Whether the results of `first` reach a subtopology that `matches`. `isOutput` is true if that one reads an output topic. */
   private reaches(first: Part, matches: (reader: SubtopologyPlan, isOutput: boolean) => boolean): boolean {
     const reached = new Set([first]);
     for (const { link, subtopology } of reached) {
@@ -178,7 +181,10 @@ export class Chain {
     return false;
   }
 
-  /** A cycle that passes through an output topic does not count for a repartition topic, because it is cut at that output topic. */
+  /**
+   * Whether the upstream's inputs derive from `target`. `firstId` is 0 if `target` is a repartition topic. A cycle through an
+   * output topic does not count then, because it is broken at that output topic.
+   */
   private dependsOn({ inputs, firstId }: Upstream, target: string): boolean {
     const reached = new Set(inputs.map(({ topic }) => topic));
     for (const topic of reached) {

@@ -72,8 +72,8 @@ export class UntimelyRecords {
   }
 
   /**
-   * Reports a late record of a topic that has too many writers to be merged. The grace period does not select this loss,
-   * because the application itself may have reordered the records.
+   * Reports a late record of a topic that has too many writers to be merged. This loss is not the user's choice of a
+   * grace period, because the application itself may have reordered the records.
    */
   private reportIfUnmerged(late: UntimelyRecord): void {
     const topic = late.record?.topic;

@@ -9,6 +9,7 @@ import { idsOf } from "./topic-ids";
 
 interface InputNotes {
   readonly topicId: string;
+  /** The number of partitions when the application began to read the topic; 0 if the topic was recreated since. */
   initialPartitions: number;
   /** The partitions that have had a committed offset. */
   committed: number[];
@@ -22,7 +23,7 @@ export interface HistoryNotes {
   readonly changelogIds: readonly string[];
 }
 
-/** An input without an offset. It has been processed before if one of these stores has any content. */
+/** An input partition without a committed offset. It has been processed before if one of the listed stores has any content. */
 export interface Suspect extends TopicPartitionName {
   readonly changelogs: readonly TopicPartitionName[];
   readonly unlogged: readonly StorePlan[];
@@ -59,7 +60,10 @@ export class InputHistory {
     return { clusterId: this.clusterId, inputs: [...this.inputs], changelogIds: this.changelogIds };
   }
 
-  /** The entries for the commits of tasks with state. It is the same array until there is news. */
+  /**
+   * The inputs that the commits of stateful tasks record. The array is replaced only after a change, so callers compare it by
+   * identity.
+   */
   get sources(): readonly SourceEntry[] {
     return (this.knownSources ??= [...this.inputs].flatMap(([topic, { topicId, committed }]) => {
       if (committed.length === 0 || this.plan.repartitionTopics.some(({ name }) => name === topic)) return [];
@@ -88,12 +92,15 @@ export class InputHistory {
     return this.inputs.get(topic)!.committed.includes(partition);
   }
 
-  /** A commit that was in progress when its topic was recreated. In another cluster, the topic is a copy and the offset is valid. */
+  /**
+   * Whether the offset belongs to a deleted topic, because its commit was in progress when the topic was recreated. An offset
+   * from another cluster is valid, because the topic is a copy.
+   */
   isOfDeletedTopic(at: Pick<CommittedOffset, "topic" | "offset" | "metadata">): boolean {
     return isOfEarlierTopic(at, this.topics.get(at.topic)!, this.clusterId);
   }
 
-  /** Returns whether that is news. */
+  /** Notes that the partition has a committed offset. Returns true if that was not known before. */
   noteCommit({ topic, partition }: TopicPartitionName): boolean {
     const { committed } = this.inputs.get(topic)!;
     if (committed.includes(partition)) return false;
@@ -102,7 +109,7 @@ export class InputHistory {
     return true;
   }
 
-  /** `offsets` are all offsets of the group. */
+  /** Updates the history from all committed offsets of the group. */
   learn(offsets: readonly CommittedOffset[]): void {
     this.learnSources(offsets);
     for (const [topic, input] of this.inputs) {
@@ -117,6 +124,7 @@ export class InputHistory {
     }
   }
 
+  /** Returns the inputs that lack an offset and are not new, each with the stores that may hold its results. */
   suspects(offsets: readonly CommittedOffset[]): Suspect[] {
     const has = presenceIn(offsets);
     return this.plan.subtopologies.flatMap((subtopology) => {
@@ -151,7 +159,7 @@ export class InputHistory {
     });
   }
 
-  /** No state depends on these inputs, which start as in a new application. Returns the topics that have lost offsets. */
+  /** Treats these inputs as never read. No state may depend on them. Returns the topics that have lost offsets. */
   startAfresh(suspects: readonly TopicPartitionName[]): string[] {
     const lost = suspects.filter((at) => this.wasCommitted(at));
     for (const { topic, partition } of lost) {
@@ -165,7 +173,7 @@ export class InputHistory {
     return [...new Set(lost.map(({ topic }) => topic))];
   }
 
-  /** Only the commits of state that still exists count. */
+  /** Reads the inputs that the commits name. A commit counts only if one of its changelogs still exists. */
   private learnSources(offsets: readonly CommittedOffset[]): void {
     this.attested.clear();
     const existing = new Set([...this.topics.values()].flatMap(idsOf));

@@ -4,7 +4,7 @@ import type { InputRecord, TopologyPlan } from "@moldau/topology";
 
 /** The number of inspected records of each delivery to a task. */
 const INSPECTED_MAX = 4;
-/** This many different keys are not all in their partitions by chance. */
+/** If this many different keys are where murmur2 puts them, the topic is taken to use murmur2. */
 const KEYS_AS_PROOF = 24;
 
 interface Evidence {
@@ -43,7 +43,7 @@ export class KeyPlacement {
     if (evidence.misplaced !== undefined || (!wasProven && evidence.placed.size >= KEYS_AS_PROOF)) this.compare();
   }
 
-  /** Topics that all have the same other partitioner are joined correctly. */
+  /** Reports misplaced keys only if a joined topic uses murmur2. Topics that share another partitioner are joined correctly. */
   private compare(): void {
     for (const group of this.plan.copartitionGroups) {
       const partner = group.find((topic) => this.usesMurmur2(topic));

@@ -14,9 +14,14 @@ const REJECTED_SIZES_MAX = 1000;
 /** Finds the records that the topics of one topology would reject. */
 export class OutputChecks {
   private readonly rules = new Map<string, OutputRules>();
-  /** What brokers have rejected, in ascending order. It stands in for a limit that is unreadable or has been lowered. */
+  /**
+   * The record sizes that brokers have rejected, by topic, in ascending order. They replace a limit that is unreadable or was
+   * lowered.
+   */
   private readonly rejectedSizes = new Map<string, number[]>();
+  /** The size of the last rejected record, by task id. */
   private readonly lastRejected = new Map<string, number>();
+  /** The topics whose limits a record has exceeded since the last `refresh`. */
   private readonly objecting = new Set<string>();
   private readonly codec: number;
 
@@ -25,6 +30,7 @@ export class OutputChecks {
     this.codec = compressionId(compression)!;
   }
 
+  /** Returns why the record's topic would reject it, or undefined if the topic would accept it. */
   readonly objectionTo = (record: OutputRecord, nowMs: number): string | undefined => {
     const rules = this.rules.get(record.topic);
     const objection = (rules && objectionTo(record, rules, nowMs, this.codec)) ?? this.earlierRejection(record);
@@ -33,8 +39,8 @@ export class OutputChecks {
   };
 
   /**
-   * Notes that a broker has rejected a record of this size. Returns false if knowing that has not helped the task the last
-   * time.
+   * Notes that a broker has rejected a record of this size. Returns false if the task's previous rejection had the same size,
+   * so that a retry would not help.
    */
   onTooLarge(topic: string, bytes: number, taskId: string): boolean {
     if (this.lastRejected.get(taskId) === bytes && this.rejectedSizes.has(topic)) return false;
@@ -69,13 +75,13 @@ export class OutputChecks {
     const own = letter.headers.filter(({ name }) => !name.startsWith(ERRORS));
     const details = letter.headers
       .filter(({ name }) => name.startsWith(ERRORS) && name !== `${ERRORS}stacktrace`)
-      .map(({ name, value }) => ({ name, value: cut(value, HEADER_BYTES_MIN) }));
+      .map(({ name, value }) => ({ name, value: truncate(value, HEADER_BYTES_MIN) }));
     let shortened = { ...letter, headers: [...own, ...details] };
     for (let bytes = estimateRecordBytes(draftOf(letter)); !fits(shortened) && bytes > 0;) {
       bytes >>= 1;
-      const kept = bytes === 0 ? [] : own.map(({ name, value }) => ({ name, value: cut(value, bytes) }));
+      const kept = bytes === 0 ? [] : own.map(({ name, value }) => ({ name, value: truncate(value, bytes) }));
       const headers = [...kept, ...details, { name: `${ERRORS}truncated`, value: toBytes(String(bytes)) }];
-      shortened = { ...letter, key: cut(letter.key, bytes), value: cut(letter.value, bytes), headers };
+      shortened = { ...letter, key: truncate(letter.key, bytes), value: truncate(letter.value, bytes), headers };
     }
     return shortened;
   }
@@ -90,7 +96,7 @@ export class OutputChecks {
   }
 }
 
-function cut(data: Uint8Array | string | null, bytes: number): Uint8Array | null {
+function truncate(data: Uint8Array | string | null, bytes: number): Uint8Array | null {
   return data === null ? null : toBytes(data).subarray(0, bytes);
 }
 

@@ -20,7 +20,7 @@ export interface StoreEntry {
 export interface InputIdentity {
   readonly clusterId: string;
   readonly topicId: string;
-  /** Further partitions were added after the application had begun to read the topic. 0 if the topic was recreated since. */
+  /** The number of partitions when the application began to read the topic; 0 if the topic was recreated since. */
   readonly initialPartitions: number;
 }
 
@@ -109,7 +109,8 @@ export function withFacts({ offset, metadata }: Position, facts: CommitFacts | u
   let bytes = parts.reduce((sum, part) => sum + part.length, HEAD_BYTES + 4);
   const add = (key: string, value: number): void => {
     const part = encodeEntry(key, int64(value));
-    if ((bytes += part.length) <= BYTES_MAX) parts.push(part);
+    bytes += part.length;
+    if (bytes <= BYTES_MAX) parts.push(part);
   };
   if (facts !== undefined) {
     const { input, writer, stores, sources } = facts;

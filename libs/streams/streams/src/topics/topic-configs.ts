@@ -8,7 +8,7 @@ export type TopicConfigs = ReadonlyMap<string, string | null>;
 
 /** Kafka's default of `delete.retention.ms`. */
 const TOMBSTONE_MS = 86_400_000;
-/** A changelog with less than its store needs loses records that the store still has. */
+/** If one of these values is lower than a store needs, its changelog loses records that the store still has. */
 const DURATIONS = ["retention.ms", "min.compaction.lag.ms"];
 
 /** Returns an empty result if this user may not read the configuration. */
@@ -42,9 +42,9 @@ export async function fitConfigs(
     );
   }
   for (const key of store === undefined ? [] : DURATIONS) {
-    const has = found.get(key);
+    const actual = found.get(key);
     const needs = configs[key];
-    if (!has || !needs || durationOf(has) >= durationOf(needs)) continue;
+    if (!actual || !needs || durationOf(actual) >= durationOf(needs)) continue;
     const outcome = await admin.alterConfigs({ type: "topic", name }, { [key]: needs }).then(
       () => "The value was raised.",
       (error: unknown) => {
@@ -52,7 +52,7 @@ export async function fitConfigs(
         return `Raise it, or a restoration can lose records. The application failed to: ${asError(error).message}`;
       },
     );
-    warn("TOPICS", `The changelog ${name} has ${key}=${has}, but its store needs ${needs}. ${outcome}`);
+    warn("TOPICS", `The changelog ${name} has ${key}=${actual}, but its store needs ${needs}. ${outcome}`);
   }
 }
 
