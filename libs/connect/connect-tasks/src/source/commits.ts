@@ -16,7 +16,7 @@ export interface SourceOffset {
 /** The caller awaits a promise that a method returns, before it writes another record. */
 export interface Commits {
   readonly writer: SourceWriter;
-  /** False while a transaction is open that cannot end before more records have been read. */
+  /** Whether the task may pause now. False while a transaction is open that cannot end before more records have been read. */
   readonly canRest: boolean;
   start(): Promise<void>;
   /** Call it before an item is written. */

@@ -19,6 +19,7 @@ export interface BothSerdes {
   readonly value: AnySerde;
 }
 
+/** A flow is a stream or table at one point of the topology that is being built. */
 export interface Flow extends KnownSerdes {
   readonly graph: Graph;
   readonly node: Node;

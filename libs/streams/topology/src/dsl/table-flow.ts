@@ -1,4 +1,4 @@
-// What the DSL knows about a table while the topology is built, and the tables that need no second one.
+// What the DSL knows about a table while the topology is built, and the operations that derive a table without a second table.
 import type { Node, Sessions, StepTime } from "../graph/graph";
 import { integerAtLeast, synchronous, TopologyError } from "../errors";
 import type { KeyValueFunction, ValueFunction } from "../operators/stateless";

@@ -1,3 +1,4 @@
+// Describes a topology as text, in the format of Java's Kafka Streams, and as a diagram.
 import { javaHashCode } from "@moldau/base";
 import type { TopicRef } from "../serdes/codec";
 import type { GlobalStore, Graph, Node } from "./graph";
@@ -66,7 +67,8 @@ export function toMermaid(graph: Graph): string {
   const declare = (name: string, open: string, close: string, indent = "  ") => {
     let id = ids.get(open + name);
     if (id === undefined) {
-      ids.set(open + name, (id = `n${ids.size}`));
+      id = `n${ids.size}`;
+      ids.set(open + name, id);
       lines.push(`${indent}${id}${open}"${name.replace(/["#<>]/g, (sign) => `#${sign.charCodeAt(0)};`)}"${close}`);
     }
     return id;

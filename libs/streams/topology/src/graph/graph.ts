@@ -52,7 +52,7 @@ export interface NodeOptions {
   readonly parents: readonly Node[];
   readonly operator: Operator;
   readonly stores?: readonly StoreDefinition[];
-  /** Besides those of its stores. */
+  /** The formats that the step uses in addition to those of its stores. */
   readonly formats?: readonly Format[];
   readonly isAsync?: boolean;
   readonly isProcessor?: boolean;

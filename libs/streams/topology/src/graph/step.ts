@@ -67,7 +67,10 @@ export interface OrderedQueue {
   readonly isIdle: boolean;
   /** A receiver that delays records, without changing their order, while the queue is full. All places must be reserved by such receivers. */
   limited(label: string, receiver: Receiver): Receiver;
-  /** Keeps a place for a value. The returned function supplies what runs there, and the result that it holds in memory until then. */
+  /**
+   * Reserves the next place in the queue for a value. Call the returned function with the action that runs at that place, and
+   * with the result that the action keeps in memory until then.
+   */
   reserve(value?: unknown): (action: () => void, result?: unknown) => void;
   /** Whether so many bytes of results wait that no more should be requested. */
   readonly hasEnoughResults: boolean;
@@ -96,7 +99,7 @@ export interface Step {
   /** Runs when all steps exist, parents first. */
   onStart(start: () => void): void;
   onWatermark(timer: Timer): void;
-  /** A processor calls it before it forwards a record. `isChosen`: the timestamp is not that of its input. */
+  /** A processor calls it before it forwards a record. `isChosen` is true if the timestamp is not that of its input. */
   beforeForward(timestampMs: number, isChosen: boolean): void;
   /** Runs when the caches are flushed, for a step that holds records back. It returns whether it has forwarded any. */
   onFlush(flush: () => boolean): void;

@@ -1,3 +1,4 @@
+// The steps that call an asynchronous function of the application for each record.
 import { integerAtLeast } from "../errors";
 import type { Operator, OrderedQueue, Pending, Receiver, Step } from "../graph/step";
 import type { Header } from "../ports";

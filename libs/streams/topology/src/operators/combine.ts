@@ -106,7 +106,10 @@ export function combine({ name, identify, merge, windows }: Combining<unknown, u
 
       const index = Math.floor(timestampMs / sliceMs);
       let slice = slices.get(index);
-      if (!slice) slices.set(index, (slice = { earliest: new Map(), merged: new Map() }));
+      if (!slice) {
+        slice = { earliest: new Map(), merged: new Map() };
+        slices.set(index, slice);
+      }
       const id = identify(key);
       if (keepsEarliest) {
         const earliest = slice.earliest.get(id);

@@ -1,3 +1,4 @@
+// The processor API, and the step that runs an application's processor.
 import { integerAtLeast, synchronous, UsageError } from "../errors";
 import type { Node } from "../graph/graph";
 import type { Cancellable, Operator, PunctuationType, Step } from "../graph/step";

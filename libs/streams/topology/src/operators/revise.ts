@@ -53,7 +53,10 @@ export function revise(
         entries ??= view.all()[Symbol.iterator]();
         for (let count = 0; count < ENTRIES_PER_POLL; count++) {
           const next = entries.next();
-          if (next.done) return void (completed.value = revision);
+          if (next.done) {
+            completed.value = revision;
+            return;
+          }
           forwardEntry(next.value, view);
         }
       },

@@ -1,3 +1,4 @@
+// The step that writes records to a topic.
 import { partitionOfKey } from "@moldau/base";
 import { toBytes } from "../bytes/text";
 import { abandon, isPromise, synchronous } from "../errors";

@@ -125,7 +125,8 @@ class SuppressionBuffer implements Timer {
   private account(id: StoreKey, bufferMs: number, bytes: number): void {
     let slot = this.slots.get(id);
     if (!slot) {
-      this.slots.set(id, (slot = { id, bufferMs, bytes: 0 }));
+      slot = { id, bufferMs, bytes: 0 };
+      this.slots.set(id, slot);
       this.order.push(slot);
     }
     this.bytes += bytes - slot.bytes;

@@ -11,7 +11,9 @@ export type JoinType = "inner" | "left" | "outer";
 /** The joined value, which is null where the join has no row. */
 export function rowOf(type: JoinType, joiner: Joiner): Joiner {
   return (left, right, key) => {
-    const hasRow = left !== null ? right !== null || type !== "inner" : right !== null && type === "outer";
+    const hasLeft = left !== null;
+    const hasRight = right !== null;
+    const hasRow = (hasLeft && hasRight) || (hasLeft && type !== "inner") || (hasRight && type === "outer");
     return hasRow ? synchronous(joiner(left, right, key)) : null;
   };
 }

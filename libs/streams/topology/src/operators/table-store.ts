@@ -46,7 +46,8 @@ export class TableWriter<S extends TableStore = TableStore> {
     oldValues: OldValues,
     private readonly isSilent = false,
   ) {
-    const store = (this.store = step.task.store(definition));
+    const store = step.task.store(definition);
+    this.store = store;
     const { forward } = step;
     this.sendsOldValues = oldValues.areSent;
     this.isCached = store instanceof RecordStore && store.isCached;

@@ -126,7 +126,10 @@ export class UnmatchedRecords {
     for (const [id, stored] of this.store.layout.bytes.range({})) {
       const timestampMs = int64OfKey(id, 0);
       // A record that is ahead of time must not put off the search for the others.
-      if (timestampMs > streamTimeMs) return void (this.nextMs = Math.min(this.nextMs, timestampMs));
+      if (timestampMs > streamTimeMs) {
+        this.nextMs = Math.min(this.nextMs, timestampMs);
+        return;
+      }
       this.nextMs = timestampMs;
       if (isLeftOpen && isRightOpen) return;
       const isLeft = isLeftId(id);

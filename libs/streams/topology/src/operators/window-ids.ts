@@ -28,7 +28,10 @@ export class WindowIds {
       this.bytes = 0;
     }
     let known = this.recent.get(key);
-    if (known?.firstMs !== firstMs) this.recent.set(key, (known = { firstMs, ids: [] }));
+    if (known?.firstMs !== firstMs) {
+      known = { firstMs, ids: [] };
+      this.recent.set(key, known);
+    }
     const { ids } = known;
     for (let startMs = firstMs + ids.length * advanceMs; startMs <= lastMs; startMs += advanceMs) {
       ids.push(this.store.startId(key, startMs));

@@ -63,22 +63,22 @@ export interface UntimelyRecord {
   readonly streamTimeMs: number;
 }
 
-/** How far an upstream task has come. It holds once the reader has processed that task's records before `fromOffset`. */
+/** How far an upstream task has come. The report is valid once the reader has processed that task's records before `fromOffset`. */
 export interface WriterProgress {
   /** The id of the upstream task. */
   readonly writer: number;
   readonly fromOffset: number;
   /** The watermark of the upstream task. */
   readonly timeMs: number;
-  /** It has processed all input that was written before this cut, so the records before the cut do not wait for it. */
+  /** The upstream task has processed all input that was written before this cut, so the records before the cut do not wait for it. */
   readonly passed: InputCut | undefined;
-  /** The cut that is like `passed`, while no task up to this one holds results. */
+  /** Works like `passed`, but advances only while neither the upstream task nor any task before it holds results. */
   readonly emptied: InputCut | undefined;
   /** Unless it is active, its watermark stands still. An idle task holds no results either, so time continues without it. */
   readonly activity: "active" | "holding" | "idle";
 }
 
-/** A host that does not tell a writer's backlog from its activity reports only `idle`. */
+/** `WriterProgress` as a host reports it. A host that cannot tell a writer's backlog from its activity sets only `idle`. */
 export interface WriterReport extends Partial<WriterProgress> {
   readonly writer: number;
   readonly fromOffset: number;
@@ -129,8 +129,8 @@ export interface TaskOptions {
   /** Whether later records have shown that this one's timestamp is ahead of time, for a host that adds one record at a time. */
   readonly hasWrongClock?: (() => boolean) | undefined;
   /**
-   * Requests the current high watermarks of the task's inputs, by topic. Without it, a task takes an input for empty on the word of
-   * its last fetch, as in Java, although that may be older than the records of its other inputs.
+   * Requests the current high watermarks of the task's inputs, by topic. Without it, a task considers an input empty if its
+   * last fetch says so, as in Java. That fetch may be older than the records of the other inputs.
    */
   readonly lookUpEnds?: ((onEnds: (ends: ReadonlyMap<string, number>) => void) => void) | undefined;
   /**
@@ -198,8 +198,9 @@ export interface Task {
   reportWriters(topic: string, writers: readonly WriterReport[], reading?: number): void;
   reportIdle?(topic: string, idle: IdleInput): void;
   /**
-   * The inputs had these ends while no upstream task was unknown. Returns whether this or a report gives `process` new work. With
-   * `defersWatermarks`, only records count, and the host calls `updateWatermarks` itself.
+   * Confirms that the host knew all upstream tasks when the inputs had these ends, so the records before them may be processed.
+   * Returns whether this or a report gives `process` new work. With `defersWatermarks`, only records count as work, and the
+   * host calls `updateWatermarks` itself.
    */
   confirm(endOf: (topic: string) => number, options?: { readonly defersWatermarks: boolean }): boolean;
   /** Applies the reports to the watermarks of the inputs. Returns whether one has moved, so that `process` has new work. */

@@ -43,7 +43,10 @@ export class DeferredWrites {
     let write = this.writes.get(id);
     const replacesDeletion = write !== undefined && write.stored === undefined;
     if (write) this.account(-sizeOf(id, write));
-    else this.writes.set(id, (write = { stored, timestampMs, isInLayout: mayExist, isInChangelog: mayExist }));
+    else {
+      write = { stored, timestampMs, isInLayout: mayExist, isInChangelog: mayExist };
+      this.writes.set(id, write);
+    }
     if (stored === undefined && !write.isInLayout && !write.isInChangelog) {
       this.writes.delete(id);
       this.unwritten.delete(id);

@@ -5,6 +5,11 @@ import type { ByteStore, ChangelogEntry, Header, InputRecord, StoreKey } from ".
 
 export type StoredEntry = readonly [id: StoreKey, stored: Uint8Array];
 
+/**
+ * The horizon is the time up to which windows may close and entries may expire. It is the watermark of the current step, or
+ * else the highest trusted timestamp. A write after the horizon is "ahead of time": it is stored, but does not advance the time
+ * of the store to its own.
+ */
 export interface Horizon {
   readonly horizonMs: number;
   readonly usesWatermarks: boolean;
@@ -20,7 +25,7 @@ export interface Layout {
   isLive(id: StoreKey): boolean;
   /** Notes that the final results up to this close time were emitted. */
   close?(closeMs: number): void;
-  /** Saves both times, and deletes expired entries. */
+  /** Saves the observed time and the close time, and deletes expired entries. */
   checkpoint(): void;
 }
 

@@ -26,6 +26,7 @@ export type FlushListener = (id: StoreKey, change: Change, timestampMs: number, 
 
 /** An estimate of an entry, its slot in the map and its arrays. */
 const ENTRY_BYTES = 320;
+/** Stands in for an exact value (see `CacheEntry.exact`) when a write is admitted, because that value is not serialized yet. */
 const LONGEST_EXACT = new Uint8Array(8);
 
 class CacheEntry {
@@ -71,11 +72,16 @@ export abstract class RecordStore<L extends Layout = Layout> implements OpenStor
   protected readonly log: Changelog;
   readonly admit: Changelog | undefined;
   private readonly entries = new Map<StoreKey, CacheEntry>();
+  /** The entries whose updates have not been logged and forwarded yet. */
   private dirty: CacheEntry[] = [];
+  /** The entries whose updates may not be in the layout yet. */
   private unwritten: CacheEntry[] = [];
-  /** Saves the second lookup when a key is read and then updated. */
+  /** The entry that was used last. It saves the second lookup when a key is read and then updated. */
   private recent: CacheEntry | undefined;
-  /** The caller's string, which unlike the entry's is compared by its address. */
+  /**
+   * The id of `recent`, as the caller has passed it. V8 compares the same string object by address, which the entry's copy
+   * would not allow.
+   */
   private recentId = "";
   private updates = 0;
   private cachedBytes = 0;
@@ -245,7 +251,8 @@ export abstract class RecordStore<L extends Layout = Layout> implements OpenStor
       this.measure(entry);
     }
     this.recentId = id;
-    return (this.recent = entry);
+    this.recent = entry;
+    return entry;
   }
 
   private write(entry: CacheEntry): void {

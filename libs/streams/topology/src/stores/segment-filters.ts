@@ -2,7 +2,7 @@ import type { StoreKey } from "../ports";
 
 const FIRST_WORDS = 512;
 const GROWTH = 16;
-/** 512 KiB. A filter of this size takes all further keys, and excludes fewer and fewer. */
+/** 512 KiB. A filter of this size does not grow. It takes all further keys, so false matches become more frequent. */
 const WORDS_MAX = FIRST_WORDS * GROWTH ** 2;
 /** A store has three live segments, unless timestamps are scattered. */
 const SEGMENTS_MAX = 8;
@@ -11,6 +11,7 @@ interface Filter {
   readonly segment: number;
   readonly words: Int32Array;
   keys: number;
+  /** The segment's previous filter, which had become full. It still holds its keys. */
   readonly smaller: Filter | undefined;
 }
 
@@ -60,7 +61,10 @@ export class SegmentFilters {
   }
 
   private hashOf(key: StoreKey): number {
-    if (key !== this.hashedKey) this.hash = hashOf((this.hashedKey = key));
+    if (key !== this.hashedKey) {
+      this.hashedKey = key;
+      this.hash = hashOf(key);
+    }
     return this.hash;
   }
 }

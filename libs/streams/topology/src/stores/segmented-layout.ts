@@ -42,13 +42,17 @@ export class SegmentedLayout implements Layout {
   readonly recent = new RecentKeys();
   private readonly segmentMs: number;
   private readonly tailLength: number;
+  /** The time by which entries expire: the highest time that was not ahead of the horizon. */
   observedMs = -1;
   /** The close time of the last final results; -1 if none is known. */
   closedMs = -1;
   private savedMs = -1;
   private savedClosedMs: number;
   private savedLatestMs: number;
-  /** Ahead of `observedMs` while a cache has written entries that it has not flushed, and after a record that was ahead of time. */
+  /**
+   * The highest time of any entry. It is after `observedMs` while a cache has written entries that it has not flushed, and
+   * after a record that was ahead of time.
+   */
   private latestMs = -1;
   /** All earlier segments have been deleted. */
   private firstSegment = 0;
@@ -270,6 +274,7 @@ export class SegmentedLayout implements Layout {
     return locations.length < count;
   }
 
+  /** Returns the first segment from `from` on that has entries, or Infinity. */
   private existingSegment(from: number): number {
     for (const [location] of this.bytes.range({ from: DATA + int64Key(from), to: INDEX })) {
       return int64OfKey(location, 1);

@@ -8,8 +8,9 @@ const LENGTH_MAX = 1024;
 const scratch = new Uint8Array(3 * LENGTH_MAX);
 
 /**
- * Works like `stamp`, but a value is one object instead of three, and the collector need not copy its bytes. One value keeps its whole
- * slab alive, so this suits only a store whose values are never replaced and expire in about the order in which they were written.
+ * Encodes stored values as `stamp` does, but into shared buffers, called slabs. A value is then one object instead of three,
+ * and the collector need not copy its bytes. One value keeps its whole slab alive, so this suits only a store whose values are
+ * never replaced and expire in about the order in which they were written.
  */
 export class ValueSlabs {
   private slab: ArrayBuffer | undefined;
@@ -20,7 +21,10 @@ export class ValueSlabs {
     const needsEncoder = typeof value === "string" && !isShortAscii(value);
     const bytes = needsEncoder ? scratch.subarray(0, encodeUtf8Into(value, scratch)) : value;
     const size = 8 + bytes.length;
-    if (this.used + size > SLAB_BYTES) [this.slab, this.used] = [new ArrayBuffer(SLAB_BYTES), 0];
+    if (this.used + size > SLAB_BYTES) {
+      this.slab = new ArrayBuffer(SLAB_BYTES);
+      this.used = 0;
+    }
     const stored = new Uint8Array(this.slab!, this.used, size);
     this.used += size;
     writeInt64(stored, 0, timestampMs);

@@ -11,7 +11,10 @@ export function heapBytesOf(root: unknown): number {
     if (typeof value === "string") return OBJECT_BYTES + value.length;
     if (typeof value !== "object" || value === null) return 8;
     if (ArrayBuffer.isView(value) || value instanceof ArrayBuffer) return OBJECT_BYTES + value.byteLength;
-    if ((seen ??= new Set()).has(value) || seen.add(value).size > OBJECTS_MAX) return OBJECT_BYTES;
+    seen ??= new Set();
+    if (seen.has(value)) return OBJECT_BYTES;
+    seen.add(value);
+    if (seen.size > OBJECTS_MAX) return OBJECT_BYTES;
     const isCollection = Array.isArray(value) || value instanceof Map || value instanceof Set;
     const items: unknown[] = isCollection
       ? [...value]

@@ -49,13 +49,17 @@ export class InputPartition {
   idleDeadlineMs: number | undefined;
   /** Records before this offset existed when the ends of the task's inputs were last looked up. */
   settledOffset = 0;
-  /** The result of that lookup. */
+  /** The end of this partition, as that lookup has found it. */
   lookedUpEnd = 0;
-  /** Records from this offset on wait until the host has confirmed that it knows all upstream tasks. */
+  /**
+   * Records from this offset on wait until the host has confirmed that it knows all upstream tasks. Infinity if no confirmation
+   * is needed.
+   */
   confirmedOffset = Infinity;
   /** The highest watermark that any writer has had. It is committed, because writers lose theirs when their input is deleted. */
   reachedMs = -1;
   private readonly byWriter = new Map<number, InputQueue>();
+  /** The end of the partition, as the last fetch has reported it. Infinity before the first fetch. */
   private endOffset = Infinity;
   /** The highest offset that the reader has reached. */
   private furthestOffset = 0;
@@ -186,6 +190,7 @@ export class InputPartition {
     const from = this.readOffset!;
     assert(records[0]!.offset >= from, `${this.topic} was read before offset ${from}`);
     const shareBytes = this.bytes < bytesMax ? Infinity : bytesMax / queues.length;
+    // A closed queue takes none of these records, because it has fallen behind the reader or has its share of the memory.
     const closed = queues.filter((each) => each.nextOffset < from || (each.bytes >= shareBytes && !each.needsRecords));
     const isSparse = from < this.furthestOffset || closed.length > 0;
     for (const record of records) {

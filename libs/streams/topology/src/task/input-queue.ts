@@ -1,3 +1,7 @@
+// The records that wait in a task, and the decisions about the first of them.
+//
+// The head is the first record of a queue. A writer is the upstream task that has written a record, and the id -1 stands for an
+// unknown writer. A record is "ahead of time" if its timestamp is doubted or comes from a wrong clock (see time/source-time.ts).
 import { copyOf } from "../bytes/text";
 import { abandon, isPromise, synchronous } from "../errors";
 import type { Node } from "../graph/graph";
@@ -8,7 +12,7 @@ import { isContradicted, type SourceTime, SUCCESSORS } from "../time/source-time
 import { AHEAD_CODE, distanceMsOf, takeWriterHeader } from "../time/writer-header";
 import { Fifo } from "./collections";
 
-/** An estimate of a record's objects. */
+/** An estimate of the memory that a record's objects occupy, without its bytes. */
 const RECORD_BYTES = 128;
 /** How many records an asynchronous deserializer decodes at the same time. */
 const DECODED_AHEAD = 256;
@@ -46,7 +50,7 @@ export interface QueueSource {
   readonly rank: number;
   /** A timestamp that is this far ahead of the records before and after it comes from a wrong clock. */
   readonly jumpMsMax: number;
-  /** Whether the task may wait for unread records to find that out. */
+  /** Whether the task may wait for unread records to find out if a clock is wrong. */
   readonly looksAhead: boolean;
   readonly hasWrongClock: TaskOptions["hasWrongClock"];
 }
@@ -102,7 +106,7 @@ export class InputQueue {
   private code: number | undefined;
   /** The timestamps of the first records, as far as they were needed. */
   private readonly timestamps = new Fifo<number>();
-  /** Takes effect when the queue has reached its offset. */
+  /** A report whose offset the queue has not reached yet. It then becomes `progress`. */
   private reported: WriterProgress | undefined;
 
   /** `writer` is the id of the upstream task, or -1. */
@@ -132,6 +136,7 @@ export class InputQueue {
     return this.records.at(0)?.offset ?? this.nextOffset;
   }
 
+  /** Whether the head lies before `InputPartition.confirmedOffset`, so that it need not wait for the host. */
   get isConfirmed(): boolean {
     return this.position < this.partition.confirmedOffset;
   }
@@ -228,11 +233,12 @@ export class InputQueue {
     return this.remove();
   }
 
+  /** Whether the queue has as many records after the head as are needed to judge its timestamp. */
   private get hasAllSuccessors(): boolean {
     return this.records.length > (this.bytes < SUCCESSORS.bytesMax ? SUCCESSORS.max : SUCCESSORS.min);
   }
 
-  /** Returns undefined if it depends on records that have not been read yet. */
+  /** Judges the head's timestamp. Returns undefined if that depends on records that have not been read yet. */
   private credibilityOfHead(): InputQueue["credibility"] | undefined {
     const { source, timestampMs, partition, code, task } = this;
     if (code !== undefined && (source.isInternal || (this.followsWriter && code !== 0)))
@@ -251,7 +257,10 @@ export class InputQueue {
     return isContradicted(jump, this.records.length - 1, (index) => this.timestampAt(index + 1));
   }
 
-  /** A head that is ahead of time takes the place of the first record that it would delay. */
+  /**
+   * Returns the timestamp of the first record that is far behind the head. A head that is ahead of time takes that record's
+   * place.
+   */
   private firstBehindHead(): number | undefined {
     const toMs = this.timestampMs - this.source.jumpMsMax;
     for (let index = 1; index < this.records.length && index <= SUCCESSORS.max; index++) {
@@ -305,6 +314,7 @@ export class InputQueue {
     return record;
   }
 
+  /** Sets `key` and `value`. Returns false if a deserializer is asynchronous. The following records are then decoded too. */
   private decode(record: InputRecord): boolean {
     const result = this.decoded.shift();
     if (result) {
@@ -332,6 +342,7 @@ export class InputQueue {
     });
   }
 
+  /** Returns whether the error is an outage that the host waits out. The host then decodes the head again. */
   private waitsAfter(error: unknown, head: InputRecord): boolean {
     const result = this.task.outlast?.<[unknown, unknown]>(
       error,
@@ -346,10 +357,12 @@ export class InputQueue {
 
   /** Sets `key` and `value`, or returns a promise of them. */
   private deserializeInto(record: InputRecord): Promise<[unknown, unknown]> | undefined {
-    const key = (this.key = deserialize(this.source.keys, record.key, record));
+    const key = deserialize(this.source.keys, record.key, record);
+    this.key = key;
     const isKeyPending = isPromise(key);
     if (isKeyPending) abandon(key);
-    const value = (this.value = deserialize(this.source.values, record.value, record));
+    const value = deserialize(this.source.values, record.value, record);
+    this.value = value;
     return isKeyPending || isPromise(value) ? Promise.all([key, value]) : undefined;
   }
 

@@ -21,11 +21,12 @@ export class Inputs {
   awaitedWriter: InputQueue | undefined;
   /** The partition for whose unread records a record waits. */
   awaitedPartition: InputPartition | undefined;
+  /** The queues whose head is decoded, earliest first. */
   private readonly ready: Heap<InputQueue>;
   /** Queues that have records, but no decoded head. */
   private readonly undecoded = new Fifo<InputQueue>();
   private readonly isMerging: boolean;
-  /** Set if there is nothing to choose. */
+  /** The lane's queue, if it can have only one. There is nothing to choose then. */
   private readonly only: InputQueue | undefined;
   /** The backlog, by topic. Whatever was written before the records up to `dueOffset` has arrived by `endOffset`. */
   private readonly backlog = new Map<string, { dueOffset: number; endOffset: number }>();
@@ -110,7 +111,10 @@ export class Inputs {
     return position < (this.backlog.get(partition.topic)?.endOffset ?? Infinity);
   }
 
-  /** The earliest head. A steady flow of lower timestamps from one writer must not keep back the records that were written before it. */
+  /**
+   * Returns the queue with the earliest head. While a record of the backlog is overdue, the backlog goes first. Otherwise a
+   * steady flow of lower timestamps from one writer would keep back the records that were written before it.
+   */
   private firstHead(): InputQueue | undefined {
     const first = this.ready.peek();
     if (first === undefined || this.ready.size === 1 || this.isInBacklog(first) || this.task.crowded.size > 0)
@@ -134,15 +138,22 @@ export class Inputs {
         if (first && !queue.hasKnownWriter && queue.writer >= 0 && !partition.isAtEnd) return this.request(queue);
       }
     }
-    if (missing) return this.request((this.awaitedWriter = missing));
+    if (missing) {
+      this.awaitedWriter = missing;
+      return this.request(missing);
+    }
     if (first === undefined || this.mustWait(first, nowMs)) return undefined;
-    if (!first.isConfirmed) return void (this.awaitedWriter = first);
+    if (!first.isConfirmed) {
+      this.awaitedWriter = first;
+      return undefined;
+    }
     const { queues } = first.partition;
     if (queues.length === 1 || !queues[0]!.hasHead) return this.ready.remove(first);
     // A record without a known writer may belong to any of them, so it neither overtakes nor is overtaken.
     return this.ready.remove(queues.reduce((a, b) => (b.hasHead && b.position < a.position ? b : a)));
   }
 
+  /** Asks the host for the next records of a queue. It returns undefined, which `next` passes on to say that the task waits. */
   private request(queue: InputQueue): undefined {
     if (queue.partition.request(queue)) this.task.wake();
   }
@@ -162,13 +173,17 @@ export class Inputs {
         return true;
       }
       hasEmpty = true;
-      untilMs = Math.max(untilMs, (partition.idleDeadlineMs ??= nowMs + this.idleMsMax));
+      partition.idleDeadlineMs ??= nowMs + this.idleMsMax;
+      untilMs = Math.max(untilMs, partition.idleDeadlineMs);
     }
     if (untilMs > nowMs) this.deadlineMs = untilMs;
     return untilMs > nowMs || (hasEmpty && !this.isSettled(first));
   }
 
-  /** Whether everything that was written before a record is known. One lookup settles a whole backlog. */
+  /**
+   * Whether the task knows all records that were written to its inputs before this head. If not, it looks up the ends of the
+   * inputs. One lookup covers all records that are known at its start.
+   */
   private isSettled({ position, partition }: InputQueue): boolean {
     if (this.lookUpEnds === undefined || position < partition.settledOffset) return true;
     if (this.isLookingUp) return false;

@@ -26,7 +26,7 @@ export interface OpenInputs {
   readonly readings: ReadonlyMap<string, readonly InputPartition[]>;
 }
 
-/** The inputs of a task at their committed positions. */
+/** Creates the input partitions and queues of a task, at their committed positions. */
 export function openInputs(
   task: TaskScope,
   { feeds }: Lanes,
@@ -37,7 +37,7 @@ export function openInputs(
   const doubtsClocks = futureMsMax < Infinity && (isTimed || options.outputWriters !== undefined);
   const waitMsMax = options.waitsForClock ? futureMsMax : -Infinity;
   const readings = new Map<string, InputPartition[]>();
-  // A lane needs the partitions of those that lead it.
+  // A lane needs the partitions of the lanes that lead it, so those are created first.
   const lanes = feeds.toReversed().map((lane) => {
     const sources = lane.flatMap((feed) => feed.source.source!.formats.map((formats) => ({ ...feed, formats })));
     const partitions = sources.map(({ source: node, children, reading, formats }, index) => {

@@ -1,4 +1,5 @@
-// Steps are synchronous, so one input record can pass any number of records to an asynchronous step before a call has finished.
+// Holds the records for which the queue of an asynchronous step has no space. Other steps are synchronous, so one input record can
+// pass any number of records to that step before a call has finished.
 import type { Receiver } from "../graph/step";
 import type { InputRecord, SpilledValues, TaskHost } from "../ports";
 import { Fifo } from "./collections";

@@ -1,4 +1,5 @@
-// The metadata of a committed offset: the partition's time, and named numbers of the task's operators.
+// The metadata of a committed offset: the partition's time, and marks. A mark is a named number that the task or one of its
+// operators needs again after a restart. A reading is one lane's way through a partition (see time/lanes.ts).
 // Source: TopicPartitionMetadata, ProcessorMetadata.
 import { ByteReader, ByteWriter } from "../bytes/binary";
 import { bytesOfKey, decodeUtf8, encodeUtf8, toStoreKey } from "../bytes/text";
@@ -86,7 +87,7 @@ export function isReadingMark(name: string): boolean {
   return READING_MARK.test(name);
 }
 
-/** The number of readings that the committed offset alone does not describe. */
+/** Returns how many readings a commit has, up to the last one whose offsets differ from the committed offset. It is at least 1. */
 export function readingsIn({ marks }: PositionMetadata, committedOffset: number): number {
   const names = [...marks].filter(([name, value]) => name.startsWith("moldau.read") && value === committedOffset);
   return 1 + Math.max(0, ...names.map(([name]) => Number(READING_MARK.exec(name)?.[1] ?? 0)));

@@ -13,6 +13,7 @@ import { Overflow } from "./overflow";
 const QUEUED_BYTES_MAX = 4 * 1024 * 1024;
 const SLOT_BYTES = 256;
 
+/** A place in the queue. Its `action` is undefined until the call for that place has finished. */
 interface Slot {
   action: (() => void) | undefined;
   readonly record: InputRecord | undefined;
@@ -80,7 +81,7 @@ export class StageQueue implements OrderedQueue, Pending {
     };
   }
 
-  /** A receiver whose records do not overtake those in the queue. */
+  /** Wraps a receiver so that its records do not overtake those in the queue. */
   behind(label: string, receiver: Receiver): Receiver {
     return this.limited(label, (key, value, timestampMs, headers) => {
       if (this.slots.length === 0) receiver(key, value, timestampMs, headers);

@@ -52,7 +52,7 @@ export class Steps {
     return toAll(children.map((child) => this.across(0, child, this.receivers.get(child)!)));
   }
 
-  /** The result runs with the watermark of the step. */
+  /** Wraps `work` so that it runs with the watermark of the step. */
   within<A extends unknown[], R>(node: Node, work: (...args: A) => R): (...args: A) => R {
     const { task } = this;
     const own = this.watermarks?.of(node);
@@ -174,6 +174,7 @@ export class Steps {
     };
   }
 
+  /** Wraps a receiver so that its records pass through the queue after each stage between `fromStage` and the step `to`. */
   private across(fromStage: number, to: Node, receiver: Receiver): Receiver {
     return fromStage >= this.stages.get(to)!
       ? receiver

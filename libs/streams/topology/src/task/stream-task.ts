@@ -1,3 +1,5 @@
+// One task: it takes the records of its inputs in the order of time, and passes them through the steps of its subtopology.
+// ports/task.ts documents the methods. time/lanes.ts explains lanes and readings.
 import { messageOf, StreamsError } from "../errors";
 import type { Node } from "../graph/graph";
 import { usersOfStores } from "../graph/subtopologies";
@@ -67,13 +69,13 @@ export class StreamTask implements Task {
   private readonly inputWatermarks: InputWatermarks | undefined;
   /** Whether a watermark has moved without a record. */
   private hasNewWatermark = false;
-  /** One for each store. */
+  /** For each store, a function that flushes its cache and returns whether it had updates. */
   private readonly flushes: readonly (() => boolean)[];
   private readonly steps: Steps;
   private readonly stores: readonly OpenStore[];
   private readonly hasBarriers: boolean;
   private isStarted = false;
-  /** A flush has started asynchronous calls, whose results must be flushed too. */
+  /** Whether a flush has started asynchronous calls, whose results must be flushed too. */
   private isFlushing = false;
 
   constructor(
@@ -183,7 +185,8 @@ export class StreamTask implements Task {
     const before = values();
     this.inputWatermarks?.update(nowMs);
     this.hasNewWatermark ||= values().some((value, index) => value > before[index]!);
-    return (this.hasNewWatermark ||= this.steps.watermarks?.hasDueLookup === true);
+    this.hasNewWatermark ||= this.steps.watermarks?.hasDueLookup === true;
+    return this.hasNewWatermark;
   }
 
   passWatermarks(): boolean {
@@ -222,7 +225,8 @@ export class StreamTask implements Task {
         scope.trust(this.inputWatermarks.update(nowMs));
         steps.watermarks!.update(0);
       }
-      const record = (scope.record = lanes[scope.lane]!.take(queue));
+      const record = lanes[scope.lane]!.take(queue);
+      scope.record = record;
       if (queue.credibility === "right") scope.trust(queue.timestampMs);
       if (queue.credibility !== "wrong") scope.advanceTo(queue.timestampMs);
       else if (!source.isInternal && !source.leader && this.template.isTimed) {

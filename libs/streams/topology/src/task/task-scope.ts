@@ -67,6 +67,7 @@ export class TaskScope implements TaskContext {
     this.trustedMs = this.futureMsMax === Infinity ? Infinity : -1;
   }
 
+  /** Makes a lane the current one. Each lane has its own stream time. */
   enter(lane: number): void {
     if (lane === this.lane) return;
     this.laneTimes[this.lane] = this.streamTimeMs;
@@ -74,6 +75,7 @@ export class TaskScope implements TaskContext {
     this.streamTimeMs = this.laneTimes[lane] ?? -1;
   }
 
+  /** The time up to which windows may close and entries may expire. */
   get horizonMs(): number {
     return this.watermark === undefined ? this.trustedMs : this.watermark.timeMs;
   }
@@ -173,6 +175,7 @@ export class TaskScope implements TaskContext {
     this.write(record);
   }
 
+  /** Throws a RangeError if the topic would reject the record. */
   private admit(record: OutputRecord): void {
     const objection = this.host.objectionTo?.(record, this.nowMs);
     if (objection !== undefined) throw new RangeError(objection);
@@ -228,9 +231,12 @@ export class TaskScope implements TaskContext {
       take({ topic, partition, timestampMs, key: this.changelogKeyOf(key), value, headers });
   }
 
-  /** A store admits each write before it logs it, with the same id. */
+  /** Converts an id, and remembers the last result. A store admits each write before it logs it, so each id comes twice. */
   private changelogKeyOf(id: StoreKey): OutputRecord["key"] {
-    if (id !== this.lastLoggedId) this.lastLoggedKey = recordKeyOf((this.lastLoggedId = id));
+    if (id !== this.lastLoggedId) {
+      this.lastLoggedId = id;
+      this.lastLoggedKey = recordKeyOf(id);
+    }
     return this.lastLoggedKey;
   }
 }

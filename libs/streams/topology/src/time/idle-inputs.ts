@@ -9,7 +9,7 @@ export interface IdleRules {
   readonly applicationId: string;
   /** After a pause within these limits, a partition follows the other partitions of its topic. */
   readonly followsTopicAfter: IdleLimits;
-  /** After this time, it follows the clock at the same distance. */
+  /** After a pause of this length, a partition follows the clock, and stays behind it by the same length. */
   readonly followsClockAfterMs: number;
 }
 
@@ -27,7 +27,8 @@ export class IdleInputs {
   ): (IdleInput | undefined)[] {
     const { applicationId, followsTopicAfter, followsClockAfterMs } = this.rules;
     const names = Array.from({ length: partitions }, (_, partition) => `${topic}-${partition}`);
-    // It is from the previous sample, so that the ends include all records that were written before the one with this time.
+    // The topic's time is taken from the previous sample, so that the ends include all records that were written before the
+    // record with that time.
     const topicMs = Math.min(this.highestMs.get(topic) ?? -1, wallClockMs - CLOCK_SKEW_MS);
     const times = names.map((name) => {
       const { offset = 0, metadata = "" } = committed.get(applicationId)?.get(name) ?? {};

@@ -10,7 +10,7 @@ import type { StoreDefinition } from "../stores/definition";
 export interface Feed {
   readonly source: Node;
   readonly children: readonly Node[];
-  /** Numbers the lanes that read this source, from the one that follows all others. */
+  /** The index of this lane among those that read the source. Reading 0 follows all others. */
   readonly reading: number;
 }
 
@@ -28,8 +28,8 @@ export function descendantsOf(nodes: readonly Node[]): Set<Node> {
 }
 
 /**
- * Returns for each step how many cyclic topics must follow it. The steps before a join or window get the same number if
- * that is possible.
+ * Returns the lead of each step: how many cyclic topics must follow it. Steps with the same lead belong to one lane. The steps
+ * before a join or window get the same lead if that is possible.
  */
 export function leadsOf(nodes: readonly Node[], cyclic: ReadonlySet<TopicRef>): ReadonlyMap<Node, number> {
   const users = usersOfStores(nodes);

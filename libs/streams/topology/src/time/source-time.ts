@@ -1,7 +1,10 @@
 // Where watermarks begin: the time of an input partition is its highest timestamp that later records have not contradicted.
+//
+// A timestamp that is ahead of the task's clock is doubted: it does not advance the time at once. A later record contradicts it
+// if its own timestamp stays behind.
 import type { InputRecord } from "../ports";
 
-/** Clocks that are right differ by less. */
+/** Correct clocks differ from each other by less than this. */
 export const CLOCK_SKEW_MS = 1000;
 /** The size from which a jump in a backlog is compared with the records after it. The grace period is added. */
 const JUMP_MS = 120_000;
@@ -11,7 +14,7 @@ export const FUTURE_MS_MAX = 300_000;
 export const SUCCESSORS = { min: 5, max: 1000, bytesMax: 262_144 } as const;
 /** This many records that stay behind show that a timestamp was wrong. Fewer could as well be late ones. */
 const CONTRADICTIONS = 3;
-/** How long a timestamp that is ahead of the clock waits for the next of them. */
+/** How long a doubted timestamp waits for the next record that could contradict it. */
 const DOUBT_MS = 5000;
 /** How often the time advances while it follows the clock. */
 const STEP_MS = 1000;
@@ -28,8 +31,9 @@ export function jumpMsMaxOf({
 }
 
 /**
- * In a backlog, the clock no longer shows that a timestamp was in the future. Its successors do, if they continue `timeMs`, the time
- * before it. Those that are not directly after that time could come from a slow clock, so they must be most of a run.
+ * Whether the records after a jump in time show that it came from a wrong clock. This is for a backlog, where the task's clock
+ * no longer shows that. `timeMs` is the time before the jump. Records that directly continue it count wherever they are. Other
+ * records that stay behind could come from a slow clock, so they count only if they are close together.
  */
 export function isContradicted(
   { timestampMs, timeMs, jumpMsMax }: Record<"timestampMs" | "timeMs" | "jumpMsMax", number>,
@@ -124,7 +128,9 @@ export class SourceTime {
   }
 
   private report(wrong: Doubted): void {
-    if (wrong !== this.reported) this.rules?.onWrong((this.reported = wrong));
+    if (wrong === this.reported || this.rules === undefined) return;
+    this.reported = wrong;
+    this.rules.onWrong(wrong);
   }
 
   private endDoubt(): void {

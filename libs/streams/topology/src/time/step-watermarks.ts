@@ -34,8 +34,12 @@ interface Firing {
   readonly tableFeeds: readonly (readonly [source: Node, child: Node])[];
 }
 
-/** This value stands in the mark of a processor. A higher value is the highest timestamp that it has chosen. */
+/** The mark of a processor says where the timestamps of its output come from. With this value, it has not forwarded a record yet. */
 const HAS_NOT_FORWARDED = -1;
+/**
+ * The processor has only forwarded the timestamps of its input. A higher value is the highest timestamp that it has chosen
+ * itself.
+ */
 const KEEPS_TIMESTAMPS = 0;
 
 function once<V>(known: Map<Node, V>, node: Node, create: () => V): V {
@@ -142,6 +146,7 @@ export class StepWatermarks {
     for (let i = 0; i < updates.length; i++) updates[i]!();
   }
 
+  /** Call it when a step receives a record whose timestamp is after its watermark. */
   onAhead(node: Node): void {
     if (node.stores.some((store) => this.task.store(store).delaysUpdates)) this.unflushed.add(node);
   }
@@ -253,6 +258,7 @@ export class StepWatermarks {
     });
   }
 
+  /** Creates the output watermark of a step that holds results. It stays behind the results that the step has yet to forward. */
   private held(node: Node, heldFromMs: (timeMs: number) => number): Watermark {
     const own = this.ownOf(node);
     return this.derived(node, (output) => {
@@ -262,6 +268,7 @@ export class StepWatermarks {
     });
   }
 
+  /** Creates a watermark that follows `input` through the queue after a stage, so that it overtakes no record. */
   private delayed(input: Watermark, stage: number): Watermark {
     const sent = new Watermark();
     const output = new Watermark();
@@ -282,6 +289,7 @@ export class StepWatermarks {
     return distinct.length === 1 ? distinct[0]! : this.derived(node, (own) => own.follow(distinct, distinct));
   }
 
+  /** Creates a watermark that `update` sets whenever the stage of the step is updated. */
   private derived(node: Node, update: (watermark: Watermark) => void): Watermark {
     const watermark = new Watermark();
     this.updates[this.wiring.stages.get(node)!]!.push(() => update(watermark));

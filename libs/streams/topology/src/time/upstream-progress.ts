@@ -58,15 +58,18 @@ interface Snapshot {
 
 interface Cut {
   readonly atMs: number;
+  /** The state at the previous sample; undefined for the first one. */
   readonly before: Snapshot | undefined;
 }
 
 interface Passage {
+  /** The latest cut that the writer has passed. */
   readonly passed: Cut;
-  /** The cut that is like `passed`, while neither the writer nor any task before it holds results. */
+  /** The latest cut that was passed while neither the writer nor any task before it holds results. */
   readonly emptied: Cut;
 }
 
+/** One sample, and what was concluded from it. */
 interface Round extends Snapshot {
   readonly cut: Cut;
   /** The latest cut that each writer of an ordered topic had passed, by topic. */

@@ -6,8 +6,9 @@ export class Watermark {
   /** Ordered input causes no more records with a lower timestamp here. It never decreases, and is -1 until it is known. */
   timeMs = -1;
   /**
-   * How far another stream may advance a step that also has this one. It is above `timeMs` if the next record is known to be later, or
-   * if the stream is idle. A stream thus gives up its place without taking on the time of another, which may be unrelated.
+   * Where this stream meets another, the other may advance the step's time up to this limit. The limit is above `timeMs` if the
+   * next record is known to be later, or if the stream is idle. An idle stream thus stops holding the step back, without taking
+   * on the time of the other stream, which may be unrelated.
    */
   limitMs = -1;
 

@@ -35,7 +35,7 @@ export function distanceMsOf(code: number): number {
 
 /** A reader commits an offset for each writer, and more would not fit Kafka's default `offset.metadata.max.bytes`. */
 export const WRITERS_MAX = 256;
-/** The ids of these writers are committed too. */
+/** The limit for an output topic is lower, because the ids of its writers are committed as well as their offsets. */
 export const OUTPUT_WRITERS_MAX = 128;
 
 /** The tasks of a subtopology, as the writers of an output topic. */
