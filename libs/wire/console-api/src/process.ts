@@ -1,4 +1,6 @@
 // What a process gives its console.
+//
+// A step is the period that one sample of the load covers.
 
 /** A process's load during one step. Rates are per second. */
 export interface LoadSample {

@@ -9,7 +9,7 @@ export interface Measure {
   unlimited: string | null;
 }
 
-/** The displayed name comes first. */
+/** A unit: its factor, the name that is displayed, and other names that are accepted. */
 type Scale = readonly [factor: bigint, name: string, ...aliases: string[]];
 
 const UNLIMITED = "no limit";

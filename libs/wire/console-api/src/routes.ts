@@ -114,7 +114,7 @@ export interface Lookups {
   "check-schema": Route<Registry.NewSchema, Registry.SchemaCheck>;
 }
 
-/** POST, with this body. They need `moldau.console.writes`. Null removes. */
+/** POST, with this body. They need `moldau.console.writes`. A null value removes the setting. */
 export interface Writes {
   produce: Route<Records.RecordDraft & { topic: string; partition?: number }, Records.RecordPlace>;
   replay: Route<Records.ReplayRequest, Records.Replayed>;

@@ -1,4 +1,4 @@
-// What the pages show. Null is what is unknown, or hidden from this user.
+// What the pages show. A null value is unknown, or hidden from this user.
 import type { Owner } from "./pipeline";
 import type { KnownNode, ProcessReport, RemoteLog, TieringReport, TopicLoad } from "./process";
 import type { Measure } from "./quantities";

@@ -31,17 +31,18 @@ export class EmbeddedSizes {
   readonly #sizes: number[] = [];
   #read = 0;
 
-  /** Returns the place for the size of a message, before those of the messages in it are stored. */
+  /** Reserves a place for the size of a message, and returns its index. Call it before the messages inside that one are measured. */
   reserve(): number {
     return this.#sizes.push(0) - 1;
   }
 
-  /** Returns `size`. */
+  /** Stores a size at a reserved place, and returns that size. */
   set(place: number, size: number): number {
-    return (this.#sizes[place] = size);
+    this.#sizes[place] = size;
+    return size;
   }
 
-  /** Begins again after the last size, so that a message can be written more than once. */
+  /** Returns the next size. After the last one it starts again, so that a message can be written more than once. */
   next(): number {
     if (this.#read === this.#sizes.length) this.#read = 0;
     return this.#sizes[this.#read++]!;
@@ -88,7 +89,7 @@ class Prepared<T> implements Outgoing {
   }
 }
 
-/** The generated codec with the same interface. It copies twice more, which does not matter for small or rare messages. */
+/** Wraps the codec that ts-proto generates. It makes two more copies, which does not matter for small or rare messages. */
 export function generatedCodec<T>(type: GeneratedType<T>): Codec<T> {
   return {
     prepare: (message) => asBuffer(type.encode(message).finish()),

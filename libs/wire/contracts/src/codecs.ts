@@ -13,7 +13,7 @@ import { ShareReply, ShareRequest } from "./generated/moldau/v1/share";
 import * as generated from "./generated/two-pass-codecs";
 import type { LocalReadResult } from "./local-read-result";
 
-/** The codecs in two passes by name: for messages with records, and for those that are sent as often. */
+/** The two-pass codecs (see `TwoPasses`), by name. They exist for messages with records, and for others that are sent as often. */
 export const codecs = {
   AppendRequest: twoPassCodec(generated.appendRequest),
   AppendReply: twoPassCodec(generated.appendReply),
@@ -30,7 +30,10 @@ export const codecs = {
   FollowerReport: twoPassCodec(generated.followerReport),
 } as const;
 
-/** Records that lie in a file are no field of the message. If they were omitted, the reader would take that for the end of the log. */
+/**
+ * Measures a reply, and asserts that it has no records in a file. Those are not a field of the message. If they were left out,
+ * the reader would think that it has reached the end of the log.
+ */
 function sizeWithoutFiles(reply: ReadReply, sizes: EmbeddedSizes): number {
   for (const result of reply.partitions as LocalReadResult[]) {
     assert(result.recordsInFile === undefined, "records that lie in a file cannot go to another process");

@@ -2,9 +2,9 @@ import { asBuffer, type Codec, EmbeddedSizes, type Outgoing } from "./codec";
 import { sizeFrameHead, writeFrameHead, type FrameHead } from "./generated/two-pass-codecs";
 import { delimitedSize, writeVarint } from "./wire";
 
-/** Field 8 of a frame, with a length. */
+/** The protobuf tag of a frame's field 8, which is length-delimited. */
 const PAYLOAD_TAG = 0x42;
-/** Field 12, with a length. */
+/** The tag of field 12, which is length-delimited too. */
 const FRAMES_TAG = 0x62;
 
 /**

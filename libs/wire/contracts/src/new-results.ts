@@ -8,7 +8,7 @@ interface PartitionRef {
   partition: number;
 }
 
-/** A result of an append in which nothing is known but the error. */
+/** Creates the result of an append. All fields except the partition and the error are empty or unknown (-1). */
 export function newAppendResult(
   { topicId, partition }: PartitionRef,
   errorCode: number = KafkaError.NONE,
@@ -27,7 +27,7 @@ export function newAppendResult(
   };
 }
 
-/** A result of a read without records, in which nothing is known but the error. */
+/** Creates the result of a read without records. All fields except the partition and the error are empty or unknown (-1). */
 export function newReadResult(
   { topicId, partition }: PartitionRef,
   errorCode: number = KafkaError.NONE,

@@ -3,7 +3,7 @@ import { leaderPush } from "./generated/two-pass-codecs";
 import type { LeaderPush } from "./generated/moldau/v1/replication";
 import { delimitedSize, writeVarint } from "./wire";
 
-/** Field 3 of a push, with a length. */
+/** The protobuf tag of a push's field 3, which is length-delimited. */
 const RECORDS_TAG = 0x1a;
 const NO_BYTES = new Uint8Array(0);
 

@@ -201,6 +201,7 @@ export class WireReader {
     this.end = outer;
   }
 
+  /** Skips a field by its wire type: 0 is a varint, 1 has 64 bits, 2 is length-delimited, and 5 has 32 bits. */
   skip(tag: number): void {
     switch (tag & 7) {
       case 0:

@@ -4,7 +4,7 @@ import { isTrue } from "@moldau/base";
 
 type Keys = Readonly<Record<string, string>>;
 
-/** With other values, a topic would not equal its table. */
+/** The values that every capture has. With other values, a topic would not equal its table. */
 const FIXED_KEYS: Keys = {
   capture: "true",
   "tombstones.on.delete": "true",
@@ -14,7 +14,7 @@ const FIXED_KEYS: Keys = {
   "snapshot.mode": "initial",
 };
 
-/** These keys leave rows out, change their keys, or give up the place in the log. A value after `=` is rejected alone. */
+/** These keys leave rows out, change their keys, or give up the position in the log. An entry `KEY=VALUE` rejects only that value. */
 const REJECTED = [
   "message.key.columns",
   "snapshot.select.statement.overrides",
@@ -23,7 +23,7 @@ const REJECTED = [
   "unavailable.value.handling.mode=placeholder",
 ];
 
-/** In a JDBC sink, it names the capture from which the worker repairs the sink's tables. */
+/** The key of a JDBC sink that names the capture from which the worker repairs the sink's tables. */
 export const SOURCE_CONNECTOR_KEY = "source.connector";
 
 export function isCapture(config: Keys): boolean {

@@ -2,7 +2,7 @@
 export interface LostOffsets {
   partition: number;
   from: number;
-  /** Exclusive. */
+  /** The end of the range, which is exclusive. */
   to: number;
 }
 

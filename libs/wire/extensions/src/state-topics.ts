@@ -3,7 +3,7 @@
 import { addTo } from "@moldau/base";
 import type { WorkloadRecord } from "./workloads";
 
-/** It includes the topics of foreign-key joins, with chosen and with generated names. */
+/** Whether the name is that of a repartition topic. The topics of foreign-key joins count too, with chosen or generated names. */
 export function isRepartitionTopic(name: string): boolean {
   return /-(?:repartition|subscription-(?:registration|response)-topic|KTABLE-FK-JOIN-SUBSCRIPTION-(?:REGISTRATION|RESPONSE)-\d+-topic)$/.test(
     name,
@@ -45,7 +45,10 @@ export function stateTopicsByApplication(
   return found;
 }
 
-/** The topics of the application `orders-v2` also begin with `orders-`, so the longest id counts. */
+/**
+ * Returns the longest known id with which the topic's name begins. The topics of the application `orders-v2` also begin with
+ * `orders-`.
+ */
 function guessApplication(topic: string, isKnown: (id: string) => boolean): string | undefined {
   for (let end = topic.lastIndexOf("-"); end > 0; end = topic.lastIndexOf("-", end - 1)) {
     if (isKnown(topic.slice(0, end))) return topic.slice(0, end);

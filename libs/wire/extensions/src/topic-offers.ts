@@ -71,7 +71,10 @@ interface WithOffers {
   readonly aliases?: readonly TopicAliasDescription[] | undefined;
 }
 
-/** Sorted, and each offer once, although the descriptions of its owner and its reader both have it. */
+/**
+ * Returns the offers of the tenants, sorted. Each appears once, although the descriptions of its owner and its reader both have
+ * it.
+ */
 export function offerStatesOf(tenants: readonly WithOffers[]): OfferState[] {
   const states = new Map<string, OfferState>();
   for (const offer of tenants.flatMap(({ offers = [] }) => offers))

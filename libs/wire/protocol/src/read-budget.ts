@@ -43,7 +43,10 @@ export const HEADER_BUDGET: ReadBudget = {
   longStrings: MAX_LONG_STRINGS,
 };
 
-/** The budget for a response that a client reads is enough for the metadata of a million partitions, but not for its whole heap. */
+/**
+ * The budget for a response that a client reads. It allows the metadata of a million partitions, but does not let a response
+ * fill the client's heap.
+ */
 export const ANSWER_BUDGET: ReadBudget = {
   elements: Infinity,
   memoryBytes: 2 ** 30,

@@ -58,6 +58,7 @@ export class Reader {
     return new ProtocolError(`${this.what}: ${problem} (at byte ${this.offset} of ${this.end})`);
   }
 
+  /** Charges the budget. Throws a BudgetError if it is exceeded. */
   private spend(elements: number, memoryBytes: number): void {
     this.elements += elements;
     this.memoryBytes += memoryBytes;
@@ -77,6 +78,7 @@ export class Reader {
         );
   }
 
+  /** Advances by `length` bytes, and returns the position of the first. Throws if fewer are left. */
   private take(length: number): number {
     const at = this.offset;
     if (length > this.end - at) throw this.error(`${length} bytes wanted, ${this.end - at} left`);
@@ -356,6 +358,7 @@ export class Reader {
     return this.error(`${field} must not be null`);
   }
 
+  /** Returns null for the length -1. Throws for any other negative length. */
   private nullIf(length: number, what: string): null {
     if (length !== -1) throw this.error(`negative ${what} length ${length}`);
     return null;

@@ -52,6 +52,7 @@ export class Writer {
     return chunks.length === 1 ? chunks[0]! : Buffer.concat(chunks);
   }
 
+  /** Adds the bytes that were written since the last chunk to `done`. */
   private seal(): void {
     if (this.position === this.chunkStart) return;
     this.done.push(this.buffer.subarray(this.chunkStart, this.position));
@@ -279,6 +280,7 @@ export class Writer {
       this.buffer[at] = size;
       return;
     }
+    // The size needs this many bytes more than the one that was reserved.
     let extra = 4;
     if (size < 0x4000) extra = 1;
     else if (size < 0x20_0000) extra = 2;

@@ -13,7 +13,7 @@ import { crc32c } from "./crc32c";
 import { varintSize, writeInt16, writeInt32, writeInt64, writeVarint } from "./integers";
 import type { RecordHeader } from "./record-cursor";
 
-/** Compresses the records of a batch, like `compress` of the room `compression`. */
+/** Compresses the records of a batch, as `compress` of the package `compression` does. */
 export type Compress = (codec: number, bytes: Uint8Array) => Uint8Array;
 
 /** A record to write. */
@@ -42,13 +42,14 @@ export interface BatchDraft {
   /** 0 none, 1 gzip, 2 snappy, 3 lz4, 4 zstd. All but 0 need `compress`. */
   codec?: number;
   compress?: Compress;
-  /** Provides exactly so many bytes for the uncompressed batch. They need not be cleared. */
+  /** Returns an array of exactly this size for the uncompressed batch. It need not be cleared. */
   allocate?: ((bytes: number) => Uint8Array) | undefined;
   /** The last offset delta if it is above the last record's, because compaction removed later ones. */
   lastOffsetDelta?: number;
 }
 
 const utf8 = new TextEncoder();
+/** The largest size of a 32-bit varint. */
 const VARINT_ROOM = 5;
 
 /** Builds one batch with its CRC. It needs at least one record, unless `lastOffsetDelta` gives the range of an empty batch. */

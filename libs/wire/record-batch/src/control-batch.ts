@@ -5,9 +5,9 @@ import { readInt16, readInt32, readInt64, writeInt16, writeInt32, writeInt64 } f
 import { cursorOf } from "./read-records";
 
 /**
- * The type in a control record's key. 0 and 1 are Kafka's transaction markers (KIP-98). The others are Moldau's. 100 is a coordinator's
- * claim of its shard, up to which it replays the log. 101 is a seal, which ends the records of a mirror's source. Kafka's readers
- * skip unknown control types.
+ * The type in a control record's key. 0 and 1 are Kafka's transaction markers (KIP-98). The others are Moldau's, and Kafka's
+ * readers skip them. A coordinator writes a claim when it takes over a shard, and replays the log up to it. A seal ends the
+ * records of a mirror's source.
  */
 export const ControlType = { abort: 0, commit: 1, claim: 100, seal: 101 } as const;
 

@@ -15,7 +15,7 @@ const CHUNK_BYTES = 64 * 1024;
 const VECTOR_BYTES = 16;
 const STEP_BYTES = 4 * VECTOR_BYTES;
 
-// The memory: the last bytes of the chunk before, a chunk, room for zeros behind it, and the result.
+// The memory: the last bytes of the chunk before, a chunk, room for zeros after it, and the result.
 const CHUNK_AT = 8 * 1024;
 const REST_AT = CHUNK_AT + CHUNK_BYTES + 8 * 1024;
 const MEMORY_PAGES = 2;
@@ -30,8 +30,9 @@ declare const WebAssembly: {
 };
 
 /**
- * Returns undefined without WebAssembly's vector instructions. The function takes an input of at least 5,279 bytes and the CRC of the bytes
- * before it. Its result is valid until the next call, and its CRC must continue from 0xffffffff.
+ * Returns undefined if WebAssembly's vector instructions are not available. The returned function takes an input of at least
+ * 5,279 bytes and the CRC of the bytes before it. Compute the CRC of its result with the previous value 0xffffffff. The result
+ * is valid until the next call.
  */
 export function createFold(): Fold | undefined {
   let instance;
@@ -70,10 +71,15 @@ function assemble(): Uint8Array {
   const at = 0;
   const end = 1;
   const source = 2;
+  /** `local.get` */
   const get = (local: number) => [0x20, local];
+  /** `i32.const`, `i32.add` and `local.set` */
   const add = (local: number, amount: number) => [...get(local), 0x41, ...leb128(amount), 0x6a, 0x21, local];
+  /** `v128.load` */
   const load = (local: number, offset: number) => [...get(local), 0xfd, 0x00, 0, ...leb128(offset)];
+  /** `v128.store` */
   const store = (offset: number) => [0xfd, 0x0b, 0, ...leb128(offset)];
+  /** `v128.xor` */
   const xor = [0xfd, 0x51];
   const addToVector = (offset: number) => [
     ...get(at),
@@ -81,6 +87,7 @@ function assemble(): Uint8Array {
     ...DISTANCES.flatMap((distance) => [...load(source, offset + REST_BYTES - distance), ...xor]),
     ...store(offset),
   ];
+  /** `loop`, and at its end `i32.lt_u`, `br_if` and `end` */
   const repeatWhileBelowEnd = (steps: number[]) => [0x03, 0x40, ...steps, ...get(at), ...get(end), 0x49, 0x0d, 0, 0x0b];
   const code = [
     // The offset of a load cannot be negative.
@@ -105,7 +112,7 @@ function assemble(): Uint8Array {
   ]);
 }
 
-/** Signed; for a positive number that is a valid unsigned one too. */
+/** Encodes a signed LEB128. For a positive number, the result is a valid unsigned LEB128 too. */
 function leb128(value: number): number[] {
   return value >= -64 && value < 64 ? [value & 0x7f] : [(value & 0x7f) | 0x80, ...leb128(value >> 7)];
 }

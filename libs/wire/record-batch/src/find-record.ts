@@ -1,6 +1,6 @@
 import { cursorOf, type ReadOptions } from "./read-records";
 
-/** A search for the first record of a batch, from an offset on, with a timestamp, or with a later one unless `exact`. */
+/** A search for the first record from `startOffset` on that has `timestamp`. Unless `exact` is set, a later timestamp matches too. */
 export interface RecordSearch extends Omit<ReadOptions, "decompress"> {
   /** The whole batch. */
   bytes: Uint8Array;

@@ -4,8 +4,8 @@ import { CorruptBatchError } from "./corrupt-batch-error";
 import { recordTooLarge, RecordCursor, type RecordHeader } from "./record-cursor";
 
 /**
- * Decompresses the records of a batch (codec 1 to 4); throws if the result would exceed `maxBytes`. `decompress` of the room
- * `compression` is one. This room does not import it, so that reading headers needs no codecs.
+ * Decompresses the records of a batch (codec 1 to 4); throws if the result would exceed `maxBytes`. The package `compression`
+ * has such a function. This package does not import it, so that reading headers needs no codecs.
  */
 export type Decompress = (codec: number, bytes: Uint8Array, maxBytes: number) => Uint8Array;
 
@@ -60,6 +60,7 @@ export function cursorOf(
     throw new CorruptBatchError(`the batch is compressed (codec ${codec}) and no decompressor was given`);
   }
   const { maxBytes = DEFAULT_MAX_DECOMPRESSED_BYTES, maxRecordBytes = Infinity } = options;
+  // The size of the content if every record had the largest allowed size.
   const recordsFill = Math.max(1, batch.recordCount) * (maxRecordBytes + LENGTH_BYTES_MAX);
   let inside: Uint8Array;
   try {

@@ -6,16 +6,19 @@ export interface DeltaRange {
   readonly most: number;
 }
 
-/** Beyond every batch. `varintAt` returns it as the width of what it does not read, so that the check of the record's end fails. */
+/**
+ * More bytes than any skimmed batch has. `varintAt` sets `width` to it for a varint that it does not read, so that the check of
+ * the record's end fails.
+ */
 const TOO_WIDE = 0x2000_0000;
 
 /** The width of the varint that `varintAt` has read last. Unit: bytes. */
 let width = 0;
 
 /**
- * The quick look at an uncompressed batch, for the usual case: `count` well-formed records with offset deltas 0, 1, 2 …,
- * and no varint above four bytes. Undefined says only that `RecordCursor` has to look, which finds what is wrong, if anything. A batch
- * of small records spends most of its time here, so the loop stores nothing, and checks bounds once a record.
+ * Quickly checks an uncompressed batch for the usual case: `count` well-formed records with consecutive offset deltas from 0,
+ * and no varint above four bytes. Returns undefined for any other batch. That is no error: `RecordCursor` must then examine it.
+ * A batch of small records spends most of its time here, so the loop stores nothing, and checks bounds once per record.
  */
 export function skimRecords(bytes: Uint8Array, count: number, needsKeys: boolean): DeltaRange | undefined {
   const end = bytes.length;
@@ -46,7 +49,10 @@ export function skimRecords(bytes: Uint8Array, count: number, needsKeys: boolean
   return at === end ? { least, most } : undefined;
 }
 
-/** Short, so that V8 inlines all its calls. Beyond the end of `bytes` it reads `undefined`, which is not below 0x80. */
+/**
+ * Reads a zigzag varint, and sets `width`. The function is short, so that V8 inlines all its calls. Beyond the end of `bytes`
+ * it reads `undefined`, which is not below 0x80.
+ */
 function varintAt(bytes: Uint8Array, at: number): number {
   let value = bytes[at]!;
   if (value < 0x80) width = 1;

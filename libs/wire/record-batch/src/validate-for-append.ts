@@ -32,11 +32,14 @@ export interface AppendRules {
   /** `message.timestamp.after.max.ms`. */
   timestampAfterMaxMs: number;
   nowMs: number;
-  /** True for coordinators and brokers, which write markers, and producers' batches without a sequence. Clients may not. */
+  /**
+   * Allows control batches, and a producer's batches without a sequence. It is true for coordinators and brokers, never for
+   * clients.
+   */
   allowControl?: boolean;
   /** The largest decompressed size of a batch that has to be decompressed. */
   maxDecompressedBytes?: number;
-  /** `max.decompressed.message.bytes`, if it is a limit at all: then compressed batches are decompressed. */
+  /** `max.decompressed.message.bytes`; absent if it sets no limit. With a limit, compressed batches are decompressed. */
   maxRecordBytes?: number;
 }
 
@@ -182,6 +185,7 @@ function acceptUsual(bytes: Uint8Array, header: BatchHeader, rules: AppendRules)
   return isInBounds && newest === header.maxTimestamp ? { ok: true, header } : undefined;
 }
 
+/** Checks each record. A compressed batch is only opened if its keys or the sizes of its records must be checked. */
 function checkInside(
   bytes: Uint8Array,
   header: BatchHeader,

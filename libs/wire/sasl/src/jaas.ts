@@ -1,5 +1,5 @@
 /**
- * The text with which Java programs are told accounts: `sasl.jaas.config`, and the files that
+ * Parses the format in which Java programs get their accounts: `sasl.jaas.config`, and the files that
  * `-Djava.security.auth.login.config` names. Source: JaasConfig, JaasContext.
  *
  *     org.apache.kafka.common.security.plain.PlainLoginModule required username="a" password="b" user_a="b";
@@ -86,7 +86,8 @@ class Tokens {
   constructor(private readonly text: string) {}
 
   peek(): Token {
-    return (this.next ??= this.read());
+    this.next ??= this.read();
+    return this.next;
   }
 
   take(): Token {

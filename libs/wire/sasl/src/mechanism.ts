@@ -1,4 +1,4 @@
-/** The ways to log in that exist here. Kerberos (GSSAPI) does not. */
+/** The supported SASL mechanisms. Kerberos (GSSAPI) is not supported. */
 export type Mechanism = "PLAIN" | ScramMechanism | "OAUTHBEARER";
 export type ScramMechanism = "SCRAM-SHA-256" | "SCRAM-SHA-512";
 

@@ -11,7 +11,7 @@ export interface OauthLogin {
 }
 
 const separator = "\x01";
-/** Extensions of one login, and the token. */
+/** The most key-value pairs in one login, which are the token and the extensions. */
 const PAIRS_MAX = 100;
 const extensionName = /^[A-Za-z]+$/;
 const extensionValue = /^[\x21-\x7e \t\r\n]+$/;
@@ -60,7 +60,7 @@ function isExtension(name: string, value: string): boolean {
   return name !== "auth" && extensionName.test(name) && extensionValue.test(value);
 }
 
-/** The message that rejects a token. It tells nothing that its sender does not know. */
+/** Returns the message that rejects a token. It does not reveal the reason. */
 export function writeRefusal(): Uint8Array {
   return Buffer.from('{"status":"invalid_token"}');
 }
@@ -72,7 +72,7 @@ export function readRefusal(challenge: Uint8Array): string {
     const { status } = JSON.parse(text) as { status?: unknown };
     if (typeof status === "string") return status;
   } catch {
-    // Shown as it came.
+    // A text that is not JSON is returned unchanged.
   }
   return text;
 }

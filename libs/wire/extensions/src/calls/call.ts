@@ -4,7 +4,7 @@
 export interface NeededAcl {
   readonly operation: "READ" | "DESCRIBE" | "ALTER";
   readonly type: "CLUSTER" | "GROUP";
-  /** The cluster has none. */
+  /** The name of the group; absent for the cluster. */
   readonly name?: string;
   /** A denial is not logged, because it is expected in normal operation. */
   readonly quiet?: boolean;
@@ -46,5 +46,5 @@ export function call<Request, Response>(
   return { encoding: "json", readResponse: (value) => (value ?? undefined) as Response | undefined, ...row };
 }
 
-/** A request that consists in the presence of its tag. */
+/** Declares a call without arguments. A client makes it by sending its tag. */
 export const MARKER = { bytesMax: 0, read: () => ({ request: true as const }) };

@@ -32,6 +32,7 @@ const name = is(
 );
 const topic = is("a topic's name", (value) => isText(value) && topicNameProblem(value) === undefined);
 const texts = is("a list of strings that are not empty", (value) => Array.isArray(value) && value.every(isText));
+/** Checks a list of strings and its size. A character outside printable ASCII counts as three bytes. */
 const patterns: Check = (value) =>
   texts(value) ??
   (JSON.stringify(value).replace(/[^ -~]/g, "123").length > LIST_BYTES_MAX

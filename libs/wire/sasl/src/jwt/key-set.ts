@@ -9,7 +9,7 @@ export interface VerificationKey {
   readonly key: KeyObject;
 }
 
-/** Providers have a handful. */
+/** A real provider has only a few keys. */
 const KEYS_MAX = 100;
 
 /**
@@ -38,7 +38,7 @@ function textOf(value: unknown): string | undefined {
   return typeof value === "string" ? value : undefined;
 }
 
-/** `unknown key`: newer keys may contain it. */
+/** Returns `unknown key` if no key matches the token's key id and algorithm. A newer key set may have that key. */
 export async function checkSignature(
   token: SignedToken,
   keys: readonly VerificationKey[],

@@ -9,10 +9,10 @@ export interface SignedToken {
   readonly text: string;
 }
 
-/** Only those with public keys: with a shared key, every node that verifies tokens could issue them. */
+/** Only algorithms with public keys are accepted. With a shared key, every node that verifies tokens could also issue them. */
 const algorithms = "RS256 RS384 RS512 PS256 PS384 PS512 ES256 ES384 ES512 EdDSA Ed25519 Ed448".split(" ");
 
-/** Returns why it cannot be checked, if it cannot. */
+/** Parses a token without checking its signature. Returns the reason as a string if the token is malformed or unsupported. */
 export function readToken(text: string): SignedToken | string {
   const parts = text.split(".", 4);
   if (parts.length !== 3) return "it is not a signed JSON web token";

@@ -13,7 +13,7 @@ export interface TokenRules {
   readonly subjectClaim: string;
 }
 
-/** Whether a token whose signature is valid is valid now, and for this server; and whose it is. */
+/** Checks that a token is valid now and for this server, and returns its account. The caller must have checked the signature. */
 export function accountOfToken({ claims }: SignedToken, rules: TokenRules, nowMs: number): Account | Refused {
   const user = claims[rules.subjectClaim];
   if (typeof user !== "string" || user.trim() === "") {
@@ -39,6 +39,7 @@ export function accountOfToken({ claims }: SignedToken, rules: TokenRules, nowMs
   return { user, expiresAtMs };
 }
 
+/** Whether the value is a time in seconds within the range of `Date`. */
 function isTime(value: unknown): value is number {
   return typeof value === "number" && value >= 0 && value <= 8.64e12;
 }

@@ -28,7 +28,7 @@ export function keyLengthOf(mechanism: ScramMechanism): 32 | 64 {
   return mechanism === "SCRAM-SHA-256" ? 32 : 64;
 }
 
-/** Takes milliseconds, on purpose. The password is used as it is, without normalisation. */
+/** Hashes a password, which deliberately takes milliseconds. The password is not normalised. */
 export function saltPassword(
   mechanism: ScramMechanism,
   password: string,
@@ -78,7 +78,7 @@ export function fits(credential: ScramCredential, saltedPassword: Uint8Array): b
   return isSame(hash(mechanism, hmac(mechanism, saltedPassword, "Client Key")), storedKey);
 }
 
-/** What the client proves: that it has the key which the stored one is the hash of. */
+/** Computes the client's proof that it has the client key, whose hash is the stored key. */
 export function clientProof(mechanism: ScramMechanism, saltedPassword: Uint8Array, authMessage: string): Uint8Array {
   const clientKey = hmac(mechanism, saltedPassword, "Client Key");
   return xor(clientKey, hmac(mechanism, hash(mechanism, clientKey), authMessage));
@@ -91,7 +91,7 @@ export function provesClient(credential: ScramCredential, proof: Uint8Array, aut
   return isSame(hash(mechanism, clientKey), storedKey);
 }
 
-/** What the server proves in return. */
+/** Computes the server's proof that it knows the credential. */
 export function serverSignature(
   { mechanism, serverKey }: Pick<ScramCredential, "mechanism" | "serverKey">,
   authMessage: string,

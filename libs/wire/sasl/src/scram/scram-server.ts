@@ -73,7 +73,7 @@ export function scramServer({ mechanism, nonce, find, isLatest }: ScramServerOpt
       return refused("the client requested channel binding, which is not supported", first.name);
     }
     const expected = first.nonce + nonce;
-    // librdkafka before 2.6.1 repeats its own part in front.
+    // librdkafka before 2.6.1 sends its own nonce once more before the combined one.
     if (finalNonce !== expected && finalNonce !== first.nonce + expected) {
       return refused("the client's nonce does not match the one that the server sent", first.name);
     }
@@ -116,8 +116,8 @@ function readFirst(text: string): First | "acts as another" | undefined {
 }
 
 /**
- * What a client is told of an account that does not exist: the same with each try, and in the form that `like`, an existing one, has.
- * `secret`: unknown to clients.
+ * Creates the credential that a client is shown for an account that does not exist. It is the same for each attempt, and has
+ * the form of the existing credential `like`. Clients must not know `secret`.
  */
 export function decoyCredential(
   mechanism: ScramMechanism,
@@ -136,7 +136,10 @@ export function decoyCredential(
   };
 }
 
-/** Kafka's own tools make salts of letters and digits, others of any bytes. */
+/**
+ * Returns a salt with the length and the alphabet of `like`. Kafka's tools make salts of letters and digits, and other tools
+ * use any bytes.
+ */
 function saltLike(like: Uint8Array, random: Uint8Array): Uint8Array {
   const isText = like.length > 0 && like.every((byte) => /[0-9a-z]/.test(String.fromCharCode(byte)));
   const salt = Uint8Array.from(like, (_, i) => random[i % random.length]!);
