@@ -1,8 +1,9 @@
 /**
  * Shortens a long input to a few kilobytes with the same CRC-32C, by exclusive-or alone and 16 bytes at a time.
  *
- * The CRC's polynomial divides x^5275 + x^4508 + x^2751 + 1, and so also the eighth power of that, which has the same four terms in steps
- * of bytes. A byte can therefore be cleared without changing the CRC, if it is added to the bytes 767, 2524 and 5275 places after it.
+ * In this file, to "add" means exclusive-or. The CRC's polynomial divides x^5275 + x^4508 + x^2751 + 1. It therefore also divides
+ * the eighth power of that, which has the same four terms in steps of bytes. So a byte can be cleared without changing the CRC, if
+ * it is added to the bytes 767, 2524 and 5275 places after it. These distances are 5275 minus each of the other exponents.
  * Source: Koopman, "32-Bit Cyclic Redundancy Codes for Internet Applications" (no shorter multiple has four terms).
  */
 export type Fold = (input: Uint8Array, previous: number) => Uint8Array;

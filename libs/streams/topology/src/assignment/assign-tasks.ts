@@ -117,6 +117,7 @@ class Placement {
   }
 }
 
+/** Leaves each task with its owner, and gives the others to the least loaded member whose state has caught up. */
 function placeTasks(members: readonly MemberState[], tasks: readonly GroupTask[], excessLag: Lag): Placement {
   const placement = new Placement(members);
   for (const task of tasks) if (task.owner !== undefined) placement.put(task, task.owner);
@@ -135,7 +136,10 @@ function placeTasks(members: readonly MemberState[], tasks: readonly GroupTask[]
   return placement;
 }
 
-/** A member that cannot run a new task yet keeps the others, so that task waits elsewhere for the next rebalance. */
+/**
+ * Puts the tasks in lockstep on the member that has most of them. If that member cannot run a new task yet, it still keeps the
+ * others, and the new task waits elsewhere for the next rebalance.
+ */
 function gatherLockstep(members: readonly MemberState[], tasks: readonly GroupTask[], placement: Placement): void {
   const together = tasks.filter(({ isInLockstep }) => isInLockstep);
   const countOf = (matches: (task: GroupTask) => boolean) => together.filter(matches).length;
@@ -146,7 +150,7 @@ function gatherLockstep(members: readonly MemberState[], tasks: readonly GroupTa
   for (const task of together) if (task.candidates.includes(host!)) placement.put(task, host!);
 }
 
-/** Each move lowers the sum of the squared loads, so this ends. */
+/** Moves tasks from busy members to idle ones. The loop ends, because each move lowers the sum of the squared loads. */
 function balance(members: readonly MemberState[], placement: Placement, excessLag: Lag): void {
   const moveOne = (): boolean => {
     const byLoad = members.toSorted((a, b) => placement.load(a) - placement.load(b));

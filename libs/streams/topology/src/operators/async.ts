@@ -42,7 +42,7 @@ export interface AsyncStep {
 }
 
 class Call implements AsyncCall {
-  /** The end of the current attempt or pause. */
+  /** The end of the current attempt or pause. Infinity for a pause whose end the next poll sets. */
   deadlineMs = Infinity;
   startedMs = Infinity;
   failures = 0;

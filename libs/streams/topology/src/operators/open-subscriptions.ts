@@ -2,7 +2,7 @@ import type { TaskContext } from "../graph/step";
 import type { StoreKey } from "../ports";
 import type { Mark } from "../stores/definition";
 
-/** A forgotten hash can only cause a repeated result. */
+/** Above this size, all hashes are forgotten. That can only cause repeated results. */
 const HASH_BYTES_MAX = 1024 * 1024;
 /** An estimate of a hash and its slot in the map. */
 const ENTRY_BYTES = 200;
@@ -16,6 +16,7 @@ export class OpenSubscriptions {
   /** Only `hasMoved` is committed. A task whose predecessor had such rows suspects every row, which only causes more tombstones. */
   private readonly isIncomplete: boolean;
 
+  /** `hasMoved` is 1 while a row that has left its partner may still await its response, and otherwise -1. */
   constructor(private readonly hasMoved: Mark) {
     this.isIncomplete = hasMoved.value > 0;
   }
