@@ -106,8 +106,11 @@ async function exhaust(amount: Amount): Promise<void> {
     );
     await quietPeriod(RETRY_MS);
   }
+  const paused = () => cluster.metric("moldau_tenant_throttled_requests_total", "greedy");
+  const pausedBefore = await paused();
   while (errors.length === 0 && taken.length < 1000) await attempt();
   await hold(attempt);
+  assert((await paused()) > pausedBefore, "no rejection has paused its connection");
   const texts = [...errors, ...(await findingsOf(greedy.admin))].map(({ message }) => message);
   const seen = {
     limit,

@@ -64,8 +64,8 @@ export class TenantTraffic {
   }
 
   get pausesRejections(): boolean {
-    const { storedBytes, groups, transactionalIds, users, acls } = this.limits;
-    return (storedBytes ?? groups ?? transactionalIds ?? users ?? acls) !== undefined;
+    const { partitions, storedBytes, groups, transactionalIds, users, acls } = this.limits;
+    return (partitions ?? storedBytes ?? groups ?? transactionalIds ?? users ?? acls) !== undefined;
   }
 
   /** Pauses a connection whose request has failed with POLICY_VIOLATION. Returns the throttle time. Unit: ms. */

@@ -58,7 +58,7 @@ export const apiRules = new Map<number, ApiRule>([
   [ApiKey.AlterReplicaLogDirs, rejected],
   [ApiKey.DescribeLogDirs, { adapt: describeLogDirs }],
   [ApiKey.SaslAuthenticate, mapped],
-  [ApiKey.CreatePartitions, mapped],
+  [ApiKey.CreatePartitions, creating],
   [ApiKey.CreateDelegationToken, { adapt: createToken }],
   [ApiKey.RenewDelegationToken, mapped],
   [ApiKey.ExpireDelegationToken, mapped],
