@@ -4,6 +4,6 @@ export interface Caller {
   readonly clientId: string;
   /** The client's address in Kafka's format, such as `/10.0.0.7`. */
   readonly clientHost: string;
-  /** Set if a gateway has mapped the names of this tenant. */
+  /** The client's tenant, if a gateway has mapped the names in the request to that tenant's. */
   readonly tenant?: string | undefined;
 }

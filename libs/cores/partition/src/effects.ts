@@ -7,13 +7,13 @@ export interface AppendOutcome {
   error: KafkaErrorCode;
 }
 
-/** What the steps have caused in addition to their return values. The driver takes it after each step. */
+/** What the steps have caused in addition to their return values. The driver collects the effects after each step. */
 export interface Effects {
   completed: AppendOutcome[];
   /** Bytes that became readable to replicas and roles (below the log end), and to consumers (below the high watermark). */
   writtenBytes: number;
   committedBytes: number;
-  /** Bytes that became readable to read_committed consumers. An unknown number counts as more than any reader waits for. */
+  /** Bytes that became readable to read_committed consumers. If the size is unknown, this exceeds any reader's `min_bytes`. */
   stableBytes: number;
   /** The last stable offset has moved. */
   stableMoved: boolean;

@@ -9,7 +9,7 @@ export interface FollowerProgress {
   /** The follower's log end offset, or -1 before its first fetch. */
   logEndOffset: number;
   logStartOffset: number;
-  /** Node epoch of its last fetch, -1 before. */
+  /** The node epoch in its last fetch, or -1 before its first fetch. */
   nodeEpoch: number;
   /** Whether it may be in the ISR: it is unfenced, not shutting down, and its node epoch is current (KIP-841, KIP-903). */
   eligible: boolean;
@@ -22,8 +22,8 @@ export interface FollowerProgress {
 }
 
 /**
- * A follower has everything below `fetchOffset`. `eligible`: it is unfenced, not shutting down, and `nodeEpoch` is the one that the
- * controller knows (KIP-841, KIP-903).
+ * A follower's fetch, which confirms that it has all records below `fetchOffset`. The follower is `eligible` for the ISR if it is
+ * unfenced, is not shutting down, and `nodeEpoch` is the epoch that the controller knows (KIP-841, KIP-903).
  */
 export interface FollowerFetch {
   replicaId: NodeId;
@@ -71,8 +71,9 @@ export function onFetch(
 }
 
 /**
- * Records an acknowledgement on a stream. Under load, more batches are always in transit, so a follower may never reach the leader's
- * end at its previous acknowledgement. The end to reach therefore stays until it is reached.
+ * Records an acknowledgement on a stream. Under load, more batches are always in transit, so a follower may never reach the log
+ * end that the leader had at the previous acknowledgement. `leaderEndAtLastFetch` therefore moves only once the follower has
+ * reached it.
  */
 export function onAcknowledged(
   follower: FollowerProgress,

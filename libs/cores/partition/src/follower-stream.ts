@@ -44,13 +44,13 @@ export interface BatchRange {
 }
 
 /**
- * What a leader pushes of one partition to one follower. Only members of the ISR stream, so that truncation, throttles and joining
- * the ISR are decided by fetches alone.
+ * The batches of one partition that a leader pushes to one follower, which then need not fetch. Only members of the ISR stream,
+ * so that truncation, throttles and joining the ISR are decided by fetches alone.
  *
  * `StreamState` lists its transitions. A batch is pushed only if it begins at `pushedEnd`, so the follower gets no gap
  * and no repetition. A push is not an acknowledgement: the follower's log end moves only by its own reports, and a
- * report beyond `pushedEnd` ends the stream. Every doubt ends it, which is safe because the follower then fetches from
- * its real log end.
+ * report beyond `pushedEnd` ends the stream. Any inconsistency ends the stream, which is safe because the follower then fetches
+ * from its real log end.
  */
 export class FollowerStream {
   readonly follower: FollowerProgress;
@@ -70,7 +70,7 @@ export class FollowerStream {
     return this.#state;
   }
 
-  /** The follower has, or will receive, everything below. */
+  /** The follower has, or will receive, all records below this offset. */
   get pushedEnd(): number {
     return this.#pushedEnd;
   }
@@ -85,7 +85,7 @@ export class FollowerStream {
     return Math.max(0, shareBytes - usedBytes);
   }
 
-  /** Decides about batches that were written or read. After `push`, the driver must send them. */
+  /** Decides whether to push batches that were written or read. If the result is `push`, the driver must send them. */
   offer(range: BatchRange, readableEnd: number, nowMs: number): "push" | "skip" | "window-full" {
     if (this.#state.at === "ended" || range.fromOffset !== this.#pushedEnd) return "skip";
     assert(this.follower.logEndOffset <= this.#pushedEnd, "a follower counts as having records that were not pushed");
@@ -131,7 +131,7 @@ const PUSH_BYTES_MIN = 4 * 1024;
 /** The bytes that a leader has pushed to one follower, for all partitions, and that the follower has not finished writing. */
 export class StreamWindow {
   readonly limitBytes: number;
-  /** All three are sums since the stream was opened. */
+  /** These three counters are totals since the stream was opened. */
   #takenBytes = 0;
   #sentBytes = 0;
   #releasedBytes = 0;
@@ -144,7 +144,7 @@ export class StreamWindow {
     return this.#takenBytes - this.#releasedBytes;
   }
 
-  /** Taken for the next push. */
+  /** The bytes that are reserved for the next push. */
   get unsentBytes(): number {
     return this.#takenBytes - this.#sentBytes;
   }
@@ -160,7 +160,7 @@ export class StreamWindow {
     return bytes;
   }
 
-  /** `releasedBytes`: the follower's sum. */
+  /** Frees room in the window. `releasedBytes` is the total that the follower has released so far. */
   release(releasedBytes: number): void {
     this.#releasedBytes = Math.max(this.#releasedBytes, Math.min(releasedBytes, this.#sentBytes));
   }

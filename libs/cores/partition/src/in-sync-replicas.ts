@@ -13,7 +13,7 @@ export type LeaderState = Extract<ReplicaState, { role: "leader" }>;
 export interface LeaderView {
   /** The end of what the leader itself has written (with durability=fsync: has on disk). */
   writtenEnd: number;
-  /** The most that followers can have: with durability=fsync more than `writtenEnd`. */
+  /** The highest log end that a follower can have. With durability=fsync, it can exceed `writtenEnd`. */
   readableEnd: number;
   highWatermark: number;
   nowMs: number;
@@ -68,7 +68,7 @@ export function isAboutToJoin(leader: LeaderState, follower: FollowerProgress, h
   );
 }
 
-/** The correct ISR: without replicas that lag too long, with those that have caught up. Undefined if it is correct already. */
+/** Returns the ISR without the replicas that lag too long and with those that have caught up; undefined if nothing changes. */
 function wantedIsr(leader: LeaderState, view: LeaderView): Set<NodeId> | undefined {
   const { isr } = leader.inSync;
   let wanted: Set<NodeId> | undefined;
@@ -108,7 +108,7 @@ export function lowestLogStart(leader: LeaderState, ownStart: number): number {
   return lowest;
 }
 
-/** Whether replicas joined or left: each counts once, whatever the number, as in Kafka's meters. */
+/** Whether replicas left or joined the ISR. A change counts once however many replicas it affects, as in Kafka's meters. */
 export function isrDifference(
   before: ReadonlySet<NodeId>,
   after: ReadonlySet<NodeId>,

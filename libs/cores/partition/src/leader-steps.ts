@@ -7,8 +7,8 @@
 //
 // The controller elects only from the ISR and the eligible leader replicas, so each of those must have all committed
 // records. A joining follower therefore counts as soon as it is proposed, and a leaving one until the controller has
-// agreed (KIP-497). Below the minimum ISR the high watermark stands still, so the replicas that have left last stay
-// complete (KIP-966).
+// agreed (KIP-497). Below the minimum ISR the high watermark does not advance, so the replicas that left last still have all
+// committed records (KIP-966).
 import { assert, KafkaError, type KafkaErrorCode, type NodeId } from "@moldau/base";
 import { NO_PRODUCER_ID, type BatchHeader, type ControlMarker } from "@moldau/record-batch";
 import { closestReplica, type RackAwareReader } from "./closest-replica";
@@ -63,7 +63,10 @@ export abstract class LeaderSteps extends ReplicaView {
     return { kind: "write", baseOffset, leaderEpoch: this.current.leaderEpoch, waitId, aborted };
   }
 
-  /** A batch that the leader writes unchanged and unchecked, at or above its assigned end: one of a mirror's source, or a seal. */
+  /**
+   * Appends a batch unchanged and unchecked, at or above the assigned end. It is a batch of a mirror's source, or a seal
+   * (`seal.ts`).
+   */
   appendMirrored(
     header: BatchHeader,
     marker: ControlMarker | undefined,
@@ -195,7 +198,7 @@ export abstract class LeaderSteps extends ReplicaView {
     return decision === "push";
   }
 
-  /** The follower acknowledges everything below `logEndOffset`. Returns whether that counts. */
+  /** Handles a follower's acknowledgement of all records below `logEndOffset`. Returns false if the stream has ended. */
   onStreamProgress(
     stream: FollowerStream,
     progress: { logEndOffset: number; logStartOffset: number },
@@ -228,7 +231,7 @@ export abstract class LeaderSteps extends ReplicaView {
     for (const stream of this.#streams) if (stream.hasGap(this.log.readableEnd)) this.endStream(stream, "gap", nowMs);
   }
 
-  /** The decision about a producer's batch or marker if it must not be written; undefined: write it. */
+  /** Returns the decision for a producer's batch or marker that must not be written, or undefined if it is to be written. */
   #judgeProducer(ask: AppendCandidate): AppendDecision | undefined {
     const verdict = this.producerState.check(ask);
     if (verdict.kind === "new") return undefined;
@@ -261,7 +264,7 @@ export abstract class LeaderSteps extends ReplicaView {
     return { writtenEnd, readableEnd, highWatermark, nowMs, settings: this.settings };
   }
 
-  /** The high watermark: the end that the maximal ISR has. It does not move while the ISR is below its minimum. */
+  /** Raises the high watermark to the offset that the whole maximal ISR has reached, unless the ISR is below its minimum. */
   protected advanceHighWatermark(nowMs: number): void {
     const state = this.current;
     if (state.role !== "leader" || this.isUnderMinIsr) return;

@@ -2,23 +2,25 @@ import type { ControlMarker } from "@moldau/record-batch";
 import type { ProducerSnapshotEntry } from "./producers";
 
 /**
- * The producer id under which a snapshot stores the newest claim, since the file format has no other place for it, and a file of
- * its own would not be of the same moment as the snapshot. No producer has this id, and Kafka's brokers forget such an entry
- * after producer.id.expiration.ms. Its last offset is the marker's, its coordinator epoch the owner's.
+ * The producer id under which a producer snapshot stores the newest claim. The file format has no other place for the claim, and
+ * a separate file would not be written atomically with the snapshot. No producer has this id, and Kafka's brokers forget such an
+ * entry after producer.id.expiration.ms. The entry's last offset is the offset of the claim's marker, and its coordinator epoch
+ * is the owner epoch.
  */
 export const CLAIM_ENTRY_ID = -2;
 
 type ClaimMarker = Extract<ControlMarker, { kind: "claim" }>;
 
 /**
- * Decides who may write to a coordinator shard. The controller grants owner epochs. An owner's claim is a marker in the log, and
- * its appends refer to that marker. If there are several owners with one epoch (a node that lost its memory, and its earlier
- * requests in the network), the last claim applies.
+ * Decides which coordinator may write to a coordinator shard. The controller grants owner epochs. An owner claims the shard by
+ * writing a control marker to its log, and each of its appends refers to that marker. One epoch can have several claims, for
+ * example if a node has lost its memory while its earlier requests are still in the network. The last claim then applies.
  */
 export class OwnerFence {
+  /** The highest owner epochs that the controller has granted and that an owner has claimed; -1 if there is none. */
   #granted = -1;
   #claimed = -1;
-  /** -1: there is no claim in this log. */
+  /** The offset of the last claim's marker, or -1 if this log has no claim. */
   #claimOffset = -1;
   #claimTimestamp = -1;
 

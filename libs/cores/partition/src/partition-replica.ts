@@ -181,8 +181,8 @@ export class PartitionReplica extends LeaderSteps {
   }
 
   /**
-   * A batch from the leader, to be written unchanged. Undefined: it does not continue this log, so it belongs to an older fetch
-   * and is dropped.
+   * Accepts a batch from the leader, which the driver writes unchanged. Returns undefined if the batch does not continue this
+   * log: it then belongs to an older fetch and is dropped.
    */
   appendAsFollower(
     header: BatchHeader,

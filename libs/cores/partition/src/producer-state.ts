@@ -16,14 +16,14 @@ import { Verifications } from "./verifications";
 const LATE_TRANSACTION_BUFFER_MS = 5 * 60_000;
 
 /**
- * What a partition's log says about those who write to it: producers, their transactions, and the coordinator that has claimed
- * the shard. Leader and follower derive it from the same batches, and a snapshot contains it. It knows nothing of replicas.
- * Source: ProducerStateManager.
+ * The state of the writers that is derived from a partition's log: producers, their transactions, and the coordinator that has
+ * claimed the shard. Leader and follower derive it from the same batches, and a snapshot contains it. It does not depend on
+ * replication. Source: ProducerStateManager.
  */
 export class ProducerState {
   readonly producers = new Producers();
   readonly owners = new OwnerFence();
-  /** The latest one. */
+  /** The latest seal, which has ended the mirroring of this partition. */
   seal: Seal | undefined;
   readonly #transactions = new Transactions();
   readonly #verifications = new Verifications();
@@ -95,11 +95,13 @@ export class ProducerState {
   }
 
   /**
-   * Begins the verification of a client's transactional batch. Undefined: not needed, call `append` at once (the transaction
-   * is open here, or the batch is a duplicate or will be rejected). Kafka asks the coordinator even then, and rejects a
-   * duplicate from a transaction that has ended. Otherwise a guard: ask the transaction's coordinator whether this partition
-   * is part of it, and if so, append with the guard. `beginsAtZero`: the client uses transactions v2. Source: KIP-890;
-   * UnifiedLog.maybeStartTransactionVerification.
+   * Begins the verification of a client's transactional batch, and returns a guard. The caller asks the transaction's coordinator
+   * whether this partition is part of the transaction, and if so, appends with the guard. `beginsAtZero` is set if the client
+   * uses transactions v2.
+   *
+   * Returns undefined if the caller may call `append` at once: the transaction is open here, or the batch is a duplicate or will
+   * be rejected. Kafka asks the coordinator even then, and rejects a duplicate from a transaction that has ended. Source:
+   * KIP-890; UnifiedLog.maybeStartTransactionVerification.
    */
   beginVerification(header: BatchHeader, how: { beginsAtZero: boolean; nowMs: number }): number | undefined {
     if (this.producers.isInTransaction(header.producerId, header.producerEpoch)) return undefined;

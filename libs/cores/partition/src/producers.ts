@@ -29,7 +29,7 @@ interface Producer {
    */
   lastSeenMs: number;
   coordinatorEpoch: number;
-  /** -1 without an open transaction. */
+  /** The first offset of the producer's open transaction, or -1 if it has none. */
   transactionStart: number;
 }
 
@@ -43,7 +43,7 @@ export interface ProducerSnapshotEntry {
   offsetDelta: number;
   timestamp: number;
   coordinatorEpoch: number;
-  /** -1 without an open transaction. */
+  /** The first offset of the producer's open transaction, or -1 if it has none. */
   currentTxnFirstOffset: number;
 }
 
@@ -67,8 +67,8 @@ export interface EndedTransaction {
   aborted: boolean;
 }
 
-/** Shared by all partitions without producers, which are nearly all of thousands. */
-const NOBODY: ReadonlyMap<number, Producer> = new Map();
+/** An empty map that all partitions without producers share. That saves memory, because most partitions have none. */
+const NO_PRODUCERS: ReadonlyMap<number, Producer> = new Map();
 
 const NEW: SequenceVerdict = { kind: "new" };
 const NEW_MARKER: MarkerVerdict = { kind: "new" };
@@ -88,7 +88,7 @@ const DONE: MarkerVerdict = { kind: "done" };
  * last stable offset back.
  */
 export class Producers {
-  #producers = NOBODY;
+  #producers = NO_PRODUCERS;
 
   get size(): number {
     return this.#producers.size;
@@ -271,7 +271,7 @@ export class Producers {
    * wrote.
    */
   import(entries: Iterable<ProducerSnapshotEntry>, nowMs: number): void {
-    this.#producers = NOBODY;
+    this.#producers = NO_PRODUCERS;
     for (const entry of entries) {
       const batches: BatchSeen[] = [];
       if (entry.lastOffset >= 0) {
@@ -296,8 +296,9 @@ export class Producers {
     }
   }
 
+  /** Returns the map for writing, after replacing the shared empty one. */
   #own(): Map<number, Producer> {
-    if (this.#producers === NOBODY) this.#producers = new Map();
+    if (this.#producers === NO_PRODUCERS) this.#producers = new Map();
     return this.#producers as Map<number, Producer>;
   }
 

@@ -6,12 +6,12 @@ import type { ProducerState } from "./producer-state";
 import type { PartitionStart, ReadBounds, ReaderKind } from "./steps";
 import { UncommittedBytes } from "./uncommitted-bytes";
 
-/** It exceeds any `min_bytes`, which is an int32. */
+/** Stands for an unknown number of bytes. It exceeds any `min_bytes`, which is an int32. */
 const UNKNOWN_BYTES = 2 ** 31;
 
 /**
- * How far the log of a replica has come, and which appends wait for that. It does not know the replica's role, which decides when
- * the high watermark moves. Only its own methods change the offsets.
+ * The offsets of a replica's log, and the appends that wait for them. This class does not know the replica's role, which decides
+ * when the high watermark moves. Only its own methods change the offsets.
  *
  * Offsets, smallest first:
  * - logStartOffset

@@ -61,7 +61,7 @@ export type InSync =
     };
 
 /**
- * The outcome of a proposal. `refused`: the controller certainly did not accept it. `unknown`: it may have. Source:
+ * The outcome of a proposal: `refused` if the controller certainly did not accept it, and `unknown` if it may have. Source:
  * Partition.handleAlterPartitionError.
  */
 export type IsrResponse =

@@ -10,7 +10,7 @@ interface Sample {
  * kafka.server.ReplicationQuotaManager, SimpleRate, SampledStat.
  */
 export class ReplicationThrottle {
-  /** Bytes per second; Infinity for none. */
+  /** The limit in bytes per second; Infinity if there is no limit. */
   limit = Infinity;
   readonly #sampleMs: number;
   readonly #windowMs: number;

@@ -26,9 +26,9 @@ export interface AppendCandidate {
   marker?: ControlMarker;
   /** The transaction.version of a marker's transaction, which is not on disk. Default: 0. */
   transactionVersion?: number;
-  /** -1 to skip the check. */
+  /** The expected leader epoch, or -1 to skip the check. */
   leaderEpoch: number;
-  /** -1 for a client's append. */
+  /** The owner epoch of the coordinator that appends to its shard, or -1 for a client's append. */
   ownerEpoch: number;
   /** Offset of the claim's marker under which the owner appends; -1 or absent for a client's append. */
   claimOffset?: number;
@@ -43,7 +43,7 @@ export interface AppendCandidate {
 
 export type AppendDecision =
   | { kind: "refused"; error: KafkaErrorCode; message: string }
-  /** Already in the log, at `baseOffset` (-1: unknown). `waitId` 0: no need to wait. */
+  /** The batch is already in the log, at `baseOffset` (-1 if unknown). A `waitId` of 0 means that the append need not wait. */
   | { kind: "duplicate"; baseOffset: number; timestamp: number; waitId: number }
   /** Patch and write the batch, in the same order as all other writes. The state already includes it. */
   | { kind: "write"; baseOffset: number; leaderEpoch: number; waitId: number; aborted?: AbortedTransaction };

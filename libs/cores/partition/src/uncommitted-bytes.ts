@@ -1,6 +1,6 @@
 /**
- * Above this number of pieces the newest one grows instead, so that a high watermark that does not advance takes no further
- * memory.
+ * A piece is the size of one batch. Above this number of pieces, further batches are added to the newest piece, so that a high
+ * watermark that does not advance takes no further memory.
  */
 const PIECES_MAX = 4096;
 

@@ -12,11 +12,12 @@ interface Verification {
 }
 
 /**
- * First batches of transactions for which the coordinator has to confirm that the partition is part of the transaction. The
- * caller gets a guard, with which it may append unless there was another marker or transactional batch of that producer
- * meanwhile. Those invalidate the guard, so that the confirmation of an earlier transaction cannot open a later one.
+ * Tracks the first batches of transactions while the coordinator confirms that the partition is part of the transaction. The
+ * caller gets a guard, a number that it passes to the append. Any marker or transactional batch of that producer in the meantime
+ * invalidates the guard, so that the confirmation of an earlier transaction cannot open a later one.
  *
- * The lowest sequence of these batches is remembered until then: if its verification failed, a later batch must not precede it.
+ * The lowest sequence of the pending batches is remembered: if that batch's verification fails, a later batch must not overtake
+ * it.
  * Source: KIP-890; VerificationStateEntry, VerificationGuard, ProducerAppendInfo.checkSequence.
  */
 export class Verifications {

@@ -1,7 +1,7 @@
 import { type NodeId, type Uuid, ZERO_UUID } from "@moldau/base";
 import type { Configuration, Voter } from "./messages";
 
-/** A node with its disk. With another disk it counts as a different replica, since it has lost its promises (KIP-853). */
+/** A node and its disk. With another disk the node is a different replica, since it has lost its votes and entries (KIP-853). */
 export interface ReplicaKey {
   readonly id: NodeId;
   readonly directoryId: Uuid;

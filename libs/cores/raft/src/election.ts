@@ -62,9 +62,10 @@ export function onLeaderLost(state: RaftState, leaderId: NodeId): void {
 }
 
 /**
- * Begins a new term. Other voters are asked when the term, the vote and the whole log are on disk, and the own vote counts only then. This
- * is one sync later than in etcd's asynchronous mode: a candidate that crashes and loses the unsynced end of its log could otherwise ask
- * again in the same term, and be elected with the shorter log by a vote for the longer one.
+ * Begins a new term. The vote requests are sent, and the node's own vote counts, only when the term, the vote and the whole log
+ * are on disk. This is one sync later than in etcd's asynchronous mode. Otherwise a candidate that crashes and loses the unsynced
+ * end of its log could stand again in the same term, and be elected with the shorter log by a vote that was cast for the longer
+ * one.
  */
 export function standForElection(state: RaftState, options: { transfer: boolean }): void {
   if (!mayStand(state)) return drawElectionTimeout(state);
@@ -110,7 +111,7 @@ function hasAllEntries({ log, lostEnd }: RaftState, { lastIndex: index, lastTerm
   return log.isUpToDate(index, term) && (lostEnd === undefined || !isBehind({ index, term }, lostEnd));
 }
 
-/** This node leads, or has had a message from its leader within the election timeout: it refuses to vote for another one. */
+/** Whether this node leads, or has heard from its leader within the election timeout. It then votes for no other node. */
 function hasLiveLeader(state: RaftState): boolean {
   if (state.role.kind === "leader") return true;
   return state.leaderId !== NO_NODE && state.electionElapsed < state.settings.electionTicks;
@@ -173,7 +174,7 @@ function awaitsAllVoters(state: RaftState, votes: ReadonlyMap<NodeId, boolean>):
 }
 
 export function onVote(state: RaftState, message: Vote): void {
-  // With a newer term this node could not find out any more that the cluster is new.
+  // In a later term, this node could no longer find out that the cluster is new.
   if (state.recovering && state.term === 0) return;
   if (message.term > state.term) {
     if (!message.transfer && hasLiveLeader(state)) return;

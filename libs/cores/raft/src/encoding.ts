@@ -156,7 +156,7 @@ class Source {
     if (!/^[A-Za-z0-9_-]*$/.test(value)) throw new RaftDecodeError("not a directory id");
     return value;
   }
-  /** The number of elements that take at least `each` bytes. */
+  /** Reads an element count, and checks that so many elements of at least `each` bytes fit into the remaining input. */
   count(each: number): number {
     const count = this.i32();
     if (count < 0 || count * each > this.remaining) throw new RaftDecodeError(`${count} elements do not fit`);
@@ -199,7 +199,7 @@ function readVoter(source: Source): Voter {
   return { id, directoryId, endpoints };
 }
 
-/** Version 1: ids of voters, ids of learners. */
+/** Reads version 1, which lists the ids of the voters and then those of the learners. The learners are skipped. */
 function readFormerConfiguration(source: Source): Configuration {
   const ids = (): NodeId[] => Array.from({ length: source.count(4) }, () => source.i32());
   const voters = ids().map(staticVoter);

@@ -114,8 +114,8 @@ export class EntryLog {
   }
 
   /**
-   * The newest index at or below `index` whose term is at most `term`: the last place where two logs may agree. So a leader finds it term
-   * by term, not entry by entry. At least the base.
+   * Returns the newest index at or below `index` whose term is at most `term`, but at least the base. It is the last place where
+   * two logs may agree, so a leader searches term by term instead of entry by entry.
    */
   newestAtMost(index: number, term: number): number {
     let at = Math.min(index, this.lastIndex);

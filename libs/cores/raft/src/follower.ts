@@ -7,7 +7,7 @@ export function onAppend(state: RaftState, message: Append): void {
   if (message.term < state.term) return rejectStale(state, message.from);
   followLeader(state, message.term, message.from);
   const { log } = state;
-  const answer = (accepted: boolean, index: number, hint: { index: number; term: number }): void =>
+  const respond = (accepted: boolean, index: number, hint: { index: number; term: number }): void =>
     sendAfterWrite(state, {
       type: "append-ack",
       from: state.nodeId,
@@ -19,11 +19,11 @@ export function onAppend(state: RaftState, message: Append): void {
       hintTerm: hint.term,
       ...recoveringFlag(state),
     });
-  const none = { index: 0, term: 0 };
-  if (message.previousIndex < state.commit) return answer(true, state.commit, none);
+  const noHint = { index: 0, term: 0 };
+  if (message.previousIndex < state.commit) return respond(true, state.commit, noHint);
   if (log.termAt(message.previousIndex) !== message.previousTerm) {
     const hintIndex = log.newestAtMost(message.previousIndex, message.previousTerm);
-    return answer(false, message.previousIndex, { index: hintIndex, term: log.termAt(hintIndex)! });
+    return respond(false, message.previousIndex, { index: hintIndex, term: log.termAt(hintIndex)! });
   }
   for (const entry of message.entries) {
     const term = log.termAt(entry.index);
@@ -33,7 +33,7 @@ export function onAppend(state: RaftState, message: Append): void {
   }
   const lastNew = message.previousIndex + message.entries.length;
   commitTo(state, Math.min(message.commit, lastNew));
-  answer(true, lastNew, none);
+  respond(true, lastNew, noHint);
 }
 
 function truncate(state: RaftState, from: number): void {

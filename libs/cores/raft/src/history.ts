@@ -23,7 +23,10 @@ export interface LogIdentity {
 
 export const EMPTY_LOG: LogIdentity = { hasData: false, historyId: "", isMigrated: false, isCommitted: false };
 
-/** `ignore`: the sender may belong to this quorum, but must not lead this node. `foreign`: it belongs to another history. */
+/**
+ * `ignore` means that the sender may belong to this quorum, but must not lead this node. `foreign` means that it has another
+ * history.
+ */
 export type HistoryVerdict = "accept" | "ignore" | "foreign";
 
 /** The messages of a leader, or of a node that wants to become one. */

@@ -1,9 +1,10 @@
 /**
  * Decides which recovering voters (`recovery.ts`) must vote again after most disks of a static quorum are lost.
  *
- * Exactly as many are chosen as a majority lacks. A candidate then needs the vote of every voter that may vote, including all that have
- * kept their logs, so the most complete remaining log wins. With one more, a majority could exclude that log. The choice is repeatable:
- * voters that an interrupted attempt has chosen no longer recover, and count towards the majority.
+ * The plan reinstates exactly as many voters as are missing for a majority. A candidate then needs the vote of every voter that
+ * may vote, including all that have kept their logs, so the most complete remaining log wins. With one more voter, a majority
+ * could exclude that log. Planning can be repeated: voters that an interrupted attempt has reinstated are no longer recovering,
+ * and count towards the majority.
  */
 import { NO_NODE, type NodeId } from "@moldau/base";
 import { areUnrelated, EMPTY_LOG, type LogIdentity } from "./history";

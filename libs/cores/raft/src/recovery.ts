@@ -10,8 +10,8 @@
  *   voters. When this node has that entry, it has everything that it may have accepted before (`recovered`).
  *
  * So the first start of a cluster with static voters needs all of them once, and a static quorum survives the loss of a disk while a quorum
- * of the others is alive. If the disks of a majority are lost, an operator has to give up their promises, by reinstating some
- * of them (`lost-majority.ts`). A grace period after which the node trusts itself would not be safe.
+ * of the others is alive. If the disks of a majority are lost, an operator has to accept the loss of their promises by
+ * reinstating some of those voters (`lost-majority.ts`). A grace period after which the node trusts itself would not be safe.
  *
  * One gap remains with five voters: the lost disk may have voted in a term newer than the leader's, for a candidate that is disconnected
  * since. It could vote again in that term. Voters that are known with their disks (KIP-853) have no such gap: without its disk a node is

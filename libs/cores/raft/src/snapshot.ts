@@ -34,7 +34,7 @@ export function retrySnapshot(state: RaftState, to: NodeId, progress: Progress):
   if (state.now - phase.requestedAt >= state.settings.electionTicks / 4) requestChunk(state, to, progress);
 }
 
-/** Sends a chunk that the driver has read. Without bytes, a newer snapshot has replaced this one: begins with that. */
+/** Sends a chunk that the driver has read. If there are no bytes, a newer snapshot has replaced this one, and is sent instead. */
 export function onSnapshotRead(
   state: RaftState,
   leader: Leader,

@@ -113,7 +113,10 @@ export interface Effects {
   /** Reads that may be answered now, and those that this node cannot answer. */
   reads: number[];
   readsRefused: number[];
-  /** Set when it changed. `active`: this node leads, and has returned everything that earlier terms committed. */
+  /**
+   * Present if the leadership has changed. `active` means that this node leads, and has returned all entries that earlier terms
+   * committed.
+   */
   leadership?: { leaderId: NodeId; term: number; active: boolean };
   /** Parts of snapshots that the leader needs for members. Answer each with the event `snapshot-read`. */
   snapshotReads: SnapshotRead[];
@@ -136,9 +139,9 @@ export interface RaftState {
   /** The id of this node's disk. */
   readonly directoryId: Uuid;
   readonly settings: RaftSettings;
-  /** It may have lost promises with its disk, so it does not vote and counts for no quorum: see recovery.ts. */
+  /** The node may have lost votes or entries with its disk, so it does not vote and counts for no quorum: see recovery.ts. */
   recovering: boolean;
-  /** The voters that have never promised anything either, while the node is `recovering`. */
+  /** The other voters that have told this `recovering` node that they have never voted or accepted an entry. */
   readonly freshVoters: Set<NodeId>;
   /**
    * Where its log ended before the disk lost a part of it. Until the log is as up to date again, the node does not stand for election, and
@@ -174,10 +177,12 @@ export interface RaftState {
   random: number;
   outstanding: OutstandingWrite[];
   nextSequence: number;
+  /** The leadership that was last reported to the driver. */
   reported: { leaderId: NodeId; term: number; active: boolean };
   /** The effects of the present step so far. */
   effects: Effects;
   hardStateChanged: boolean;
+  /** Whether the write of this step contains the node's vote for itself. */
   selfVote: boolean;
 }
 
@@ -278,15 +283,15 @@ export function writeOf(state: RaftState): Write {
 
 /** Sends a message at once. */
 export function send(state: RaftState, message: RaftMessage): void {
-  state.effects.messages.push(signed(state, message));
+  state.effects.messages.push(withDirectoryId(state, message));
 }
 
 /** Sends a message when everything that this node has in memory now is on disk. */
 export function sendAfterWrite(state: RaftState, message: RaftMessage): void {
-  writeOf(state).messagesAfter.push(signed(state, message));
+  writeOf(state).messagesAfter.push(withDirectoryId(state, message));
 }
 
-function signed(state: RaftState, message: RaftMessage): RaftMessage {
+function withDirectoryId(state: RaftState, message: RaftMessage): RaftMessage {
   return state.directoryId === ZERO_UUID ? message : { ...message, fromDirectory: state.directoryId };
 }
 

@@ -13,6 +13,7 @@ export interface Rebalance {
   readonly startedAtMs: number;
 }
 
+/** The group's scalar fields. They are kept in one timeline value, and so are rolled back together. */
 interface Facts {
   readonly state: ClassicGroupState;
   readonly previousState: ClassicGroupState;
@@ -21,7 +22,7 @@ interface Facts {
   readonly protocolType: string;
   readonly protocolName: string | null;
   readonly leaderId: string | null;
-  /** Start of the state; null if an old record does not have it. */
+  /** When the group entered its state; null if it was loaded from an old record without that time. */
   readonly stateSinceMs: number | null;
   /** Topics that the members of a `consumer` group subscribe to; undefined if unknown. */
   readonly subscribedTopics: SubscribedTopics;
@@ -104,7 +105,10 @@ export class ClassicGroup {
     return this.facts.value.rebalance;
   }
 
-  /** Whether the group is only the result of a JoinGroup whose member never joined. Such a group gets no record; in Kafka it does. */
+  /**
+   * Whether the group is only the result of a JoinGroup whose member never joined. Unlike Kafka, the coordinator writes no record
+   * for it.
+   */
   get isBlank(): boolean {
     const { state, generation, protocolType } = this.facts.value;
     return state === "Empty" && generation === 0 && protocolType === "" && this.pendingJoin.size === 0;
@@ -172,7 +176,10 @@ export class ClassicGroup {
     for (const member of this.members.values()) {
       const vote = member.protocols.find(({ name }) => {
         let candidate = candidates.get(name);
-        if (candidate === undefined) candidates.set(name, (candidate = this.everyoneOffers(name)));
+        if (candidate === undefined) {
+          candidate = this.everyoneOffers(name);
+          candidates.set(name, candidate);
+        }
         return candidate;
       });
       assert(vote !== undefined, `group ${this.groupId}: member ${member.memberId} offers no protocol that all share`);

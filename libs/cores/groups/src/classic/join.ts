@@ -198,7 +198,7 @@ function replaceStaticMember(
       const maySkip = caller.apiVersion >= 9;
       step.answer("join", call, {
         ...joinReply(group, newMemberId),
-        // Before v9, a member that knows that it leads would send new assignments. So it gets its old id as the leader.
+        // Before v9, a member that knows that it leads would send new assignments, so the response names the former leader id.
         leader: maySkip ? (group.leaderId ?? "") : formerLeaderId,
         members: maySkip && leads ? membersForLeader(group) : [],
         skipAssignment: maySkip && leads,
@@ -247,7 +247,7 @@ function removeForLackOfRoom(group: ClassicGroup, memberId: string, step: Step):
   completeJoinIfAllJoined(group, step);
 }
 
-/** Version 0 has one timeout for both. */
+/** Version 0 has no rebalance timeout, and uses the session timeout instead. */
 function rebalanceTimeoutMs(body: JoinGroupRequest, apiVersion: number): number {
   return apiVersion === 0 ? body.sessionTimeoutMs : body.rebalanceTimeoutMs;
 }

@@ -12,7 +12,7 @@ import { sessionKey } from "../timer-key";
 
 type Leaving = LeaveGroupRequest["members"][number];
 
-const SEVERAL_SINCE_VERSION = 3;
+const FIRST_VERSION_WITH_MEMBER_LIST = 3;
 
 /**
  * LeaveGroup, versions 0–5: members leave, or an administrator removes static members by their instance ids. v3 several members
@@ -25,7 +25,7 @@ export function leave(state: GroupState, call: CallId, ask: GroupCalls["leave"][
   if (body.groupId === "") return step.answer("leave", call, { errorCode: KafkaError.INVALID_GROUP_ID });
 
   const leaving: Pick<Leaving, "memberId" | "groupInstanceId" | "reason">[] =
-    caller.apiVersion >= SEVERAL_SINCE_VERSION
+    caller.apiVersion >= FIRST_VERSION_WITH_MEMBER_LIST
       ? body.members
       : [{ memberId: body.memberId, groupInstanceId: null, reason: null }];
   const consumerGroup = state.consumerGroups.get(body.groupId);
@@ -53,7 +53,9 @@ function leaveReply(
   members: { memberId: string; groupInstanceId: string | null; errorCode: KafkaErrorCode }[],
   apiVersion: number,
 ): Draft<LeaveGroupResponse> {
-  return apiVersion >= SEVERAL_SINCE_VERSION ? { members } : { errorCode: members[0]?.errorCode ?? KafkaError.NONE };
+  return apiVersion >= FIRST_VERSION_WITH_MEMBER_LIST
+    ? { members }
+    : { errorCode: members[0]?.errorCode ?? KafkaError.NONE };
 }
 
 function noneIsMember(
@@ -61,7 +63,7 @@ function noneIsMember(
   apiVersion: number,
 ): GroupCalls["leave"]["reply"] {
   const errorCode = KafkaError.UNKNOWN_MEMBER_ID;
-  if (apiVersion < SEVERAL_SINCE_VERSION) return { errorCode };
+  if (apiVersion < FIRST_VERSION_WITH_MEMBER_LIST) return { errorCode };
   return { members: leaving.map(({ memberId, groupInstanceId }) => ({ memberId, groupInstanceId, errorCode })) };
 }
 

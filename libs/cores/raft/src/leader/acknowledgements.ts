@@ -55,8 +55,8 @@ function onRejected(state: RaftState, progress: Progress, message: AppendAck): v
 }
 
 /**
- * The member's log lacks an entry that it has acknowledged: its disk was replaced, and it gets the log again. An old answer that
- * arrives late looks the same; the next accepted append corrects this.
+ * Resets the progress of a member whose log lacks an entry that it has acknowledged: its disk was replaced, and it needs the log
+ * again. An old response that arrives late looks the same; the next accepted append corrects that.
  */
 function forgetMatch(progress: Progress, lastIndex: number): void {
   progress.match = 0;

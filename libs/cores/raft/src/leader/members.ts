@@ -1,7 +1,7 @@
 /**
- * The members that follow this leader: the voters of its configuration, and observers that announced themselves. Observers are not in the
- * log; the leader forgets those that are silent, and they announce themselves to the next leader (KIP-853). With entries for them, two
- * nodes with one id, a voter's former disk and its new one, could not both be listed.
+ * Tracks the members that follow this leader: the voters of its configuration, and the observers that have announced themselves.
+ * Observers are not recorded in the log; the leader forgets silent ones, and they announce themselves to the next leader
+ * (KIP-853). If the log listed observers, it could not list both a voter's former disk and its new one, which share a node id.
  */
 import { type NodeId, ZERO_UUID } from "@moldau/base";
 import { isSame, isVoter, quorumValue } from "../configuration";
@@ -90,7 +90,7 @@ export function standsAlone({ role }: RaftState): boolean {
   return role.kind === "leader" && role.progress.size === 0 && role.reads.length === 0 && role.transfer === undefined;
 }
 
-/** Forgets silent observers, which announce themselves again. The progress of a voter whose id such a node had starts again. */
+/** Forgets silent observers, which announce themselves again. If an observer had a voter's id, that voter's progress is reset. */
 export function forgetSilentObservers(state: RaftState, leader: Leader): void {
   const { voters } = configurationOf(state);
   for (const id of observersOf(state, leader)) {

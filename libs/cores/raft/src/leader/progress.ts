@@ -16,9 +16,9 @@ export interface Progress {
   directoryId: Uuid;
   /** Former disks of the node: late messages from them are ignored. */
   retired: readonly Uuid[];
-  /** The heartbeat round that began when the last of them was replaced. A response to it is not late. */
+  /** The heartbeat round that began when the last retired disk was replaced. A response to this or a later round is not late. */
   retiredAtRound: number;
-  /** A voter that may have lost promises with its disk. */
+  /** Whether the member is a voter that may have lost votes or entries with its disk. */
   recovering: boolean;
   /** The entry that this leader appended for its recovery: see recovery.ts. */
   recoverIndex: number | undefined;

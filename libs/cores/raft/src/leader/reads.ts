@@ -22,7 +22,7 @@ function startRound(state: RaftState, leader: Leader): void {
   broadcastHeartbeat(state, leader);
 }
 
-/** The latest round that a quorum has responded. */
+/** The latest heartbeat round to which a quorum has responded. */
 function answeredRound(state: RaftState, leader: Leader): number {
   return reachedByQuorum(state, leader, leader.round, (progress) => progress.round);
 }

@@ -28,7 +28,10 @@ export function sendFirst(state: RaftState, to: NodeId, progress: Progress): voi
   sendAppend(state, to, progress, { allowEmpty: true });
 }
 
-/** Sends one append. `allowEmpty`: even without entries, to compare the logs or to send the commit index. */
+/**
+ * Sends at most one append, and returns whether it sent entries. `allowEmpty` permits an append without entries, which compares
+ * the logs or carries the commit index.
+ */
 export function sendAppend(
   state: RaftState,
   to: NodeId,
