@@ -60,8 +60,10 @@ export interface GroupCalls extends ShareCalls, StreamsCalls {
     ask: { body: TxnOffsetCommitRequest; apiVersion: number; guard: string };
     reply: Draft<TxnOffsetCommitResponse>;
   };
-  /** NONE when the marker is committed. INVALID_PRODUCER_EPOCH for a late marker: a newer transaction is open,
-   * or offsets were committed within `idleMs`. */
+  /**
+   * Replies with NONE when the marker is committed. A marker is late, and gets INVALID_PRODUCER_EPOCH, if a newer transaction is
+   * open or if offsets were committed within `idleMs`.
+   */
   endTransaction: {
     ask: TransactionRef & {
       coordinatorEpoch: number;
@@ -98,6 +100,7 @@ export interface GroupCalls extends ShareCalls, StreamsCalls {
   forgetTopics: { ask: { topics: readonly string[] }; reply: { more: boolean } };
   /** Some of the offsets that were committed before a rewind of their partition. Call again after `cutOffsets`, until none is left. */
   findOutdatedOffsets: { ask: object; reply: { offsets: OutdatedOffset[]; awaitsTransaction: boolean } };
+  /** Replaces outdated offsets: see `cut-offsets.ts`. */
   cutOffsets: { ask: { offsets: readonly OutdatedOffset[] }; reply: null };
 }
 

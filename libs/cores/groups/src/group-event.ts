@@ -27,7 +27,7 @@ export type GroupEvent =
       readonly reason: string;
       /** Time from the first cause to the assignment. */
       readonly tookMs: number;
-      /** The assignor, and how long each member took to reach its assignment. Only the consumer protocol has this text. */
+      /** The assignor, and how long each member took to reach its assignment. The classic protocol has neither field. */
       readonly protocol?: string;
       readonly members?: readonly { readonly memberId: string; readonly tookMs: number }[];
     }

@@ -48,7 +48,10 @@ export interface CommittedOffset {
   readonly commitTimestampMs: number;
   /** The expiry time from a request of versions 2 to 4 with a retention time; otherwise -1. */
   readonly expireTimestampMs: number;
-  /** The offset takes account of the partition's rewinds up to this time. It is stored only where the commit's time does not show that. */
+  /**
+   * The offset takes account of the partition's rewinds up to this time (`rewinds.ts`). Absent if the commit time already shows
+   * that.
+   */
   readonly rewindsSeenMs?: number;
 }
 

@@ -15,6 +15,7 @@ import { TransactionGuards } from "./offsets/transaction-guards";
 
 /** All groups and offsets of one shard. */
 export class GroupState {
+  /** The groups of the classic protocol. */
   readonly groups: TimelineMap<string, ClassicGroup>;
   /** Groups of the consumer protocol (KIP-848). A group id is in at most one of these maps. */
   readonly consumerGroups: TimelineMap<string, ConsumerGroup>;
@@ -24,7 +25,7 @@ export class GroupState {
   readonly pending: PendingOffsets;
   readonly guards: TransactionGuards;
   private readonly offsets: OffsetStore;
-  /** Groups that the current round of expiry still has to check, the next one last; undefined between rounds. */
+  /** The groups that the current round of expiry still has to check, in reverse order; undefined between rounds. */
   toExpire: string[] | undefined;
   /** Numbers replayed offsets in the order of the log; their log offsets are unknown before the append. Never reused after a rollback. */
   private lastOrder = 0;

@@ -45,7 +45,7 @@ export function subscribedTopics(
   return topics;
 }
 
-/** Strings with an int16 length follow an int16 version and an int32 count. */
+/** The position of the first topic name. The names, each with an int16 length, follow an int16 version and an int32 count. */
 const TOPICS_FROM = 6;
 
 /** The end of the topic list; undefined if the bytes are incomplete. */
@@ -65,13 +65,14 @@ function endOfTopics(bytes: Uint8Array): number | undefined {
 }
 
 /** Limit of arguments for one call of `String.fromCharCode`. */
-const SHORT = 4_096;
+const CHAR_CODES_MAX = 4_096;
 
 /** Decodes UTF-8. This package has no TextDecoder, because its compiler settings exclude I/O and host APIs. Valid topic names are ASCII. */
 function utf8(bytes: Uint8Array): string {
   let bits = 0;
   for (let i = 0; i < bytes.length; i++) bits |= bytes[i] as number;
-  if (bits < 0x80 && bytes.length <= SHORT) return String.fromCharCode.apply(null, bytes as unknown as number[]);
+  if (bits < 0x80 && bytes.length <= CHAR_CODES_MAX)
+    return String.fromCharCode.apply(null, bytes as unknown as number[]);
   let text = "";
   for (let i = 0; i < bytes.length;) {
     const first = bytes[i++] as number;

@@ -30,8 +30,9 @@ export interface Report {
 }
 
 /**
- * The three parts of a heartbeat (KIP-848): the member's data and, after a change of its subscription, a new group epoch; a target
- * assignment for a new epoch; the member's next step towards its target. Returns the member after that.
+ * Processes a heartbeat in three parts (KIP-848), and returns the updated member. It records the member's data, and raises the
+ * group epoch if the subscription has changed. It computes a target assignment if the epoch is new. It then takes the member one
+ * step towards its target assignment.
  * Source: GroupMetadataManager.consumerGroupHeartbeat.
  */
 export function applyMemberReport(state: GroupState, groupId: string, report: Report, step: Step): ConsumerMember {
@@ -80,7 +81,7 @@ function stepForward(
   return moved;
 }
 
-/** Called when a member has reached its target. With the last one the rebalance is complete. */
+/** Notes that a member has reached its target assignment. The rebalance is complete when the last member has. */
 function onReconciled(group: ConsumerGroup, memberId: string, step: Step): void {
   const { rebalance, groupId, epoch, reconcileTimes } = group;
   if (rebalance === null || reconcileTimes.has(memberId)) return;
@@ -127,7 +128,7 @@ export function replaceStaticMember(
   });
 }
 
-/** Tombstones of one member, in the order that Kafka expects. */
+/** Writes the tombstones of one member, in the order that Kafka expects. */
 export function writeRemoval(state: GroupState, groupId: string, memberId: string, step: Step): void {
   recordAndApply(state, step, { kind: "consumer current", groupId, memberId, value: null });
   recordAndApply(state, step, { kind: "consumer target", groupId, memberId, value: null });

@@ -59,8 +59,8 @@ export function joinConsumerGroup(
 
   const memberId = isNew ? ask.newMemberId : body.memberId;
   const replaced = isNew ? former : undefined;
-  const lastConsumer = replaced !== undefined && downgradeAllowed(state, group, new Set([replaced.memberId]));
-  const aloneAndConsumer = replaced !== undefined && replaced.classic === null && group.members.size === 1;
+  const replacesLastConsumer = replaced !== undefined && downgradeAllowed(state, group, new Set([replaced.memberId]));
+  const replacesOnlyMember = replaced !== undefined && replaced.classic === null && group.members.size === 1;
   if (replaced !== undefined) replaceStaticMember(state, groupId, replaced, memberId, step);
   const before = memberOrNew(consumerGroup(state, groupId), memberId);
   const classic: ClassicFacts = { sessionTimeoutMs: body.sessionTimeoutMs, protocols: copyProtocols(body.protocols) };
@@ -87,7 +87,7 @@ export function joinConsumerGroup(
     step,
   );
   stopAwaitingJoin(consumerGroup(state, groupId), memberId, step);
-  if (lastConsumer || (aloneAndConsumer && mayDowngrade(state))) {
+  if (replacesLastConsumer || (replacesOnlyMember && mayDowngrade(state))) {
     downgrade(state, group, { leaving: new Set(), rebalance: false }, step);
   } else {
     keepConsumerSession(state, groupId, member, step);

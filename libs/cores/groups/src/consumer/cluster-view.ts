@@ -19,14 +19,17 @@ export interface GroupOverrides {
   readonly offsetsKeptSinceMs?: number | undefined;
 }
 
-/** A partition may have lost its records from `offset` on, and has used their offsets again. */
+/** A rewind is a loss of records: the partition may have lost its records from `offset` on, and has used their offsets again. */
 export interface PartitionRewind {
-  /** Identifies it, and rises strictly within a partition. */
+  /** The time of the rewind, which identifies it. It rises strictly within a partition. */
   readonly atMs: number;
   readonly offset: number;
   /** The epoch of the unclean election, if there was one. */
   readonly leaderEpoch?: number;
-  /** If the loss was found later, groups beyond this offset have been reading the new records for an unknown time, and stay there. */
+  /**
+   * The end of the lost records, if the loss was found only later. Groups beyond it have been reading the new records for an
+   * unknown time, and keep their offsets.
+   */
   readonly lostEndOffset?: number;
 }
 
@@ -45,14 +48,14 @@ export interface ClusterView {
   /** Returns undefined if the topic does not exist. */
   topicRacks(name: string): TopicRacks | undefined;
   /**
-   * The topics that match an RE2 expression; for a group only those that it may see. Undefined if not known yet; `topicsVersion` changes
-   * when they are.
+   * The topics that match an RE2 expression. With `groupId`, these are only the topics that the group may see. Undefined if the
+   * matches are not known yet; `topicsVersion` changes once they are.
    */
   topicsMatching(expression: string, groupId?: string): MatchedTopics | undefined;
   /** Whether a tenant's client would get other full names for its subscription now, because an alias has changed. */
   isOutdated?(subscription: readonly string[], tenant: string): boolean;
   overrides(groupId: string): GroupOverrides;
-  /** Oldest first. */
+  /** The rewinds of a partition, oldest first. */
   rewinds(topic: string, partition: number): readonly PartitionRewind[];
 }
 

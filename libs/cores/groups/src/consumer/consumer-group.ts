@@ -62,6 +62,7 @@ export class ConsumerGroup {
   private readonly topicsNow: TimelineValue<ReadonlyMap<string, SubscribedTopic>>;
   private readonly staticMembers: TimelineMap<string, string>;
   private readonly owned: OwnedPartitions;
+  /** State that is not in records, and is lost when the shard moves. */
   private readonly soft: TimelineValue<{ readonly rebalance: ConsumerRebalance | null; readonly topicsSeen: number }>;
 
   constructor(
@@ -272,9 +273,9 @@ export class ConsumerGroup {
     yield { kind: "consumer group", groupId, value: null };
   }
 
-  private put(said: ConsumerMember): void {
-    const { memberId } = said;
-    const member = { ...said, subscribedTopicNames: this.shared(said.subscribedTopicNames) };
+  private put(given: ConsumerMember): void {
+    const { memberId } = given;
+    const member = { ...given, subscribedTopicNames: this.shared(given.subscribedTopicNames) };
     const old = this.members.get(memberId);
     this.owned.replace(old, member);
     this.members.set(memberId, member);

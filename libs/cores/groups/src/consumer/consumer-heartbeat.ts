@@ -133,9 +133,9 @@ function checkStoredExpression(
   return recordedTopics.length > 0 ? undefined : checkExpression(state, expression);
 }
 
-/** How a member may enter the group. */
+/** What must be done before an accepted member enters the group. An empty object means that nothing must be done. */
 interface Entry {
-  /** Creates the group first. */
+  /** Creates the group by converting a classic group. */
   readonly makeGroup?: (step: Step) => void;
   /** The static member that it replaces. */
   readonly replaces?: ConsumerMember;
@@ -225,18 +225,19 @@ function applyHeartbeat(
     step,
   );
   keepConsumerSession(state, groupId, member, step);
-  const saysAll =
+  const isFullRequest =
     body.rebalanceTimeoutMs !== -1 &&
     (body.subscribedTopicNames !== null || body.subscribedTopicRegex !== null) &&
     body.topicPartitions !== null;
-  const tell = body.memberEpoch === JOIN_EPOCH || saysAll || !sameAssignment(before.assigned, member.assigned);
+  const sendsAssignment =
+    body.memberEpoch === JOIN_EPOCH || isFullRequest || !sameAssignment(before.assigned, member.assigned);
   return {
     errorCode: KafkaError.NONE,
     memberId,
     memberEpoch: member.memberEpoch,
     heartbeatIntervalMs:
       state.cluster.overrides(groupId).consumerHeartbeatIntervalMs ?? state.config.groupConsumerHeartbeatIntervalMs,
-    assignment: tell ? { topicPartitions: topicPartitionsOf(member.assigned) } : null,
+    assignment: sendsAssignment ? { topicPartitions: topicPartitionsOf(member.assigned) } : null,
   };
 }
 

@@ -160,7 +160,7 @@ export function downgrade(
   classic.change({ protocolName: classic.selectProtocol() });
   const value = classic.toMetadata({ generation: epoch, assignments, nowMs: step.nowMs });
   recordAndApply(state, step, { kind: "group", groupId, value });
-  // In a step of its own, because replaying the record makes the group stable.
+  // The rebalance starts in a step of its own, because replaying the record makes the group stable.
   if (rebalance) step.scheduleIn(downgradedKey(groupId), 0);
   step.report({ event: "group changed its protocol", groupId, protocol: "classic", memberCount: staying.length });
 }

@@ -11,7 +11,10 @@ interface Heartbeat {
   readonly body: { readonly subscribedTopicNames: readonly string[] | null };
 }
 
-/** Clients send their subscription only when it changes, and when they join. A member is therefore fenced to get it again. */
+/**
+ * Fences a tenant's member whose subscription refers to an alias that has changed. Clients send their subscription only when it
+ * changes and when they join, so only fencing makes the member send it again.
+ */
 export function outdatedSubscription(
   cluster: ClusterView,
   member: Subscriber | undefined,

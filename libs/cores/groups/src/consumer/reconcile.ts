@@ -4,10 +4,11 @@ import type { ConsumerGroup } from "./consumer-group";
 import { type ConsumerMember, isReconciledTo, type MemberProgress } from "./consumer-member";
 
 /**
- * Takes a member one step towards its target. `owned` has the partitions that the member reports, or null if it does not report them.
- * First the member revokes what is not in its target. Only then it gets the target's epoch and those of its partitions that are free. A
- * partition is free when no member has it assigned or still has to revoke it, so no partition has two owners.
- * - Stable, at an older epoch: starts this.
+ * Takes a member one step towards its target assignment. `owned` has the partitions that the member reports, or is null if it
+ * does not report them. The member first revokes the partitions that are not in its target. Only then does it get the target's
+ * epoch, and the free partitions of its target. A partition is free when no member has it assigned or still has to revoke it, so
+ * no partition has two owners.
+ * - Stable: begins these steps if the member is at an older epoch.
  * - UnrevokedPartitions: waits until the member does not own these partitions, then continues.
  * - UnreleasedPartitions: checks again whether the missing partitions are free.
  * Source: CurrentAssignmentBuilder (KIP-848). A member that reports no partitions and starts on new ones before it gets the response can

@@ -31,7 +31,7 @@ export function refreshSubscriptions(state: GroupState, groupId: string, step: S
   group.topicsSeen = topicsVersion;
 }
 
-/** Resolves the expressions again. Returns what changed, for people, or undefined. */
+/** Resolves the regular expressions again. Returns a description of the change, or undefined if nothing has changed. */
 function resolveExpressions(state: GroupState, group: ConsumerGroup, step: Step): string | undefined {
   const { groupId } = group;
   const { topicsVersion: version } = state.cluster;
@@ -59,7 +59,7 @@ function resolveExpressions(state: GroupState, group: ConsumerGroup, step: Step)
   return change;
 }
 
-/** Updates the subscribed topics. Returns what changed, for people, or undefined. */
+/** Updates the subscribed topics. Returns a description of the change, or undefined if nothing has changed. */
 function followTopics(state: GroupState, group: ConsumerGroup, step: Step): string | undefined {
   const topics = new Map<string, SubscribedTopic>();
   // A member may subscribe to a hundred thousand topics that do not exist.

@@ -67,7 +67,8 @@ function topicIdsIn(group: ConsumerGroup): (member: ConsumerMember) => ReadonlyS
     if (byExpression === undefined) known.set(names, (byExpression = new Map()));
     let ids = byExpression.get(expression);
     if (ids !== undefined) return ids;
-    byExpression.set(expression, (ids = new Set()));
+    ids = new Set();
+    byExpression.set(expression, ids);
     for (const name of group.subscriptionOf(member)) {
       const topic = group.topics.get(name);
       if (topic !== undefined) ids.add(topic.id);

@@ -8,16 +8,16 @@ export interface TopicRacks {
   readonly hash: bigint;
 }
 
-/** No racks at all. Also the hash of a group without members that have a rack. */
+/** The hash that stands for no racks. A group also has it if none of its members has a rack. */
 export const NO_RACKS_HASH = 0n;
 
 /**
- * Creates it from the racks of each partition's replicas, in sync or not: a replica that is down for a while is no reason to rebalance
+ * Collects the racks of each partition's replicas, in sync or not: a replica that is down for a while is no reason to rebalance
  * (KIP-881). Partitions with the same racks share one list.
  */
 export function topicRacksOf(partitions: Iterable<Iterable<string>>): TopicRacks {
   const lists = new Map<string, readonly string[]>();
-  // By the racks in the order of the replicas: a topic has thousands of partitions, but few different orders.
+  // This cache is keyed by the racks in the order of the replicas: a topic has thousands of partitions, but few different orders.
   const known = new Map<string, { readonly list: readonly string[]; readonly key: string }>();
   const hash = new Hash64();
   const result: (readonly string[])[] = [];
@@ -30,7 +30,8 @@ export function topicRacksOf(partitions: Iterable<Iterable<string>>): TopicRacks
       const key = JSON.stringify(list);
       const shared = lists.get(key) ?? list;
       lists.set(key, shared);
-      known.set(order, (found = { list: shared, key }));
+      found = { list: shared, key };
+      known.set(order, found);
     }
     result.push(found.list);
     hash.add(found.key);

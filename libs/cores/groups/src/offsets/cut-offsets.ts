@@ -1,4 +1,6 @@
-// After a partition has lost records, a group whose offset is beyond them would skip as many new records.
+// After a partition has lost records, a group whose offset is beyond the first lost record would skip new records. Such an offset
+// is outdated (`rewinds.ts`). To cut it is to record a replacement, which is moved back unless the consumer can detect the loss
+// itself.
 import type { CallId } from "@moldau/shards";
 import type { GroupCalls, OutdatedOffset } from "../group-calls";
 import { TOMBSTONES_PER_STEP } from "../group-config";
@@ -7,7 +9,10 @@ import { findGroup } from "../group-types";
 import type { Step } from "../step";
 import { afterRewinds, isValidatedByConsumer } from "./rewinds";
 
-/** Offsets of open transactions have to wait: a later record would override them, even if their transaction commits. */
+/**
+ * Lists some of the outdated offsets. A partition with a pending offset of an open transaction has to wait, because a later
+ * record would override that offset even if its transaction commits.
+ */
 export function findOutdatedOffsets(state: GroupState, call: CallId, step: Step): void {
   const offsets: OutdatedOffset[] = [];
   let awaitsTransaction = false;

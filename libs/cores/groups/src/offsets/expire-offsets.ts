@@ -18,7 +18,7 @@ export function expireOffsets(state: GroupState, step: Step): void {
   state.guards.dropOld(step.nowMs);
   // With many groups, a round takes several steps. If a step is rolled back, the next round handles its groups.
   state.toExpire ??= allGroupTypes.flatMap((type) => [...type.groupsIn(state).keys()]).reverse();
-  for (let looked = 0; looked < GROUPS_PER_STEP; looked++) {
+  for (let checked = 0; checked < GROUPS_PER_STEP; checked++) {
     const groupId = state.toExpire.pop();
     if (groupId === undefined) {
       state.toExpire = undefined;
@@ -43,6 +43,10 @@ function forgetEmpty({ type, group }: TypedGroup, step: Step): void {
   if (type.mayExpire(group)) for (const record of type.tombstonesOf(group)) step.record(record);
 }
 
+/**
+ * Deletes a group's expired offsets, and reports whether any are left. `full` means that the step has no room for more
+ * tombstones.
+ */
 function expireOffsetsOf(
   state: GroupState,
   { type, group }: TypedGroup,
@@ -50,8 +54,8 @@ function expireOffsetsOf(
 ): "full" | "none left" | "some left" {
   const { groupId } = group;
   if (!state.hasOffsets(groupId)) return "none left";
-  const baseMs = type.retentionStartOf(group);
-  if (baseMs === undefined) return "some left";
+  const retentionStartMsOf = type.retentionStartOf(group);
+  if (retentionStartMsOf === undefined) return "some left";
   const isSubscribedTo = type.subscriptionOf(group);
   const { offsetsKeptSinceMs = -Infinity } = state.cluster.overrides(groupId);
   let left = state.pending.hasTransactions(groupId);
@@ -63,7 +67,7 @@ function expireOffsetsOf(
     for (const [partition, committed] of partitions) {
       const expired =
         committed.expireTimestampMs === -1
-          ? step.nowMs - Math.max(baseMs(committed), offsetsKeptSinceMs) >= state.config.offsetsRetentionMs
+          ? step.nowMs - Math.max(retentionStartMsOf(committed), offsetsKeptSinceMs) >= state.config.offsetsRetentionMs
           : step.nowMs >= committed.expireTimestampMs;
       if (!expired || state.pending.has(groupId, topic, partition)) left = true;
       else if (step.recordCount >= TOMBSTONES_PER_STEP) return "full";

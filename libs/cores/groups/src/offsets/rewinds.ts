@@ -1,6 +1,7 @@
 /**
- * Which committed offsets refer to records that their partition may have lost. An offset is outdated if it was committed without
- * knowledge of a rewind. That is stored with the offset, so the decision is the same for every later owner of the shard.
+ * Decides which committed offsets refer to records that their partition may have lost. Such a loss is a rewind. An offset is
+ * outdated if it was committed without knowledge of a rewind. What a commit knew is stored with the offset, so the decision is
+ * the same for every later owner of the shard.
  */
 import { Reader, type TaggedField, Writer } from "@moldau/protocol";
 import type { PartitionRewind } from "../consumer/cluster-view";
@@ -10,6 +11,7 @@ const REWINDS_SEEN_TAG = 77_009;
 /** A coordinator learns of a rewind within this time by its own clock, or else it has lost its shards. */
 const NOTICE_MS = 60_000;
 
+/** The time up to which a committed offset takes account of rewinds. */
 function seenMsOf({ rewindsSeenMs, commitTimestampMs }: CommittedOffset): number {
   return rewindsSeenMs ?? commitTimestampMs - NOTICE_MS;
 }
@@ -48,8 +50,8 @@ export function afterRewinds(
 }
 
 /**
- * A new commit with what it knows of the rewinds. Until the `former` offset has been cut, the group's members continue from their old
- * positions, so their commits are outdated too.
+ * Returns a new commit with the time up to which it knows the rewinds. Until the `former` offset has been cut, the group's
+ * members continue from their old positions, so their commits are outdated too.
  */
 export function withRewindsSeen(
   committed: CommittedOffset,

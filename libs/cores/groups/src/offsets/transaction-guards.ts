@@ -9,9 +9,10 @@ interface Guard {
 const GUARD_KEPT_MS = 300_000;
 
 /**
- * Makes sure that a transaction is still open when its first offsets are written. After it was verified at its coordinator, its marker may
- * be written first, and then the offsets would stay pending forever. So the caller takes a guard before the verification, and a marker of
- * the producer invalidates it. Only the owner of the shard can do this, because only it writes to the log. Guards are not in the log.
+ * Makes sure that a transaction is still open when its first offsets are written. After the transaction was verified at its
+ * coordinator, its marker may be written before the offsets, which would then stay pending forever. The caller therefore takes a
+ * guard before the verification, and a marker of the producer invalidates the guard. Only the owner of the shard can do this,
+ * because only it writes to the log. Guards are not in the log.
  * Source: VerificationGuard, ProducerStateManager.maybeCreateVerificationStateEntry (KIP-890).
  */
 export class TransactionGuards {

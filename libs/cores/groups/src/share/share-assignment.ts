@@ -80,7 +80,10 @@ function assignableOf({ cluster }: GroupState, group: ShareGroup): Assignment {
   return assignable;
 }
 
-/** While a group has members, its initialized partitions only grow, so their number stands for them. */
+/**
+ * Hashes the topics and their partition counts. That suffices, because the initialized partitions only grow while a group has
+ * members.
+ */
 function hashOf(assignable: Assignment): bigint {
   let hash = 0n;
   for (const [topicId, { length }] of assignable) {

@@ -70,7 +70,8 @@ function assignTopicSet({ members, partitions }: TopicSet): Map<AssignedMember, 
       for (const candidate of candidatesOf(member)) {
         if (candidate.holders === holdersMax || own.has(candidate)) continue;
         candidate.holders++;
-        if (own.add(candidate).size === limit) return true;
+        own.add(candidate);
+        if (own.size === limit) return true;
       }
       return false;
     };

@@ -92,7 +92,7 @@ function markInitializing(state: GroupState, group: ShareGroup, partitions: Assi
   return missing;
 }
 
-/** Records a change. Deleted topics are dropped on the way; the shards of share state delete their state themselves. */
+/** Records a change, without the topics that have been deleted. The shards of share state delete those topics' state themselves. */
 function store(state: GroupState, group: ShareGroup, next: StatePartitions, step: Step): void {
   const now = group.statePartitions;
   const isSame =

@@ -24,7 +24,9 @@ export class TaskOwners {
     this.count(member, -1);
   }
 
-  /** Whether no other member keeps this member from running the task: a task is active once, and once in a process. */
+  /**
+   * Whether the member may run the task in this role. A task is active on at most one member, and runs at most once in a process.
+   */
   isFreeFor({ metadata, current }: StreamsMember, task: TaskId, role: TaskRole): boolean {
     const own = [current.assigned, current.pendingRevocation];
     const ownCount = own.filter((tasks) => hasTask(tasks, task)).length;

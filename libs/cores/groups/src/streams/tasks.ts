@@ -23,8 +23,8 @@ export function taskId(subtopologyId: string, partition: number): TaskId {
 }
 
 export function parseTaskId(task: TaskId): { subtopologyId: string; partition: number } {
-  const cut = task.lastIndexOf("_");
-  return { subtopologyId: task.slice(0, cut), partition: Number(task.slice(cut + 1)) };
+  const separator = task.lastIndexOf("_");
+  return { subtopologyId: task.slice(0, separator), partition: Number(task.slice(separator + 1)) };
 }
 
 export function tasksBy(tasksIn: (role: TaskRole) => Iterable<TaskId>): Tasks {

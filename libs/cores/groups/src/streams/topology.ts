@@ -10,9 +10,9 @@ export type InternalTopic = Subtopology["stateChangelogTopics"][number];
 /** In the worst case, resolving partition counts takes time in proportion to the product of these two limits. */
 const SUBTOPOLOGIES_MAX = 2_000;
 const TOPICS_MAX = 10_000;
-/** An assignment is computed in one step. */
+/** This limit exists because an assignment is computed in one step. */
 export const TASKS_MAX = 100_000;
-/** Each task id contains the id of its subtopology. */
+/** This limit exists because each task id contains the id of its subtopology. */
 export const SUBTOPOLOGY_ID_MAX = 255;
 
 /** Copies a topology without unknown tags and in a canonical order, so that equal topologies have equal JSON. */
@@ -77,6 +77,7 @@ export function repartitionCounts(
   for (const { name, partitions } of subtopologies.flatMap((each) => each.repartitionSourceTopics)) {
     if (partitions > 0) counts.set(name, partitions);
   }
+  // Each round resolves the subtopologies that have an input with a known count. The loop ends when a round resolves none.
   for (let waiting = subtopologies, before = Infinity; waiting.length < before;) {
     before = waiting.length;
     waiting = waiting.filter(({ sourceTopics, repartitionSourceTopics, repartitionSinkTopics }) => {

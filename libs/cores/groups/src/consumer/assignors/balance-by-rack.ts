@@ -2,7 +2,10 @@ import { assert } from "@moldau/base";
 import { NONE } from "./ownership";
 import { MaxFlow } from "./max-flow";
 
-/** Partitions and members, each by index. For `range`, a partition is a partition number of several topics. */
+/**
+ * The input of `balanceByRack`. Partitions and members are indexes. For `range`, a partition stands for the same partition number
+ * in several topics.
+ */
 export interface RackTask {
   /** The current member of each partition, or NONE. */
   readonly owners: readonly number[];
@@ -19,10 +22,11 @@ export interface RackTask {
  * 3. Partitions stay with their members, unless another partition needs the place.
  * Returns the new owners.
  *
- * Partitions with replicas in the same racks are equivalent, and so are members in the same rack. So the numbers are a maximum flow
- * through a small network, with a node for each set of racks and each rack. The flow starts with the partitions that stay. Then unplaced
- * partitions are added, and after them those that could stay with their member without being local. Members are chosen afterwards, rack by
- * rack. KIP-881 assigns in a single pass, which cannot make room and so finds fewer local partitions.
+ * Partitions with replicas in the same racks are equivalent, and form a kind. Members in the same rack are equivalent too. How
+ * many partitions of each kind go to each rack is therefore a maximum flow through a small network, with a node for each kind and
+ * each rack. The flow starts with the partitions that stay. Then unplaced partitions are added, and after them those that could
+ * stay with their member without being local. Members are chosen afterwards, rack by rack. KIP-881 assigns in a single pass,
+ * which cannot make room and so finds fewer local partitions.
  */
 export function balanceByRack(task: RackTask): number[] {
   return new RackBalancer(task).run();
@@ -37,11 +41,11 @@ class RackBalancer {
   /** Rack number by member, or NONE. */
   private readonly rackOf: number[];
   private readonly membersIn: number[][] = [];
-  /** Kind by partition: its set of racks that have members. NONE if that is empty. */
+  /** The kind of each partition, which stands for the racks that have both a replica and members. NONE if there is no such rack. */
   private readonly kindOf: number[] = [];
   /** Rack numbers by kind. */
   private readonly racksOfKind: number[][] = [];
-  /** The result. */
+  /** The new owner of each partition, which is the result. */
   private readonly owners: number[];
   private readonly loads: number[];
   /** Number of partitions that each member gets. */
@@ -58,7 +62,11 @@ class RackBalancer {
     this.rackOf = task.memberRacks.map((rack, member) => {
       if (rack === null) return NONE;
       let number = numbers.get(rack);
-      if (number === undefined) numbers.set(rack, (number = this.membersIn.push([]) - 1));
+      if (number === undefined) {
+        number = this.membersIn.length;
+        this.membersIn.push([]);
+        numbers.set(rack, number);
+      }
       this.membersIn[number]!.push(member);
       return number;
     });
@@ -122,6 +130,8 @@ class RackBalancer {
   private chooseRacks(stays: readonly boolean[]): { rackFor: number[]; keeps: boolean[] } {
     const { task, kindOf, racksOfKind, membersIn, least } = this;
     const network = new MaxFlow(3 + racksOfKind.length + membersIn.length);
+    // The nodes are the source, the sink, the pool, the kinds and the racks. A rack reaches the sink directly with `least`
+    // partitions for each member, and through the pool with the partitions that some members get in addition.
     const pool = 2;
     const kindNode = (kind: number): number => 3 + kind;
     const rackNode = (rack: number): number => 3 + racksOfKind.length + rack;
@@ -139,15 +149,15 @@ class RackBalancer {
     const waiting = racksOfKind.map((): { unplaced: number[]; movable: number[] } => ({ unplaced: [], movable: [] }));
     const staying = racksOfKind.map((racks) => racks.map((): number[] => []));
     // Remaining quota of each member, for partitions that stay without being local.
-    const beside = task.memberRacks.map(() => least);
-    for (let i = 0; i < stays.length; i++) if (stays[i]) beside[task.owners[i]!]!--;
+    const spareQuota = task.memberRacks.map(() => least);
+    for (let i = 0; i < stays.length; i++) if (stays[i]) spareQuota[task.owners[i]!]!--;
     for (let partition = 0; partition < stays.length; partition++) {
       const kind = kindOf[partition]!;
       if (kind === NONE) continue;
       const member = task.owners[partition]!;
       if (stays[partition]) staying[kind]![racksOfKind[kind]!.indexOf(this.rackOf[member]!)]!.push(partition);
-      else if (member !== NONE && !this.isLocal(partition, member) && beside[member]! > 0) {
-        beside[member]!--;
+      else if (member !== NONE && !this.isLocal(partition, member) && spareQuota[member]! > 0) {
+        spareQuota[member]!--;
         waiting[kind]!.movable.push(partition);
       } else waiting[kind]!.unplaced.push(partition);
     }
@@ -194,7 +204,10 @@ class RackBalancer {
     return { rackFor, keeps };
   }
 
-  /** Chooses the members that get one more: as many as a rack needs, then those that have the most. Assigns the partitions that stay. */
+  /**
+   * Chooses the members that get one extra partition: first as many as each rack needs, then those that can keep the most.
+   * Assigns the partitions that stay.
+   */
   private setQuotas(rackFor: readonly number[], keeps: readonly boolean[]): void {
     const { task, membersIn, quotas } = this;
     const kept = task.memberRacks.map((): number[] => []);

@@ -90,14 +90,20 @@ function rebalanceAmong(ownership: Ownership, members: readonly number[], former
   return true;
 }
 
-/** Partitions of one kind that members in a rack can give away. */
+/** The partitions of one kind that the members in a rack can give away in a swap. The end of this file defines the kinds. */
 interface Offers {
   readonly indexes: Set<PartitionIndex>;
-  /** Searches that found nothing since the last change. All partitions of a topic at members with the same subscription search alike. */
+  /**
+   * The searches that have found nothing since the last change. A search depends only on the topic and on the owner's
+   * subscription.
+   */
   readonly failed: Set<number>;
 }
 
-/** Racks are numbers here, because a large group compares them millions of times. */
+/**
+ * Moves and swaps partitions between members with different subscriptions. Racks are numbers here, because a large group compares
+ * them millions of times.
+ */
 class Exchange {
   /** Place of each partition's topic in `Ownership.topicIds`. */
   private readonly topics: number[] = [];
@@ -184,7 +190,7 @@ class Exchange {
   /** Prefers a partition that the other member did not have before. */
   private swap(index: PartitionIndex, owner: number): boolean {
     const to = this.rackOf[owner]!;
-    // The best kind first.
+    // The kinds are ordered with the best first.
     const kinds = to === NONE ? [REMOTE] : [remoteWithReplicaIn(to), REMOTE, localWithReplicaIn(to)];
     for (const onlyNew of [true, false]) {
       for (const rack of this.racksOf[index]!) {
@@ -230,7 +236,7 @@ class Exchange {
 
   private offer(index: PartitionIndex): void {
     for (const { indexes, failed } of this.offersWith(index)) {
-      // Searches do not get further than this.
+      // A search checks only CANDIDATES_MAX offers, so a later offer cannot change its result.
       if (indexes.size < CANDIDATES_MAX && failed.size > 0) failed.clear();
       indexes.add(index);
     }
@@ -270,5 +276,5 @@ const noOffers = (): Offers => ({ indexes: new Set(), failed: new Set() });
 const REMOTE = 0;
 /** The kind of a partition that is not local at its member, but would be local in this rack. */
 const remoteWithReplicaIn = (rack: number): number => 1 + 2 * rack;
-/** Local at its member, and it would be in this rack, too. */
+/** The kind of a partition that is local at its member, and would be local in this rack too. */
 const localWithReplicaIn = (rack: number): number => 2 + 2 * rack;

@@ -2,7 +2,7 @@ import { assert, compareText, type Uuid } from "@moldau/base";
 import type { Assignment } from "../assignment";
 import { type AssignorInput, type AssignorMember, byMemberId } from "./assignor";
 
-/** No member, rack or kind. */
+/** The index that stands for no member, no rack or no kind. */
 export const NONE = -1;
 
 /**

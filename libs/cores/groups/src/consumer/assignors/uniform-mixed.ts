@@ -19,7 +19,7 @@ export function balanceMixed(ownership: Ownership): void {
   for (const topicId of topicIds) handOut(ownership, topicId);
   for (let round = 0; round < ROUNDS_MAX; round++) {
     let moves = 0;
-    for (const topicId of topicIds) moves += even(ownership, topicId);
+    for (const topicId of topicIds) moves += balanceTopic(ownership, topicId);
     if (moves === 0) return;
   }
 }
@@ -34,12 +34,12 @@ function byNeed(ownership: Ownership): Uuid[] {
 
 function handOut(ownership: Ownership, topicId: Uuid): void {
   for (const [partition, owner] of ownership.owners(topicId).entries()) {
-    if (owner === NONE) ownership.give(topicId, partition, least(ownership, ownership.subscribers(topicId)));
+    if (owner === NONE) ownership.give(topicId, partition, leastLoadedOf(ownership, ownership.subscribers(topicId)));
   }
 }
 
 /** Balances one topic, moving each partition at most once. Returns the number of moves. */
-function even(ownership: Ownership, topicId: Uuid): number {
+function balanceTopic(ownership: Ownership, topicId: Uuid): number {
   const subscribers = ownership.subscribers(topicId);
   const has = new Map<number, number[]>();
   for (const [partition, owner] of ownership.owners(topicId).entries()) {
@@ -52,7 +52,7 @@ function even(ownership: Ownership, topicId: Uuid): number {
     for (const [index, partitions] of has) {
       if (partitions.length > 0 && (most === NONE || ownership.load(index) > ownership.load(most))) most = index;
     }
-    const to = least(ownership, subscribers);
+    const to = leastLoadedOf(ownership, subscribers);
     const from = has.get(most) ?? [];
     const partition = from.at(-1);
     if (partition === undefined || ownership.load(most) - ownership.load(to) <= 1) return moves;
@@ -61,7 +61,7 @@ function even(ownership: Ownership, topicId: Uuid): number {
   }
 }
 
-function least(ownership: Ownership, subscribers: readonly number[]): number {
+function leastLoadedOf(ownership: Ownership, subscribers: readonly number[]): number {
   let best = NONE;
   for (const index of subscribers) if (best === NONE || ownership.load(index) < ownership.load(best)) best = index;
   return best;

@@ -53,7 +53,7 @@ function balanceAlike(ownership: Ownership): void {
   for (const topicId of ownership.topicIds) {
     for (const [partition, owner] of ownership.owners(topicId).entries()) {
       if (owner !== NONE) continue;
-      // In turn, so that the partitions of a topic are spread over the members.
+      // Members take turns, so that the partitions of a topic are spread over them.
       const index = belowQuota[turn % belowQuota.length];
       assert(index !== undefined, "partitions are left although all quotas are used");
       ownership.give(topicId, partition, index);
@@ -81,7 +81,8 @@ function takeExcess(ownership: Ownership, quotas: readonly number[]): void {
     const lists = [...topics];
     const counts = lists.map(([, { length }]) => length);
     const byCount = [...counts.keys()].sort((a, b) => counts[b]! - counts[a]! || a - b);
-    // Topics with the highest count give one partition each, until the next lower count is reached; then its topics join in.
+    // Each topic with the highest count gives up one partition per round. A topic with fewer partitions joins in when the count
+    // has fallen to its own.
     let most: number[] = [];
     let next = 0;
     for (let count = counts[byCount[0]!] ?? 0; isAbove(); count--) {
