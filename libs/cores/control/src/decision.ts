@@ -26,7 +26,7 @@ export function apiError(errorCode: KafkaErrorCode, errorMessage: string): ApiEr
   return { errorCode, errorMessage: `${errorMessage.slice(0, MESSAGE_LENGTH_MAX)}…` };
 }
 
-/** Takes the reason that a `PolicyCheck` has returned. */
+/** Turns the reason that a `PolicyCheck` has returned into an error. */
 export function policyViolation(reason: string | undefined): ApiError | undefined {
   return reason === undefined ? undefined : apiError(KafkaError.POLICY_VIOLATION, reason);
 }
@@ -46,7 +46,7 @@ export const RECORDS_PER_REQUEST_MAX = 10_000;
 /** Names and values that one request may have written. An entry of the metadata log has room for 8 MiB. Unit: bytes. */
 const TEXT_PER_REQUEST_MAX = 6 * 1024 * 1024;
 
-/** The records of a request that carry what the client wrote. */
+/** Collects the records of one request, and limits the bytes of names and values that the client puts into them. */
 export class WrittenRecords {
   readonly all: MetadataRecord[] = [];
   private textBytes = 0;
@@ -77,7 +77,7 @@ function textsOf({ name, value }: MetadataRecord): string[] {
   return [];
 }
 
-/** Exact for ASCII. A character has up to three bytes. */
+/** An upper bound of the UTF-8 length, which is exact for printable ASCII. A UTF-16 unit takes up to three bytes. */
 function bytesAtMost(text: string): number {
   return /[^ -~]/.test(text) ? 3 * text.length : text.length;
 }

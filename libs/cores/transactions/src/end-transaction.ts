@@ -27,7 +27,7 @@ export function prepare(
   assert(!isPrepared(transaction.value), "the outcome of a transaction is decided twice");
   assert(!commit || transaction.value.status === "Ongoing", "a transaction is committed that is not open");
   const status = commit ? "PrepareCommit" : "PrepareAbort";
-  // Different for each transaction of an id: see `decidedMs` of the event.
+  // The time of the decision must differ between the transactions of an id: see `decidedMs` of the event.
   const decidedMs = Math.max(step.nowMs, transaction.value.lastUpdateMs + 1);
   const prepared = nextValue(transaction.value, state.config, decidedMs, { status, ...ending });
   step.record({ transactionalId, value: prepared });
@@ -37,7 +37,7 @@ export function prepare(
   return prepared;
 }
 
-/** Called when every partition has its marker. */
+/** Records that a prepared transaction is complete. It is called when every partition has its marker. */
 export function complete(
   state: TransactionState,
   transactionalId: string,
@@ -78,12 +78,12 @@ export function fence(
   const { transactionalId, value } = transaction;
   const { producerId, producerEpoch, startMs } = value;
   const markerEpoch = nextEpoch(producerEpoch);
-  const isAbove = markerEpoch > producerEpoch;
+  const raisesEpoch = markerEpoch > producerEpoch;
   const ending: Ending = {
     producerEpoch: markerEpoch,
     lastProducerEpoch: mayContinue ? producerEpoch : -1,
     nextProducerId: -1,
-    clientTransactionVersion: isAbove && state.config.transactionVersion() >= 2 ? 2 : 0,
+    clientTransactionVersion: raisesEpoch && state.config.transactionVersion() >= 2 ? 2 : 0,
     startMs,
   };
   const openForMs = step.nowMs - startMs;

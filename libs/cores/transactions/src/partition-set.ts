@@ -72,7 +72,8 @@ function byTopic(all: readonly TopicPartitions[]): Map<string, readonly number[]
     }
     let list = gathered.get(topic);
     if (list === undefined) {
-      gathered.set(topic, (list = [...known]));
+      list = [...known];
+      gathered.set(topic, list);
       topics.set(topic, list);
     }
     for (const partition of partitions) list.push(partition);

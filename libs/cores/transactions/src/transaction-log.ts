@@ -85,7 +85,10 @@ export function decodeTransactionRecord(key: Uint8Array, value: Uint8Array | nul
   return { transactionalId, value: { ...read, lastProducerEpoch } };
 }
 
-/** A transaction v2 that ended was open with the previous epoch, or with the last epoch of an exhausted producer id. */
+/**
+ * Derives `lastProducerEpoch`. An ended transaction of v2 was open with the previous epoch, or with the last epoch of an
+ * exhausted producer id.
+ */
 function impliedLastEpoch(value: TransactionValue): number {
   if (value.clientTransactionVersion < 2 || value.status === "Empty" || value.status === "Ongoing") return -1;
   const { producerEpoch, previousProducerId } = value;

@@ -22,7 +22,7 @@ export type ScramKeys = (
 /** Kafka's bounds. Its clients refuse a server that asks for fewer iterations. */
 const ITERATIONS_MIN = 4096;
 const ITERATIONS_MAX = 16_384;
-/** Longer than what anybody uses: Kafka's tool makes 25 or so. Each login sends the salt. Unit: bytes. */
+/** The limit exists because each SCRAM authentication sends the salt. Kafka's tool makes salts of about 25 bytes. Unit: bytes. */
 const SALT_MAX = 1024;
 
 const mechanisms: readonly number[] = Object.values(ScramMechanismCode);

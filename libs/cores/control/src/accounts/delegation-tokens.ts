@@ -13,7 +13,7 @@ export interface TokenSettings {
   readonly expiryTimeMs: number;
 }
 
-/** A response without a message: these responses have no room for one. */
+/** The result of a token request. It has no error message, because these responses have no field for one. */
 export interface TokenAnswer {
   readonly errorCode: KafkaErrorCode;
   /** The token after the change. */
@@ -25,20 +25,18 @@ interface NewToken {
   readonly owner: string;
   readonly requester: string;
   readonly renewers: readonly string[];
-  /** 0 and less: as long as tokens may live. */
+  /** A value of 0 or less stands for the configured maximum. */
   readonly maxLifetimeMs: number;
 }
 
-/** Who asks for a change, of which token; undefined if there is none with the HMAC of the request. */
+/** A principal's request to change a token. `tokenId` is undefined if no token has the HMAC of the request. */
 interface TokenChange {
   readonly tokenId: string | undefined;
   readonly principal: string;
   readonly periodMs: number;
 }
 
-/**
- * Anybody who has logged in may create tokens, and each stays in the memory of every node for up to a week. Kafka has no limit.
- */
+/** Every authenticated user may create tokens, and each stays in the memory of every node for up to a week. Kafka has no limit. */
 const TOKENS_PER_REQUESTER_MAX = 10_000;
 /** Source: KafkaPrincipal.USER_TYPE. */
 const USER = /^User:/;
@@ -135,7 +133,7 @@ function write(token: DelegationTokenImage): Decision<TokenAnswer> {
     : refused(error.errorCode);
 }
 
-/** Periods may be as long as Kafka's longest integer. */
+/** Adds a period to a time. The sum is capped, because a period may be as long as Long.MAX_VALUE. */
 function after(nowMs: number, periodMs: number): number {
   return Math.min(Number.MAX_SAFE_INTEGER, nowMs + periodMs);
 }

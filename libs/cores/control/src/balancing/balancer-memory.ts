@@ -24,6 +24,7 @@ import { isOwnReassignment } from "./execute-plan";
 export interface BalancerSettings extends PlanSettings {
   /** How long brokers must have been up, and an imbalance must have lasted, before balancing starts. */
   readonly settleMs: number;
+  /** How long a partition rests after a move. Balancing does not move a resting partition again. */
   readonly restMs: number;
 }
 
@@ -52,12 +53,17 @@ class Recent<V> {
 }
 
 /**
- * What the active controller has observed: the load, and since when things are as they are. It is not replicated. A new
- * controller starts all timers again, so it never takes a broker for lost that it has not watched for the whole time.
+ * What the active controller has observed for the balancer: the load, and how long each broker and each imbalance has been in its
+ * current state. It is not replicated. A new controller starts all timers again, so it never considers a broker lost that it has
+ * not watched for the whole time.
  */
 export class BalancerMemory {
   readonly load = new ClusterLoad();
   private readonly brokers = new Map<NodeId, { isUp: boolean; sinceMs: number; dirs: string; dirsSinceMs: number }>();
+  /**
+   * The partitions that have recently moved, by kind of move. `inVain` has those whose move between local directories was
+   * cancelled.
+   */
   private readonly moved = {
     replicas: new Recent<void>(),
     leader: new Recent<void>(),
@@ -66,8 +72,11 @@ export class BalancerMemory {
   };
   private readonly departures = new Recent<Departure>();
   private readonly unevenSinceMs = new Map<TrafficGoal, number>();
+  /** When the last outage ended: Infinity while one lasts, and -Infinity if there was none. */
   private outageEndMs = -Infinity;
+  /** The ids of the brokers that are neither lost nor draining, joined for comparison. */
   private members = "";
+  /** Counts the entries that have expired, so that an expiry changes `version` in `clusterAt`. */
   private expired = 0;
 
   constructor(
@@ -202,7 +211,7 @@ export class BalancerMemory {
           leader,
           directories,
           failed: isWhole ? NONE : replicas.filter((id) => !hasOnlineDirectory(image, each, id)),
-          // Leaders do not report empty partitions.
+          // Leaders do not report empty partitions, so the size is 0 if the leader has responded, and otherwise unknown.
           bytes: load?.bytes ?? (this.load.directoriesOf(leader) && 0),
           writeRate: load?.writeRate ?? 0,
           readRate: load?.readRate ?? 0,

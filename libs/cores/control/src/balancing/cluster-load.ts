@@ -55,7 +55,10 @@ export class ClusterLoad {
     this.topics.delete(topicId);
   }
 
-  /** `weight`: the share of these reports in the moving averages. `idleRate`: traffic that is too low to matter. */
+  /**
+   * Adds the brokers' reports. `weight` is their share in the moving averages, and `idleRate` is traffic that is too low to
+   * matter.
+   */
   *update(
     image: MetadataImage,
     reports: ReadonlyMap<NodeId, LoadReport>,

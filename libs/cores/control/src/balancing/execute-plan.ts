@@ -45,7 +45,7 @@ export function* executePlan(
   const reply: MoveEvent[] = [];
   if (image.brokers !== basis.brokers || cordonedBrokers(image).join() !== cordonedBrokers(basis).join())
     return { records, reply };
-  const unchanged = ({ topic, partition }: { topic: string; partition: number }) => {
+  const findIfUnchanged = ({ topic, partition }: { topic: string; partition: number }) => {
     const topicId = basis.topicsByName.get(topic)!.id;
     const key = partitionKey({ topicId, partition });
     const now = image.partition(topicId, partition);
@@ -55,7 +55,7 @@ export function* executePlan(
   };
   for (const cancellation of plan.cancellations) {
     yield;
-    const found = unchanged(cancellation);
+    const found = findIfUnchanged(cancellation);
     if (found?.own === undefined) continue;
     const { own, now, key } = found;
     const change = cancellationOf(now);
@@ -66,7 +66,7 @@ export function* executePlan(
   }
   for (const { places, ...planned } of plan.moves) {
     yield;
-    const found = unchanged(planned);
+    const found = findIfUnchanged(planned);
     if (found === undefined) continue;
     const { topicId, key, now, own } = found;
     const isLocal = planned.goal === "disk" && planned.to.join() === planned.from.join();

@@ -8,7 +8,7 @@ const EXAMPLES_MAX = 3;
 
 /** Follows the copies of the balancer's moves, and finds those that do not get closer to their end. */
 export class MoveProgress {
-  /** The fewest bytes that were left to copy and the time of that, by `partitionKey`. */
+  /** For each copy, the moment at which the fewest bytes were left to copy, by `partitionKey`. */
   private closest = new Map<string, { leftBytes: number; copiedBytes: number; atMs: number }>();
   obstacles: BalancerObstacle[] = [];
 
@@ -34,7 +34,7 @@ export class MoveProgress {
         known !== undefined && known.leftBytes <= leftBytes ? known : { leftBytes, copiedBytes, atMs: nowMs };
       closest.set(key, best);
       if (nowMs - best.atMs < patienceMs) continue;
-      // A copy that gets nothing while others gain ground only waits for its turn.
+      // A copy that receives nothing while others make progress is only waiting for its turn.
       const needsOperator = leftBytes > best.leftBytes && (copiedBytes > best.copiedBytes || !isAnyGaining);
       const first = obstacle(needsOperator ? "copy-falling-behind" : "copy-paused", move);
       const shared = obstacles.get(first.goal + first.message) ?? first;

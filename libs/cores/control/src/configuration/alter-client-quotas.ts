@@ -29,7 +29,10 @@ export interface AlteredQuotas extends ApiError {
 
 /** A tenant's user. */
 export interface QuotaRequester extends Pick<Membership, "name" | "isStrict"> {
-  /** Called for an accepted change that lifts a quota of the cluster, which only a tenant that is not strict can make. */
+  /**
+   * Called for an accepted change that raises or removes a quota that the cluster's administrators have set. A strict tenant
+   * cannot make one.
+   */
   onLifted(reason: string): void;
 }
 
@@ -41,7 +44,8 @@ const FRACTION_MAX = 1e-6;
 /**
  * Sets and removes quotas. Each entity is handled separately, so an invalid one does not affect the others. If an entity is
  * listed twice, only its first change takes effect. `isHost` tells whether a name is an IP address or resolves to one.
- * `onOverruled` receives the quotas of strict tenants that are removed, because they would lift the new ones.
+ * `onOverruled` receives the quotas of strict tenants that are removed, because they would give clients more than the new quotas
+ * do.
  * Source: AlterClientQuotas 0–1, ClientQuotaControlManager, KIP-546, KIP-612.
  */
 export function* alterClientQuotasInSteps(

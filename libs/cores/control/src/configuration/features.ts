@@ -21,14 +21,15 @@ import { finalizedTenantUse } from "../tenants/finalized-settings";
 import { deduplicatingTopicOf } from "./deduplication";
 import { type ControlSettings, elrEnabled } from "./settings";
 
-/** The quorum decides about it. */
+/** The Raft quorum decides the level of this feature. */
 const KRAFT_FEATURE = "kraft.version";
 const ELR_FEATURE = "eligible.leader.replicas.version";
 type FeatureSettings = Pick<ControlSettings, "topicDefaults">;
 
 /**
- * The first records of a new cluster, written by its first active controller; none if the cluster already has an id. `formatted`: feature
- * levels and accounts that were chosen before its first start; without any, features have their initial levels.
+ * The first records of a new cluster, written by its first active controller; none if the cluster already has an id. `formatted`
+ * has the feature levels and accounts that were chosen before the first start. If no level was chosen, the features get their
+ * initial levels.
  */
 export function bootstrapRecords(
   image: MetadataImage,

@@ -78,7 +78,10 @@ export function uncleanElectionEnabled(
   return isTrue(topicConfig(image, settings, topic, "unclean.leader.election.enable"));
 }
 
-/** How many witnesses end the wait for the other replicas of a partition. Infinite unless an operator has accepted the risk. */
+/**
+ * How many witnesses (see `recover-leaders.ts`) end the wait for the other replicas of a partition. The number is infinite unless
+ * an operator has accepted the risk.
+ */
 export function witnessesNeeded(image: MetadataImage, settings: Pick<ControlSettings, "electionWitnesses">): number {
   const dynamic = image.configs(ConfigResourceType.BROKER, "").get("moldau.election.witnesses");
   return dynamic === undefined ? (settings.electionWitnesses ?? Infinity) : Number(dynamic);

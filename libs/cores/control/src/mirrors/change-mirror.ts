@@ -85,7 +85,7 @@ function decide(context: MirrorContext, name: string, change: MirrorChange): Mir
     case "adopt-topic":
     case "remove-topic":
     case "complete-at":
-      // A promotion has checked the topics that exist when it holds the writes.
+      // While a promotion drains the source, the topics must not change, because it has already checked them.
       return isFollowing(mirror) && mirror.phase !== "draining" ? changeTopic(context, mirror, change) : outdated;
     default:
       return unreachable(change, "change of a mirror");

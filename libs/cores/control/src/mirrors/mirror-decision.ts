@@ -21,5 +21,5 @@ export function rejected(message: string, code: KafkaErrorCode = KafkaError.POLI
   return apiError(code, message);
 }
 
-/** The caller has decided by metadata that have changed since. */
+/** The error for a change that was based on metadata that have changed since. */
 export const outdated = rejected("The mirror has changed in the meantime.", KafkaError.INVALID_UPDATE_VERSION);

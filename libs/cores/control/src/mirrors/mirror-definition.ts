@@ -75,7 +75,7 @@ export function updateMirror(context: MirrorContext, mirror: Mirror, command: Co
   return [...ofSource, mirrorRecord(mirror.name, { ...mirror, options, ...connection })];
 }
 
-/** ACLs and the offsets of groups stay, and belong to this cluster from now on. */
+/** Deletes a mirror. Its ACLs and the offsets of its groups stay, and belong to this cluster from now on. */
 export function deleteMirror(context: MirrorContext, mirror: Mirror, command: Command<"delete">): MirrorOutcome {
   const { image } = context;
   const { name } = mirror;

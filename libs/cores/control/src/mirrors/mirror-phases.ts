@@ -8,7 +8,8 @@
  * - mirroring, forwarding, draining -> failed-over.
  * - promoted, failed-over -> mirroring: the cluster becomes a standby again.
  *
- * A takeover seals all its topics in the same entry, so no node sees only some of them writable.
+ * A takeover (a promotion or failover) makes the copied topics writable. It seals all of them in one entry of the metadata log,
+ * so no node sees only some of them writable.
  */
 import { KafkaError, type Uuid } from "@moldau/base";
 import type { MirrorReview } from "@moldau/extensions";
@@ -145,7 +146,7 @@ export function takeOver(
   return [...takeoverRecords(context, topics), mirrorRecord(name, { ...mirror, ...next, promotion: done })];
 }
 
-/** With `topics`, the mirror continues for its other topics. */
+/** Takes topics over without the source. With `topics`, the mirror continues for its other topics. */
 export function failOver(
   context: MirrorContext,
   mirror: Mirror,
@@ -181,7 +182,10 @@ export function handBack(mirror: Mirror): MirrorOutcome {
   return mirror.isHandingBack ? [] : [mirrorRecord(mirror.name, { ...mirror, isHandingBack: true })];
 }
 
-/** Freezes the topics and fences the groups in one entry, so that nothing runs on a part of them. */
+/**
+ * Makes the cluster a standby again. It freezes the topics and fences the groups in one entry, so that no application sees a
+ * partial state.
+ */
 export function returnToStandby(
   context: MirrorContext,
   mirror: Mirror,

@@ -29,7 +29,10 @@ export function changeGroups(
   return records;
 }
 
-/** An ACL that a user has created stays the user's. One that several mirrors copy is deleted with its last source. */
+/**
+ * Adds and removes copied ACLs. An ACL that a user has created is left alone. One that several mirrors copy is deleted when the
+ * last of them removes it.
+ */
 export function changeAcls(
   { image, newUuid }: MirrorContext,
   name: string,

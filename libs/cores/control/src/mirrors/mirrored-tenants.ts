@@ -1,4 +1,5 @@
-// The tenants, members, offers and topic policies that a mirror copies. Each is marked, so that the mirror changes only its own.
+// The tenants, members, offers and topic policies that a mirror copies. Each copy is recorded under the mirror's name, so that
+// the mirror changes only its own copies.
 import { KafkaError } from "@moldau/base";
 import { aliasKeyOf, type OfferChange, offerText, type TenantChange, type TopicPolicy } from "@moldau/extensions";
 import { type MetadataImage, type Mirror, storedDocuments } from "@moldau/metadata";

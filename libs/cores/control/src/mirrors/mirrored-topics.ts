@@ -1,9 +1,10 @@
 /**
- * The states of a mirror's topics.
+ * Decides the changes of a mirror's topics. A topic has these states:
  *
  * - (new) -> copying -> sealing -> owned.
- * - (ordinary), owned -> saving, in a failback or a return to standby. Records that the source lacks are copied to a new
- *   topic, which goes through the first line. Then the topic is truncated and -> copying, or is replaced by a new one.
+ * - (ordinary), owned -> saving, in a failback or a return to standby. The topic is frozen, and the records that the source lacks
+ * are copied to a new "saved" topic, which passes through the states above. The frozen topic is then truncated and moves to
+ * copying, or is replaced by a new one.
  */
 import { atOnce, KafkaError, type Uuid, ZERO_UUID } from "@moldau/base";
 import {
@@ -51,7 +52,7 @@ type Change<K> = Extract<MirrorTopicChange, { kind: K }>;
 
 /**
  * A partition's own leader epoch stays above the epochs in its batches, because followers drop batches of a later epoch,
- * and clients ignore metadata of an earlier one (KIP-320). The margin saves a raise for each election at the source.
+ * and clients ignore metadata of an earlier one (KIP-320). The margin avoids raising the epoch for each election at the source.
  */
 const EPOCH_MARGIN = 10;
 const EPOCH_MAX = 2 ** 31 - 1_000_000;

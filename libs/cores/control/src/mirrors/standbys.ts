@@ -1,5 +1,6 @@
 /**
- * Which cluster runs the connectors whose configurations are in a topic. A standby is, at its source:
+ * Decides which cluster runs the connectors whose configurations are in a topic. A standby is a cluster that mirrors the topic,
+ * and a term is a period in which this cluster writes to the connectors' targets. At its source, a standby has these states:
  *
  * - (unknown) -> following: it has reported that it copies the topic.
  * - following -> taken over: it has reported a promotion or failover.
@@ -79,8 +80,8 @@ export function writerRecords(context: MirrorContext, topics: readonly TopicOfMi
 }
 
 /**
- * Returns the record that begins a new term of a topic's connector writers. A target may not have seen the previous term, so
- * the new one also replaces the clusters that it replaced.
+ * Returns the record that begins a new term of a topic's connector writers. A connector's target may not have seen the previous
+ * term, so the new term also replaces the clusters that the previous one replaced.
  */
 function termRecord(
   { image, nowMs }: MirrorContext,

@@ -138,6 +138,7 @@ function* shutDown(image: MetadataImage, settings: HeartbeatSettings, node: Node
       brokerId: nodeId,
       brokerEpoch: node.epoch,
       fenced: node.fenced ? 0 : 1,
+      // In the record, 0 leaves a flag unchanged and 1 sets it.
       inControlledShutdown: node.inControlledShutdown ? 0 : 1,
     }),
     ...absenceRecords(image, node),

@@ -13,7 +13,10 @@ interface Session {
   readonly epoch: number;
   /** Monotonic time from which the node is considered dead. */
   expiresMs: number;
-  /** It has not responded to the last roll call, and has sent no heartbeat since. That does not end the session. */
+  /**
+   * The node has not responded to the last roll call (a probe after another broker failed), and has sent no heartbeat since. That
+   * does not end the session.
+   */
   isSilent?: boolean;
   state:
     /** No heartbeat yet since this controller became active. The node is assumed to be alive. */

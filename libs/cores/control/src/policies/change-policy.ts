@@ -6,7 +6,7 @@ import { type CompileNamePattern, policiesOf, policyProblem } from "@moldau/poli
 import { tenantNamed } from "@moldau/tenants";
 import { type ApiError, apiError, type Decision, noError } from "../decision";
 
-/** Every process keeps them in memory, and each new topic is compared with their scopes. */
+/** This limit exists because every process keeps all policies in memory, and each new topic is compared with their scopes. */
 const POLICIES_MAX = 2_000;
 
 const { policy: stored } = storedDocuments.topicPolicies;

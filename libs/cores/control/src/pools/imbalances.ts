@@ -1,4 +1,4 @@
-// Tells an imbalance that is worth moving clients from the noise of their traffic.
+// Distinguishes a lasting imbalance between gateways, which is worth moving clients for, from the noise of their traffic.
 import type { NodeId } from "@moldau/base";
 
 /**
@@ -10,32 +10,42 @@ const DEVIATION = { begins: 0.18, continues: 0.12 };
 const WINDOWS_MIN = 3;
 
 /** Gateways that can take each other's clients. */
+/** `total` is the gateway's load. */
 type Peers = readonly { readonly nodeId: NodeId; readonly total: number }[];
+
+/** A gateway has been above (1) or below (-1) the mean in the last `windowCount` windows. The count is 0 if it is close to it. */
+interface Deviation {
+  readonly direction: number;
+  readonly windowCount: number;
+}
 
 /** Counts for how many windows of reports each gateway has deviated from its peers. */
 export class Imbalances {
-  /** The windows, by peers, and then by gateway. The count is negative for a gateway below the mean. */
-  #windows = new Map<string, Map<NodeId, number>>();
+  /** Each gateway's current deviation, by set of peers and then by gateway. */
+  #deviations = new Map<string, Map<NodeId, Deviation>>();
 
   /** Call it once for each window, with all sets of peers. */
   observe(groups: readonly Peers[]): void {
-    const before = this.#windows;
-    this.#windows = new Map(groups.map((peers) => [keyOf(peers), counted(peers, before.get(keyOf(peers)))]));
+    const before = this.#deviations;
+    this.#deviations = new Map(groups.map((peers) => [keyOf(peers), counted(peers, before.get(keyOf(peers)))]));
   }
 
   isLasting(peers: Peers): boolean {
-    return [...(this.#windows.get(keyOf(peers))?.values() ?? [])].some((count) => Math.abs(count) >= WINDOWS_MIN);
+    const deviations = this.#deviations.get(keyOf(peers))?.values() ?? [];
+    return [...deviations].some(({ windowCount }) => windowCount >= WINDOWS_MIN);
   }
 }
 
-function counted(peers: Peers, before: ReadonlyMap<NodeId, number> | undefined): Map<NodeId, number> {
+function counted(peers: Peers, before: ReadonlyMap<NodeId, Deviation> | undefined): Map<NodeId, Deviation> {
   const mean = peers.reduce((sum, { total }) => sum + total, 0) / peers.length;
   return new Map(
     peers.map(({ nodeId, total }) => {
       const direction = Math.sign(total - mean);
-      const windows = Math.max(0, direction * (before?.get(nodeId) ?? 0));
+      const previous = before?.get(nodeId);
+      const windows = previous?.direction === direction ? previous.windowCount : 0;
       const tolerance = windows < WINDOWS_MIN ? DEVIATION.begins : DEVIATION.continues;
-      return [nodeId, Math.abs(total - mean) > tolerance * mean ? direction * (windows + 1) : 0];
+      const deviates = Math.abs(total - mean) > tolerance * mean;
+      return [nodeId, { direction, windowCount: deviates ? windows + 1 : 0 }];
     }),
   );
 }

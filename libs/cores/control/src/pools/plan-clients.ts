@@ -7,7 +7,7 @@ import { type ClientPlan, closestGateways, routeKey } from "@moldau/metadata";
 import { GAIN_MIN, lightestOf, type LoadedGateway, meanOf, type Pool, sumOf } from "./pool-load";
 import { splitCrowd } from "./split-crowd";
 
-/** Every move costs a client a reconnection, which a few clients with little traffic are spared. */
+/** Every move costs a client a reconnection, so a pool is left alone while it is below both of these thresholds. */
 const WORTHWHILE = { connections: 32, excess: 100 };
 const CROWD_CONNECTIONS_MIN = 4;
 /** Bounds the size of a plan in the metadata. */

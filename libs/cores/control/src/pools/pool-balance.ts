@@ -13,8 +13,11 @@ import type { GatewayLoad, LoadedGateway, RouteLoad } from "./pool-load";
 
 /** Reports count once the moved clients have reconnected. */
 const SETTLE_MS = 2 * LOAD_REPORT_INTERVAL_MS;
-/** A window has so many reports of each gateway. It is short after a change or a plan, when an imbalance is expected. */
+/**
+ * The number of reports of each gateway in a window. Windows are shorter after a change or a plan, when an imbalance is expected.
+ */
 const REPORTS = { usual: 10, afterChange: 2, afterChangeMs: 120_000 };
+/** A gateway that has sent no report for this long has stopped reporting. */
 const SILENT_MS = 3 * LOAD_REPORT_INTERVAL_MS;
 /** Plans follow each other quickly after a change of the gateways. Later they are rare, so that bursts do not keep clients moving. */
 const PLANS = { afterChange: 12, intervalMs: 300_000 };
@@ -24,7 +27,7 @@ interface Report extends GatewayLoad {
   readonly keepsClients?: boolean;
 }
 
-/** A warning replaces the plans while these gateways keep their clients. It is given once. */
+/** The controller either moves clients by a plan, or warns once that these gateways keep their clients and so prevent the plan. */
 type Action = { kind: "move"; plan: ClientPlan } | { kind: "warn"; gatewayIds: NodeId[] };
 
 /** An imbalance that a plan would correct: the loads of the busiest gateway, and of its least busy peer. */
@@ -41,21 +44,29 @@ export class PoolBalance {
   readonly #keeping = new Map<NodeId, number>();
   #imbalances = new Imbalances();
   #uncorrected: Uncorrected | undefined;
+  /** The node epochs of the running gateways, joined for comparison. */
   #members = "";
+  /** Reports are ignored until this time. */
   #settledMs = 0;
-  /** A token bucket as one time: the next plan is allowed from then on, and each one adds an interval. */
+  /** The next plan is allowed from this time on. Each plan adds an interval, so the time works like a token bucket. */
   #allowedMs = -Infinity;
   #hasWarned = false;
 
   constructor(private readonly pool: string) {}
 
-  /** Returns an action, if one is due. There is none while some gateway does not report, as those of earlier releases do not. */
+  /**
+   * Adds a gateway's report, and returns an action if one is due. None is due until all gateways report, which those of earlier
+   * releases do not.
+   */
   report(image: MetadataImage, nodeId: NodeId, load: Report, nowMs: number): Action | undefined {
     const running = runningGateways(image, this.pool).sort((a, b) => a.nodeId - b.nodeId);
     const members = running.map(({ epoch }) => epoch).join();
     if (members !== this.#members) {
-      [this.#members, this.#allowedMs, this.#settledMs] = [members, -Infinity, nowMs + SETTLE_MS];
-      [this.#imbalances, this.#uncorrected] = [new Imbalances(), undefined];
+      this.#members = members;
+      this.#allowedMs = -Infinity;
+      this.#settledMs = nowMs + SETTLE_MS;
+      this.#imbalances = new Imbalances();
+      this.#uncorrected = undefined;
       this.#sums.clear();
       this.#keeping.clear();
     }

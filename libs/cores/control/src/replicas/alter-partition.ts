@@ -77,12 +77,12 @@ export function* alterPartitionInSteps(
       targetRecoveryState: change.leaderRecoveryState,
     });
     if (next !== undefined) records.push(next);
-    const is = next === undefined ? partition : partitionAfter(partition, next.value);
-    changed.set(former, is);
-    for (const nodeId of is.isr) records.push(...storeReplicaDoubt(image, change, nodeId, {}));
+    const updated = next === undefined ? partition : partitionAfter(partition, next.value);
+    changed.set(former, updated);
+    for (const nodeId of updated.isr) records.push(...storeReplicaDoubt(image, change, nodeId, {}));
     // The change was made, but it elected a successor for a removed or demoted leader. The error makes that broker read the new state.
-    if (is.leader !== brokerId) return refuse(KafkaError.NEW_LEADER_ELECTED);
-    return outcome(topicId, is);
+    if (updated.leader !== brokerId) return refuse(KafkaError.NEW_LEADER_ELECTED);
+    return outcome(topicId, updated);
   };
   const partitions: IsrChangeOutcome[] = [];
   for (const change of request.partitions) {

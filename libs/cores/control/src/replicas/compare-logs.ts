@@ -17,7 +17,7 @@ export interface DescribedLog {
   readonly epochs: readonly { readonly epoch: number; readonly startOffset: number }[];
   readonly damagedOffsets: number;
   readonly sizeBytes: number;
-  /** How far the logs of absent brokers reach at most, as this replica has noted while it led. */
+  /** How far the logs of absent brokers reach at most, as this replica noted while it was the leader. */
   readonly absent: readonly (LogPosition & { readonly brokerId: NodeId; readonly absence: string })[];
   /** The batches at the `disputedOffsets`. */
   readonly batches?: readonly { readonly baseOffset: number; readonly nextOffset: number; readonly crc: number }[];
@@ -51,12 +51,15 @@ function disputedOffset(log: DescribedLog, other: DescribedLog): number | undefi
   return isEarlier && reaches(other, positionAt(log, startOffset)) ? startOffset : undefined;
 }
 
-/** No CRC covers the epoch of a batch, so a corrupt last batch can look like the first of a new leader. Only its content can tell. */
+/**
+ * The offsets at which the logs' batches must be compared. No CRC covers the epoch of a batch, so a corrupt last batch can look
+ * like the first batch of a new leader. Only its content shows the difference.
+ */
 export function disputedOffsets(logs: readonly DescribedLog[]): number[] {
   return [...new Set(logs.flatMap((log) => logs.flatMap((other) => disputedOffset(log, other) ?? [])))];
 }
 
-/** Whether the other log has all records of this one, although the last batch has an earlier epoch there. */
+/** Whether the other log has all records of this one, although the last batch has an earlier epoch in the other log. */
 export function isContainedDespiteEpoch(log: DescribedLog, other: DescribedLog): boolean {
   const offset = disputedOffset(log, other);
   const [own, theirs] = [log, other].map(({ batches }) => batches?.find(({ baseOffset }) => baseOffset === offset));
@@ -75,6 +78,7 @@ export function mostComplete(logs: readonly DescribedLog[], wasEligible: readonl
     (log) => logs.every((other) => reaches(log, committedEndOf(other))),
     (log) => eligible.some((other) => reaches(log, endOf(other))),
   ];
+  // The preferences narrow the candidates in turn. A preference that no candidate meets is skipped.
   const remaining = preferences.reduce((left, holds) => (left.some(holds) ? left.filter(holds) : left), logs);
   const best = [...remaining].sort(
     (a, b) => endOf(b).epoch - endOf(a).epoch || b.logEndOffset - a.logEndOffset || a.damagedOffsets - b.damagedOffsets,

@@ -77,8 +77,10 @@ function electOne(
   if (partition === undefined) {
     return apiError(KafkaError.UNKNOWN_TOPIC_OR_PARTITION, `No such partition as ${name}-${partitionId}`);
   }
-  const fine = election === "preferred" ? partition.leader === partition.replicas[0] : partition.leader !== NO_NODE;
-  if (fine) return apiError(KafkaError.ELECTION_NOT_NEEDED, "Leader election not needed for topic partition.");
+  const needsNoElection =
+    election === "preferred" ? partition.leader === partition.replicas[0] : partition.leader !== NO_NODE;
+  if (needsNoElection)
+    return apiError(KafkaError.ELECTION_NOT_NEEDED, "Leader election not needed for topic partition.");
   const comparison = election === "unclean" ? compareReplicas(image, survey, [topic, partition]) : undefined;
   const change = changePartition({
     ...unchangedPartition(image, settings, topic, partition),

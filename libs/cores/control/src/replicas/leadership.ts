@@ -25,7 +25,10 @@ export type LogState =
 export type NodeEvent =
   /** The node is fenced, or shuts down. */
   | { kind: "inactive"; nodeId: NodeId }
-  /** The node has a new incarnation. `hasDoubt` includes the doubts that its registration is about to store. */
+  /**
+   * The node has a new incarnation. A doubt notes that a replica may have lost records; `hasDoubt` includes those that the
+   * registration is about to store.
+   */
   | {
       kind: "restarted";
       nodeId: NodeId;
@@ -69,8 +72,9 @@ export function electionByConfig(image: MetadataImage, settings: LeadershipSetti
 }
 
 /**
- * What every change of a partition takes from the metadata. An active member of the ELR of an offline partition was passed over because
- * it is silent. Its election could end the eligibility of the others, so that is left to the callers that know whether it responds.
+ * The base of every `PartitionChange`, taken from the metadata. If a partition is offline although a member of its ELR is active,
+ * that member was passed over because it is silent. Electing it could end the eligibility of the others, so only callers that
+ * know whether it responds may do so.
  */
 export function unchangedPartition(
   image: MetadataImage,

@@ -58,7 +58,7 @@ type ChangeValue = {
 
 type PartitionChangeRecord = Extract<MetadataRecord, { name: "PartitionChangeRecord" }>;
 
-/** The new state of a partition. */
+/** The ISR and replicas that a partition has after the change. */
 interface Target {
   isr: readonly NodeId[];
   replicas: readonly NodeId[];
@@ -134,6 +134,7 @@ export function changePartition(change: PartitionChange): PartitionChangeRecord 
   ) {
     value.leaderRecoveryState = targetRecoveryState;
   }
+  // The value always has the topic id and the partition id. Any further field is a change.
   return Object.keys(value).length > 2 ? { name: "PartitionChangeRecord", value } : undefined;
 }
 

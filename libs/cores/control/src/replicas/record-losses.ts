@@ -1,4 +1,5 @@
-// The incidents of partitions that have lost committed records. An election stores them too; see `resolvedDoubts`.
+// Records and acknowledges the losses of committed records, which are incidents. An election can store a loss too; see
+// `resolvedDoubts`.
 import type { Uuid } from "@moldau/base";
 import type { RecordLoss } from "@moldau/extensions";
 import {

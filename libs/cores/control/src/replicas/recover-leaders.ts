@@ -173,7 +173,7 @@ export function resolvedDoubts(
 interface RecoveryRound {
   readonly partitions: readonly TopicPartitionImage[];
   readonly survey: LogSurvey;
-  /** Elections that need not all replicas no longer wait for the responses of running brokers. */
+  /** An election that does not need all replicas has waited long enough for the responses of running brokers. */
   readonly isOverdue: boolean;
   readonly silences?: Silences;
 }

@@ -1,4 +1,5 @@
-// What the registration of a broker's new incarnation shows about its logs.
+// Decides what the registration of a broker's new incarnation shows about its logs. A replica that may have lost records gets a
+// `ReplicaDoubt`, which later elections take into account.
 import { NO_NODE, type NodeId, type Steps, type Uuid, ZERO_UUID } from "@moldau/base";
 import {
   type MetadataImage,
@@ -51,7 +52,7 @@ export function* replicasAfterRestartInSteps(
   const keepsWrites = previousNodeEpoch === former.epoch || previousIncarnationIds.includes(former.incarnationId);
   // Only a killed broker leaves the ids of its incarnations on its disks.
   const wasKilled = previousIncarnationIds.length > 0;
-  const otherwise = wasKilled && !settings.trustsKilledReplicas ? "unverified" : "intact";
+  const stateIfNotLost = wasKilled && !settings.trustsKilledReplicas ? "unverified" : "intact";
   const missingDirectoryOf = ({ replicas, directories }: PartitionImage): Uuid | undefined => {
     const directory = directories[replicas.indexOf(nodeId)] ?? ZERO_UUID;
     return (directory === ZERO_UUID ? former.logDirs : [directory]).find((id) => !logDirs.includes(id));
@@ -85,7 +86,7 @@ export function* replicasAfterRestartInSteps(
       isAcceptableLeader: () => false,
       targetDirectories: new Map([[nodeId, directoryId]]),
       returned: nodeId,
-      ...(otherwise === "unverified" && partition.replicas.length > 1 && { unverified: nodeId }),
+      ...(stateIfNotLost === "unverified" && partition.replicas.length > 1 && { unverified: nodeId }),
     });
     if (change !== undefined) records.push(change);
   }
@@ -98,7 +99,7 @@ export function* replicasAfterRestartInSteps(
       nodeId,
       stateOf({ name }, partition) {
         const isLost = missingDirectoryOf(partition) !== undefined || lost.has(`${name}-${partition.partition}`);
-        return isLost || !keepsWrites ? "may-lack-records" : otherwise;
+        return isLost || !keepsWrites ? "may-lack-records" : stateIfNotLost;
       },
       hasDoubt: (partition) => doubted.has(partition),
     },

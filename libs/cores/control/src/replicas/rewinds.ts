@@ -1,6 +1,7 @@
 /**
- * Stores the rewinds of partitions, by which coordinators cut the offsets of groups. Only a rewind causes a cut, so an offset that an
- * application has deliberately committed beyond the end survives restarts and clean elections.
+ * Stores the rewinds of partitions. A rewind means that a partition may have lost records and uses their offsets again, so
+ * coordinators move the committed offsets of groups back to it. Nothing else moves them back, so an offset that an application
+ * has deliberately committed beyond the end survives restarts and clean elections.
  *
  * 1. An unclean election stores a rewind without an offset. Only the leader knows where it continues, since it may use the bucket.
  * 2. The leader reports the offset at which the election's epoch begins.
@@ -29,7 +30,7 @@ interface PartitionId {
   readonly partition: number;
 }
 
-/** An idle share group applies its rewinds only when it returns. */
+/** The number of rewinds that are kept for a partition, because an idle share group applies them only when it returns. */
 const REWINDS_KEPT = 16;
 
 export function* uncleanElectionsIn({ before, after, topics }: MetadataDelta) {

@@ -4,10 +4,10 @@ import { type MetadataImage, QuotaEntityType } from "@moldau/metadata";
 import { aclCountOf, limitMessage, tenantNamed, tenantOf, USER_TYPE, usersByTenant } from "@moldau/tenants";
 import { type ApiError, apiError } from "../decision";
 
-/** Takes the room for one further object, or returns why there is none. */
+/** Counts one further object against the limit. Returns an error if the limit has been reached. */
 export type TakeRoom = () => ApiError | undefined;
 
-/** `requestingTenant` is undefined for a user of the cluster. */
+/** Returns the check of a tenant's limit on users or ACLs. `requestingTenant` is undefined for a user outside all tenants. */
 export function roomFor(limit: "users" | "acls", image: MetadataImage, requestingTenant: string | undefined): TakeRoom {
   const tenant = requestingTenant === undefined ? undefined : tenantNamed(image, requestingTenant);
   const max = tenant?.limits[limit];
@@ -19,7 +19,10 @@ export function roomFor(limit: "users" | "acls", image: MetadataImage, requestin
 /** Every node keeps all quotas and tokens in memory, so the limit on users bounds those too. */
 const PER_USER = 100;
 
-/** `requestingTenant` is undefined for a user of the cluster. A quota is counted once for each entity. */
+/**
+ * Returns the check of a tenant's limit on quotas or tokens. `requestingTenant` is undefined for a user outside all tenants.
+ * Quotas are counted by entity.
+ */
 export function roomOfUsers(
   kind: "quotas" | "tokens",
   image: MetadataImage,

@@ -27,9 +27,10 @@ const EPOCH_RISES_SINCE = 5;
 
 /**
  * EndTxn v0–5: commit or abort. Answered when the outcome is committed; the markers are written afterwards.
- * PRODUCER_FENCED since v2, TRANSACTION_ABORTABLE since v4 (KIP-890). v5 is transactions v2: the epoch rises, and the response has the
- * id and epoch to continue with. A retry still has the old ones, which tells it from the next EndTxn. An abort needs no open
- * transaction. While `transaction.version` is below 2, v5 is served like v4 and the response repeats the client's id and epoch.
+ * PRODUCER_FENCED since v2, TRANSACTION_ABORTABLE since v4 (KIP-890). v5 is transactions v2: the epoch rises, and the response
+ * has the id and epoch to continue with. A retry still has the old id and epoch, which distinguishes it from the next EndTxn. An
+ * abort needs no open transaction. While `transaction.version` is below 2, v5 is served like v4 and the response repeats the
+ * client's id and epoch.
  * Source: TransactionCoordinator.endTransaction, endTransactionWithTV1.
  */
 export function endTxn(state: TransactionState, call: CallId, ask: Ask, step: Step): void {
@@ -87,11 +88,11 @@ function endV2(state: TransactionState, transaction: Transaction, ask: Ask, step
   return currentProducer(prepare(state, transaction, body.committed, ending, step));
 }
 
-/** A retry: succeeds if it asks for the outcome that was decided. */
+/** Answers a retry, which succeeds if it requests the outcome that was decided. */
 function statusOfRetry({ value }: Transaction, committed: boolean): Decision {
   if (value.status === (committed ? "CompleteCommit" : "CompleteAbort")) return currentProducer(value);
-  const isSoon = value.status === (committed ? "PrepareCommit" : "PrepareAbort");
-  return { errorCode: isSoon ? KafkaError.CONCURRENT_TRANSACTIONS : KafkaError.INVALID_TXN_STATE };
+  const isStillEnding = value.status === (committed ? "PrepareCommit" : "PrepareAbort");
+  return { errorCode: isStillEnding ? KafkaError.CONCURRENT_TRANSACTIONS : KafkaError.INVALID_TXN_STATE };
 }
 
 /** The error for a producer that is not the current one. */

@@ -109,7 +109,7 @@ function renew(
   return initialized(transactionalId, nextValue(value, state.config, step.nowMs, change), step);
 }
 
-/** A retry: the first response was lost. */
+/** Answers a retry whose first response was lost. */
 function answerAgain(
   state: TransactionState,
   { transactionalId, value }: Transaction,

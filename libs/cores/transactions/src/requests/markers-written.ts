@@ -18,11 +18,11 @@ export function markersWritten(
 ): void {
   const transaction = state.get(ask.transactionalId);
   const value = transaction?.value;
-  const isOfThis =
+  const isSameTransaction =
     value?.producerId === ask.producerId &&
     value.producerEpoch === ask.producerEpoch &&
     ask.decidedMs === value.lastUpdateMs;
-  if (transaction === undefined || value === undefined || !isOfThis || !isPrepared(value)) {
+  if (transaction === undefined || value === undefined || !isSameTransaction || !isPrepared(value)) {
     return step.answer("markersWritten", call, { unmarked: 0 });
   }
   const unmarked = without(transaction.unmarked, ask.partitions);
