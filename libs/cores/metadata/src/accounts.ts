@@ -17,7 +17,7 @@ export interface AclEntry {
 }
 
 /**
- * What proves a password without containing it. The keys are secrets all the same: who has them can pretend to be the server, or
+ * What verifies a password without containing it. The keys are still secrets: anyone who has them can impersonate the server, or
  * try passwords offline. Source: KIP-84, UserScramCredentialRecord.
  */
 export interface ScramCredentialImage {
@@ -30,7 +30,7 @@ export interface ScramCredentialImage {
 /** A delegation token without its HMAC, which each node computes from the token's id. Source: KIP-48, KIP-373. */
 export interface DelegationTokenImage {
   readonly tokenId: string;
-  /** Whoever logs in with the token acts as this principal. */
+  /** A client that authenticates with the token acts as this principal. */
   readonly owner: string;
   /** The principal that asked for the token. */
   readonly requester: string;

@@ -1,4 +1,5 @@
-// Whether ACLs apply is a property of the cluster, so that a node whose configuration lacks the authorizer does not open it.
+// Whether ACLs apply is a property of the cluster, so that a node whose configuration lacks the authorizer does not leave the
+// cluster unprotected.
 import type { MetadataImage, NodeRegistration } from "./image";
 import { AUTHORIZER_MARKER } from "./markers";
 import type { MetadataRecord } from "./records";
@@ -13,7 +14,10 @@ export function storedAclPolicy(image: Pick<MetadataImage, "configs">): AclPolic
 const OPENS_UNCOVERED = `${AUTHORIZER_MARKER}-opens-uncovered`;
 const SUPER_USER = `${AUTHORIZER_MARKER}-super-user-`;
 
-/** A node registers with its own policy, so the policy is in force no later than the node is. */
+/**
+ * Encodes a policy as markers (`markers.ts`). A node registers with its own policy, so the policy is in force no later than the
+ * node is.
+ */
 export function aclPolicyMarkers({ superUsers, opensUncovered }: AclPolicy): string[] {
   return [
     AUTHORIZER_MARKER,
@@ -22,7 +26,7 @@ export function aclPolicyMarkers({ superUsers, opensUncovered }: AclPolicy): str
   ];
 }
 
-/** Fenced nodes count too, because the failure of a node must not open the cluster. */
+/** The nodes that have an authorizer. Fenced nodes count too, because the failure of a node must not turn the ACLs off. */
 export function nodesWithAuthorizer({ brokers }: Pick<MetadataImage, "brokers">): NodeRegistration[] {
   return [...brokers.values()].filter(({ endpoints }) => endpoints.has(AUTHORIZER_MARKER));
 }

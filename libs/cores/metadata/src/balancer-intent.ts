@@ -6,7 +6,10 @@ import type { OwnMove } from "./stored/schemas";
 import { storedDocuments } from "./stored/stored-documents";
 
 const { moves, cordons } = storedDocuments;
-/** The value of a cordon until its broker is unregistered. From then on, the value lists the broker's log directories. */
+/**
+ * A cordon keeps new replicas off a broker. It has this value until the broker is unregistered, and then lists the broker's log
+ * directories.
+ */
 const DRAINING = "draining";
 
 export function partitionKey({ topicId, partition }: { topicId: Uuid; partition: number }): string {

@@ -43,14 +43,14 @@ export function restoringRecord(isRunning: boolean): MetadataRecord {
   return bucket.restoring.record(isRunning || undefined);
 }
 
-/** Marks the cluster of a read-only restore. Its claim exists only in its overlay. */
+/** Marks the cluster as a read-only restore. It writes only to its overlay, a separate location, which also has its claim. */
 export function readOnlyRestoreRecord(): MetadataRecord {
   return bucket.readOnly.record(true);
 }
 
 /**
- * Why a node must not use the bucket. Without its overlay, a rehearsal would take the partitions of the bucket's owner. With
- * one, the owner would upload its records to the wrong place.
+ * Why a node must not use the bucket; undefined if it may. Without its overlay, a read-only restore would take over the
+ * partitions of the bucket's owner. With an overlay, the owner would upload its records to the wrong place.
  */
 export function overlayMismatch(
   image: Pick<MetadataImage, "configs">,

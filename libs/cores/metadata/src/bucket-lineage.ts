@@ -8,7 +8,7 @@ import type { MetadataRecord } from "./records";
 import type { BucketTerm } from "./stored/schemas";
 import { storedDocuments } from "./stored/stored-documents";
 
-/** The metadata that a state in the bucket was made of. Earlier releases store no term. */
+/** The metadata position from which a state in the bucket was made. Earlier releases store no term. */
 export interface BucketPosition {
   readonly generation: number;
   readonly offset: number;
@@ -32,7 +32,10 @@ export function bucketTermRecord(image: Image, id: string): MetadataRecord {
   return bucket.terms.record([...termsOf(image), [id, image.offset] as const].slice(-TERMS_KEPT));
 }
 
-/** The offset at which a controller found the bucket ahead. It keeps repeated starts from outgrowing the bucket. */
+/**
+ * The metadata offset at which a controller found the bucket ahead. Without it, repeated starts could grow the log beyond the
+ * bucket's offset, and hide that.
+ */
 export function outdatedAtOf(image: Image): number | undefined {
   return bucket.outdatedAt.read(image);
 }

@@ -30,10 +30,10 @@ interface TopicChange {
 type Mutable<T> = { -readonly [K in keyof T]: T[K] };
 
 /**
- * Applies records to an image, and returns the next image and what changed. The first record of a round that touches a
- * top-level map, or the partition list of a topic, copies it; nothing else is copied. So a round costs the size of its change
- * plus one shallow copy of the maps involved. Persistent maps would avoid that copy, but make every read slower, and almost
- * all accesses are reads. Reconsider this for clusters with about 100,000 topics.
+ * Applies records to an image, and returns the next image and what changed. One use of a builder is a round. The first record of
+ * a round that touches a top-level map, or the partition list of a topic, copies it, which the `own…` methods do; nothing else is
+ * copied. A round thus costs the size of its change plus one shallow copy of the maps involved. Persistent maps would avoid that
+ * copy, but make every read slower, and almost all accesses are reads. Reconsider this for clusters with about 100,000 topics.
  */
 export class ImageBuilder {
   private readonly before: ImageData;

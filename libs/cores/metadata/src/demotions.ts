@@ -1,4 +1,5 @@
-// A demoted replica leads only while no other eligible replica can. Its broker names it in every heartbeat while the cause lasts.
+// A broker demotes a replica whose disk is full or whose log is damaged, and names it in every heartbeat while the cause lasts. A
+// demoted replica leads only while no other eligible replica can.
 import { type NodeId, type Uuid, ZERO_UUID } from "@moldau/base";
 import { partitionKey } from "./balancer-intent";
 import type { MetadataImage, PartitionImage } from "./image";

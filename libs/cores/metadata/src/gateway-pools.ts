@@ -55,8 +55,9 @@ export function closestGateways<G extends { readonly rack: string | null }>(
 }
 
 /**
- * The gateway at which a client of a crowd reaches one broker. The other brokers follow at equal distances in the list of gateways.
- * Each connection of the client therefore implies the same addresses, although no gateway knows which client it belongs to.
+ * The gateway at which a client reaches one broker, if the client's share is spread over several gateways (a crowd). The other
+ * brokers follow at equal distances in the list of gateways. Each connection of the client therefore implies the same addresses,
+ * although no gateway knows which client the connection belongs to.
  */
 export interface Anchor {
   readonly brokerId: NodeId;
@@ -74,9 +75,9 @@ export function anchoredGateway<G extends { readonly nodeId: NodeId; readonly ra
   const startOf = (id: NodeId, { length }: readonly G[]) =>
     Math.floor((brokerIds.indexOf(id) * length) / brokerIds.length);
   const ofAnchor = closestGateways(gateways, rackOf(anchor.brokerId));
-  const turn = ofAnchor.findIndex(({ nodeId }) => nodeId === anchor.gatewayId) - startOf(anchor.brokerId, ofAnchor);
+  const rotation = ofAnchor.findIndex(({ nodeId }) => nodeId === anchor.gatewayId) - startOf(anchor.brokerId, ofAnchor);
   const closest = closestGateways(available, rackOf(brokerId));
-  return closest.at((startOf(brokerId, closest) + turn) % closest.length);
+  return closest.at((startOf(brokerId, closest) + rotation) % closest.length);
 }
 
 export function isEphemeral({ endpoints }: { readonly endpoints: ReadonlyMap<string, unknown> }): boolean {

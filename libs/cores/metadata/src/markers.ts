@@ -1,5 +1,6 @@
-// Markers are extra endpoints in a node's registration that state a fact about the node. They are endpoints because controllers of
-// every release store those unchanged. Names of listeners are in upper case.
+// Markers are extra endpoints in a node's registration that state a fact about the node, such as `pool-edge` for a gateway in the
+// pool `edge`. They are endpoints because controllers of every release store endpoints unchanged. They cannot collide with
+// listeners, whose names are in upper case.
 import type { NodeId } from "@moldau/base";
 
 /** The marker of a gateway that does not list coordinators as brokers. */

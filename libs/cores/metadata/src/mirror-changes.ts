@@ -49,7 +49,9 @@ export type MirrorTopicChange =
   | { readonly kind: "add-topic"; readonly topic: SourceTopic; readonly replaces?: Uuid }
   /** Adds partitions, and applies the settings that have changed at the source. */
   | { readonly kind: "follow-topic"; readonly topicId: Uuid; readonly topic: SourceTopic }
-  /** A local topic rejects writes from now on. `isUnrelated`: outside a failback; the two topics may share no record. */
+  /**
+   * A local topic rejects writes from now on. `isUnrelated` is set outside a failback, where the two topics may share no record.
+   */
   | {
       readonly kind: "freeze-topic";
       readonly topicId: Uuid;
@@ -105,7 +107,7 @@ export type MirrorChange =
   /** These two are sent only if the feature for tenants is finalized. Without `policy`, the copy is deleted. */
   | { readonly kind: "tenant"; readonly change: TenantChange }
   | { readonly kind: "policy"; readonly name: string; readonly policy?: TopicPolicy }
-  /** It is sent only if `QUEUE_FEATURE` is finalized. */
+  /** This change is sent only if `QUEUE_FEATURE` is finalized. */
   | { readonly kind: "offer"; readonly change: OfferChange }
   | { readonly kind: "reviewed"; readonly review: MirrorReview };
 

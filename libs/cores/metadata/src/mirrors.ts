@@ -17,7 +17,7 @@ import { storedDocuments } from "./stored/stored-documents";
 const { mirrors, mirrorSource, mirrorNotes, producerIds, mirroredTopic, formerTopicIds, mirroredGroup, mirroredAcl } =
   storedDocuments;
 
-/** A value has at most 32,767 bytes. */
+/** The list is limited because a stored value has at most 32,767 bytes. */
 const FORMER_IDS_MAX = 1_000;
 
 type Configs = Pick<MetadataImage, "configs">;
@@ -42,7 +42,7 @@ export function phaseOfTopic(mirror: Mirror, topic: string): MirrorPhase {
   return mirror.phase === "draining" && !isPromoted(mirror, topic) ? mirror.promotion!.from : mirror.phase;
 }
 
-/** Rises with each change of a leader, of the replicas or of an ISR. */
+/** The sum of a topic's partition epochs, which rises with each change of a leader, of the replicas or of an ISR. */
 export function partitionChangesOf({ partitions }: TopicImage): number {
   return partitions.reduce((sum, { partitionEpoch }) => sum + partitionEpoch, 0);
 }
@@ -239,6 +239,6 @@ export function mirroredAclRecord(
   { name, aclId }: { name: string; aclId: Uuid },
   acl: MirrorAcl | undefined,
 ): MetadataRecord {
-  // A value has at most 32,767 bytes, which a name alone can reach.
+  // A value has at most 32,767 bytes, which a resource name alone can reach. A long ACL is therefore stored as `true`.
   return mirroredAcl.copy.record(acl && (JSON.stringify(acl).length > 10_000 || acl), aclId, name);
 }

@@ -16,7 +16,7 @@ interface PartitionId {
 const { replicaDoubts, recordLosses } = storedDocuments;
 /** Further losses of a partition are merged with the last one of their kind. */
 const RANGES_MAX = 16;
-/** All ranges of a partition must fit into one record. The coordinators' logs name every group. */
+/** These limits make all ranges of a partition fit into one record. The coordinators' logs still name every group. */
 const GROUPS_MAX = 5;
 const GROUP_ID_LENGTH_MAX = 64;
 

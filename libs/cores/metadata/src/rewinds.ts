@@ -1,4 +1,5 @@
-// The occasions on which a partition may have gone back to a lower offset. Coordinators cut the offsets of groups by them.
+// A rewind is an occasion on which a partition may have gone back to a lower offset. Coordinators use rewinds to move the
+// committed offsets of groups back.
 import type { Uuid } from "@moldau/base";
 import { partitionKey } from "./balancer-intent";
 import type { MetadataDelta } from "./delta";
@@ -21,7 +22,9 @@ export interface Rewind extends StoredRewind {
 const { rewinds } = storedDocuments;
 const NONE: readonly Rewind[] = [];
 
-/** Oldest first. Each commit of an offset calls this, so a partition without rewinds costs only one lookup. */
+/**
+ * The rewinds of a partition, oldest first. Each offset commit calls this, so a partition without rewinds costs only one lookup.
+ */
 export function rewindsOf(image: Image, id: PartitionId): readonly Rewind[] {
   const key = partitionKey(id);
   if (rewinds.values(image, key).size === 0) return NONE;

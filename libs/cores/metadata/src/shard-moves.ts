@@ -15,7 +15,7 @@ export interface ShardMove {
  * an owner goes to the leader of its partition if that is a coordinator with capacity, since appends then stay in the process;
  * otherwise to the node with the fewest shards. Each topic is balanced separately. Every change of the owner, also to none (-1), starts
  * a new owner epoch, which fences the former owner at the partition's leader.
- * With `leavingId`: the moves that are to be expected when that node shuts down.
+ * With `leavingId`, it returns the moves that are to be expected when that node shuts down.
  */
 export function shardMoves(image: MetadataImage, leavingId: NodeId = NO_NODE): ShardMove[] {
   const nodes: NodeId[] = [];

@@ -1,4 +1,6 @@
-// What a cluster knows about the standbys that may run its connectors.
+// What a cluster knows about its standbys: the clusters that mirror its connectors' configurations, and may run those connectors.
+// Before a Connect worker starts tasks, it asks the standbys to confirm that they have not taken over. Each such request is a
+// question, and has a number.
 import type { Uuid } from "@moldau/base";
 import type { Standby, StandbyReport } from "@moldau/extensions";
 import type { MetadataImage } from "./image";

@@ -123,18 +123,18 @@ function hashOf(text: string): number {
 }
 
 /**
- * An open incident keeps its first report, so a repeated loss causes no further writes. It does note each message that has
- * `ifChanged`, because one acknowledgement covers them all, such as those of several partitions.
+ * Adds an incident. An open incident keeps its first report, so a repeated loss causes no further writes. With `ifChanged`, it
+ * does note the hash of each new message, because one acknowledgement covers all of them, such as those of several partitions.
  */
 function withIncident(
   incidents: Incident[],
   { key, message, repair, topics, atMs }: Incident,
   ifChanged = false,
 ): Incident[] {
-  const cut = (text: string) => text.slice(0, WORKLOAD_LIMITS.textLength);
+  const shorten = (text: string) => text.slice(0, WORKLOAD_LIMITS.textLength);
   const known = incidents.find((each) => each.key === key);
-  const cause = ifChanged ? hashOf(cut(message)) : undefined;
-  if (known && cause !== undefined && (known.message === cut(message) || known.causes?.includes(cause)))
+  const cause = ifChanged ? hashOf(shorten(message)) : undefined;
+  if (known && cause !== undefined && (known.message === shorten(message) || known.causes?.includes(cause)))
     return incidents;
   const causes = cause === undefined ? known?.causes : [...(known?.causes ?? []), cause].slice(-WORKLOAD_LIMITS.causes);
   if (known && (!known.isAcknowledged || known.atMs === atMs))
@@ -143,7 +143,7 @@ function withIncident(
   const kept = others.length < WORKLOAD_LIMITS.incidents ? others : openIncidentsOf({ incidents: others });
   if (kept.length >= WORKLOAD_LIMITS.incidents && key !== FURTHER_INCIDENTS.key)
     return withIncident(kept, { ...FURTHER_INCIDENTS, atMs });
-  return [...kept, { key, message: cut(message), repair: cut(repair), topics, atMs, causes }];
+  return [...kept, { key, message: shorten(message), repair: shorten(repair), topics, atMs, causes }];
 }
 
 function acknowledged(incident: Incident): Incident {

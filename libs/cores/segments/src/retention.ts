@@ -8,7 +8,7 @@ export interface RetentionSegment {
 export interface RetentionLimits {
   /** Whether cleanup.policy has `delete`. Segments below the log start offset are deleted in any case. */
   deleteByPolicy: boolean;
-  /** Only the log start offset counts, and it may delete the active segment too. */
+  /** In a tiered log, only the log start offset deletes segments, and it may delete the active segment too. */
   tiered?: boolean;
   /** -1 for no limit. */
   retentionMs: number;

@@ -1,6 +1,6 @@
 import type { CallId, Outcome, TimerChange } from "./shard-machine";
 
-/** What a machine can be asked and what it answers, by the name of the call. */
+/** The calls that a machine handles, by name: `ask` is the request, and `reply` the response. */
 export type ShardCalls<Calls> = { [K in keyof Calls]: { ask: object; reply: unknown } };
 
 /** Collects the `Outcome` of one step of a machine: records, replies, timers and events. */

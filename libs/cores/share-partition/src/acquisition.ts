@@ -1,7 +1,8 @@
 import type { LogBatch } from "./log-page";
 import { type Range, sizeOf } from "./range";
 
-/** What a job worker adds to a fetch. */
+/** What a job worker adds to a fetch. A suspect is a job during which workers have crashed or frozen repeatedly. */
+/** Whether the worker accepts a suspect in this fetch. */
 export interface WorkerTerms {
   readonly takesSuspect: boolean;
   readonly extraLockMs: number;

@@ -13,7 +13,7 @@ export interface StateBatch {
   deliveryCount: number;
   /** The end of the pause; 0 or less for none. Unit: ms since the epoch. */
   notBeforeMs: number;
-  /** These are those of `Range`. */
+  /** The following fields have the same meaning as in `Range`. */
   isScheduled?: boolean;
   interruptions?: number;
   failure?: string;
@@ -21,7 +21,10 @@ export interface StateBatch {
   extraLockMs?: number;
 }
 
-/** What the share coordinator has. Offsets between the batches were acquired at most, which is not stored. */
+/**
+ * What the share coordinator has stored. Offsets between the batches are unfinished: they may have been acquired, but that is not
+ * stored.
+ */
 export interface StoredState {
   readonly startOffset: number;
   /** The batches do not overlap. */

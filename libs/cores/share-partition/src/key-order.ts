@@ -29,11 +29,12 @@ export class KeyOrder {
   remove({ key, firstOffset }: KeyedRecord): number | undefined {
     const known = this.#byKey.get(key);
     if (known === firstOffset) this.#byKey.delete(key);
+    // A single number is the offset of the key's only record.
     if (typeof known !== "object") return undefined;
     const { offsets } = known;
     const index = offsets.indexOf(firstOffset, known.first);
     if (index < 0) return undefined;
-    // Records finish at or near the front, so the front moves up instead of a long tail.
+    // Records finish at or near the front, so the few offsets before this one are shifted, instead of the many after it.
     offsets.copyWithin(known.first + 1, known.first, index);
     const next = offsets[++known.first];
     if (next === undefined) this.#byKey.delete(key);

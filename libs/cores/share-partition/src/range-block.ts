@@ -53,7 +53,8 @@ export class RangeBlock {
       ranges.push(range);
     }
     this.unpacked.add(this);
-    return (this.#content = ranges);
+    this.#content = ranges;
+    return ranges;
   }
 
   pack(): void {

@@ -35,18 +35,21 @@ export const ABSENT = "";
 /** How a holder loses records without an acknowledgement: its session is closed or lost, its gateway or leader ends, or the lock expires. */
 export type Loss = "closed" | "lost" | "gateway gone" | "leader gone" | "expired";
 
-/** Consecutive unfinished records that have everything in common. Change `state`, `holder` and `dueMs` only through the window. */
+/** Consecutive unfinished records that agree in all other fields. Change `state`, `holder` and `dueMs` only through the window. */
 export interface Range {
   firstOffset: number;
   lastOffset: number;
   state: RecordState;
-  /** Empty unless the records are acquired. */
+  /** The share session that has acquired the records. Empty unless they are acquired. */
   holder: string;
   /** The holder's member id, if the lock protects a key. Such a lock is stored. Otherwise empty. */
   member: string;
   /** How the holder counts as having lost the records when the lock ends. */
   loss: Loss;
-  /** How the holder has the records. Only a `worker` may lose them through the fault of another record. */
+  /**
+   * Who holds the records: a consumer, a job worker, or a worker that runs only this job. Only a `worker` may lose them through
+   * the fault of another record.
+   */
   holding: "consumer" | "worker" | "alone";
   /** What the holder has added to the group's lock duration. */
   extraLockMs: number;

@@ -237,8 +237,8 @@ export class SharePartition {
     const window = this.#window;
     const { holder, member, maxRecords, isRecordLimit, worker } = acquisition.request;
     const retryMax = known === undefined ? Infinity : this.#retryMax(known, worker);
-    const suspectCount = retryMax === Infinity ? 0 : Math.max(1, known!.deliveryCount);
-    if (!acquisition.admits(batch, suspectCount) || retryMax <= acquisition.records) {
+    const suspectDeliveryCount = retryMax === Infinity ? 0 : Math.max(1, known!.deliveryCount);
+    if (!acquisition.admits(batch, suspectDeliveryCount) || retryMax <= acquisition.records) {
       acquisition.isComplete = true;
       return;
     }
@@ -257,7 +257,7 @@ export class SharePartition {
     }
     this.#freshOffset = Math.max(this.#freshOffset, range.lastOffset + 1);
     const isFirstAttempt = range.deliveryCount === 1 && range.interruptions === 0;
-    if (acquisition.add(batch, range, suspectCount) && isFirstAttempt && !this.#settings.ordersByKey) {
+    if (acquisition.add(batch, range, suspectDeliveryCount) && isFirstAttempt && !this.#settings.ordersByKey) {
       const previous = window.at(offset - 1)!;
       if (previous.isScheduled === range.isScheduled) window.join(previous, range);
     }

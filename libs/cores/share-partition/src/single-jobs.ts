@@ -8,6 +8,7 @@ import type { Now, ShareSettings } from "./settings";
 import type { Transitions } from "./transitions";
 import type { Window } from "./window";
 
+/** What `SingleJobs` and `JobCensus` need from their share-partition. */
 export interface JobsOwner {
   settings(): ShareSettings;
   /** The records from the window's end on wait for the group's delivery delay. */
@@ -17,7 +18,9 @@ export interface JobsOwner {
   packIdleBlocks(): void;
 }
 
-/** A record that no fetch has looked at may turn out to have a delay header. */
+/**
+ * The record states in which a job of each state can be. A record that no fetch has examined may turn out to have a delay header.
+ */
 const MAY_BE: Record<JobState, readonly RecordState[]> = {
   waiting: WAITING_STATES,
   delayed: ["available", "blocked", "delayed"],

@@ -70,8 +70,9 @@ export class Transitions {
   }
 
   /**
-   * A consumer's attempt stays counted, as in Kafka. A worker's counts only if no other job can have caused the loss. A worker without
-   * a connection may still run its jobs, so a lock that protects a key lasts until it expires or the worker returns.
+   * Handles a holder's loss of a range. A consumer's attempt stays counted, as in Kafka. A worker's attempt counts only if no
+   * other job can have caused the loss. A worker without a connection may still run its jobs, so a lock that protects a key lasts
+   * until it expires or the worker returns.
    */
   lose(range: Range, loss: Loss, now: Now): void {
     if (loss === "leader gone") return this.undoDelivery(range, 0, now);

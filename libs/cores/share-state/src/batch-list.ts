@@ -36,7 +36,7 @@ export class BatchList {
     this.length = blocks.reduce((sum, { length }) => sum + length, 0);
   }
 
-  /** Applies `combineBatches`. */
+  /** Returns the list with `changes` applied and without the ranges below `startOffset`, as `combineBatches` does. */
   with(changes: readonly StateBatch[], startOffset: number): BatchList {
     const pending = flatten(changes.map(copyBatch));
     if (this.blocks.length <= 1) {
@@ -54,7 +54,9 @@ export class BatchList {
         blocks.push(block);
       else {
         const own: StateBatch[] = [];
-        for (let change; (change = pending[next]) !== undefined && change.firstOffset <= upTo; next++) {
+        for (; next < pending.length && pending[next]!.firstOffset <= upTo; next++) {
+          const change = pending[next]!;
+          // A change that reaches beyond this block is applied in part, and again to the next block.
           own.push(cut(change, change.firstOffset, Math.min(change.lastOffset, upTo)));
           if (change.lastOffset > upTo) break;
         }

@@ -40,7 +40,8 @@ export interface ShareStateCalls {
   /**
    * Stores a newer leader epoch, which fences the writes of former leaders. With `pageOffset`, returns one page of the ranges
    * from that record offset on. `isPage` confirms it, because an earlier release ignores the field and returns all ranges.
-   * First cuts a state that reaches beyond the offset of one of the `rewinds`, if no leader has read it since that election.
+   * If no leader has read the state since the election of one of the `rewinds`, the state is first truncated at that rewind's
+   * offset.
    */
   read: {
     ask: { key: SharePartitionKey; leaderEpoch: number; pageOffset?: number; rewinds?: readonly ShareRewind[] };

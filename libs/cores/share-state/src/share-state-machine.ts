@@ -212,7 +212,10 @@ export class ShareStateMachine implements ShardMachine<
     return { errorCode: KafkaError.NONE, stateEpoch, leaderEpoch, startOffset, deliveryCompleteCount };
   }
 
-  /** Without it, a recreated group could get the state epoch of its predecessor, whose state a leader still has. */
+  /**
+   * Writes the highest state epoch again if its state was deleted. Otherwise a recreated group could get the state epoch of its
+   * predecessor, whose state a leader still has.
+   */
   private keepHighestEpoch(step: Step): void {
     const deleted = this.state.deletedHighest;
     if (deleted === undefined) return;

@@ -26,7 +26,8 @@ export interface ShareSnapshot extends ShareUpdate {
   readonly createTimestamp: number;
   readonly writeTimestamp: number;
   /**
-   * The ranges do not fit into one record, so the snapshot keeps the earlier ones. Before the log is pruned, updates repeat them all.
+   * The ranges do not fit into one record, so this snapshot adds to the earlier ranges instead of replacing them. Before the log
+   * is pruned, updates repeat them all.
    */
   readonly isPartial?: boolean;
 }

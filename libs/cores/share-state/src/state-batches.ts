@@ -97,6 +97,7 @@ function append(batches: StateBatch[], batch: StateBatch): void {
   else batches.push(batch);
 }
 
+/** Returns the batch with another range of offsets. */
 export function cut(batch: StateBatch, firstOffset: number, lastOffset: number): StateBatch {
   if (firstOffset === batch.firstOffset && lastOffset === batch.lastOffset) return batch;
   return { ...batch, firstOffset, lastOffset };

@@ -79,8 +79,8 @@ export function partitionOfKey(key: string): BucketPartition | undefined {
 }
 
 /**
- * Whether the holder of claim `claimNumber` may delete the object, given the keys that its manifest references. The
- * manifest of a later claim adds only objects of that claim, so it cannot reference this one either.
+ * Whether the leader that has claimed the manifest with `claimNumber` may delete the object, given the keys that its manifest
+ * references. The manifest of a later claim adds only objects of that claim, so it cannot reference this one either.
  */
 export function isOrphan(key: string, holder: { claimNumber: number; referenced: ReadonlySet<string> }): boolean {
   const match = /\/\d{20}-(\d+)-[0-9a-f]{8}\.(?:log|index|page)[^/]*$/.exec(key);

@@ -137,8 +137,8 @@ function* shutDown(image: MetadataImage, settings: HeartbeatSettings, node: Node
     record("BrokerRegistrationChangeRecord", {
       brokerId: nodeId,
       brokerEpoch: node.epoch,
-      fenced: node.fenced ? 0 : 1,
       // In the record, 0 leaves a flag unchanged and 1 sets it.
+      fenced: node.fenced ? 0 : 1,
       inControlledShutdown: node.inControlledShutdown ? 0 : 1,
     }),
     ...absenceRecords(image, node),

@@ -1,6 +1,9 @@
-// Evens out the load of a pool's gateways. The first of three means that helps is used:
+// Evens out the load of a pool's gateways. A share is a set of clients, chosen by client id and host, and a route is the traffic
+// of one share with one broker. A crowd is a share whose clients are spread over several gateways. The plan uses the first of
+// these means that helps:
 // 1. Routes are pinned to lighter gateways.
-// 2. A route that is too heavy for that, but has many connections, becomes a crowd, of which a part moves. Existing crowds move first.
+// 2. The share of a route that is too heavy to pin, but has many connections, becomes a crowd, and some of its clients move.
+// Existing crowds move first.
 // 3. Behind a load balancer, the heavier gateways close a part of their connections.
 import type { NodeId } from "@moldau/base";
 import { type ClientPlan, closestGateways, routeKey } from "@moldau/metadata";

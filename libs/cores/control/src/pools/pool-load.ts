@@ -1,16 +1,18 @@
-// What the controller knows about the load of a pool.
+// What the controller knows about the load of a pool of gateways. `gateway-pools.ts` in `libs/cores/metadata` defines pools,
+// shares and routes.
 import type { NodeId } from "@moldau/base";
 import type { ClientPlan, Route } from "@moldau/metadata";
 
 /** Loads are in requests per second, and 64 KB count as one more request. */
 export interface GatewayLoad {
+  /** The gateway's whole load. */
   readonly total: number;
   /** The connections that carry records. */
   readonly connections: number;
   /** The address of its load balancer, if any, and the load that has come through it. */
   readonly sharedAddress: string;
   readonly shared: number;
-  /** The routes that belong to it. */
+  /** The routes that are assigned to this gateway. */
   readonly routes: readonly RouteLoad[];
 }
 

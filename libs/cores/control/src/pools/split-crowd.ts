@@ -1,11 +1,15 @@
-// Moves a part of the clients of one share. A move closes their connections to one broker, but gives them new addresses for all
-// brokers (see `Anchor`). Clients that follow the metadata take their other connections along, so each move is judged by its
-// effect on all gateways. Otherwise one plan would undo the preceding one.
+// Moves some of the clients of a crowd, which is a share whose clients are spread over several gateways. A move closes their
+// connections to one broker, but gives them new addresses for all brokers (see `Anchor`). Clients that follow the metadata then
+// move their other connections too, so each move is judged by its effect on all gateways. Otherwise one plan would undo the
+// preceding one.
 import type { NodeId } from "@moldau/base";
 import { anchoredGateway, type ClientPlan, closestGateways, type Route, routeKey } from "@moldau/metadata";
 import { GAIN_MIN, type LoadedGateway, meanOf, type Pool, type RouteLoad, sumOf } from "./pool-load";
 
-/** These bound the controller's work. It tries routes, each with a few targets, until it has enough moves to choose from. */
+/**
+ * These limits bound the controller's work. It tries routes, each with a few target gateways, until it has enough moves to choose
+ * from.
+ */
 const ROUTES_MAX = 256;
 const TARGETS_MAX = 3;
 const MOVES_ENOUGH = 16;
@@ -79,7 +83,7 @@ function moveOf(
       const count = Math.min(step, source.connections - source.taken);
       if (count === 0) return [];
       const after = (times: number) => loads.map((load, i) => load + times * count * source.effect[i]!);
-      // A step must help even if it is half as heavy again, so that no connection moves between almost even gateways.
+      // A step must help even at 1.5 times its load, so that no connection moves between almost even gateways.
       if (squaresOf(after(1.5)) >= squaresOf(loads)) return [];
       // The target ends at the step that is nearest to the mean.
       if (after(0.5)[to]! > mean) return [];

@@ -84,7 +84,7 @@ export function* deleteTopicsInSteps(
     if (name !== undefined) {
       const mayDescribe = mayUse(DESCRIBE, name);
       const isDenied = (topic !== undefined && !mayUse(DELETE, name)) || (!byId && !mayDescribe);
-      // Ids are no secret, names are.
+      // Topic ids are not secret, but names are: a client that may not describe the topic does not learn its name.
       if (isDenied) return { ...each, name: byId && !mayDescribe ? null : name, ...topicDenied };
     }
     if (topic === undefined) {

@@ -1,4 +1,7 @@
-/** The grace period of a deleted topic in tiered storage. Its start, its end and an undeletion are decisions, so they cannot race. */
+/**
+ * Decides about the grace period in which a deleted topic stays in the bucket of tiered storage. The start and the end of the
+ * period, and an undeletion, are all decisions of the controller, so they cannot race.
+ */
 import { isTrue, KafkaError, type Random, type Steps } from "@moldau/base";
 import {
   bucketClaimOf,
@@ -27,7 +30,7 @@ function retentionMsOf(image: MetadataImage, { deletedTopicRetentionMs }: Contro
   );
 }
 
-/** The records that keep those topics in the bucket which `removals` delete, and which are tiered or compacted. */
+/** Returns the records that keep the tiered and compacted topics among `removals` in the bucket. */
 export function retainDeletedTopics(
   image: MetadataImage,
   removals: readonly MetadataRecord[],
@@ -56,7 +59,7 @@ export function retainDeletedTopics(
   });
 }
 
-/** Returns the names of the topics whose objects the brokers now delete. */
+/** Ends the grace periods that have passed. Returns the names of the topics whose objects the brokers now delete. */
 export function expireDeletedTopics(
   image: MetadataImage,
   settings: ControlSettings,

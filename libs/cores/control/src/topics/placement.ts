@@ -127,7 +127,10 @@ class Racks {
     for (const node of nodes.toSorted((a, b) => a.nodeId - b.nodeId)) {
       const name = hasSharedDomain || node.rack !== null ? domains.rackOf(node.nodeId)! : "";
       let rack = byName.get(name);
-      if (rack === undefined) byName.set(name, (rack = { active: new Ring([]), inactive: new Ring([]) }));
+      if (rack === undefined) {
+        rack = { active: new Ring([]), inactive: new Ring([]) };
+        byName.set(name, rack);
+      }
       (active.has(node.nodeId) ? rack.active : rack.inactive).nodes.push(node.nodeId);
       this.total++;
       if (active.has(node.nodeId)) this.active++;
@@ -147,6 +150,7 @@ class Racks {
       chosen.push(leader);
       break;
     }
+    // The leader's rack is skipped once, so that the followers go to the other racks first.
     let skip = firstRack;
     let index = this.offset;
     while (chosen.length < replicationFactor) {

@@ -35,8 +35,8 @@ export interface Reassignments extends ApiError {
  *   order), the record that starts the reassignment also completes it;
  * - replaced: like started, from the current state. Replicas that an earlier reassignment was adding stay in `adding`, so that a
  *   cancellation restores the replicas before both. Kafka forgets them, and a cancellation then keeps such a replica forever;
- * - cancelled (null): the replicas in `adding` leave. If the ISR has no others, a replica must lead that is not in sync, so the topic
- *   must allow unclean elections, and the partition is marked as recovering.
+ * - cancelled (null): the replicas in `adding` leave. If the ISR has no others, a replica that is not in sync has to lead, so the
+ * topic must allow unclean elections, and the partition is marked as recovering.
  * Source: AlterPartitionReassignments 0–1, KIP-455, KIP-860; Kafka's ReplicationControlManager.
  */
 export function* alterPartitionReassignmentsInSteps(

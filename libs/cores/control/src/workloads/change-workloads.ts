@@ -1,4 +1,4 @@
-// Stores changes of workloads. Every process keeps the records in memory, and any user with a group can add some, so
+// Stores changes of workload records. Every process keeps these records in memory, and any user with a group can add some, so
 // their size is limited for the cluster and for each owner.
 import { KafkaError } from "@moldau/base";
 import {

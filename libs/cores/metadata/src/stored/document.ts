@@ -1,4 +1,5 @@
-// How a row of `storedDocuments` is read and written. A `*` at the end of a name stands for an argument, such as a topic id.
+// How the rows of `storedDocuments` are read and written. A row is a config resource, and a document is a typed value under one
+// of its keys. A `*` at the end of a name or key stands for an argument, such as a topic id.
 import type { ConfigResource, MetadataImage } from "../image";
 import { type MetadataRecord, record } from "../records";
 
@@ -44,7 +45,7 @@ export function json<Value>(): Format<Value> {
 
 /** The longest string of Kafka's protocol. */
 const VALUE_BYTES_MAX = 32_767;
-/** A character has at most three bytes. */
+/** The length of a long document's parts. A UTF-16 unit takes at most three bytes, so a part fits into one value. */
 const PART_LENGTH = 10_000;
 
 interface Declaration<Key extends string, Value, IsLong extends boolean> {

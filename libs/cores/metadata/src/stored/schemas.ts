@@ -43,20 +43,26 @@ export interface OwnMove extends BalancerMove {
 /** The id of a controller's term, and the last offset before it. */
 export type BucketTerm = readonly [id: string, previousOffset: number];
 
+/** The traffic of one share of a pool's clients with one broker: see `gateway-pools.ts`. */
 export interface Route {
   readonly share: number;
   readonly brokerId: NodeId;
 }
 
-/** The controller's corrections to the hash. They are metadata, because all gateways must give a client the same addresses. */
+/**
+ * The controller's corrections to the hash that assigns routes to gateways. They are metadata, because all gateways must give a
+ * client the same addresses.
+ */
 export interface ClientPlan {
-  /** The gateways of routes, by `routeKey`. */
+  /** The routes that are pinned to a gateway, by `routeKey`. */
   readonly pins: Readonly<Record<string, NodeId>>;
   /** Shares with too many clients for one gateway, such as those behind one NAT address. Each client stays where it is connected. */
   readonly crowds: readonly number[];
   /** Differs from plan to plan. Gateways carry out `sheds` and `crowdMove` once. */
   readonly round: number;
-  /** The fraction of its connections that each gateway sends away. They are those of `crowdMove`, or else of a load balancer. */
+  /**
+   * The fraction of its connections that each gateway closes: of those of `crowdMove`, or else of those through a load balancer.
+   */
   readonly sheds: Readonly<Record<NodeId, number>>;
   readonly crowdMove?: (Route & { readonly gatewayId: NodeId }) | undefined;
 }
@@ -131,7 +137,7 @@ export type StoredMirrorSource = MirrorSource & { readonly sealed?: unknown };
 
 export type MirrorAcl = Omit<AclEntry, "id">;
 
-/** Why a replica's log is no evidence of what its partition had. It applies until the replica is in the ISR again. */
+/** Why a replica's log may lack records that its partition had. The doubt applies until the replica is in the ISR again. */
 export interface ReplicaDoubt {
   /** The broker has started without the directory that has this log. */
   readonly missingVolume?: MissingVolume | undefined;
@@ -162,7 +168,10 @@ export interface StoredRewind {
 }
 
 export interface StoredTenant extends Tenant {
-  /** Tells the tenant from a later one with its name. It is the metadata offset at the tenant's first offer, made or received. */
+  /**
+   * Distinguishes the tenant from a later one with its name. It is the metadata offset at the tenant's first offer, made or
+   * received.
+   */
   readonly incarnation?: number | undefined;
 }
 

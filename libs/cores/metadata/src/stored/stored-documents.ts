@@ -120,7 +120,9 @@ export const storedDocuments = {
   formerTopicIds: resource(MIRROR, "former-ids:*", { list: short("ids", json<Uuid[]>()) }),
   /** The states of mirrored groups, by group id, and then by mirror. */
   mirroredGroup: resource(MIRROR, "group:*", { state: short("*", json<MirroredGroup>()) }),
-  /** The copied ACLs, by ACL id, and then by mirror. It is `true` for a long ACL, and for one that release 0.4 has copied. */
+  /**
+   * The copied ACLs, by ACL id, and then by mirror. The value is `true` for a long ACL, and for one that release 0.4 has copied.
+   */
   mirroredAcl: resource(MIRROR, "acl:*", { copy: short("*", json<MirrorAcl | true>()) }),
   /** What each mirror has copied and keeps equal to the source, by mirror, and then by name or principal. */
   mirroredTenancy: resource(MIRROR, "tenancy:*", {
