@@ -64,7 +64,7 @@ export type TrafficGoal = Extract<BalancerGoal, "leaders" | "traffic">;
 
 export interface ClusterState {
   readonly brokers: readonly BrokerState[];
-  /** Read once. */
+  /** The planner iterates over the partitions only once. */
   readonly partitions: Iterable<PartitionState>;
   /** The brokers that are being decommissioned. */
   readonly draining?: ReadonlySet<NodeId>;
@@ -72,7 +72,7 @@ export interface ClusterState {
   readonly expectsBrokers?: boolean;
   /** An outage has just ended, so more brokers are likely to return. */
   readonly isRecovering?: boolean;
-  /** The goals whose imbalance has lasted long enough to act. */
+  /** The goals whose imbalance has lasted long enough for the planner to even it out. */
   readonly evening?: ReadonlySet<TrafficGoal>;
   /** The departures of recent plans. They still count, because brokers delete files with a delay. */
   readonly departures?: ReadonlyMap<string, Departure>;

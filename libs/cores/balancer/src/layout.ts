@@ -11,7 +11,7 @@ import type {
 } from "./cluster";
 import { Disks, USAGE_MAX, USAGE_TARGET } from "./disks";
 
-/** A partition in a plan. */
+/** A partition in a plan. The planner's code calls it a slot. */
 export interface Slot {
   readonly state: PartitionState;
   /** All partitions of its topic. */
@@ -19,7 +19,7 @@ export interface Slot {
   readonly bytes: number;
   /** The replicas after the running and planned moves. */
   replicas: readonly NodeId[];
-  /** This plan moves it already, or cancels its move. */
+  /** This plan already moves the partition, or cancels its move. */
   isTaken: boolean;
 }
 
@@ -34,7 +34,7 @@ export interface Broker {
   /** The sums of `leaderRateOf` and `replicaRateOf`. */
   leaderRate: number;
   replicaRate: number;
-  /** Copies to it, and those among them that repair or drain. */
+  /** The number of copies to this broker, and of those among them that are for a repair or a drain. */
   copies: number;
   urgentCopies: number;
 }
@@ -44,6 +44,7 @@ export interface Purpose {
   readonly reason: string;
 }
 
+/** The direction of a move. */
 export interface Route {
   readonly from: Broker;
   readonly to: Broker;
@@ -58,11 +59,14 @@ export const nameOf = ({ state }: Slot): string => `${state.topic}-${state.parti
 export const isRunning = ({ state }: BrokerState): boolean => state === "up" || state === "starting";
 export const isReassigning = ({ adding, removing }: PartitionState): boolean => adding.length + removing.length > 0;
 export const leaderRateOf = ({ state }: Slot): number => state.writeRate + state.readRate;
-/** It does not depend on the leader, so that moves of leaders and moves of replicas cannot undo each other. */
+/**
+ * The traffic of each replica. It does not depend on the leader, so that moves of leaders and moves of replicas cannot undo each
+ * other.
+ */
 export const replicaRateOf = ({ state, replicas }: Slot): number => state.writeRate + state.readRate / replicas.length;
 export const isUrgent = (goal: BalancerGoal | undefined): boolean => goal === "repair" || goal === "drain";
 
-/** Where the replicas will be. Goals change it move by move, so each move accounts for all earlier ones. */
+/** The planner's model of where the replicas will be. Goals change it move by move, so each move accounts for all earlier ones. */
 export class Layout {
   readonly brokers = new Map<NodeId, Broker>();
   /** The brokers that may get replicas, in ascending order. */
@@ -116,7 +120,8 @@ export class Layout {
   *sharesOf(topic: readonly Slot[]): Steps<ReadonlyMap<NodeId, Set<Slot>>> {
     let shares = this.topicShares.get(topic);
     if (shares !== undefined) return shares;
-    this.topicShares.set(topic, (shares = new Map()));
+    shares = new Map();
+    this.topicShares.set(topic, shares);
     for (const slot of topic) {
       for (const id of slot.replicas) shares.set(id, (shares.get(id) ?? new Set()).add(slot));
       yield;
@@ -161,11 +166,12 @@ export class Layout {
     return this.broker(nodeId).state.directories?.find((each) => each.id === id);
   }
 
-  /** Repairs and drains do not wait for less urgent moves. */
+  /** Whether a broker has reached its limit of concurrent copies. Repairs and drains do not wait for less urgent moves. */
   isBusy(broker: Broker, goal: BalancerGoal): boolean {
     return (isUrgent(goal) ? broker.urgentCopies : broker.copies) >= (this.limits?.movesPerBroker ?? Infinity);
   }
 
+  /** Whether the cluster has reached its limit of concurrent moves. */
   isFull(goal: BalancerGoal): boolean {
     return (isUrgent(goal) ? this.active.urgent : this.active.all) >= (this.limits?.movesMax ?? Infinity);
   }

@@ -20,7 +20,7 @@ export function* planNextMoves(cluster: ClusterState, settings: PlanSettings): S
   const layout = yield* Layout.of(cluster, settings);
   layout.hasTraffic = meanOf(layout, ({ leaderRate }) => leaderRate) > settings.idleRate;
   const brokers = yield* describeBrokers(layout);
-  // A broker that is gone, and either empty or written off, says nothing about the state of the cluster.
+  // A broker that is being decommissioned, or is lost and empty, says nothing about the state of the cluster.
   const members = brokers
     .filter(({ state, replicas, decommission }) => decommission === null && (state !== "lost" || replicas > 0))
     .map(({ nodeId }) => layout.broker(nodeId));
@@ -50,7 +50,7 @@ export function* planNextMoves(cluster: ClusterState, settings: PlanSettings): S
   return { advised, cancellations, obstacles: [...layout.obstacles.values()], brokers, isOutage, uneven, ...allowed };
 }
 
-/** A machine with several brokers counts as down by their share. */
+/** Whether at least a third of the machines are down. A machine with several brokers counts by the share of them that is down. */
 function isThirdDown(members: readonly Broker[]): boolean {
   const machines = new Map<string | NodeId, { all: number; down: number }>();
   for (const { id, state } of members) {
@@ -62,7 +62,10 @@ function isThirdDown(members: readonly Broker[]): boolean {
   return machinesDown > 0 && 3 * machinesDown >= machines.size - 1e-9;
 }
 
-/** A small cluster loses a third with one machine, and would otherwise never be repaired. */
+/**
+ * Whether only one broker or machine is down. A small cluster loses a third with one machine, and would otherwise never be
+ * repaired.
+ */
 function isSingleFailure(members: readonly Broker[]): boolean {
   const machinesOf = (brokers: readonly Broker[]) => new Set(brokers.map(({ id, state }) => state.machine || id)).size;
   const down = members.filter(({ state }) => !isRunning(state));

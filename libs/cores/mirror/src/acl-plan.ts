@@ -46,7 +46,7 @@ export function aclPrefixOf({ patternType, resourceName }: MirrorAcl): string | 
   return resourceName === WILDCARD ? "" : undefined;
 }
 
-/** It decides by the patterns, so that a new topic has its ACLs before it arrives. */
+/** Whether an ACL concerns the mirror's topics. The patterns decide, so that a new topic has its ACLs before it arrives. */
 function concernsTopics(acl: MirrorAcl, { options, mirroredTopics, localTopics }: AclScope): boolean {
   const { resourceName } = acl;
   const prefix = aclPrefixOf(acl);

@@ -20,7 +20,7 @@ import { isCopyOf } from "./batch-identity";
 export interface FetchPosition {
   /**
    * - `verify`: fetches the last batch again.
-   * - `probe`: the source has not returned it, so this asks whether its log reaches the local end.
+   * - `probe`: the source has not returned that batch, so the fetch checks whether the source's log reaches the local end.
    * - `copy`: the logs match.
    */
   readonly step: "verify" | "probe" | "copy";
@@ -53,7 +53,9 @@ export function positionAt(endOffset: number, lastBatch: BatchHeader | undefined
   return { step: lastBatch ? "verify" : "copy", endOffset, firstOffset: 0, lastBatch, lastEpoch: -1 };
 }
 
-/** After a new connection or leader, the source's log may be another one. */
+/**
+ * Returns the position that verifies the last batch again. After a new connection or leader, the source's log may be another one.
+ */
 export function inDoubt(position: FetchPosition): FetchPosition {
   return position.lastBatch ? { ...position, step: "verify" } : position;
 }
@@ -158,7 +160,10 @@ function headerAt(records: Uint8Array, at: number, offset: number): BatchHeader 
   }
 }
 
-/** A batch that stops the partition does so when the batches before it have been copied. */
+/**
+ * Splits the fetched batches into pieces. A batch that stops the partition does so only after the batches before it have been
+ * copied.
+ */
 function split(position: FetchPosition, records: Uint8Array, pieceBytesMax: number): FetchOutcome {
   let { endOffset, lastBatch } = position;
   const pieces: Piece[] = [];
@@ -176,7 +181,8 @@ function split(position: FetchPosition, records: Uint8Array, pieceBytesMax: numb
       if (!isFirst) break;
       if ("kind" in header) return header;
       if (lastOffset(header) >= endOffset) return diverged(`has other records at offset ${endOffset - 1}`);
-      piece.from = at += header.sizeBytes;
+      at += header.sizeBytes;
+      piece.from = at;
       continue;
     }
     if (at + header.sizeBytes - piece.from > pieceBytesMax) endPiece();

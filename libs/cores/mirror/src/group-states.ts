@@ -1,8 +1,9 @@
 /**
- * Decides to which side a mirrored group belongs. It belongs to the side on which it has members, and the source wins.
+ * Decides to which cluster a mirrored group belongs. It belongs to the cluster in which it has members, and the source wins a
+ * tie.
  *
  * - unknown -> following: the source uses it on mirrored topics.
- * - unknown -> local: so does the source, but this cluster has a group of its own with that id.
+ * - unknown -> local: the source uses it, but this cluster has a group of its own with that id.
  * - unknown -> moved: it has started here on mirrored topics during a cut-over, and may go back.
  * - local -> following: this cluster's group has been deleted. A failback has no such groups, because the members that
  *   remain from before the failure would keep the group's outdated offsets in use.

@@ -17,7 +17,10 @@ export function gatewayFor(work: string, gateways: readonly NodeId[]): NodeId | 
   return best?.nodeId;
 }
 
-/** The gateway in the leader's process, if there is one, saves a transfer. */
+/**
+ * The gateway that fetches a partition from the source. The gateway in the leader's process is preferred, because that saves a
+ * transfer.
+ */
 export function fetcherOf(
   { topic, partition, leader }: { topic: string; partition: number; leader: NodeId },
   gateways: readonly NodeId[],

@@ -1,4 +1,5 @@
-// Decides whether a promotion may begin to hold the writes. Times are monotonic, and ages are in milliseconds.
+// Decides whether a promotion may begin, which pauses the writes to the mirrored topics. Times are monotonic, and ages are in
+// milliseconds.
 import { assert } from "@moldau/base";
 
 /** What the leader of a mirrored partition reports. */

@@ -4,7 +4,7 @@ import { BoundedMap } from "@moldau/base";
 const FRESH_MS = 3_000;
 const SAMPLES_MAX = 256;
 const WRITERS_MAX = 8;
-/** A gateway claims the batch that it has forwarded within this time. */
+/** A gateway that has forwarded a batch to the source reports it as its own (claims it) within this time. */
 const CLAIM_MS = 2_000;
 const UNCLAIMED_MAX = 50_000;
 const RATE_WINDOW_MS = 2_000;
@@ -13,6 +13,7 @@ const LIMITED_GAP_MS = 30_000;
 /** After this long, a reader's offset beyond the source's end is checked again. */
 const DOUBT_MS = 10_000;
 
+/** A producer that writes to the source directly, and not through this cluster's gateways. */
 export interface ForeignWriter {
   readonly producerId: number;
   readonly isTransactional: boolean;
@@ -38,6 +39,7 @@ export class SourceWatch {
   readonly #writers = new Map<number, ForeignWriter>();
   /** When batches without a producer id have arrived, by offset. */
   readonly #unclaimed = new Map<number, number>();
+  /** When a reader first asked for each offset beyond the source's end. */
   #doubted: BoundedMap<number, number> | undefined;
   #window: { beganMs: number; bytes: number; rateBefore: number };
 
@@ -112,7 +114,10 @@ export class SourceWatch {
     }
   }
 
-  /** False only if the source has ended before `offset` after a reader first asked for it. */
+  /**
+   * Whether the source may have `offset`. False only if a report from after a reader first asked for that offset still ends
+   * before it.
+   */
   mayReach(offset: number, nowMs: number): boolean {
     if (offset <= this.sourceEndOffset) return true;
     this.#doubted ??= new BoundedMap(64);

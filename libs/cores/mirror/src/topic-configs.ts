@@ -10,7 +10,7 @@ export interface SourceConfig {
 const SET_FOR_TOPIC = 1;
 const KAFKA_DEFAULT = 5;
 
-/** Always copied, since other defaults here would delete records after a takeover. */
+/** These keys are always copied, since other defaults here would delete records after a takeover. */
 const PINNED = new Set(["cleanup.policy", "retention.ms", "retention.bytes"]);
 /** These keys are also copied if the source's brokers set them, since applications depend on them. */
 const INHERITED = new Set([
@@ -24,7 +24,10 @@ const INHERITED = new Set([
 /** These and the inherited ones decide which writes are accepted and kept, so they are copied if the defaults differ. */
 const COMPARED = /^(flush\.|max\.decompressed\.|message\.timestamp\.(before|after)\.|min\.insync\.|unclean\.leader\.)/;
 const TIERING = /^(remote\.storage\.enable$|remote\.copy\.lag\.|local\.retention\.|moldau\.remote\.)/;
-/** Never copied, since they describe the source's brokers and storage. Confluent's keys for schema validation do apply here. */
+/**
+ * These keys are never copied, since they describe the source's brokers and storage. Confluent's keys for schema validation do
+ * apply here.
+ */
 const OF_CLUSTER =
   /^((leader|follower)\.replication\.throttled\.|remote\.log\.|moldau\.accept\.|redpanda\.|confluent\.(?!.*schema|.*subject))/;
 const TIMESTAMP_DIFFERENCE = "message.timestamp.difference.max.ms";

@@ -46,7 +46,7 @@ export class ConnectionRates {
   private readonly limitOf = new Map<string, number>();
   private defaultLimit: number | undefined;
 
-  /** `listenerLimit`: current limits in connections per second, in total and for one listener. */
+  /** `limits` returns the current limits in connections per second, in total and for one listener. */
   constructor(
     private readonly options: SampleOptions & { readonly shares?: QuotaShares | undefined },
     private readonly limits: { broker(): number; listener(name: string): number },
@@ -131,7 +131,7 @@ export class ConnectionRates {
     return Math.min(throttleMs, sampleMs);
   }
 
-  /** Never longer than one sample, so that an acceptor is not blocked for long. */
+  /** Returns the delay for a rate. It is at most one sample, so that an acceptor is not blocked for long. */
   private throttle(rate: SampledSum, limit: number, nowMs: number): number {
     return Math.min(throttleTimeMs(rate, limit, nowMs), this.options.sampleMs);
   }

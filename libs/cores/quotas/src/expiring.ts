@@ -42,7 +42,8 @@ export class ExpiringClients<T extends Expiring> {
       if (this.known >= this.max) this.dropOldest();
       ofUser = this.byNames.get(user);
       if (ofUser === undefined) this.byNames.set(user, (ofUser = new Map()));
-      ofUser.set(clientId, (found = make()));
+      found = make();
+      ofUser.set(clientId, found);
       this.known++;
     }
     found.lastUsedMs = nowMs;

@@ -106,7 +106,7 @@ abstract class BucketQuota implements MutationQuota {
     this.mutator.rate.record(partitions, nowMs);
   }
 
-  /** Whether the bucket is overdrawn. */
+  /** Whether the bucket is overdrawn. If it is, this also notes until when the client is throttled. */
   protected owes(nowMs: number): boolean {
     const waitMs = this.mutator.bucket.throttleTimeMs(this.limit, nowMs);
     if (waitMs > 0) this.untilMs = nowMs + waitMs;

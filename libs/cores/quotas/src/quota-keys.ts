@@ -5,7 +5,7 @@ export type QuotaValueType = "long" | "int" | "double";
 export const QuotaKey = {
   /** Bytes per second of produce requests. */
   PRODUCER_BYTE_RATE: "producer_byte_rate",
-  /** Bytes per second of fetch answers. */
+  /** Bytes per second of fetch responses. */
   CONSUMER_BYTE_RATE: "consumer_byte_rate",
   /** Percent of one thread's time. */
   REQUEST_PERCENTAGE: "request_percentage",

@@ -26,7 +26,7 @@ export class QuotaShare implements Expiring {
   private wasThrottled = false;
   /** The recent use, as a fraction of the quota. */
   private usage = 0;
-  /** The connections from which something was withheld, in the order in which they are served. */
+  /** The ids of the connections whose data was withheld, in the order in which they are served. */
   private waiting: Set<number> | undefined;
 
   /** `limit` is the whole quota, in counted units per second. */
@@ -36,7 +36,10 @@ export class QuotaShare implements Expiring {
     private filledMs: number,
   ) {}
 
-  /** The rate that the controller grants at least if the client needs it here. A new client may be at no other gateway. */
+  /**
+   * The least rate that the controller grants if the client needs it here. Without a grant it is the whole limit, since the
+   * client may use no other gateway.
+   */
   get assuredRate(): number {
     const { grant, limit } = this;
     return grant === undefined ? limit : limit * Math.max(grant.fraction, 1 / grant.gateways);
@@ -49,12 +52,15 @@ export class QuotaShare implements Expiring {
     this.usedSinceReport += value;
   }
 
-  /** Forgives what the whole quota would not repay in this time. */
+  /** Forgives the debt that the whole quota could not repay in `ms`. */
   limitDebt(ms: number): void {
     this.balance = Math.max(this.balance, (-this.limit * ms) / 1000);
   }
 
-  /** The time until the debt is repaid. It assumes the assured rate: a small share would mute a client long after it has grown. */
+  /**
+   * The time until the debt is repaid. It assumes the assured rate, because a small share would keep a client muted long after
+   * the share has grown.
+   */
   throttleMs(nowMs: number): number {
     this.refill(nowMs);
     if (this.balance >= 0) return 0;
@@ -63,15 +69,14 @@ export class QuotaShare implements Expiring {
   }
 
   /**
-   * Works like `throttleMs`, for one of several connections that get nothing while they are throttled. Their mutes end
-   * together, so without
-   * turns the fastest one would take everything.
+   * Works like `throttleMs`, for one of several connections that get nothing while they are throttled. They are all unmuted at
+   * the same time, so they take turns; otherwise the fastest one would take everything.
    */
   turnInMs(connection: number, nowMs: number): number {
     const debtMs = this.throttleMs(nowMs);
     if (debtMs > 0) return debtMs;
     const [first = connection] = this.waiting ?? [];
-    // The first one has left, or is too slow to use the quota.
+    // If the balance has built up, the first waiting connection has left or is too slow to use the quota, so any may go.
     return first === connection || this.balance >= this.burst / 2 ? 0 : TURN_RETRY_MS;
   }
 

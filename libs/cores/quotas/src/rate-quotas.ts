@@ -68,9 +68,8 @@ export class RateQuotas {
   }
 
   /**
-   * Works like `record`, for a value that is withheld from a throttled client. Under a cluster-wide quota the value
-   * itself does not throttle it,
-   * since the value may be more than this gateway's share can save up.
+   * Works like `record`, for a value that is withheld from a throttled client. Under a cluster-wide quota, the value itself does
+   * not throttle the client, since it may be more than this gateway's share can save up.
    */
   recordWithholdable(client: QuotaConnection, value: number, nowMs: number): number {
     const { share } = this.stateOf(client, nowMs);
@@ -80,7 +79,10 @@ export class RateQuotas {
     return waitMs;
   }
 
-  /** Under a cluster-wide quota, the most to give a client at once: one second of this gateway's share, and the least possible if it will be withheld. */
+  /**
+   * The most to give a client at once under a cluster-wide quota: one second of this gateway's share, or 1 if the response will
+   * be withheld. It is Infinity without such a quota.
+   */
   shareMax(client: QuotaConnection, nowMs: number): number {
     const { shares, key } = this.options;
     const share = shares?.of(key, this.table.of(client), nowMs);
@@ -100,7 +102,7 @@ export class RateQuotas {
     state.throttled.record(throttleMs, nowMs);
   }
 
-  /** The most that a client can get without being throttled for certain, even after a pause. */
+  /** The most that a client can get at once. More would certainly be throttled, even after a pause. */
   windowMax(client: QuotaClient): number {
     const { limit } = this.table.of(client);
     const { samples, sampleMs } = this.options;

@@ -1,6 +1,9 @@
 /** How often a gateway reports its demands. */
 export const SHARE_INTERVAL_MS = 1_000;
-/** A new ledger grants nothing for this long: the first gateway to report would get what the others still hold. */
+/**
+ * A new ledger grants nothing for this long. Otherwise the first gateway to report would get the shares that the others still
+ * hold.
+ */
 const LEARNING_MS = 2 * SHARE_INTERVAL_MS;
 /** The shares of a gateway that is silent for this long go to the others. */
 const EXPIRY_MS = 5 * SHARE_INTERVAL_MS;

@@ -1,6 +1,6 @@
 import type { SampledSum } from "./sampled-sum";
 
-/** Fits into the field of a response, and into a timer. Unit: ms. */
+/** The longest throttle time, which fits into the field of a response and into a timer. Unit: ms. */
 export const THROTTLE_MS_MAX = 2 ** 31 - 1;
 
 /**

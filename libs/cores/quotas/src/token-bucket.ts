@@ -7,6 +7,7 @@ import { THROTTLE_MS_MAX } from "./throttle-time";
  * Source: TokenBucket of kafka-clients, KIP-599.
  */
 export class TokenBucket {
+  /** Infinity until the first use, which fills the bucket. */
   private tokensLeft = Infinity;
   private refilledMs = 0;
 
@@ -16,8 +17,8 @@ export class TokenBucket {
   tokens(limit: number, nowMs: number): number {
     const { samples, sampleMs } = this.options;
     const capacity = (samples * sampleMs * limit) / 1000;
-    const came = this.tokensLeft === Infinity ? 0 : (limit * (nowMs - this.refilledMs)) / 1000;
-    this.tokensLeft = Math.min(capacity, this.tokensLeft + came);
+    const refill = this.tokensLeft === Infinity ? 0 : (limit * (nowMs - this.refilledMs)) / 1000;
+    this.tokensLeft = Math.min(capacity, this.tokensLeft + refill);
     this.refilledMs = nowMs;
     return this.tokensLeft;
   }

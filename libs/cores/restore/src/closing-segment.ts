@@ -15,7 +15,7 @@ interface Stamp {
   readonly nowMs: number;
 }
 
-/** Well below `message.max.bytes`. */
+/** The size of a batch, which is well below `message.max.bytes`. */
 const BATCH_BYTES = 64 * 1024;
 
 /** Ends the transactions that are open at the end of the bucket's log, each with the outcome that it had in the former cluster. */

@@ -30,7 +30,10 @@ interface RestoredPartition {
   readonly commits?: readonly Commit[] | undefined;
 }
 
-/** Nothing is known about a partition without a report, as in the bucket of an earlier release. */
+/**
+ * Determines how complete each restored topic and group is. Nothing is known about a partition without a report, as in the bucket
+ * of an earlier release.
+ */
 export function compareWithProgress(
   image: MetadataImage,
   {
@@ -85,7 +88,7 @@ export function compareWithProgress(
     const offsets = commits.map(({ topic: name, partition, offset, metadata }) => {
       const topic = image.topicsByName.get(name)!;
       const { endOffset } = byTopic.get(topic.id)![partition]!.report;
-      // An interrupted restore may already have cut this offset.
+      // An interrupted restore may already have moved this offset back to the partition's end.
       const exact = offset === endOffset ? partitionOf(topic, partition).exact : ALWAYS;
       return { topic: name, metadata, isAhead: offset > endOffset, exact };
     });

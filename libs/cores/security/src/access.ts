@@ -1,9 +1,9 @@
 import { type AclOperation, AclResourceType } from "./acl-codes";
 import { operationBits, operationsOf } from "./operation-bits";
 
-/** Who sent a request. */
+/** The sender of a request. */
 export interface Requester {
-  /** Type and name: "User:alice"; "User:ANONYMOUS" without a login. */
+  /** The type and the name, such as "User:alice". It is "User:ANONYMOUS" without authentication. */
   readonly principal: string;
   /** The client's address as Java writes it: "10.0.0.1", "0:0:0:0:0:0:0:1". */
   readonly host: string;
@@ -11,17 +11,17 @@ export interface Requester {
   readonly tenant?: string | undefined;
 }
 
-/** The requester of what a role does on its own behalf. No client has such a principal: all of theirs begin with "User:". */
+/** The principal for what a role does on its own behalf. No client has it, because all their principals begin with "User:". */
 export const NODE_PRINCIPAL = "Node:moldau";
 
 /**
- * What a role asks before it acts for a client. While this process does not know the cluster's ACLs, all questions about others than
- * super users throw `AclsUnknown`: a client would take a denial as final.
+ * The authorizer that a role consults before it acts for a client. Until this process has loaded the cluster's ACLs, every check
+ * throws `AclsUnknown`, except for super users, because a client would take a denial as final.
  */
 export interface Access {
   /** Whether ACLs apply, which can change while the process runs. Otherwise all operations are allowed. */
   readonly isOn: boolean;
-  /** `quiet`: a denial is not logged, since the request is allowed or denied by another right. */
+  /** With `quiet`, a denial is not logged, because another permission decides about the request. */
   allows(
     who: Requester,
     operation: AclOperation,
@@ -35,7 +35,7 @@ export interface Access {
   operationBits(who: Requester, type: AclResourceType, name: string): number;
 }
 
-/** The ACLs have not been loaded yet. The request is to be answered with an error after which clients try again. */
+/** The ACLs have not been loaded yet. The request must get a retriable error. */
 export class AclsUnknown extends Error {
   override name = "AclsUnknown";
 }

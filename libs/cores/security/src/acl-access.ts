@@ -4,7 +4,7 @@ import type { AclOperation, AclResourceType } from "./acl-codes";
 import { AclIndex, WILDCARD } from "./acl-index";
 import { operationBits, operationsOf } from "./operation-bits";
 
-/** An operation that somebody was denied. */
+/** An operation that was denied to a requester. */
 export interface Denial {
   readonly who: Requester;
   readonly operation: AclOperation;
@@ -15,7 +15,7 @@ export interface Denial {
 export interface AclRules {
   /** `super.users`: principals that may do everything. */
   readonly superUsers: ReadonlySet<string>;
-  /** `allow.everyone.if.no.acl.found`: what no ACL is about is open to everybody, except to the users of tenants. */
+  /** `allow.everyone.if.no.acl.found`: a resource without any ACL is open to all users, except those of tenants. */
   readonly opensUncovered: boolean;
   /** The newest metadata. */
   image(): Pick<MetadataImage, "offset" | "acls">;
@@ -23,11 +23,14 @@ export interface AclRules {
   onDenied(denial: Denial): void;
 }
 
-/** After this many decisions, all are forgotten. Names beyond the length of a topic's are not remembered. */
+/** The cache is cleared after this many decisions. Decisions about names longer than a topic name can be are not cached. */
 const DECISIONS_KEPT = 200_000;
 const NAME_LENGTH_KEPT = 249;
 
-/** The operations that were decided for each name, a bit each, and those that are allowed, in the upper half. */
+/**
+ * A bit field for each resource name. The lower 16 bits mark the operations that were decided, and the upper 16 those that are
+ * allowed.
+ */
 type Decisions = Map<string, number>;
 const ALLOWED_SHIFT = 16;
 
@@ -65,10 +68,10 @@ export class AclAccess implements Access {
   }
 
   allowsAny(who: Requester, operation: AclOperation, type: AclResourceType): boolean {
-    // Kafka asks for this name, which shows whether the requester may use a resource that no ACL is about.
+    // Kafka checks this name too, which shows whether the requester may use a resource without any ACL.
     if (this.isAllowed(who, operation, type, "hardcode")) return true;
     const decisions = this.decisionsOf(who, type);
-    // No name of a resource is empty.
+    // The decision is cached under the empty name, which no resource has.
     const known = decisions.get("") ?? 0;
     if ((known & (1 << operation)) !== 0) return (known & (1 << (operation + ALLOWED_SHIFT))) !== 0;
     return this.remember(decisions, "", operation, this.index.allowsAny(who, operation, type));
@@ -94,7 +97,7 @@ export class AclAccess implements Access {
     return verdict === "allowed" || (verdict === "uncovered" && this.rules.opensUncovered && who.tenant === undefined);
   }
 
-  /** Takes over changed ACLs. */
+  /** Updates the index, and clears the cache, if the ACLs have changed. */
   private follow(): void {
     const { offset, acls } = this.rules.image();
     if (acls === this.acls) return;

@@ -1,9 +1,12 @@
 import { AclOperation, AclResourceType } from "./acl-codes";
 
-/** The roles that ask, each for the names that it knows. */
+/** The roles that check ACLs, each for the resource names that it knows. */
 export type AuthorizingRole = "gateway" | "coordinator" | "controller";
 
-/** An API, and the permissions that its requests may need. Which of them, and what happens without, is in docs/security/acls.md. */
+/**
+ * An API, and the permissions that its requests may need. docs/security/acls.md says when each is needed, and what happens
+ * without it.
+ */
 export interface ApiPermissions {
   readonly name: string;
   readonly needs: readonly {
@@ -103,9 +106,8 @@ const rows: readonly [key: number, name: string, needs: Partial<Record<Authorizi
 ];
 
 /**
- * The permissions that each API requires, by API key. Tests compare it with what the roles really ask, and with the
- * manual. Source: KafkaApis,
- * ControllerApis, AclApis, ConfigHelper.
+ * The permissions that each API requires, by API key. Tests compare it with what the roles actually check, and with the manual.
+ * Source: KafkaApis, ControllerApis, AclApis, ConfigHelper.
  */
 export const apiPermissions: ReadonlyMap<number, ApiPermissions> = new Map(
   rows.map(([key, name, needs]) => [

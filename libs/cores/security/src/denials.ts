@@ -6,7 +6,7 @@ interface Refusal {
   readonly errorMessage: string;
 }
 
-/** What Kafka answers to whom lacks a right on a resource of this type. Source: Errors. */
+/** Kafka's error for a missing permission, by resource type. Source: Errors. */
 export const denialFor = {
   [AclResourceType.TOPIC]: {
     errorCode: KafkaError.TOPIC_AUTHORIZATION_FAILED,

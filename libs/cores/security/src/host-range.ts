@@ -18,7 +18,7 @@ export function readRange(text: string): HostRange | undefined {
   return prefixLength > bytes.length * 8 ? undefined : { bytes, prefixLength };
 }
 
-/** An invalid range contains nobody. */
+/** Whether a host is in a range. An invalid range contains no host. */
 export function isInRange(host: string, text: string): boolean {
   const range = readRange(text);
   const bytes = bytesOf(host);

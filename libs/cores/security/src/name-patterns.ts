@@ -1,6 +1,6 @@
 /**
- * Values by pattern of a name: a literal one, or the beginning of names. A lookup costs one step for each length that a prefix has,
- * however many patterns there are.
+ * A map from name patterns, which are literal names or prefixes, to values. A lookup costs one step for each distinct prefix
+ * length, however many patterns there are.
  */
 export class NamePatterns<V> {
   private readonly literals = new Map<string, V>();

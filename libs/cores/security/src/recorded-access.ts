@@ -5,8 +5,8 @@ import { type AuthorizingRole, apiPermissions } from "./api-permissions";
 import { operationBits, operationsOf } from "./operation-bits";
 
 /**
- * For tests of roles: allows what is in `granted`, as "READ TOPIC orders" or "READ TOPIC" for all topics, and remembers the permissions that it
- * was asked for, as "READ TOPIC".
+ * An `Access` for tests of roles. It allows the permissions in `granted`, such as "READ TOPIC orders", or "READ TOPIC" for all
+ * topics. It records each checked permission in `asked`, as "READ TOPIC".
  */
 export class RecordedAccess implements Access {
   readonly isOn = true;
@@ -25,7 +25,7 @@ export class RecordedAccess implements Access {
     return [...this.granted].some((each) => each.startsWith(right));
   }
 
-  /** Asks for nothing: a client only wants to know. */
+  /** Records nothing in `asked`, because the client only wants to know its permissions. */
   operationBits(_who: Requester, type: AclResourceType, name: string): number {
     return operationBits(
       operationsOf.get(type)!.filter((operation) => {

@@ -1,6 +1,7 @@
 /**
- * The manifest lists a partition's segments in the bucket. They cover [logStartOffset, endOffset) without gaps or
- * overlaps. It changes only by a conditional write, and each function here returns the next version.
+ * The manifest lists a partition's segments in the bucket. They cover [logStartOffset, endOffset) without gaps or overlaps. Older
+ * entries are moved to pages, which are objects of their own. The manifest changes only by a conditional write, and each function
+ * here returns the next version.
  */
 import { assert } from "@moldau/base";
 
@@ -12,14 +13,14 @@ import { assert } from "@moldau/base";
  */
 export type ManifestMode = "tiered" | "copy" | "disabled" | "deleted";
 
-/** The writer of a manifest. Writers are ordered by generation, then by leader epoch. */
+/** A leader's claim on a manifest, which fences earlier writers. Claims are ordered by generation, then by leader epoch. */
 export interface Claim {
   /** Rises with each restore of the cluster. */
   readonly generation: number;
   readonly leaderEpoch: number;
-  /** The offset of the writer's metadata, which include the topic and its mode. */
+  /** The offset of the writer's metadata image, which includes the topic and its mode. */
   readonly metadataOffset: number;
-  /** Counts the claims. It is a part of the name of each object that is written under this one. */
+  /** Counts the claims. The number is part of the name of each object that is written under this claim. */
   readonly number: number;
 }
 
@@ -79,7 +80,7 @@ export interface Claimant extends Omit<Claim, "number"> {
   readonly mode: ManifestMode;
   /** Where the manifest begins if it is new, or had another mode. */
   readonly logStartOffset: number;
-  /** Only leaders know these two. */
+  /** Only leaders know this field and `retentionMs`. */
   readonly partitionCount?: number | undefined;
   readonly retentionMs?: number;
   readonly nowMs: number;
@@ -157,12 +158,12 @@ export function withLogStart(manifest: Manifest, offset: number, ofPage: readonl
   if (offset <= manifest.logStartOffset) return manifest;
   if (offset >= manifest.endOffset) return emptied(manifest, offset);
   const isLive = ({ endOffset }: Extent) => endOffset > offset;
-  const holding = manifest.epochs.findLastIndex(({ startOffset }) => startOffset <= offset);
+  const epochIndex = manifest.epochs.findLastIndex(({ startOffset }) => startOffset <= offset);
   return {
     ...manifest,
     revision: manifest.revision + 1,
     logStartOffset: offset,
-    epochs: manifest.epochs.slice(Math.max(0, holding)),
+    epochs: manifest.epochs.slice(Math.max(0, epochIndex)),
     pages: manifest.pages
       .filter(isLive)
       .map((page) => (page.baseOffset < offset ? referenceTo(page.name, ofPage.filter(isLive)) : page)),

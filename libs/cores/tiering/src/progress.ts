@@ -18,7 +18,7 @@ export interface PartitionProgress {
   readonly dataEndOffset: number;
   /** Where the manifest ended, as far as the broker knew. */
   readonly uploadedOffset?: number;
-  /** Where the tail ends, if the broker has uploaded one at its stop. */
+  /** Where the tail ends, if the broker has uploaded one at its stop. A tail has the records after the last stable offset. */
   readonly tailOffset?: number | undefined;
   /** Nothing was appended after this time. */
   readonly changedMs: number;

@@ -70,6 +70,7 @@ function chainTo(
     .filter(({ segment }) => segment.endOffset > startOffset)
     .sort((a, b) => byEnd(a, b) || byClaim(a, b) || byTime(a, b));
   const chain = [last];
+  // The chain grows backwards from `last`. A `previous` of null marks the log's first segment.
   for (let first = last, at = 0; first.segment.baseOffset > startOffset && first.previous !== null; chain.push(first)) {
     const { baseOffset } = first.segment;
     const adjacent: FoundSegment[] = [];

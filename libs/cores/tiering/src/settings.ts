@@ -6,7 +6,10 @@ export interface RetentionLimits {
   readonly retentionBytes: number;
 }
 
-/** A topic's keys for tiered storage, with -2 and -1 resolved. Source: KIP-405, KIP-950. */
+/**
+ * A topic's settings for tiered storage, with the special values that stand for another setting resolved. Source: KIP-405,
+ * KIP-950.
+ */
 export interface TierSettings {
   /** remote.storage.enable */
   readonly isTiered: boolean;

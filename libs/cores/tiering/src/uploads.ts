@@ -1,4 +1,7 @@
-/** What a leader uploads next. No upload passes the last stable offset, so the bucket has only decided records. */
+/**
+ * Decides what a leader uploads next. No upload passes the last stable offset, so the bucket has no record of an open
+ * transaction.
+ */
 import { localAgeOf, type LocalLog, type LocalSegment } from "./local-log";
 import { type Manifest, sizeOf } from "./manifest";
 import type { TierSettings } from "./settings";
@@ -113,6 +116,9 @@ export function uploadLagOf(
 function dueMsOf(segments: readonly SegmentFile[], { copyLagMs, copyLagBytes }: UploadDelay): number {
   const first = segments[0]!;
   let followingBytes = -first.sizeBytes;
-  const reaching = segments.find(({ sizeBytes }) => (followingBytes += sizeBytes) >= copyLagBytes);
+  const reaching = segments.find(({ sizeBytes }) => {
+    followingBytes += sizeBytes;
+    return followingBytes >= copyLagBytes;
+  });
   return Math.min(first.modifiedMs + copyLagMs, reaching?.modifiedMs ?? Infinity);
 }

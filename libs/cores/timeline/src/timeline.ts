@@ -1,6 +1,6 @@
 import { assert } from "@moldau/base";
 
-/** Can revert one of its own changes. Implemented only by the collections of this room. */
+/** A collection that can revert one of its own changes. Only the collections of this package implement it. */
 export interface Revertible {
   /** Restores the value of `key` before a change; `previous` is ABSENT if there was none. */
   undo(key: unknown, previous: unknown): void;

@@ -4,11 +4,13 @@ import { best } from "../choose";
 import type { Plan, TrafficGoal } from "../cluster";
 import { percent } from "../disks";
 import { type Layout, leaderRateOf, nameOf, replicaRateOf } from "../layout";
-import { evenTopics, evenTotals } from "./even-counts";
-import { evenWeights, type Measure } from "./even-weights";
+import { evenTopics, evenTotals } from "./evenOutIfUneven-counts";
+import { evenWeights, type Measure } from "./evenOutIfUneven-weights";
 import { meanOf } from "./level";
 
-/** Balancing starts at this distance from the mean, and stops at `tolerance`. Noise between the two moves nothing. */
+/**
+ * Balancing starts at this relative distance from the mean, and stops at `tolerance`. A deviation between the two starts nothing.
+ */
 const DEVIATION_MAX = 0.2;
 const measured = { tolerance: 0.1, noise: 0.05 };
 
@@ -31,21 +33,21 @@ const replicaTraffic: Measure = {
 export function* evenLoad(layout: Layout, evening: ReadonlySet<TrafficGoal>): Steps<Plan["uneven"]> {
   const uneven = new Set<TrafficGoal>();
   const isMoving = () => layout.moves.length + layout.reassigning.length > 0;
-  const even = function* (measure: Measure, mayMove: boolean): Steps<void> {
+  const evenOutIfUneven = function* (measure: Measure, mayMove: boolean): Steps<void> {
     const { goal, name, tolerance } = measure;
     if (!layout.hasTraffic || deviationOf(layout, measure) <= (evening.has(goal) ? tolerance : DEVIATION_MAX)) return;
     uneven.add(goal);
     if (!evening.has(goal)) layout.note(obstacle("traffic-uneven", { goal, name }));
     else if (mayMove) yield* evenWeights(layout, measure);
   };
-  yield* even(clientTraffic, true);
+  yield* evenOutIfUneven(clientTraffic, true);
   if (layout.hasTraffic) yield* electPreferred(layout);
   const before = layout.moves.length;
   yield* evenTopics(layout);
   yield* evenTotals(layout);
   const evensCounts =
     layout.moves.length > before || layout.reassigning.some(({ state }) => state.ownGoal === "replicas");
-  yield* even(replicaTraffic, !evensCounts);
+  yield* evenOutIfUneven(replicaTraffic, !evensCounts);
   for (const measure of [clientTraffic, replicaTraffic]) {
     // Moves shift traffic, so balancing does not stop before they have ended.
     if (layout.hasTraffic && isMoving()) uneven.add(measure.goal);
@@ -61,7 +63,10 @@ function deviationOf(layout: Layout, { loadOf }: Measure): number {
   return Math.max(0, ...layout.targets.map((broker) => Math.abs(loadOf(broker) / mean - 1)));
 }
 
-/** The plan counts traffic at the preferred leaders. The periodic election ignores a few partitions, however busy they are. */
+/**
+ * Elects the preferred leaders of partitions with traffic, because the plan counts traffic there. The periodic election tolerates
+ * a few other leaders, however busy they are.
+ */
 function* electPreferred(layout: Layout): Steps<void> {
   for (const slot of layout.slots) {
     yield;

@@ -27,7 +27,7 @@ interface Exchange {
 
 interface Candidate {
   readonly slot: Slot;
-  /** False if it may only be swapped within its topic. */
+  /** False if the partition may only be swapped with another one of its topic. */
   readonly isFree: boolean;
 }
 

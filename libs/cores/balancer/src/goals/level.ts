@@ -63,7 +63,10 @@ export function* level(layout: Layout, leveling: Leveling): Steps<boolean> {
   }
 }
 
-/** Racks of different sizes stay uneven for good. This saves trying each of their brokers. */
+/**
+ * Whether none of the partitions can move to the target's rack. Racks of different sizes stay uneven, and this saves trying each
+ * of their brokers.
+ */
 function* isRackClosed({ domains }: Layout, slots: Iterable<Slot>, { from, to }: Route): Steps<boolean> {
   const [source, target] = [domains.rackOf(from.id), domains.rackOf(to.id)];
   if (source === target) return false;

@@ -5,7 +5,10 @@ import type { DirectoryState } from "../cluster";
 import { percent, USAGE_HIGH, USAGE_TARGET, usageOf } from "../disks";
 import type { Broker, Layout, Slot } from "../layout";
 
-/** Smaller replicas, as a share of their disk, stay. A disk that other files have filled would lose them all for nothing. */
+/**
+ * A replica that is smaller than this share of its disk stays. Otherwise a disk that other files have filled would lose all its
+ * replicas for nothing.
+ */
 const SHARE_MIN = 1e-5;
 
 /** Moves replicas off disks that are too full, the fullest disk first. */
