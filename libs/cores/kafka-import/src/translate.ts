@@ -24,7 +24,7 @@ const THROTTLED_REPLICAS = new Set([
 
 /**
  * The initial metadata records of the new cluster. Nodes are not included: they register when they start, and become leaders
- * then. `directoryIds`: those of each new node's log directory.
+ * then. `directoryIds` has the id of each new node's log directory.
  */
 export function translate(
   plan: ImportPlan,

@@ -56,12 +56,12 @@ const controller = {
   exchangeTenantUsage: { callers: ["broker", "coordinator", "gateway"], claims: ({ nodeId }) => ({ nodeId }) },
   changeTenant: { callers: ["gateway"] },
   changeWorkloads: { callers: ["broker", "gateway"] },
-  // Client calls name a user, which only a gateway has seen log in.
+  // Client calls name a user, and only a gateway has authenticated that user.
   handle: {
     callers: ["gateway", "controller"],
     claims: ({ apiKey }) => (voterApis.has(apiKey) ? {} : { roles: ["gateway"] }),
   },
-  // Metadata contain the accounts' keys.
+  // The metadata contain the accounts' keys, so only the cluster's processes may watch them.
   watchMetadata: { callers: all, claims: ({ nodeId }) => ({ nodeId }) },
 } as const satisfies Rules<typeof ControllerDefinition>;
 
@@ -71,7 +71,7 @@ const quorum = {
   reinstateVoter: { callers: ["controller"] },
 } as const satisfies Rules<typeof QuorumDefinition>;
 
-/** `ReadRequest.replicaId` of those who are no follower. */
+/** The values of `ReadRequest.replicaId` for callers that are not followers. */
 const CONSUMER = -1;
 const UP_TO_THE_END = -2;
 
@@ -166,7 +166,7 @@ export type PermittedMethod<Service extends keyof Table, Caller extends RoleName
     : never;
 }[keyof Table[Service]];
 
-/** The rule of a method; undefined if the table has none, and then nobody may call it. */
+/** The rule of a method; undefined if the table has none, in which case no role may call it. */
 export function ruleOf(service: string, method: string): Rule | undefined {
   const rules = (methodCallers as unknown as Record<string, Record<string, Rule> | undefined>)[service];
   return rules !== undefined && Object.hasOwn(rules, method) ? rules[method] : undefined;

@@ -1,6 +1,9 @@
 import { type MetadataDelta, storedPolicyOf, type TopicDelta } from "@moldau/metadata";
 
-/** Whether a restore would miss this change. Leaders, in-sync replicas, nodes and blocks of producer ids are not restored. */
+/**
+ * Whether a change must be uploaded to the bucket, because a restore would otherwise miss it. Leaders, in-sync replicas, nodes
+ * and blocks of producer ids are not restored.
+ */
 export function isLasting(delta: MetadataDelta): boolean {
   return (
     delta.configs.some((resource) => storedPolicyOf(resource)?.inBucket !== "nothing") ||

@@ -119,7 +119,8 @@ export function restoredMetadata(
         records.push(each);
     }
   }
-  // A setting may have been a broker's default, or be later than the uploaded state. Without it, the leader would discard the records.
+  // A setting may have been a broker's default, or may have changed after the state was uploaded. Without it, the leader would
+  // discard the records.
   for (const { id, name: resourceName, partitions, internal } of former.topicsById.values()) {
     const configs = former.configs(ConfigResourceType.TOPIC, resourceName);
     const found = partitions.map(({ partition }) => foundOf(id, partition));
@@ -173,7 +174,7 @@ export function partitionRecord(
   });
 }
 
-/** A reassignment counts as finished, because no replica has data to move. */
+/** The replicas after a running reassignment. It counts as finished, because no replica has data to move. */
 function settledReplicas({ replicas, removing }: PartitionImage): NodeId[] {
   return replicas.filter((id) => !removing.includes(id));
 }

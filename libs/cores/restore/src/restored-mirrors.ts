@@ -1,4 +1,5 @@
-// A restored cluster copies from the source of a mirror, and writes to it, only when an administrator has resumed it. No I/O.
+// Returns the records that pause the mirrors. They follow the former cluster's records, from which the mirrors' sources must have
+// been removed.
 import {
   emptyImage,
   isFollowing,

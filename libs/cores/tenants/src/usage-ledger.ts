@@ -12,7 +12,7 @@ export type Amounts = ReadonlyMap<string, number>;
 /** A node of an earlier release never reports, so a new ledger waits only this long for all nodes. */
 const LEARNING_MS = 10_000;
 
-/** It is kept in memory, and rebuilt from reports after a failover. */
+/** The active controller's record of each node's amounts. It is kept in memory, and rebuilt from reports after a failover. */
 export class UsageLedger {
   private readonly reports = new Map<MeasuredAmount, Map<NodeId, Amounts>>();
 

@@ -18,8 +18,9 @@ const LISTENERS = "listeners";
 const PROTOCOLS = "listener.security.protocol.map";
 
 /**
- * What is wrong with `changed` as dynamic values of a broker, or of all brokers if `isForAll`; undefined if they may be set. `all` has the
- * unchanged ones too. Like Kafka, accepts keys that it does not know, which plug-ins may read there. Source: DynamicBrokerConfig.validateConfigs, KIP-226.
+ * What is wrong with `changed` as dynamic values of a broker, or of all brokers if `isForAll`; undefined if they may be set.
+ * `all` includes the unchanged values. Like Kafka, it accepts unknown keys, which Kafka's plug-ins may read. Source:
+ * DynamicBrokerConfig.validateConfigs, KIP-226.
  */
 export function brokerProblem(
   changed: Values,
@@ -47,7 +48,10 @@ function modeOf(key: string) {
   return isOfAuthorizer(key) ? undefined : (brokerConfigDefinitions.get(key)?.mode ?? modeOfUndefined(key));
 }
 
-/** Two processes cannot listen at one address, and names of listeners are a broker's own. */
+/**
+ * Whether a key can only be set for a single broker: two processes cannot listen at one address, and each broker names its own
+ * listeners.
+ */
 function isPerBroker(key: string): boolean {
   const base = withoutListener(key);
   return base === undefined ? modeOf(key) === "per-broker" : !isClusterWideOfListener(base);

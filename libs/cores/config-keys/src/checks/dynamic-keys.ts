@@ -1,4 +1,4 @@
-/** Dynamic values of a broker that Kafka's own checks accept, but that would have no effect here or could not be used. */
+/** The checks below refuse dynamic values of a broker that Kafka accepts, but that would be ineffective or unusable here. */
 import type { Config } from "../config";
 import { brokerConfigDefinitions, brokerDefinitionOf } from "../definitions/definitions";
 import { listenerKeyOf } from "../definitions/listener-keys";

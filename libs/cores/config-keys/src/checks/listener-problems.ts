@@ -33,7 +33,7 @@ export function listenerProblems(listeners: string, protocols: ReadonlyMap<strin
   return problems;
 }
 
-/** Describes two listeners with the same port; those with port 0 get ports of their own. */
+/** Describes the problem if two listeners have the same port. Listeners with port 0 get different ports. */
 export function samePorts(listeners: string): string | undefined {
   const ports = splitList(listeners).map((item) => item.slice(item.lastIndexOf(":") + 1));
   const twice = ports.find((port, i) => port !== "0" && ports.indexOf(port) !== i);

@@ -8,7 +8,7 @@ const insteadOfKerberos =
   "GSSAPI (Kerberos) is not supported: " +
   "set sasl.enabled.mechanisms=SCRAM-SHA-512 for passwords or OAUTHBEARER for single sign-on, or use client certificates (SSL with ssl.client.auth=required)";
 
-/** What the listeners lack that their security protocols need. */
+/** Lists the settings that the listeners' security protocols require, but that are missing or invalid. */
 export function securityProblems(config: Pick<Config, "string" | "text" | "isSet" | "list">): string[] {
   const names = config.list("listeners").map((item) => item.slice(0, item.indexOf(":")).toUpperCase());
   return names

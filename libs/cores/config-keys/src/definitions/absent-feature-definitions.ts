@@ -1,6 +1,6 @@
 import type { KeyDeclarations } from "./definition";
 
-/** Keys of Kafka's for features that do not exist here. They are accepted, so that files with them work. */
+/** The reason why Kafka's keys for assignment intervals have no effect. Such keys are accepted, so that Kafka's files work. */
 export const atOnce = "an assignment is computed as soon as members or topics change";
 const dynamic = { mode: "cluster-wide" } as const;
 

@@ -1,7 +1,7 @@
 import type { KeyDeclarations } from "./definition";
 import { javaClass } from "./java-classes";
 
-/** Authorizers that decide by Kafka's ACLs, those of former versions too. */
+/** The authorizers that use Kafka's ACLs, including those of former Kafka versions. */
 export const authorizers: readonly string[] = [
   "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
   "kafka.security.authorizer.AclAuthorizer",

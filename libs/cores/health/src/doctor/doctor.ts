@@ -63,7 +63,7 @@ const DISK_ERROR = 0.05;
 /** Each segment needs up to three open files, each client a socket. */
 const OPEN_FILES_MIN = 10_000;
 const OPEN_FILES_USED = 0.8;
-/** What a tenant keeps, and takes from the others for as long. */
+/** The limits on what a tenant stores permanently, and thereby takes from other tenants. */
 const NEEDED_LIMITS = ["partitions", "storedBytes", "groups", "transactionalIds", "users", "acls"] as const;
 
 /** Finds common problems; passed checks are listed too. */

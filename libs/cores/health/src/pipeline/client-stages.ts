@@ -9,7 +9,7 @@ const DEFAULT_ID = /^(?:|rdkafka|kafkajs|sarama|kgo|moldau-(?:client|cli)|(?:aio
 const STREAMS_SUFFIX = /(?:-[0-9a-f-]{36})?-(?:StreamThread-|StateUpdater-|global-consumer).*$/;
 /** Each task of a sink appends its number. */
 const SINK_TASK = /^(connector-consumer-.+)-\d+$/;
-/** It fetches what its visitors look at. */
+/** The console's client id. Its fetches are ignored, because it reads whatever its visitors look at. */
 const CONSOLE = "moldau-console";
 
 export function clientStages(flows: readonly ClientFlow[], known: readonly Stage[]): Stage[] {
@@ -33,7 +33,8 @@ export function clientStages(flows: readonly ClientFlow[], known: readonly Stage
       const key = JSON.stringify([direction, principal, program]);
       clients.set(key, (stage = clients.get(key) ?? newClient(flow, program)));
     }
-    addFlow(stage, flow);
+    stage = clients.get(key) ?? newClient(flow, program);
+    clients.set(key, stage);}
   }
   return [...clients.values()];
 }

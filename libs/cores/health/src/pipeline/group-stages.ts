@@ -5,7 +5,7 @@ import { finding, incidentIdOf } from "@moldau/problems";
 import type { GroupFacts } from "./pipeline-facts";
 import { mark, newStage, type Stage, sumOf } from "./stage";
 
-/** A restart of all members takes less time. */
+/** A group counts as unattended after this long without members. A restart of all members takes less time. */
 const UNATTENDED_SECONDS = 30;
 /** The threshold of the alerts MoldauConsumerBehind and MoldauQueueBehind. */
 export const BEHIND_SECONDS = 300;

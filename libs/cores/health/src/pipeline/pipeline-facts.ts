@@ -21,7 +21,7 @@ export interface ClientFlow {
 
 export interface GroupFacts {
   groupId: string;
-  /** The last three distribute something other than partitions. */
+  /** The kinds `connect`, `registry` and `other` distribute something other than partitions. */
   kind: "group" | "streams" | "queue" | "connect" | "registry" | "other";
   members: number;
   clientIds: string[];
@@ -46,7 +46,7 @@ export interface ServiceSighting {
   ageMs: number;
   /** The time since the first report after the process's start. */
   knownMs: number;
-  /** It stands for a restored or mirrored record, whose service has never run in this cluster. */
+  /** Whether the report was derived from a restored or mirrored record, whose service has never run in this cluster. */
   isCopy?: boolean | undefined;
 }
 

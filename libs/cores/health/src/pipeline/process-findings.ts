@@ -10,7 +10,7 @@ const BUSY_SHARE = 0.9;
 
 export interface ProcessState {
   nodeId: NodeId;
-  /** `holder` completes "the certificate of". */
+  /** `holder` completes the phrase "the certificate of …" in a message. */
   certificates: readonly { holder: string; days: number }[];
   /** The highest value of a metric; 0 if the process does not have it. */
   maxOf(metric: string): number;
@@ -36,7 +36,10 @@ export function certificateFindings(certificate: { holder: string; subject: stri
   return [finding(certificate.days < 0 ? "certificate-expired" : "certificate-expiring", certificate)];
 }
 
-/** These are warnings, because values differ during every rolling change. */
+/**
+ * Finds the settings whose values differ between nodes. These are only warnings, because values differ during every rolling
+ * change.
+ */
 export function differingSettings(digests: readonly SettingDigest[]): HealthFinding[] {
   return [...new Set(digests.map(([, key]) => key))].flatMap((key) => {
     const nodes = new Map<string, NodeId[]>();

@@ -18,7 +18,7 @@ export function declarationOfService(report: ServiceReport): WorkloadDeclaration
   return { groups, inputs: [], outputs: [], stateTopics: internalTopics, contents, replicationFactor, isStandalone };
 }
 
-/** Returns the groups for the services of release 0.4 and earlier. */
+/** The groups of a service of release 0.4 or earlier, which did not report its groups. */
 export function undeclaredGroupsOf(kind: ServiceReport["kind"], groupId: string): string[] {
   return kind === "sql" ? [groupId, groupId.replace(/servers$/, "tasks")] : [groupId];
 }
@@ -33,7 +33,10 @@ export function idOfWorkload({ kind, groupId }: ServiceReport, name: string): Wo
   return { kind: kind === "sql" ? "query" : "connector", name, service: groupId };
 }
 
-/** If one of several processes stops, the next report of another one makes the service `running` again. */
+/**
+ * The workload changes that follow from a report. If one of several processes stops, the next report of another one makes the
+ * service `running` again.
+ */
 export function changesOfReport(report: ServiceReport, image: MetadataImage): WorkloadChange[] {
   const { kind, groupId, isLeader, isStopped } = report;
   const service = { kind, name: groupId };

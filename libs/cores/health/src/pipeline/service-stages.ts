@@ -8,7 +8,7 @@ import { BEHIND_SECONDS, judgeProgress } from "./group-stages";
 import { mark, newStage, type Stage, sumOf } from "./stage";
 import { isReporting, SILENT_MS } from "./stored-services";
 
-/** A process is missed for this long if others do its work, or if it stopped cleanly and left no work. */
+/** How long a process is shown as missing if others do its work, or if it stopped cleanly and left no work. */
 const MISSED_MS = 3_600_000;
 /** The groups of a SQL service; see `newApplicationId` of the SQL server. */
 export const SQL_GROUP = /^(_moldau-sql-.+-)(?:servers|tasks|query_(\w+)_[0-9a-f]{12})$/;
@@ -17,7 +17,10 @@ const TENANT_REGISTRY_GROUP = /[._-]schema-registry$/;
 
 type Groups = ReadonlyMap<string, GroupFacts>;
 
-/** `mayMissReports`: the reports of a gateway are missing, so silence proves nothing. */
+/**
+ * The stages of all services. `mayMissReports` means that a gateway's reports are unavailable, so a silent service may still be
+ * running.
+ */
 export function serviceStages(sightings: readonly ServiceSighting[], groups: Groups, mayMissReports: boolean): Stage[] {
   const newestFirst = sightings.toSorted((a, b) => a.ageMs - b.ageMs);
   const services = groupBy(newestFirst, ({ report }) => `${report.kind} ${report.groupId}`);
@@ -68,7 +71,10 @@ function stagesOf(instances: readonly ServiceSighting[], groups: Groups, mayMiss
   return [service, ...stages].map((stage) => Object.assign(stage, { serviceGroup: report.groupId }));
 }
 
-/** A lost process counts as replaced by one that appeared after its last report, as a new pod with another name does. */
+/**
+ * Finds a lost process that was not replaced. A process that appeared after its last report, such as a new pod with another name,
+ * counts as its replacement.
+ */
 function unreplaced(instances: readonly ServiceSighting[], running: readonly ServiceSighting[]) {
   return instances.find(
     ({ report, ageMs }) =>
@@ -83,7 +89,7 @@ function newService(kind: ServiceKind, groups: readonly string[]): Stage {
   return stage;
 }
 
-/** `parts` has one report from each process. */
+/** The stage of a query or connector. `parts` has one report from each process. */
 function workloadStage(
   service: ServiceReport,
   parts: readonly WorkloadReport[],
@@ -127,7 +133,7 @@ function workloadStage(
   return stage;
 }
 
-/** A running task knows its lag better than its commits show it: a sink may commit only once an hour. */
+/** Judges the lag by the tasks' own reports, which are more exact than commits: a sink may commit only once an hour. */
 function judgeLag(stage: Stage, parts: readonly WorkloadReport[], group: GroupFacts | undefined): void {
   const { view } = stage;
   const title = `${view.kind} ${view.name}`;
@@ -141,7 +147,7 @@ function judgeLag(stage: Stage, parts: readonly WorkloadReport[], group: GroupFa
   }
 }
 
-/** Groups reveal the services and queries that have neither a report nor a record. */
+/** Derives stages from the groups of services and queries that have neither a report nor a workload record. */
 function unreportedStages(reported: readonly Stage[], groups: Groups): Stage[] {
   const owners = new Map(reported.flatMap((stage) => stage.view.internalGroups.map((id) => [id, stage] as const)));
   return [...groups.values()].flatMap((group) => {

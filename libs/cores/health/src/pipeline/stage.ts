@@ -2,14 +2,14 @@ import type { HealthCheckName, HealthFinding, PipelineStage, WorkloadId } from "
 
 /** The resource whose permissions decide who sees a stage. */
 export type StageGuard =
-  /** `group`: of the service that runs a query. It tells whose query it is, which offered topics do not. */
+  /** `group` is the group of the service that runs a query. It identifies the query's owner, which offered topics cannot do. */
   | { type: "topics"; names: readonly string[]; group?: string }
   | { type: "group"; name: string }
   /** A connector has the permissions of the topic `GROUP.CONNECTOR`, as in Connect's API. */
   | { type: "connector"; name: string }
   | { type: "cluster"; orPrincipal?: string };
 
-/** A stage before it is filtered for a caller. */
+/** A node of the pipeline graph, such as a topic, a client, a group or a service, before it is filtered for a caller. */
 export interface Stage {
   readonly view: PipelineStage;
   readonly guard: StageGuard;
@@ -22,7 +22,7 @@ export interface Stage {
   /** The group of the service, if the stage is a service, a query or a connector. */
   serviceGroup?: string;
   workload?: WorkloadId;
-  /** It uses more topics than its view has, so the ACLs of those do not show who may read `cause`. */
+  /** Whether the stage uses more topics than its view lists. The ACLs of the listed ones then do not show who may read `cause`. */
   isPartial?: boolean | undefined;
   /** The client ids under which the stage produces and fetches. */
   clientIds: string[];
@@ -47,7 +47,10 @@ export function newStage(kind: PipelineStage["kind"], name: string, guard: Stage
   return { view, guard, clientIds: [] };
 }
 
-/** A text only explains the state in the pipeline's graph. A finding also reaches the health checks. */
+/**
+ * Sets a stage's state. A string only explains the state in the pipeline's graph, whereas a finding also reaches the health
+ * checks.
+ */
 export function mark(stage: Stage, state: PipelineStage["state"], problem: HealthFinding | string): void {
   const isText = typeof problem === "string";
   stage.view.state = state;

@@ -1,5 +1,5 @@
-// Reports are kept only in memory. For a service that no longer reports, its stored record stands in, and decides
-// whether it is missed.
+// Reports are kept only in memory. If a service no longer reports, its stored record replaces the report, and decides whether the
+// service counts as missing.
 import {
   isRunBy,
   SERVICE_REPORT_INTERVAL_MS,
@@ -11,12 +11,12 @@ import {
 import type { ServiceSighting } from "./pipeline-facts";
 /** A process that has not reported for so long is lost. */
 export const SILENT_MS = 5 * SERVICE_REPORT_INTERVAL_MS;
-/** After the start or the restore of a whole cluster, its services need some time too. */
+/** How long services may take to start after the start or the restore of a whole cluster. */
 const START_MS = 4 * SILENT_MS;
 
 interface Surroundings {
   records: readonly WorkloadRecord[];
-  /** False for the copy in a mirror, whose service waits for a takeover. */
+  /** False for a mirror's copy of a topic, whose service waits for a takeover. */
   hasTopic: (name: string) => boolean;
   /** How long this gateway has been receiving reports. */
   uptimeMs: number;
@@ -28,7 +28,10 @@ export function isReporting({ report, ageMs }: ServiceSighting): boolean {
   return !report.isStopped && ageMs <= SILENT_MS;
 }
 
-/** `absent`: the records of services that need no stage, with those of their workloads. */
+/**
+ * Adds sightings for services that are known only from their records. `absent` lists the records of services that need no stage,
+ * and those of their workloads.
+ */
 export function withStoredServices(
   seen: readonly ServiceSighting[],
   { records, hasTopic, uptimeMs, nowMs }: Surroundings,

@@ -1,4 +1,4 @@
-// A tenant's services and applications are the tenant's to fix. The cluster's administrators can only see them.
+// A tenant has to repair its own services and applications. The cluster's administrators can only see their problems.
 import type { HealthFinding } from "@moldau/extensions";
 import type { MetadataImage } from "@moldau/metadata";
 import { tenantOwning } from "@moldau/tenants";

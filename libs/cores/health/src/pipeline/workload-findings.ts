@@ -33,7 +33,7 @@ export function workloadFindings(record: WorkloadRecord, image: MetadataImage): 
   );
 }
 
-/** A topic that was created while the cluster had fewer brokers keeps its replicas. */
+/** The state topics with too few replicas. A topic that was created while the cluster had fewer brokers never gains replicas. */
 function lackingReplicas(record: WorkloadRecord, { topicsByName, brokers }: MetadataImage) {
   if (record.target === "retired" || record.stateTopics.length === 0) return [];
   const replicasOf = (topic: string) =>
@@ -50,7 +50,7 @@ function lackingReplicas(record: WorkloadRecord, { topicsByName, brokers }: Meta
     .filter(({ replicas }) => replicas < wanted);
 }
 
-/** Any user can write these texts, and an administrator's terminal prints them. */
+/** Removes control characters, because any user can write these texts, and an administrator's terminal prints them. */
 function printable(text: string): string {
   return text.replace(/\p{Cc}/gu, " ");
 }

@@ -10,7 +10,7 @@ import {
 import { type Findings, listed } from "./findings";
 import { overlapOf, type RestoredContents, type RestoredGroup, type RestoredTopic } from "./restored-cluster";
 
-/** Why the group's offsets and the topics that it writes may be of different moments; undefined if they are not. */
+/** Why the group's offsets and the topics that it writes may have been saved at different times; undefined if they agree. */
 export function disagreementOf(
   group: RestoredGroup | undefined,
   written: readonly RestoredTopic[],
@@ -34,7 +34,10 @@ function omittedInputsOf({ omittedTopics = [] }: RestoredGroup): string[] {
   return omittedTopics.filter((topic) => !isRepartitionTopic(topic));
 }
 
-/** `reviewed`: the application ids of SQL queries. `dataTopics`: the topics that an application without a record may write. */
+/**
+ * Reviews the streams applications. `reviewed` has the application ids of SQL queries, and `dataTopics` has the topics that an
+ * application without a workload record may write.
+ */
 export function reviewApplications(
   cluster: RestoredContents,
   { reviewed, dataTopics }: { reviewed: ReadonlySet<string>; dataTopics: readonly RestoredTopic[] },

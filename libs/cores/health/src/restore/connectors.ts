@@ -92,7 +92,10 @@ function* readConfigs(topic: string): Reading<Map<string, Config>> {
   return connectors;
 }
 
-/** A record lists the topics that the source has written so far. If nothing shows where it writes, every topic counts. */
+/**
+ * The topics that a source connector writes. Its workload record lists those that it has written so far. If nothing shows where
+ * it writes, every topic counts.
+ */
 function outputsOf(
   config: Config,
   record: WorkloadRecord | undefined,
@@ -109,7 +112,7 @@ function outputsOf(
   return topics.filter(({ name }) => (only === undefined ? name.startsWith(prefix!) : name === only));
 }
 
-/** Offsets stay text, because they may have numbers of 64 bits. */
+/** Reads the offsets of source connectors. They are kept as text, because they may contain 64-bit numbers. */
 function* readOffsets(topic: string, sources: ReadonlyMap<string, Source>): Reading {
   const later = (a: TextRecord | undefined, b: TextRecord) => (a && a.timestampMs! > b.timestampMs! ? a : b);
   yield* scan(topic, (record) => {
@@ -122,7 +125,7 @@ function* readOffsets(topic: string, sources: ReadonlyMap<string, Source>): Read
   });
 }
 
-/** A source stores an offset after the records that precede it. */
+/** Detects offsets that are ahead of the restored topics. A source stores an offset after the records that precede it. */
 function damageOfSource(name: string, { topics, offsets }: Source): Damage {
   const ahead = [...offsets].filter(([, { last, safe }]) => last.value !== null && last.value !== safe?.value);
   if (ahead.length === 0) return {};

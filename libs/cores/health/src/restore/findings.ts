@@ -1,6 +1,6 @@
 import type { TextRecord } from "./restored-cluster";
 
-/** Reports store it as JSON. */
+/** The result of the review of one workload. Restore reports store it as JSON. */
 export interface Workload {
   readonly kind: "query" | "application" | "connector";
   readonly name: string;
@@ -53,7 +53,7 @@ export function rebuildsText(rebuilds: readonly Rebuild[]): string {
   return rebuilds.map(({ script }) => `\n${printable(script)}\n`).join("");
 }
 
-/** Users choose names and statements, which may contain a terminal's control characters. */
+/** Replaces control characters, because users choose the names and statements that a terminal prints. */
 export function printable(text: string): string {
   return text.replace(/\r\n/g, "\n").replace(/[^\P{Cc}\n\t]/gu, "?");
 }

@@ -1,5 +1,5 @@
 // Pauses the persistent queries that may disagree with their topics. The restored command topic decides which queries
-// exist, because their workload records may be of another moment.
+// exist, because their workload records may have been saved at another time.
 import { shellWord } from "@moldau/base";
 import { stateTopicsByApplication } from "@moldau/extensions";
 import { disagreementOf } from "./applications";

@@ -1,4 +1,4 @@
-// The review needs the records of some topics, which can be too many to hold. It yields each read to its driver.
+// The review needs the records of some topics, which may not fit in memory. It therefore yields each read to its caller.
 import type { TextRecord } from "./restored-cluster";
 import type { RestoredQueries } from "./restored-queries";
 

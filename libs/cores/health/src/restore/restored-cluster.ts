@@ -1,6 +1,6 @@
 import type { WorkloadRecord } from "@moldau/extensions";
 
-/** It includes both ends, and is empty if it ends before it begins. */
+/** A period that includes both ends. It is empty if it ends before it begins. */
 export interface Period {
   readonly fromMs: number;
   readonly toMs: number;
@@ -20,7 +20,7 @@ export interface RestoredTopic {
   readonly isEmpty: boolean;
   /** False if the restore has no copy of the topic's records. */
   readonly isCopied: boolean;
-  /** When the former topic is known to have had exactly the restored records. */
+  /** The period in which the former topic is known to have had exactly the restored records. */
   readonly exact: Period;
   /** All records that were written until this time are restored. */
   readonly completeMs: number;
@@ -29,7 +29,7 @@ export interface RestoredTopic {
 }
 
 export interface RestoredGroup {
-  /** When the former group is known to have had exactly the restored offsets. */
+  /** The period in which the former group is known to have had exactly the restored offsets. */
   readonly exact: Period;
   /** No restored offset was committed after this time. */
   readonly committedMs: number;
@@ -49,13 +49,15 @@ export interface TextRecord {
 export interface RestoredContents {
   readonly topics: ReadonlyMap<string, RestoredTopic>;
   readonly groups: ReadonlyMap<string, RestoredGroup>;
-  /** The cluster replaces the former one, and is no further copy of it, so undamaged connectors may continue. */
+  /** Whether the cluster replaces the former one instead of being another copy of it. Undamaged connectors may then continue. */
   readonly isTakeover?: boolean;
-  /** Java applications and earlier releases have none. */
+  /** The workload records. Java applications and earlier releases have none. */
   readonly records: readonly WorkloadRecord[];
 }
 
-/** Any client may have written a record, and a malformed one must not prevent the restore. */
+/**
+ * Parses a JSON object, and never throws: any client may have written a record, and a malformed one must not prevent the restore.
+ */
 export function fieldsOf(json: string | null): Readonly<Record<string, unknown>> {
   try {
     return Object(JSON.parse(json ?? "null")) as Record<string, unknown>;

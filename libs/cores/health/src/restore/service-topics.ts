@@ -4,7 +4,7 @@ import { fieldsOf, type RestoredContents, type RestoredTopic, type TextRecord } 
 
 export type ServiceTopics = Record<"schemas" | "commands" | "configs" | "offsets" | "statuses", string[]>;
 
-/** A topic of a service has a characteristic record among its first ones. */
+/** How many records are read to identify a topic. A service's topic has a characteristic record among its first ones. */
 const RECORDS_MAX = 1000;
 export const COMMAND_TOPIC = /^_moldau-sql-(.*)-commands$/;
 

@@ -103,7 +103,7 @@ export function requireCompatibleAssociations(planned: readonly Association[]): 
   if (second !== undefined && second.subject === first?.subject) requireShareable(second, first);
 }
 
-/** `cascade`: a STRONG association takes its subject with it. */
+/** Deletes an association. With `cascade`, a STRONG association's subject is deleted too. */
 export function dissociate(
   schemas: RegisteredSchemas,
   association: Association,

@@ -73,7 +73,7 @@ export function eraseSubject(schemas: RegisteredSchemas, subject: string): Topic
   ];
 }
 
-/** Removes versions of one context, the newest first: it may use older ones. */
+/** Removes versions of one context, the newest first, because a version may refer to older ones. */
 export function erase(schemas: RegisteredSchemas, going: readonly RegisteredSchema[]): TopicRecord[] {
   requireUnused(schemas, going, true);
   const tombstones = going.toReversed().map((each) => schemaRecord(each, null));

@@ -7,7 +7,7 @@ import type { RegisteredSchemas } from "../state/registered-schemas";
 import { type Decision, scopeRecord } from "../state/topic-records";
 import { erase } from "./delete";
 
-/** These scopes return the defaults while nothing is set. */
+/** Whether a scope is the default context or the global scope, which return the defaults while nothing is set. */
 const isTop = (scope: string): boolean => scope === "" || scope === GLOBAL_SCOPE;
 const policyJson = oneOf(["STRICT", "LENIENT"], Code.invalidLevel);
 
@@ -69,7 +69,7 @@ export function setMode(
   return { result, writes: [...erase(schemas, existing), ...cleared, record] };
 }
 
-/** `recursive`: the modes of a context's subjects, too. */
+/** Deletes a scope's mode. With `recursive`, it also deletes the modes of a context's subjects. */
 export function deleteMode(schemas: RegisteredSchemas, scope: string, recursive: boolean): Decision<{ mode?: Mode }> {
   const mode = ownMode(schemas, scope);
   if (mode === undefined && !recursive) throw subjectNotFound(scope);

@@ -15,7 +15,7 @@ export function createKek(keys: RegisteredKeys, kek: Kek): Decision<undefined> {
   return create(kek, keys.keks.get(kek.name));
 }
 
-/** The key in the key management service stays: the DEKs were encrypted with it. */
+/** Updates a KEK. Its key in the key management service cannot change, because the DEKs were encrypted with it. */
 export function updateKek(keys: RegisteredKeys, name: string, update: Record<string, unknown>): Decision<undefined> {
   const old = keys.kek(name);
   const { kmsProps = old.kmsProps, doc = old.doc, shared = old.shared } = update;

@@ -45,7 +45,7 @@ export function readDek(value: unknown) {
 }
 
 export type Kek = ReturnType<typeof readKek> & { ts?: number };
-/** Clients rotate it by its `ts`. */
+/** A data encryption key. Clients use `ts`, the time of its record, to decide when to rotate it. */
 export type Dek = ReturnType<typeof readDek> & { ts?: number };
 export type DekFilter = Pick<Dek, "kekName" | "subject"> & Partial<Pick<Dek, "algorithm" | "version" | "deleted">>;
 

@@ -99,7 +99,7 @@ export class RegisteredSchemas {
     return true;
   }
 
-  /** Soft-deleted ones included. */
+  /** The numbers of subjects and schemas, including soft-deleted ones. */
   get counts(): { subjects: number; schemas: number } {
     return { subjects: this.bySubject.groups.size, schemas: this.byId.groups.size };
   }
@@ -121,7 +121,7 @@ export class RegisteredSchemas {
     return this.bySubject.get(subject).filter((known) => deleted || !known.deleted);
   }
 
-  /** Soft-deleted ones included. */
+  /** The versions in a scope, including soft-deleted ones. */
   inScope(scope: string): RegisteredSchema[] {
     return [...this.byVersion.values()].filter(({ subject }) => isInScope(subject, scope));
   }
@@ -160,7 +160,7 @@ export class RegisteredSchemas {
     return found;
   }
 
-  /** The counts cover all contexts, and include soft-deleted entries. */
+  /** The versions with this GUID in all contexts, including soft-deleted ones. */
   withGuid(guid: string): readonly RegisteredSchema[] {
     return this.byGuid.get(canonicalGuid(guid));
   }
@@ -202,7 +202,8 @@ export class RegisteredSchemas {
     let length = 0;
     const visit = (reference: Reference, from: string): void => {
       if (visited.has(reference.name)) return;
-      if (visited.add(reference.name).size > REFERENCES_MAX) throw invalid(`more than ${REFERENCES_MAX} references`);
+      visited.add(reference.name);
+      if (visited.size > REFERENCES_MAX) throw invalid(`more than ${REFERENCES_MAX} references`);
       const used = this.referenced(reference, from);
       length += used.schema.length;
       if (length > REFERENCED_LENGTH_MAX) throw invalid(`references to more than ${REFERENCED_LENGTH_MAX} characters`);

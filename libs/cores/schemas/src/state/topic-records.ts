@@ -47,7 +47,7 @@ export function recordOf(key: object, value: object | null): TopicRecord {
   return { key: jacksonJson(key), value: value && jacksonJson(value) };
 }
 
-/** The first argument gives the key of the record, and `schema` its value. With null, the record is a tombstone. */
+/** The record of a schema version, or a tombstone if `schema` is null. `read` puts the fields in Confluent's order. */
 export function schemaRecord(
   { subject, version }: Pick<RegisteredSchema, "subject" | "version">,
   schema: RegisteredSchema | null,
@@ -131,7 +131,7 @@ function schemaOf(
   const stored = read(schemaValueJson, value);
   const { id, md5, schemaType = "AVRO", references = [], metadata, ruleSet, schema, deleted = false } = stored;
   const guid = guidOfMd5(md5) ?? guidOf({ schemaType, references, metadata, ruleSet, schema });
-  // Only Karapace writes the type after the text.
+  // Only Karapace writes the type after the text. It also sorts the schema's keys, so a lookup has to compare normalized texts.
   const fields = Object.keys(value);
   const isReordered = fields.indexOf("schemaType") > fields.indexOf("schema");
   return {
@@ -153,6 +153,7 @@ function schemaOf(
 
 /** Jackson escapes characters beyond U+FFFF, and writes the digits of escapes as capitals. */
 function jacksonJson(value: object): string {
+  // The first alternative matches an escaped backslash, so that a `u` after it is not taken for an escape.
   return JSON.stringify(value).replace(/\\\\|\\u(\w{4})|[\ud800-\udfff]/g, (found, digits?: string) =>
     found === "\\\\" ? found : `\\u${(digits ?? found.charCodeAt(0).toString(16)).toUpperCase()}`,
   );
