@@ -1,5 +1,4 @@
-// Returns the records that pause the mirrors. They follow the former cluster's records, from which the mirrors' sources must have
-// been removed.
+// A restored cluster copies from the source of a mirror, and writes to it, only after an administrator has resumed the mirror.
 import {
   emptyImage,
   isFollowing,
@@ -12,7 +11,10 @@ import {
   mirrorSourceRecords,
 } from "@moldau/metadata";
 
-/** The records follow those of the former cluster, which must be without the sources of its mirrors. */
+/**
+ * Returns the records that pause the mirrors. They follow the former cluster's records, from which the mirrors' sources must
+ * have been removed.
+ */
 export function restoredMirrors(
   former: MetadataImage,
   { isReadOnly }: { isReadOnly: boolean },

@@ -31,7 +31,7 @@ export interface Outcome<Reply, Entry, Event> {
 export interface ShardMachine<Request, Reply, Entry, Event> {
   handle(call: CallId, request: Request, nowMs: number): Outcome<Reply, Entry, Event>;
   onTimer(key: string, nowMs: number): Outcome<Reply, Entry, Event>;
-  // Applies a record to the state.
+  /** Applies a record to the state. */
   replay(entry: Entry): void;
   /** The whole log is replayed: schedule the timers of the loaded state. */
   onLoaded(nowMs: number): Outcome<Reply, Entry, Event>;

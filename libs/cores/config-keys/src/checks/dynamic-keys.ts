@@ -1,4 +1,4 @@
-/** The checks below refuse dynamic values of a broker that Kafka accepts, but that would be ineffective or unusable here. */
+// Refuses dynamic values of a broker that Kafka accepts, but that would be ineffective or unusable here.
 import type { Config } from "../config";
 import { brokerConfigDefinitions, brokerDefinitionOf } from "../definitions/definitions";
 import { listenerKeyOf } from "../definitions/listener-keys";

@@ -1,6 +1,7 @@
+// Kafka's keys for features that do not exist here. They are accepted, so that Kafka's configuration files work.
 import type { KeyDeclarations } from "./definition";
 
-/** The reason why Kafka's keys for assignment intervals have no effect. Such keys are accepted, so that Kafka's files work. */
+/** The reason why Kafka's keys for assignment intervals have no effect. */
 export const atOnce = "an assignment is computed as soon as members or topics change";
 const dynamic = { mode: "cluster-wide" } as const;
 

@@ -31,10 +31,10 @@ export function clientStages(flows: readonly ClientFlow[], known: readonly Stage
     );
     if (stage === undefined) {
       const key = JSON.stringify([direction, principal, program]);
-      clients.set(key, (stage = clients.get(key) ?? newClient(flow, program)));
+      stage = clients.get(key) ?? newClient(flow, program);
+clients.set(key, stage);
     }
-    stage = clients.get(key) ?? newClient(flow, program);
-    clients.set(key, stage);}
+    addFlow(stage, flow);
   }
   return [...clients.values()];
 }
