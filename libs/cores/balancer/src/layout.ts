@@ -249,7 +249,10 @@ export class Layout {
   private addPartition(state: PartitionState): void {
     const { topic, adding, removing, isr, ownGoal, bytes = 0, copiedBytes = 0 } = state;
     let siblings = this.topics.get(topic);
-    if (siblings === undefined) this.topics.set(topic, (siblings = []));
+    if (siblings === undefined) {
+      siblings = [];
+      this.topics.set(topic, siblings);
+    }
     const replicas = removing.length === 0 ? state.replicas : state.replicas.filter((id) => !removing.includes(id));
     const slot = { state, siblings, bytes, replicas, isTaken: false };
     siblings.push(slot);

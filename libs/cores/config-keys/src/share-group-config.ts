@@ -41,9 +41,15 @@ export function shareGroupConfigOf(
 ): ShareGroupConfig {
   const values = image.configs(GROUP_RESOURCE, groupId);
   let ofNode = known.get(config);
-  if (ofNode === undefined) known.set(config, (ofNode = new WeakMap()));
+  if (ofNode === undefined) {
+    ofNode = new WeakMap();
+    known.set(config, ofNode);
+  }
   let settings = ofNode.get(values);
-  if (settings === undefined) ofNode.set(values, (settings = read(values, config)));
+  if (settings === undefined) {
+    settings = read(values, config);
+    ofNode.set(values, settings);
+  }
   return settings;
 }
 

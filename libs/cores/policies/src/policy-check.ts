@@ -142,7 +142,10 @@ export class PolicyCheck {
 
   private matches(policy: TopicPolicy, name: string): boolean {
     let pattern = compiled.get(policy);
-    if (pattern === undefined) compiled.set(policy, (pattern = this.rules.compile(policy.namePattern!)));
+    if (pattern === undefined) {
+      pattern = this.rules.compile(policy.namePattern!);
+      compiled.set(policy, pattern);
+    }
     // Only a release with other limits can have stored an invalid pattern.
     if (typeof pattern === "string") return false;
     this.patternWork += pattern.size * name.length;

@@ -41,7 +41,10 @@ export class ExpiringClients<T extends Expiring> {
       this.sweep(nowMs);
       if (this.known >= this.max) this.dropOldest();
       ofUser = this.byNames.get(user);
-      if (ofUser === undefined) this.byNames.set(user, (ofUser = new Map()));
+      if (ofUser === undefined) {
+        ofUser = new Map();
+        this.byNames.set(user, ofUser);
+      }
       found = make();
       ofUser.set(clientId, found);
       this.known++;

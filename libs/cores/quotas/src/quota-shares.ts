@@ -24,7 +24,10 @@ export class QuotaShares {
   divided(key: string, quota: LimitedQuota, nowMs: number): QuotaShare {
     const { limit } = quota;
     let clients = this.byKey.get(key);
-    if (clients === undefined) this.byKey.set(key, (clients = new ExpiringClients()));
+    if (clients === undefined) {
+      clients = new ExpiringClients();
+      this.byKey.set(key, clients);
+    }
     const share = clients.get(quota, nowMs, () => new QuotaShare(limit, this, nowMs));
     share.limit = limit;
     return share;

@@ -110,7 +110,10 @@ export class QuotaTable {
 
   private quotasOf(user: string): UserQuotas {
     let quotas = this.users.get(user);
-    if (quotas === undefined) this.users.set(user, (quotas = newUserQuotas()));
+    if (quotas === undefined) {
+      quotas = newUserQuotas();
+      this.users.set(user, quotas);
+    }
     return quotas;
   }
 }

@@ -30,12 +30,16 @@ export class SampledSum {
   record(value: number, nowMs: number): void {
     const { samples, sampleMs } = this.options;
     let sample = this.ring[this.current];
-    if (sample === undefined) this.ring.push((sample = newSample(nowMs)));
-    else if (nowMs - sample.startMs >= sampleMs) {
+    if (sample === undefined) {
+      sample = newSample(nowMs);
+      this.ring.push(sample);
+    } else if (nowMs - sample.startMs >= sampleMs) {
       this.current = (this.current + 1) % (samples + 1);
       sample = this.ring[this.current];
-      if (sample === undefined) this.ring.push((sample = newSample(nowMs)));
-      else reset(sample, nowMs);
+      if (sample === undefined) {
+        sample = newSample(nowMs);
+        this.ring.push(sample);
+      } else reset(sample, nowMs);
     }
     sample.value += value;
     sample.count++;

@@ -109,12 +109,21 @@ export class AclAccess implements Access {
 
   private decisionsOf({ principal, host, tenant }: Requester, type: AclResourceType): Decisions {
     let byPrincipal = tenant === undefined ? this.decisions : this.decisionsInTenants.get(tenant);
-    if (byPrincipal === undefined) this.decisionsInTenants.set(tenant!, (byPrincipal = new Map()));
+    if (byPrincipal === undefined) {
+      byPrincipal = new Map();
+      this.decisionsInTenants.set(tenant!, byPrincipal);
+    }
     let byHost = byPrincipal.get(principal);
-    if (byHost === undefined) byPrincipal.set(principal, (byHost = new Map()));
+    if (byHost === undefined) {
+      byHost = new Map();
+      byPrincipal.set(principal, byHost);
+    }
     const key = this.index.names(host) ? host : WILDCARD;
     let byType = byHost.get(key);
-    if (byType === undefined) byHost.set(key, (byType = []));
+    if (byType === undefined) {
+      byType = [];
+      byHost.set(key, byType);
+    }
     return (byType[type] ??= new Map());
   }
 

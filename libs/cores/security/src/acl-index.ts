@@ -149,7 +149,10 @@ export class AclIndex {
   private add(acl: AclEntry): void {
     const key = keyOf(acl.resourceType, acl.resourceName);
     let patterns = this.byPrincipal.get(acl.principal);
-    if (patterns === undefined) this.byPrincipal.set(acl.principal, (patterns = new NamePatterns()));
+    if (patterns === undefined) {
+      patterns = new NamePatterns();
+      this.byPrincipal.set(acl.principal, patterns);
+    }
     const acls = patterns.get(key, isPrefix(acl));
     if (acls === undefined) patterns.set(key, isPrefix(acl), new Map([[acl.id, acl]]));
     else acls.set(acl.id, acl);

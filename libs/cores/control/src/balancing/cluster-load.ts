@@ -123,9 +123,15 @@ export class ClusterLoad {
 
   private entryOf(topicId: Uuid, partition: number): PartitionLoad {
     let topic = this.topics.get(topicId);
-    if (topic === undefined) this.topics.set(topicId, (topic = new Map()));
+    if (topic === undefined) {
+      topic = new Map();
+      this.topics.set(topicId, topic);
+    }
     let load = topic.get(partition);
-    if (load === undefined) topic.set(partition, (load = { topicId, partition, bytes: 0, writeRate: 0, readRate: 0 }));
+    if (load === undefined) {
+      load = { topicId, partition, bytes: 0, writeRate: 0, readRate: 0 };
+      topic.set(partition, load);
+    }
     return load;
   }
 }

@@ -33,7 +33,10 @@ export class OwnedPartitions {
       const { onlyA: released, onlyB: taken } = compareLists(listOf(before, topicId), listOf(after, topicId));
       if (released.length + taken.length === 0) continue;
       let counts = this.counts.get(topicId);
-      if (counts === undefined) this.counts.set(topicId, (counts = new TimelineMap(this.timeline)));
+      if (counts === undefined) {
+        counts = new TimelineMap(this.timeline);
+        this.counts.set(topicId, counts);
+      }
       for (const partition of taken) counts.set(partition, (counts.get(partition) ?? 0) + 1);
       for (const partition of released) {
         const count = counts.get(partition) ?? 0;

@@ -64,7 +64,10 @@ function topicIdsIn(group: ConsumerGroup): (member: ConsumerMember) => ReadonlyS
   return (member) => {
     const { subscribedTopicNames: names, subscribedTopicRegex: expression } = member;
     let byExpression = known.get(names);
-    if (byExpression === undefined) known.set(names, (byExpression = new Map()));
+    if (byExpression === undefined) {
+      byExpression = new Map();
+      known.set(names, byExpression);
+    }
     let ids = byExpression.get(expression);
     if (ids !== undefined) return ids;
     ids = new Set();

@@ -41,9 +41,15 @@ export class OffsetStore {
 
   put(groupId: string, topic: string, partition: number, value: StoredOffset): void {
     let ofGroup = this.byGroup.get(groupId);
-    if (ofGroup === undefined) this.byGroup.set(groupId, (ofGroup = new TimelineMap(this.timeline)));
+    if (ofGroup === undefined) {
+      ofGroup = new TimelineMap(this.timeline);
+      this.byGroup.set(groupId, ofGroup);
+    }
     let ofTopic = ofGroup.get(topic);
-    if (ofTopic === undefined) ofGroup.set(topic, (ofTopic = new TimelineMap(this.timeline)));
+    if (ofTopic === undefined) {
+      ofTopic = new TimelineMap(this.timeline);
+      ofGroup.set(topic, ofTopic);
+    }
     ofTopic.set(partition, value);
   }
 

@@ -54,7 +54,10 @@ export class PendingOffsets {
     open.offsets.put(groupId, topic, partition, value);
     open.groupIds.add(groupId);
     let producers = this.producersByGroup.get(groupId);
-    if (producers === undefined) this.producersByGroup.set(groupId, (producers = new TimelineSet(this.timeline)));
+    if (producers === undefined) {
+      producers = new TimelineSet(this.timeline);
+      this.producersByGroup.set(groupId, producers);
+    }
     producers.add(producerId);
   }
 

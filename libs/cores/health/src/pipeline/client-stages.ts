@@ -32,7 +32,7 @@ export function clientStages(flows: readonly ClientFlow[], known: readonly Stage
     if (stage === undefined) {
       const key = JSON.stringify([direction, principal, program]);
       stage = clients.get(key) ?? newClient(flow, program);
-clients.set(key, stage);
+      clients.set(key, stage);
     }
     addFlow(stage, flow);
   }

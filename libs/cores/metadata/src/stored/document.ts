@@ -185,7 +185,10 @@ function documentOf({ name, values, recordOf }: ResourceAccess, declaration: Any
       if (stored.size === 0) return undefined;
       const at = keyAt(first, second);
       let parsed = shared.get(stored);
-      if (parsed === undefined) shared.set(stored, (parsed = new Map<string, unknown>()));
+      if (parsed === undefined) {
+        parsed = new Map<string, unknown>();
+        shared.set(stored, parsed);
+      }
       if (!parsed.has(at)) parsed.set(at, parse(stored, at));
       return parsed.get(at);
     },

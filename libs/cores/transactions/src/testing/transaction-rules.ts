@@ -108,7 +108,10 @@ export class TransactionRules {
 
   private historyOf(transactionalId: string): History {
     let history = this.histories.get(transactionalId);
-    if (history === undefined) this.histories.set(transactionalId, (history = { values: [], marked: new Set() }));
+    if (history === undefined) {
+      history = { values: [], marked: new Set() };
+      this.histories.set(transactionalId, history);
+    }
     return history;
   }
 

@@ -153,7 +153,10 @@ class Exchange {
       for (let partition = 0; partition < owners.length; partition++) {
         const list = racks.of(topicId, partition);
         let racksOf = lists.get(list);
-        if (racksOf === undefined) lists.set(list, (racksOf = list.map(numberOf)));
+        if (racksOf === undefined) {
+          racksOf = list.map(numberOf);
+          lists.set(list, racksOf);
+        }
         this.racksOf.push(racksOf);
         this.topics.push(topic);
         this.partitions.push(partition);

@@ -107,7 +107,10 @@ function inAll([first, ...others]: readonly Uuid[], partition: number, racks: Ra
 
 function take(result: Map<string, Map<Uuid, number[]>>, memberId: string, topicId: Uuid, partition: number): void {
   let assignment = result.get(memberId);
-  if (assignment === undefined) result.set(memberId, (assignment = new Map()));
+  if (assignment === undefined) {
+    assignment = new Map();
+    result.set(memberId, assignment);
+  }
   const partitions = assignment.get(topicId);
   if (partitions === undefined) assignment.set(topicId, [partition]);
   else partitions.push(partition);

@@ -70,7 +70,10 @@ function takeExcess(ownership: Ownership, quotas: readonly number[]): void {
     for (const [partition, owner] of ownership.owners(topicId).entries()) {
       if (owner === NONE || ownership.load(owner) <= (quotas[owner] ?? 0)) continue;
       let topics = partitionsOf.get(owner);
-      if (topics === undefined) partitionsOf.set(owner, (topics = new Map()));
+      if (topics === undefined) {
+        topics = new Map();
+        partitionsOf.set(owner, topics);
+      }
       const partitions = topics.get(topicId);
       if (partitions === undefined) topics.set(topicId, [partition]);
       else partitions.push(partition);
