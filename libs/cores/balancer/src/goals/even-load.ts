@@ -4,8 +4,8 @@ import { best } from "../choose";
 import type { Plan, TrafficGoal } from "../cluster";
 import { percent } from "../disks";
 import { type Layout, leaderRateOf, nameOf, replicaRateOf } from "../layout";
-import { evenTopics, evenTotals } from "./evenOutIfUneven-counts";
-import { evenWeights, type Measure } from "./evenOutIfUneven-weights";
+import { evenTopics, evenTotals } from "./even-counts";
+import { evenWeights, type Measure } from "./even-weights";
 import { meanOf } from "./level";
 
 /**
