@@ -54,7 +54,7 @@ export interface ConfigEntry {
   sensitive: boolean;
   /** One of `configTypeCodes`. */
   type: number;
-  /** Null for what has none. */
+  /** Null if the key has no documentation. */
   documentation: string | null;
   /** All values that are set for this key, the current one first. */
   synonyms: ConfigSynonym[];
@@ -126,7 +126,7 @@ function undefinedEntries(broker: BrokerLayers): ConfigEntry[] {
     });
 }
 
-/** The dynamic configuration of all brokers: for the empty resource name only that is listed. */
+/** The dynamic configuration of all brokers. DescribeConfigs lists nothing else for the empty resource name. */
 export function describeBrokerDefaults(dynamicDefault: Values): ConfigEntry[] {
   const known = [...dynamicDefault.keys()].flatMap((name) => {
     const definition = brokerConfigDefinitions.get(name);

@@ -6,7 +6,7 @@ import { acceptable, type DynamicLayers, IGNORE } from "./dynamic-layers";
 
 type Settings = ReadonlyMap<string, string>;
 
-/** One warning for each setting that only other roles than the node's read. A default value is not worth one. */
+/** One warning for each setting that none of the node's roles reads. A setting with the default value causes no warning. */
 export function settingsForOtherRoles(given: Settings, roles: readonly string[]): string[] {
   return [...given]
     .filter(([key, value]) => !isSame(key, value, brokerDefinitionOf(key)?.default ?? ""))

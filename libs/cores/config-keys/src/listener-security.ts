@@ -21,7 +21,7 @@ export interface ListenerSecurity {
 /** Keys that a listener has only for each mechanism. Source: JaasContext.loadServerContext, SaslChannelBuilder. */
 const ofMechanism: ReadonlySet<string> = new Set(["sasl.jaas.config", "sasl.server.callback.handler.class"]);
 
-/** What a listener's clients need to be let in. Source: ListenerName, ChannelBuilders. */
+/** The security settings of a listener. Source: ListenerName, ChannelBuilders. */
 export function listenerSecurity(config: Pick<Config, "text" | "isSet">, listenerName: string): ListenerSecurity {
   const protocols = protocolsOf(
     config.text("listener.security.protocol.map"),
@@ -39,7 +39,7 @@ export function listenerSecurity(config: Pick<Config, "text" | "isSet">, listene
       const found = own.find((name) => config.isSet(name));
       if (found !== undefined) return config.text(found);
       if (ofMechanism.has(key)) return undefined;
-      // The users of such a listener have names already, so Kafka asks for certificates only if the listener itself says so.
+      // SASL already authenticates the users, so Kafka asks for certificates only if the listener's own key says so.
       if (key === "ssl.client.auth" && protocol === "SASL_SSL") return "none";
       return config.isSet(key) ? config.text(key) : config.text(key) || undefined;
     },

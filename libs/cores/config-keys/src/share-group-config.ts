@@ -30,10 +30,13 @@ const DELIVERY_COUNT_MAX = 32_767;
 /** The most that Kafka allows. It bounds the memory and the stored state of a share-partition. */
 const RECORD_LOCKS_MAX = 10_000;
 
-/** Images share the values of a group until they change, and the nodes' defaults are read-only. */
+/** A cache. Metadata images share a group's values until they change, and a node's defaults are read-only. */
 const known = new WeakMap<object, WeakMap<Values, ShareGroupConfig>>();
 
-/** Cheap enough for each request: the result is the same object until the group's configuration changes. */
+/**
+ * Returns a share group's settings. It is cheap enough for each request, because the result is cached until the group's
+ * configuration changes.
+ */
 export function shareGroupConfigOf(
   image: { configs(resourceType: number, name: string): Values },
   config: Pick<Config, "number">,

@@ -21,7 +21,7 @@ export interface RaisedIncident {
   ifChanged?: true;
 }
 
-/** `topics` are the outputs whose readers are affected. The default is all of them. */
+/** Builds an incident. `topics` are the outputs whose readers are affected; the default is all outputs. */
 export function incident<Id extends IncidentId>(
   id: Id,
   facts: FactsOf<Problems[Id]["text"]> &

@@ -1,4 +1,4 @@
-// What a declaration has for each kind of problem.
+// The fields of a declaration, for each kind of problem.
 import type { HealthCheckName, HealthFinding, MirrorNote } from "@moldau/extensions";
 import type { Declaration, Text } from "./problem";
 

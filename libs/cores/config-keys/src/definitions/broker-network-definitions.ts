@@ -75,7 +75,8 @@ export const brokerNetworkRows = {
     ...high,
     inert: "listeners open when the node is ready to serve them",
   },
-  // 102,400 in Kafka. This much is still in the processor's cache when the client reads it, and needs half as many calls.
+  // Kafka's default is 102,400. A buffer of this size is still in the processor's cache when the client reads it, and needs half
+  // as many calls.
   "socket.send.buffer.bytes": {
     type: "int",
     default: 262_144,

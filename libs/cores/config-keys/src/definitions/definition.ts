@@ -44,12 +44,15 @@ export interface ConfigDefinition {
 
 type Typed<Key> = Key extends KeyDefinition ? Pick<Key, "type" | "default"> : never;
 
-/** A `KeyDefinition` with what only the keys of a cluster have. `check` gets the value as text, and `values` must match exactly. */
+/**
+ * A `KeyDefinition` with the fields that only a cluster's keys have. `check` gets the value as text, and `values` must match
+ * exactly.
+ */
 export type KeyDeclaration = (
   | Typed<KeyDefinition>
   | { type: "short"; default?: number }
   | { type: "long"; default: bigint }
-  // As Java prints it, where that differs.
+  // The default as Java prints it, if JavaScript prints it differently.
   | { type: "double"; default: `${number}` }
 ) &
   Pick<KeyDefinition, "values" | "min" | "max" | "importance"> &

@@ -79,7 +79,7 @@ export function brokerDefinitionOf(key: string): ConfigDefinition | undefined {
   return brokerConfigDefinitions.get(key) ?? brokerConfigDefinitions.get(listenerKeyOf(key)?.key ?? "");
 }
 
-/** Whether the value of a node's key must not be shown. So must those of unknown keys, since plug-ins of Kafka have passwords. */
+/** Whether the value of a node's key must be hidden. That includes unknown keys, because Kafka's plug-ins may have passwords. */
 export function isSecretKey(key: string): boolean {
   return (brokerDefinitionOf(key)?.type ?? "password") === "password";
 }

@@ -12,7 +12,10 @@ export interface KeyReaders {
 
 const limitsMessages = { roles: roleNames, effect: "raises the size limit of messages between nodes" };
 
-/** The first match counts. Every process reads the keys that match none. `readers.spec.ts` compares this with the code. */
+/**
+ * The readers of keys. The first matching pattern applies, and every process reads the keys that match none. `readers.spec.ts`
+ * compares this table with the code.
+ */
 const readers: readonly (readonly [RegExp, KeyReaders])[] = [
   [/^(log\.dirs?|min\.insync\.replicas|moldau\.disk\.reserve\.bytes)$/, { roles: ["controller", "broker"] }],
   [/^moldau\.remote\.storage\.(encryption|restore|accept|deleted)/, { roles: ["controller"] }],

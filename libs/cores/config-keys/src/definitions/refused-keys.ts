@@ -1,4 +1,4 @@
-/** What becomes of a key of Kafka that has no definition here. */
+/** How a Kafka key without a definition here is treated. */
 export interface KeyHandling {
   /** `refused`: the cluster would offer less than the value asks for. `idle`: it changes nothing. `unknown`: Kafka 4 has no such key. */
   readonly kind: "refused" | "idle" | "unknown";
@@ -36,9 +36,9 @@ const pluginKeys = {
 };
 
 /**
- * Keys for features that do not exist here, the first match counts. A value that asks for such a feature is refused: a cluster must
- * not run unprotected while its owner believes otherwise. Values that only tune it, or switch it off, change nothing, so files that
- * contain them work.
+ * Keys for features that do not exist here; the first match applies. A value that asks for such a feature is refused, because a
+ * cluster must not run unprotected while its owner believes otherwise. Values that only tune the feature or switch it off are
+ * accepted, so that existing files work.
  */
 const rules: readonly Rule[] = [
   {
@@ -87,7 +87,7 @@ const rules: readonly Rule[] = [
   },
 ];
 
-/** What becomes of a key of Kafka without a definition; undefined if it is none of them. */
+/** How a Kafka key without a definition is treated; undefined if the table does not list it. */
 export function judgementOf(key: string, value: string): KeyHandling | undefined {
   const rule = rules.find(({ keys }) => keys.test(key));
   if (rule === undefined) return undefined;

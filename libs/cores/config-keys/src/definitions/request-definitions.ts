@@ -1,6 +1,6 @@
 import type { KeyDeclarations } from "./definition";
 
-/** API names with a number each. */
+/** Validates a list of API names, each with a number. */
 function limitsByApi(value: string): string | undefined {
   const wrong = value
     .split(",")

@@ -2,7 +2,7 @@ import { type KeyDeclarations, splitList } from "./definition";
 
 const KEY_LENGTH_MIN = 16;
 
-/** The message omits the value, which is a secret. */
+/** Validates the length of a secret. The message omits the value. */
 export function longEnough(value: string): string | undefined {
   return value === "" || value.length >= KEY_LENGTH_MIN
     ? undefined

@@ -1,14 +1,14 @@
 import type { UpdateMode } from "./definition";
 import { judgementOf } from "./refused-keys";
 
-/** Keys of Kafka's that have no definition here, but may change in Kafka while its brokers run. */
+/** Kafka's keys that have no definition here, but that Kafka can change while its brokers run. */
 const clusterWide: readonly RegExp[] = [
   /^remote\.log\.index\.file\.cache\.total\.size\.bytes$/,
   /^remote\.log\.manager\.(expiration|follower)\.thread\.pool\.size$/,
   /^share\.coordinator\.cached\.buffer\.max\.bytes$/,
 ];
 
-/** Keys that only Kafka's authorizer reads, at its start: as dynamic keys its brokers take them without an effect. */
+/** Keys that only Kafka's authorizer reads, at its start. Kafka's brokers accept dynamic values for them, which have no effect. */
 const ofAuthorizer = /^(super\.users|allow\.everyone\.if\.no\.acl\.found|early\.start\.authorizer)$/;
 
 export function isOfAuthorizer(key: string): boolean {
