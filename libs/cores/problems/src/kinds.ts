@@ -40,7 +40,7 @@ export interface IncidentProblem extends Omit<Declaration, "alerts"> {
   readonly repair: Text;
 }
 
-/** What a mirror, or its preview, cannot copy as it is. Notes of the level `info` are no problems, and are not declared. */
+/** What a mirror, or its preview, cannot copy as it is. Notes of the level `info` are not problems, and are not declared. */
 export interface NoteProblem extends Declaration, Pick<MirrorNote, "kind" | "affectsData" | "isPending"> {
   /** A `problem` prevents the mirror's creation, or its promotion. */
   readonly level: "warning" | "problem";

@@ -6,7 +6,7 @@ import type { FactsOf } from "./problem";
 type Problems = typeof BALANCER_OBSTACLES;
 export type ObstacleId = keyof Problems;
 
-/** It affects no partitions yet. */
+/** Builds an obstacle that lists no partitions yet. */
 export function obstacle<Id extends ObstacleId>(
   id: Id,
   facts: FactsOf<Problems[Id]["text"]> & { goal: BalancerGoal },

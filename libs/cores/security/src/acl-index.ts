@@ -12,17 +12,17 @@ export const WILDCARD_PRINCIPAL = "User:*";
 /** Returns the principal in an ACL that matches any user of a tenant. */
 export const tenantPrincipal = (tenant: string): string => `Tenant:${tenant}`;
 
-/** `uncovered`: no ACL is about this resource, whoever it is for. */
+/** `uncovered` means that no ACL covers the resource, for any principal. */
 export type Verdict = "allowed" | "denied" | "uncovered";
 
 const { ALL, READ, WRITE, DELETE, ALTER, DESCRIBE, DESCRIBE_CONFIGS, ALTER_CONFIGS } = AclOperation;
-/** The permissions that contain another one, if they are allowed. Who is denied Read may still describe. */
+/** The permissions that imply another one. Only ALLOW implies it: a user who is denied Read may still describe. */
 const containing = new Map<AclOperation, ReadonlySet<number>>([
   [DESCRIBE, new Set([READ, WRITE, DELETE, ALTER])],
   [DESCRIBE_CONFIGS, new Set([ALTER_CONFIGS])],
 ]);
 
-/** Patterns by type of resource and name, in one string. A type is one digit. */
+/** The map key of a pattern: its resource type, which is one digit, followed by its name. */
 const keyOf = (type: number, name: string): string => `${type}${name}`;
 
 /**
@@ -44,8 +44,8 @@ export class AclIndex {
   }
 
   /**
-   * Takes over the differences to the last ACLs. What an id stands for never changes. Both maps normally have the same order, so most
-   * ids are only compared with their neighbour.
+   * Applies the differences from the previous ACLs. The ACL of an id never changes. Both maps normally have the same order, so
+   * most ids are only compared with their counterpart.
    */
   update(acls: ReadonlyMap<string, AclEntry>): void {
     const before = this.acls;
@@ -65,12 +65,12 @@ export class AclIndex {
     this.acls = acls;
   }
 
-  /** Whether some ACLs may be for this host only. To ACLs, all other hosts are alike. */
+  /** Whether an ACL may apply specifically to this host. All other hosts get the same decisions. */
   names(host: string): boolean {
     return this.ranges > 0 || this.hosts.has(host);
   }
 
-  /** DENY comes before ALLOW, however exactly each of them fits. */
+  /** Decides on an operation. A matching DENY overrides any ALLOW, even a more specific one. */
   decide(who: Requester, operation: AclOperation, type: AclResourceType, name: string): Verdict {
     const key = keyOf(type, name);
     const wildcard = name === WILDCARD ? undefined : keyOf(type, WILDCARD);
@@ -129,7 +129,7 @@ export class AclIndex {
     return allowed.some((acl) => {
       if (isForAllNames(acl)) return true;
       const denials = denied.matching(acl.resourceName);
-      // Of the names with a prefix, a literal DENY takes a single one.
+      // A literal DENY excludes only one of the names that a prefix allows.
       return isPrefix(acl) ? !denials.includes(true) : denials.length === 0;
     });
   }

@@ -2,7 +2,7 @@ import { type AbortedTransaction, type ProducerSnapshotEntry, ProducerState } fr
 import { batchesOf, checkCrc, crc32c, isControl, lastOffset, readControlMarker } from "@moldau/record-batch";
 import { type EpochStart, type Extent, type Manifest, maxTimestampOf, type RemoteSegment, sizeOf } from "./manifest";
 
-/** Whole batches: the unit in which a segment is downloaded, verified and cached. */
+/** A run of whole batches. It is the unit in which a segment is downloaded, verified and cached. */
 export interface Chunk extends Extent {
   readonly position: number;
   readonly crc32c: number;
@@ -23,7 +23,7 @@ export interface SegmentIndex {
   readonly origin?: SegmentOrigin;
 }
 
-/** What the manifest has of a segment and of its place, so that a lost manifest can be rebuilt from the indexes. */
+/** The manifest's data about a segment and its position, so that a lost manifest can be rebuilt from the indexes. */
 export interface SegmentOrigin extends Pick<Manifest, "mode" | "logStartOffset" | "cleanOffset"> {
   readonly generation: number;
   readonly segment: RemoteSegment;
@@ -53,7 +53,7 @@ export interface IndexerOptions {
   baseOffset: number;
   /** The state at `baseOffset`. */
   producers: readonly ProducerSnapshotEntry[];
-  /** A chunk is larger only if it has a single batch. */
+  /** The size limit of a chunk. Only a chunk with a single batch may be larger. */
   chunkBytes: number;
   nowMs: number;
 }
