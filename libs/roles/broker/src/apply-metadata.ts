@@ -65,9 +65,9 @@ export class MetadataApplier {
   readonly #placement: LogPlacement;
   /** Logs that are being deleted, by partition: a new log of the same partition waits for it. */
   readonly #removing = new Map<string, Promise<void>>();
-  /** The last opening for each `topic-partition`, whatever the topic id. */
+  /** The latest attempt to open a log with each `topic-partition` name, whatever the topic id. The next attempt waits for it. */
   readonly #openingByName = new Map<string, Promise<void>>();
-  #setStraysAside = false;
+  #hasSetStraysAside = false;
   /** The metadata include this incarnation's registration; see `#checkRegistration`. */
   #isRegistered = false;
   #onRegistered: () => void = () => undefined;
@@ -120,7 +120,7 @@ export class MetadataApplier {
   }
 
   #apply(delta: MetadataDelta, image: MetadataImage): void {
-    // Nodes first: a fenced replica must not delay commits of the changes below.
+    // Node changes are applied first, because a fenced replica must not delay commits of the changes below.
     if (delta.nodes.size > 0) this.#applyNodes(image);
     for (const topic of delta.topics.values()) {
       if (topic.kind === "deleted") this.#deleteTopic(topic.id, topic.name, image);
@@ -194,7 +194,7 @@ export class MetadataApplier {
     } else if (hosted) {
       this.#assign(hosted);
     } else if (!partitions.openingOf(topicId, partition)) {
-      // Metadata changes that arrive in the meantime are applied when it is open.
+      // Metadata changes that arrive in the meantime are applied when the log is open.
       let failed = false;
       const opening = this.#open(topicId, partition).catch((error: unknown) => {
         failed = true;
@@ -392,11 +392,11 @@ export class MetadataApplier {
     if (lastUpload) this.#openingByName.set(hosted.name, removal);
   }
 
-  /** When the metadata are complete: removes the logs that they do not place here. */
+  /** Sets aside the logs of replicas that are not assigned to this broker. It acts once, when the metadata have caught up. */
   setStraysAside(): void {
     const { context, store } = this.#options;
-    if (this.#setStraysAside || !this.#isRegistered || !context.observer.caughtUp) return;
-    this.#setStraysAside = true;
+    if (this.#hasSetStraysAside || !this.#isRegistered || !context.observer.caughtUp) return;
+    this.#hasSetStraysAside = true;
     const { image } = context.observer;
     for (const { topicId, partition, path } of [...store.futureLogs()]) {
       if (image.partition(topicId!, partition)?.replicas.includes(context.nodeId)) continue;
@@ -408,7 +408,7 @@ export class MetadataApplier {
     for (const log of [...store.logs()]) {
       const { topicId, topic, partition } = log;
       if (topicId === undefined || this.#removing.has(keyOf(topicId, partition))) continue;
-      // If that is a new topic with the same name, opening it deletes this log.
+      // The assigned partition may belong to a new topic with the same name. Opening that partition then deletes this log.
       if (image.topicsByName.get(topic)?.partitions[partition]?.replicas.includes(context.nodeId)) continue;
       void this.#releaseStray(log);
     }

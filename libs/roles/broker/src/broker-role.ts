@@ -79,7 +79,7 @@ import { TransactionVerification } from "./requests/transaction-verification";
 import { createWriteMarkers } from "./requests/write-markers";
 import { DELETED_SEGMENTS_CHECK_MS, TenantStorage } from "./tenant-storage";
 
-/** The storage role: keeps the logs of its partitions, leads or follows them, answers the Broker service. */
+/** The storage role: keeps the logs of its partitions, leads or follows them, and implements the Broker service. */
 export const brokerRole: Role<"broker"> = createBrokerRole();
 
 /** A broker with another remote storage than the configured one, for tests. */
@@ -102,7 +102,7 @@ async function startBroker(context: RoleContext<"broker">, tieringOptions: Tieri
   });
   await tiering.check(directories);
 
-  // Set when the logs are open; a directory may fail before.
+  // This stays undefined until the logs are open. A directory may fail before then.
   let running: BrokerParts | undefined = undefined;
   const store = await openStore(context, directories, clusterId, (event) => {
     // Otherwise this broker would stay eligible to lead, and the complete replicas would truncate their logs to match.
@@ -118,7 +118,7 @@ async function startBroker(context: RoleContext<"broker">, tieringOptions: Tieri
   const setAside = await SetAsideFiles.open(context, store, losses);
   const applied = await AppliedMetadata.open(context, store);
   if (applied.acceptsOlder) facts = { ...facts, previousNodeEpoch: -1, previousIncarnationIds: [] };
-  // Before the controller can know this incarnation: the broker may be killed between its registration and the reply.
+  // The incarnation is recorded before it registers, because the broker may be killed between its registration and the reply.
   await recordRunningIncarnation(context, store, {
     brokerEpoch: facts.previousNodeEpoch,
     incarnationIds: [...facts.previousIncarnationIds, incarnationId],
@@ -191,7 +191,7 @@ async function startBroker(context: RoleContext<"broker">, tieringOptions: Tieri
   };
 }
 
-/** What exists when the logs are open. */
+/** The components that exist as soon as the logs are open. `createParts` builds the others from them. */
 interface BrokerBase {
   store: LogStore;
   registration: NodeRegistration;
@@ -219,7 +219,7 @@ interface BrokerParts extends BrokerBase {
   housekeeping: Housekeeping;
 }
 
-/** A log directory failed: its replicas go offline, and the controller hears of it. */
+/** Takes the replicas of a failed log directory offline, and reports the failure to the controller. */
 function onDirectoryOffline(context: RoleContext<"broker">, directory: string, parts: BrokerParts | undefined): void {
   void forgetIncarnation(context.disk, directory);
   if (!parts) return;
@@ -229,7 +229,8 @@ function onDirectoryOffline(context: RoleContext<"broker">, directory: string, p
     if (hosted.log.directory !== directory) continue;
     hosted.fail();
     fetchers.unfollow(hosted);
-    // If the controller knows the replica in another directory, or in none, only this makes it elect another leader.
+    // If the controller knows the replica in another directory, or in none, only a new directory assignment makes it elect
+    // another leader.
     hosted.announcedDirectory = undefined;
     assignments.note(hosted);
   }
@@ -387,7 +388,7 @@ function createCore(context: RoleContext<"broker">, parts: BrokerParts): BrokerC
   };
 }
 
-/** Returns how to remove them. */
+/** Registers the broker's gauges. Returns a function that removes them. */
 function registerGauges(
   { clock, config, disk, observer, telemetry }: RoleContext<"broker">,
   parts: BrokerParts,

@@ -8,7 +8,10 @@ import type { Partitions } from "./partitions/partitions";
 
 /** Retention and compaction change sizes without any traffic. Each report checks this many replicas for that, in rotation. */
 const CHECKED_PER_REPORT = 256;
-/** Without a request for so long, the balancer is off. Counting then stops, because it would keep deleted partitions in memory. */
+/**
+ * If no report is requested for this long, the balancer is assumed to be off. Counting then stops, because it would keep deleted
+ * partitions in memory.
+ */
 const UNUSED_MS = 60_000;
 
 interface Traffic {
@@ -21,9 +24,9 @@ export class LoadReporter {
   readonly #context: RoleContext<"broker">;
   readonly #partitions: Pick<Partitions, "all" | "get">;
   readonly #store: Pick<LogStore, "directories" | "futureLogs">;
-  /** The traffic since the last report; undefined while no controller asks. */
+  /** The traffic since the last report; undefined while no controller requests reports. */
   #traffic: Map<HostedPartition, Traffic> | undefined;
-  /** The sizes that the controller knows. It assumes 0 for the others. */
+  /** The log sizes that were last reported. The controller assumes 0 for a replica that was never reported. */
   readonly #sizes = new WeakMap<HostedPartition, number>();
   #rotation: Iterator<HostedPartition, void> | undefined;
   #machine: string | undefined;

@@ -12,7 +12,7 @@ interface Observed {
   transactionTimeoutMaxMs: number;
 }
 
-/** Gauges over all partitions, computed at each scrape. Returns how to remove them. */
+/** Gauges over all partitions, computed at each scrape. Returns a function that removes them. */
 export const partitionGauges = sharedGauges<Observed>((metrics, all) => {
   registerGauges(metrics, function* () {
     for (const some of all) yield* some.partitions.all();

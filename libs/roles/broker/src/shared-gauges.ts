@@ -1,8 +1,8 @@
 import type { Metrics } from "@moldau/telemetry";
 
 /**
- * Registers gauges once for the brokers that share a process, and so its metrics. The gauges read all that is observed.
- * Returns a function that observes one more, and returns how to end that.
+ * Registers gauges only once, because brokers in the same process share one metrics registry. Each broker calls the returned
+ * function to add itself to the set that the gauges read. That call returns a function that removes the broker again.
  */
 export function sharedGauges<T>(
   register: (metrics: Metrics, all: ReadonlySet<T>) => void,

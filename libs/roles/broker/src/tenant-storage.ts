@@ -22,7 +22,10 @@ export function storedBytesOf(partitions: Partitions, image: MetadataImage): Amo
   return bytes;
 }
 
-/** The tenants' limits on stored bytes. Followers, mirrors, markers and the dead letters of queues are never rejected, but count. */
+/**
+ * The tenants' limits on stored bytes. Replicated and mirrored batches, transaction markers and the dead letters of queues count
+ * toward the limit, but are never rejected.
+ */
 export class TenantStorage {
   readonly #meter: TenantMeter;
 
@@ -33,7 +36,7 @@ export class TenantStorage {
     this.#meter = new TenantMeter(context, "storedBytes", (image) => storedBytesOf(partitions, image));
   }
 
-  /** Counts a producer's batch for all replicas, or rejects it. */
+  /** Charges a producer's batch to its tenant, once for each replica. Returns an error if the tenant is at its limit. */
   admit(hosted: HostedPartition, header: BatchHeader): { error: KafkaErrorCode; message: string } | undefined {
     if (!this.#meter.isLimited || this.#isWithinReserve(hosted.topic)) return undefined;
     // The producer of a batch that is already in the log must get its offset.

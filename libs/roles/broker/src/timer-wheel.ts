@@ -10,9 +10,9 @@ export interface WheelTimer {
 
 class Entry implements WheelTimer {
   constructor(
-    /** The tick at which it is due. */
+    /** The tick at which the timer is due. A tick is the monotonic time in units of SLOT_MS. */
     readonly dueTick: number,
-    /** Dropped when cancelled: the closure may hold a request's bytes. */
+    /** The callback; undefined once the timer is cancelled, because the closure may hold a request's bytes. */
     public run: (() => void) | undefined,
     private readonly cancelled: (dueTick: number) => void,
   ) {}
@@ -23,9 +23,9 @@ class Entry implements WheelTimer {
 }
 
 /**
- * Deadlines of waiting requests: there are thousands, and nearly all are cancelled. Setting one is a push, cancelling sets a field. One
- * Node timer fires at the next slot that has entries, so that an idle broker is not woken a hundred times a second. Timers fire up to
- * 10 ms late, and never early: clients measure how long a fetch waits.
+ * Tracks the deadlines of waiting requests. There are thousands, and nearly all are cancelled, so setting and cancelling a timer
+ * must be cheap. One Node timer fires at the next slot that has entries, so that an idle broker is not woken a hundred times a
+ * second. Timers fire up to 10 ms late, and never early: clients measure how long a fetch waits.
  */
 export class TimerWheel {
   readonly #clock: Clock;
@@ -33,7 +33,7 @@ export class TimerWheel {
   #tick: number;
   #entries = 0;
   #sleep: Timer | undefined;
-  /** When `#sleep` ends. */
+  /** The tick at which `#sleep` fires; Infinity if no Node timer is set. */
   #wakeTick = Infinity;
 
   constructor(clock: Clock) {

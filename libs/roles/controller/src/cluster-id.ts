@@ -28,8 +28,9 @@ export class ClusterIdentity {
 
   private constructor(
     private readonly options: ClusterIdentityOptions,
-    /** "" until the log contains it. */
+    /** The cluster id; "" while it is unknown. */
     public clusterId: string,
+    /** Whether `meta.properties` existed at the start. */
     private readonly known: boolean,
   ) {}
 

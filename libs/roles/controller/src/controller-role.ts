@@ -84,7 +84,7 @@ async function startController(context: RoleContext<"controller">, bucketOptions
     nodeId,
     configured: config.string("moldau.cluster.id"),
   });
-  // Only the beginning of a cluster needs it, so a damaged file does no harm afterwards.
+  // The first records are needed only to create a cluster, so a damaged file does no harm afterwards.
   const formatted = await firstRecords(context, directory).catch((error: unknown) => error as Error);
   const mayCreate = await mayCreateCluster(context, directory);
   const waiting = new WaitingBrokers();
@@ -99,7 +99,7 @@ async function startController(context: RoleContext<"controller">, bucketOptions
   });
   storage.start();
 
-  // No `await` before all listeners are registered: the quorum calls them from the next turn of the event loop on.
+  // No `await` before all listeners are registered: the quorum calls them from the next event-loop iteration on.
   const parts: ControllerParts = createParts(context, {
     settings,
     identity,
@@ -181,17 +181,17 @@ async function startController(context: RoleContext<"controller">, bucketOptions
   };
 }
 
-/** What exists when the metadata log is open. */
+/** The components that exist as soon as the metadata log is open. `createParts` builds the others from them. */
 interface ControllerBase {
   settings: ControlSettings;
   identity: ClusterIdentity;
-  /** How a new cluster is to begin, or why that cannot be read. */
+  /** The first records of a new cluster, or the error that prevented reading them. */
   formatted: readonly MetadataRecord[] | Error;
   quorum: Quorum;
   waiting: WaitingBrokers;
   /** With tiered storage, a new cluster begins only after the active controller has read the bucket. */
   hasBucket: boolean;
-  /** Whether the bucket may be newer than the metadata log. */
+  /** Whether metadata changes are held back, because the bucket may be newer than the metadata log. */
   isHeld(): boolean;
 }
 

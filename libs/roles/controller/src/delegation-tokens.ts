@@ -6,7 +6,7 @@ import { tokenHmac } from "@moldau/sasl";
 import type { Logger } from "@moldau/telemetry";
 import { type ControllerQueue, NotActiveError } from "./metadata/controller-queue";
 
-/** Tokens that are removed by one decision. The next one continues. */
+/** The most expired tokens that one decision removes. The next decision removes the rest. */
 const REMOVED_MAX = 1_000;
 
 /** What the controller knows about delegation tokens beside the metadata (KIP-48). */
@@ -58,7 +58,10 @@ export interface TokenExpiryOptions {
   readonly log: Pick<Logger, "info" | "error">;
 }
 
-/** Removes expired tokens at intervals. They are of no use before that, since each node compares the times. */
+/**
+ * Removes expired tokens at intervals. An expired token is rejected even before its removal, since each node checks the expiry
+ * time.
+ */
 export function startTokenExpiry(options: TokenExpiryOptions): { stop(): void } {
   const { queue, image, isActive, nowMs, log } = options;
   const remove = async () => {

@@ -8,7 +8,7 @@ import { type ControllerQueue, isTemporaryFailure } from "./metadata/controller-
 import type { MetadataLog } from "./metadata/metadata-log";
 
 export interface BucketOptions {
-  /** Without it, a restore checks SQL queries as if they were streams applications. */
+  /** Loads the SQL engine. Without it, a restore checks SQL queries as if they were streams applications. */
   readonly loadSql?: LoadSql;
   /** The simulation replaces the store. */
   openStore?(this: void, context: RoleContext<"controller">): ReturnType<typeof openBucket>;
@@ -18,7 +18,7 @@ export interface BucketParts {
   readonly queue: Pick<ControllerQueue, "decideEarly">;
   readonly metadata: Pick<MetadataLog, "image" | "onChange">;
   readonly identity: { readonly clusterId: string };
-  /** How a new cluster is to begin, or why that cannot be read. */
+  /** The first records of a new cluster, or the error that prevented reading them. */
   readonly formatted: readonly MetadataRecord[] | Error;
   bootstrap(): Promise<void>;
 }

@@ -14,8 +14,8 @@ export interface MetadataDisk {
 
 /**
  * The disk of the metadata log. It may use the whole reserve, because deleting a topic or lowering its retention frees space. If no
- * space is left at all, a controller that has other voters and no broker in its process gives up, so that another one takes over. Any
- * other controller waits for space: its end would also end the reads of its cluster or its broker.
+ * space is left at all, a controller that has other voters and no broker in its process fails, so that another one takes over.
+ * Any other controller waits for space, because its exit would also stop reads from its cluster or its broker.
  */
 export function metadataDisk(
   context: RoleContext<"controller">,

@@ -26,7 +26,10 @@ export function startMutationQuotas(options: {
   const ofTenants = new MutationQuotas(window);
   let tenants: ReadonlyMap<string, Tenant> | undefined;
   metadata.onChange((delta) => {
-    if (tenants !== tenantsOf(delta.after)) ofTenants.update(tenantEntries((tenants = tenantsOf(delta.after))));
+    if (tenants !== tenantsOf(delta.after)) {
+      tenants = tenantsOf(delta.after);
+      ofTenants.update(tenantEntries(tenants));
+    }
     if (delta.clientQuotasChanged) quotas.update(delta.after.clientQuotas.values());
   });
   const gauge = (name: string, help: string, read: (reading: { rate: number; tokens: number | undefined }) => number) =>

@@ -35,12 +35,13 @@ export function tenantLedgers(
   function exchange({ nodeId, own }: TenantUsageRequest): TenantAmounts[] {
     const { image } = metadata;
     const nowMs = clock.monotonicMs();
+    // A request without usage of its own only reads the totals.
     if (own.length === 0) {
       const measured = MEASURED.flatMap((limit) => listed(limit, usage.totals(limit, image, { nowMs })));
       return [...measured, ...listed("connections", connections.totals(nowMs))];
     }
     return own.flatMap(({ limit: name, amounts }) => {
-      // A later release may measure more.
+      // A node of a later release may report limits that this controller does not know.
       const limit = MEASURED.find((each) => each === name);
       if (limit === undefined) return [];
       usage.report(limit, nodeId, new Map(amounts.map(({ tenant, value }) => [tenant, value])));

@@ -56,7 +56,10 @@ export const coordinatorRole: Role<"coordinator"> = {
   },
 };
 
-/** A request or answer above this size is handled in a turn of its own. If all roles share a process, the gateway has just encoded it. */
+/**
+ * A request or response above this size is handled in an event-loop iteration of its own. If all roles share a process, the
+ * gateway has just encoded it.
+ */
 const LARGE_BYTES = 250_000;
 
 function nextTurn(): Promise<void> {
@@ -234,8 +237,8 @@ function apiContext(context: RoleContext<"coordinator">, parts: CoordinatorParts
 }
 
 /**
- * `serves`: whether the metadata is as new as this start of the node. Older metadata may lack topics and features, and clients would take
- * these errors for permanent.
+ * Implements the Coordinator service. `serves` returns whether the metadata include this node's current registration. Older
+ * metadata may lack topics and features, and clients would take these errors for permanent.
  */
 function coordinatorService(
   { nodeId, telemetry }: RoleContext<"coordinator">,

@@ -11,7 +11,10 @@ export function createFindGroups(
   states: () => Iterable<GroupState>,
   clock: Pick<Clock, "monotonicMs">,
 ): (request: FindGroupsRequest, call: { callerNodeId: number }) => Promise<FindGroupsReply> {
-  /** The gateway that has sent the last request, and the time of another gateway's, by member and partition. */
+  /**
+   * By member and partition: the gateway that sent the last request, its time, and the time of the last request from any other
+   * gateway.
+   */
   const askers = new BoundedMap<string, { gatewayId: number; atMs: number; otherMs: number }>(PARTITIONS_MAX);
 
   function isFetchedElsewhere(key: string, gatewayId: number): boolean {

@@ -22,7 +22,7 @@ export type AdvertisePolicy =
 export type GatewayPolicy = {
   listener: string;
   own: Address;
-  /** The clients that the addresses are for, 0 to CLIENT_SHARES - 1. */
+  /** The share of the clients that the addresses are for, from 0 to CLIENT_SHARES - 1. */
   share?: number;
   pool?: string;
   pins?: ClientPlan["pins"];
@@ -41,9 +41,12 @@ interface ByName {
   hostPattern: string;
 }
 
-/** Clients are divided into as many shares, so that the clients of one node spread over more than one gateway. */
+/** Clients are divided into this many shares, so that the clients of one node spread over more than one gateway. */
 export const CLIENT_SHARES = 256;
-/** Shares that are equal modulo this number have the same hash. Earlier releases have only so many, and must agree. */
+/**
+ * Shares that are equal modulo this number have the same hash. Earlier releases have only this many shares, and must compute the
+ * same addresses.
+ */
 export const HASHED_SHARES = 16;
 
 /** The share of a client: the same for all of its connections, at every gateway. */
@@ -155,7 +158,7 @@ function isGatewayThatListsCoordinators({ roles, fenced, endpoints }: Advertised
   return roles.includes("gateway") && !fenced && !endpoints.has(BROKERS_ONLY_MARKER);
 }
 
-/** Whether a client may have an address for the node. For a coordinator, it has one from before an upgrade. */
+/** Whether a client may have an address for the node. A client may still have a coordinator's address from before an upgrade. */
 export function isAddressable(node: Pick<AdvertisedNode, "roles" | "endpoints">): boolean {
   return node.roles.includes("broker") || (node.roles.includes("coordinator") && !isEphemeral(node));
 }
@@ -251,7 +254,7 @@ export function successorOf(
   return others.some(({ host, port }) => host === own.host && port === own.port) ? "same address" : "other address";
 }
 
-/** Hashes a pair of node ids to 32 bits, in every process alike. */
+/** Hashes a pair of node ids to 32 bits, with the same result in every process. */
 function hashOf(nodeId: NodeId, gatewayId: NodeId): number {
   let hash = Math.imul(nodeId, 0x9e3779b1) ^ Math.imul(gatewayId, 0x85ebca77);
   hash = Math.imul(hash ^ (hash >>> 15), 0x2c1b3c6d);

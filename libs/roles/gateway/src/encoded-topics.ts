@@ -10,10 +10,16 @@ const caches = new WeakMap<MetadataImage["brokers"], Map<string, EncodedTopics>>
 
 export function encodedTopicsFor({ listener, version }: Call, { brokers }: MetadataImage): EncodedTopics {
   let variants = caches.get(brokers);
-  if (variants === undefined) caches.set(brokers, (variants = new Map()));
+  if (variants === undefined) {
+    variants = new Map();
+    caches.set(brokers, variants);
+  }
   const key = `${listener} ${version}`;
   let topics = variants.get(key);
-  if (topics === undefined) variants.set(key, (topics = new EncodedTopics(version)));
+  if (topics === undefined) {
+    topics = new EncodedTopics(version);
+    variants.set(key, topics);
+  }
   return topics;
 }
 

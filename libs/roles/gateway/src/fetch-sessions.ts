@@ -13,20 +13,20 @@ export interface WantedPartition {
 }
 
 /** The last response for a partition, so that the next one can omit it if nothing has changed. */
-interface Answered {
+interface SentOffsets {
   highWatermark: number;
   lastStableOffset: number;
   logStartOffset: number;
 }
 
 /** A partition's result, as far as a session needs it. */
-export interface SessionResult extends Answered {
+export interface SessionResult extends SentOffsets {
   errorCode: number;
   divergingEpoch: number;
   preferredReadReplica: number;
 }
 
-interface SessionPartition extends Answered {
+interface SessionPartition extends SentOffsets {
   wanted: WantedPartition;
   /** False before the first response, and after an error: the next response includes it, when the error may be gone. */
   isAnswered: boolean;
@@ -64,9 +64,15 @@ class Session {
 
   want(wanted: WantedPartition): void {
     let partitions = this.#topics.get(this.#keyOf(wanted));
-    if (partitions === undefined) this.#topics.set(this.#keyOf(wanted), (partitions = new Map()));
+    if (partitions === undefined) {
+      partitions = new Map();
+      this.#topics.set(this.#keyOf(wanted), partitions);
+    }
     const known = partitions.get(wanted.partition);
-    if (known !== undefined) return void (known.wanted = wanted);
+    if (known !== undefined) {
+      known.wanted = wanted;
+      return;
+    }
     const rank = ++this.#lastRank;
     const added = { wanted, isAnswered: false, rank, highWatermark: -1, lastStableOffset: -1, logStartOffset: -1 };
     partitions.set(wanted.partition, added);
@@ -104,7 +110,10 @@ class Session {
   }
 }
 
-/** The order of the cache is exact to this much: moving a session at each request would make its Map rebuild its table. */
+/**
+ * A session moves to the end of the cache's order at most this often. Moving it at each request would make its Map rebuild its
+ * table.
+ */
 const MOVE_MS = 1_000;
 const FINAL_EPOCH = -1;
 const INITIAL_EPOCH = 0;
@@ -116,7 +125,7 @@ export interface FetchSessionLimits {
   evictionMs: number;
 }
 
-/** The partitions to read, and how to answer. */
+/** One Fetch request within its session: the partitions to read, and which results belong in the response. */
 export class FetchContext {
   readonly sessionId: number;
   /** The number of `partitions`. */
@@ -164,7 +173,7 @@ export interface FetchSessionRequest {
 
 /**
  * Incremental fetch sessions (KIP-227): a consumer names a partition once, and then only changes. Sessions are a cache: a gateway
- * that does not know one answers FETCH_SESSION_ID_NOT_FOUND, and the client starts again with a full fetch. Source:
+ * that does not know one returns FETCH_SESSION_ID_NOT_FOUND, and the client starts again with a full fetch. Source:
  * kafka.server.FetchSession.
  *
  * - (none) → open: a request with epoch 0, if the cache has room.

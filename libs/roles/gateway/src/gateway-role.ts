@@ -206,7 +206,7 @@ async function startGateway(context: RoleContext<"gateway">, options: GatewayOpt
     if (shared) gateway.coordinatorResets.follow(image.brokers);
   });
   const endpoints = shared ? served.map((each) => each.endpoint) : [{ ...endpoint, port: endpoint.port || bound }];
-  // Other nodes reach it there, for example to have a change of its configuration validated.
+  // Other nodes reach this gateway at its RPC endpoint, for example to have a change of its configuration validated.
   const forRoles = advertisedEndpoints(context).filter(({ name }) => name === "RPC");
   const registration = startNodeRegistration(context, "gateway", { endpoints: [...endpoints, ...forRoles] });
   registerGauges(context, gateway);
@@ -255,7 +255,7 @@ async function startGateway(context: RoleContext<"gateway">, options: GatewayOpt
   };
 }
 
-/** Returns how to stop it. */
+/** Opens and closes listeners as the `listeners` setting changes. Returns a function that stops this. */
 function followListeners(config: RoleContext["config"], listeners: ClientListeners): () => void {
   const follow = (): void => void listeners.follow(clientListeners(config));
   // The stored value may have arrived while the ports were opened.
@@ -294,11 +294,14 @@ function lateHandoverDeadline({ config, clock }: RoleContext<"gateway">, drainDe
   return config.list("process.roles").includes("broker") ? earliestMs : Math.max(earliestMs, drainDeadlineMs);
 }
 
-/** Waits for the metadata that move this gateway's addresses to others; briefly, since they are on their way. */
+/**
+ * Waits for the metadata that move this gateway's addresses to other gateways. The wait is short, since the controller has
+ * already accepted the shutdown.
+ */
 async function seeOwnShutdown({ observer, nodeId }: RoleContext<"gateway">): Promise<boolean> {
   const isSeen = () => observer.image.brokers.get(nodeId)?.inControlledShutdown !== false;
   for (let waitedMs = 0; !isSeen() && waitedMs < 1_000; waitedMs += 10) {
-    // The global timer, which the simulation replaces.
+    // This uses the global timer, which the simulation replaces.
     await sleep(10);
   }
   return isSeen();

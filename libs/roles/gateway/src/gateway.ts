@@ -52,13 +52,13 @@ export class Gateway {
   readonly audit: CallAudit | undefined;
   readonly coordinatorResets: CoordinatorResets;
   /**
-   * The listener for administrators of the controllers, as it is advertised. `isOfQuorum`: the controllers reach each other there too,
-   * so each has one.
+   * The listener for administrators of the controllers, as it is advertised. `isOfQuorum` is set if the controllers also reach
+   * each other at this listener, which means that every controller has it.
    */
   controllerListener: (Address & { readonly isOfQuorum: boolean }) | undefined;
   /** The policies of the listeners in `moldau.advertise.map`, by listener. */
   readonly furtherPolicies = new Map<string, AdvertisePolicy>();
-  /** Set while the clients of a crowd move. */
+  /** Set while the clients of a crowd move to another gateway; see `ClientAddresses`. */
   crowdMove: ClientPlan["crowdMove"];
   private knownAddresses: ClientAddresses | undefined;
 
@@ -123,18 +123,19 @@ export class Gateway {
   get addresses(): ClientAddresses {
     const { image, policy, knownAddresses } = this;
     if (knownAddresses?.holdFor(image)) return knownAddresses;
-    return (this.knownAddresses = new ClientAddresses(image, {
+    this.knownAddresses = new ClientAddresses(image, {
       nodeId: this.context.nodeId,
       pool: (policy.kind !== "self" && policy.pool) || "",
       policyOf: (listener) => this.policyOf(listener),
-    }));
+    });
+    return this.knownAddresses;
   }
 
   policyOf(listener: string): AdvertisePolicy {
     return this.furtherPolicies.get(listener) ?? this.policy;
   }
 
-  /** How many brokers' clients this gateway may have: twice its equal part, since clients spread unevenly and gateways fail. */
+  /** How many brokers' clients this gateway may have: twice an equal share, since clients spread unevenly and gateways fail. */
   private brokersServed(): number {
     if (this.policy.kind === "self") return 1;
     const gateways = Math.max(2, this.addresses.gatewayIds.length);
@@ -142,8 +143,8 @@ export class Gateway {
   }
 
   /**
-   * The node that a client has addressed: the one that its port or host name stands for, or this process. Undefined at a bootstrap port, which
-   * answers for all nodes.
+   * The node that a client has addressed: the one that its port or host name stands for, or this process. Undefined at a
+   * bootstrap port, which serves all nodes.
    */
   addressedNode({ targetNode }: Pick<Call, "targetNode">): NodeId | undefined {
     if (targetNode !== undefined || this.policy.kind !== "self") return targetNode;
@@ -152,7 +153,7 @@ export class Gateway {
     return isListed || this.endpoints.of(nodeId) !== undefined ? nodeId : undefined;
   }
 
-  /** The node that answers requests without a target: this node if it stores data, else the first that is advertised. */
+  /** The node that serves requests without a target: this node if it stores data, else the first that is advertised. */
   homeNode(): NodeId {
     return this.endpoints.of(this.context.nodeId)?.nodeId ?? this.endpoints.all()[0]?.nodeId ?? -1;
   }

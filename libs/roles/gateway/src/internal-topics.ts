@@ -25,7 +25,7 @@ type Creator = Pick<Call, "requester" | "clientId">;
 
 const itself: Creator = { requester: { principal: NODE_PRINCIPAL, host: "" }, clientId: "moldau-gateway" };
 
-/** Creations in progress, so that a crowd of clients causes one request to the controller. */
+/** Creations in progress, so that many clients cause only one request to the controller. */
 const underWay = new WeakMap<Gateway, Map<string, Promise<number>>>();
 
 /**
@@ -34,7 +34,10 @@ const underWay = new WeakMap<Gateway, Map<string, Promise<number>>>();
  */
 export function createTopicOnce(gateway: Gateway, topic: WantedTopic, wantedBy: Creator = itself): Promise<number> {
   let creations = underWay.get(gateway);
-  if (!creations) underWay.set(gateway, (creations = new Map()));
+  if (!creations) {
+    creations = new Map();
+    underWay.set(gateway, creations);
+  }
   let creation = creations.get(topic.name);
   if (!creation) {
     creation = create(gateway, topic, wantedBy).finally(() => creations.delete(topic.name));

@@ -38,7 +38,7 @@ export async function respondInSlices<Item, Element, Message>(
   let begin = 0;
   while (empty[begin] === one[begin]) begin++;
   begin++;
-  const behind = empty.length - begin;
+  const bytesAfterList = empty.length - begin;
   const flexible = call.version >= apis.get(call.apiKey)!.flexibleFrom;
   const length = new Writer();
   if (flexible) length.compactLength(items.length);
@@ -46,12 +46,12 @@ export async function respondInSlices<Item, Element, Message>(
   const chunks = [
     empty.subarray(0, begin - (flexible ? 1 : 4)),
     length.toBytes(),
-    one.subarray(begin, one.length - behind),
+    one.subarray(begin, one.length - bytesAfterList),
   ];
   let elements: Element[] = [];
   const flush = () => {
     const bytes = bytesWith(elements);
-    chunks.push(bytes.subarray(begin, bytes.length - behind));
+    chunks.push(bytes.subarray(begin, bytes.length - bytesAfterList));
     elements = [];
   };
   for (let at = 1; at < items.length; at++) {

@@ -6,7 +6,7 @@ interface Observed {
   nowMs: () => number;
 }
 
-/** Gauges of the log cleaner, by the names that Kafka's JMX exporter rules produce. Returns how to remove them. */
+/** Gauges of the log cleaner, by the names that Kafka's JMX exporter rules produce. Returns a function that removes them. */
 export const cleanerGauges = sharedGauges<Observed>((metrics, all) => {
   const perDirectory = (name: string, help: string, of: (sum: { partitions: number; bytes: number }) => number) =>
     metrics.gauge(`kafka_log_logcleanermanager_${name}`, help, ["logDirectory"], function* () {

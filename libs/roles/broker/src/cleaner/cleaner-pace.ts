@@ -14,8 +14,8 @@ const REST_PIECE_MS = 50;
 
 /**
  * Compaction runs in the process that serves clients. It works in short slices and rests longer than it worked, so that requests are
- * served in between. Without rests their p99 latency was four times as high. A worker thread would take a core from a machine with
- * two all the same, and could not run in the simulation's virtual time.
+ * served in between. Without rests their p99 latency was four times as high. A worker thread would take a core from a machine
+ * with two cores just as well, and could not run in the simulation's virtual time.
  */
 export class CleanerPace implements CleaningPace {
   readonly #clock: Clock;

@@ -19,7 +19,7 @@ import type { TopicSettings } from "../partitions/topic-settings";
 /** One round uses no more memory than this. */
 const MEMORY_MAX_BYTES = 2 ** 31 - 1;
 const CHUNK_MIN_BYTES = 4 * 1024;
-/** How long a log whose compaction ran out of disk space leaves the cleaner to other logs. */
+/** How long the cleaner skips a log after its compaction ran out of disk space. */
 const NO_SPACE_BACKOFF_MS = 60_000;
 
 /** A log that may be cleaned next. */
@@ -30,7 +30,10 @@ export interface Candidate {
   hasChanged: () => boolean;
 }
 
-/** The dirtiest of those that are due. Source: LogCleanerManager.grabFilthiestCompactedLog. */
+/**
+ * Returns the candidate with the highest dirty ratio among those that are due. Source:
+ * LogCleanerManager.grabFilthiestCompactedLog.
+ */
 export function dirtiestOf<C extends { dirtiness: Dirtiness }>(candidates: readonly C[]): C | undefined {
   let best: C | undefined;
   for (const one of candidates) {

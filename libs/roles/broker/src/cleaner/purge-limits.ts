@@ -2,12 +2,13 @@ import type { RoleContext } from "@moldau/host";
 import type { PartitionLog, PurgeLimit } from "@moldau/segment-store";
 import { inspectPeer } from "../repair/peer-calls";
 
+/** The limit that lets a round remove no tombstone or marker. */
 const NOTHING: PurgeLimit = { offset: 0, atMs: 0 };
 
 /**
- * Decides which tombstones and transaction markers a round may remove. Each is needed while any replica has the records that it ends,
- * because that replica may lead, or supply a repair. Those records were gone from this log when the delete horizon was set. They are
- * gone from all logs once every replica has compacted as far as this one had by then.
+ * Decides which tombstones and transaction markers a round may remove. Each is needed while any replica still has the records
+ * that it deletes or aborts, because that replica may lead, or supply a repair. Those records were gone from this log when the
+ * delete horizon was set. They are gone from all logs once every replica has compacted as far as this one had by then.
  */
 export class PurgeLimits {
   /** How far each log was compacted at earlier times: the latest point that all replicas have reached, and the next one. */

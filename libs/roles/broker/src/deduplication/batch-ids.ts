@@ -9,7 +9,7 @@ const ID_HEADER_BYTES = Buffer.from(JOB_ID_HEADER);
 /** A small compressed batch can have millions of records. */
 export const BATCH_IDS_MAX = 100_000;
 
-/** Keeps a producer from choosing ids that crowd into one part of the table. */
+/** A random salt for the digests. It keeps a producer from choosing ids that crowd into one part of the table. */
 let salt: Buffer | undefined;
 
 /** A record that is deduplicated. */

@@ -1,5 +1,6 @@
-// A leader rejects a record whose job id a record of the topic's last `moldau.deduplication.ms` has. It rejects the whole batch and names
-// the duplicates (KIP-467), so the log never has one, and the producer sends the other records again.
+// A leader rejects a record if another record with the same job id was written within the topic's `moldau.deduplication.ms`. It
+// rejects the whole batch and names the duplicates (KIP-467), so the log never contains a duplicate, and the producer sends the
+// other records again.
 import { KafkaError } from "@moldau/base";
 import type { PreparedBatch } from "@moldau/compression";
 import { DEDUPLICATION_KEY } from "@moldau/extensions";
@@ -63,7 +64,7 @@ export class Deduplication implements IdMemory {
     }
   }
 
-  /** One partition cannot take the memory of all others. */
+  /** Limits one partition to half of the broker's budget, so that it cannot take the memory of all others. */
   bytesMaxFor({ sizeBytes }: PartitionIds): number {
     const limit = this.context.config.number(BYTES_KEY);
     return Math.min(limit / 2, limit - this.#usedBytes + sizeBytes);

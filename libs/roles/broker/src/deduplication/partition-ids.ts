@@ -31,10 +31,10 @@ const UNDECIDED: Rejection = {
   message: "an open transaction has a job with the same id",
 };
 
-/** How a batch with ids ends, unless it may be written. */
+/** The decision to reject a batch with job ids. */
 export interface Verdict {
   readonly rejection: Rejection;
-  /** The rejection names records below this offset, and holds only when they are committed. */
+  /** The rejection names records below this offset, and is valid only once they are committed; 0 if it names no record. */
   readonly endOffset: number;
 }
 
@@ -108,6 +108,7 @@ export class PartitionIds {
     let endOffset = 0;
     for (const record of records) {
       const owner = this.#ids.get(record, nowMs);
+      // The owner is the earlier record with this id. Its producer id is -1 unless its transaction's outcome is still unknown.
       const isOwn = owner?.producerId === header.producerId && isTransactional(header.attributes);
       if (owner !== undefined && owner.producerId >= 0 && !(isOwn && this.#isOpen(owner)))
         return { rejection: UNDECIDED, endOffset: 0 };
@@ -187,7 +188,7 @@ export class PartitionIds {
     return undefined;
   }
 
-  /** Returns undefined if the leader cannot tell yet. */
+  /** Returns the first offset within the deduplication period, or undefined if the leader cannot look it up yet. */
   async #startOfPeriod(endOffset: number): Promise<number | undefined> {
     const { topicId, partition } = this.hosted;
     const timestamp = Math.max(0, this.core.clock.nowMs() - this.periodMs);

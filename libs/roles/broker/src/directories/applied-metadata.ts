@@ -29,7 +29,7 @@ export class AppliedMetadata {
   /** The operator has allowed older metadata, so neither its ISRs nor its deletions can be trusted at this start. */
   readonly acceptsOlder: boolean;
   #position: MetadataPosition | undefined;
-  /** What the last incarnation has stored, until the first registration. */
+  /** The position that the previous incarnation stored. It is cleared when the first registration is accepted. */
   #former: StoredPosition | undefined;
   /** The topics of a position that the controller has proven to be in its log. */
   #formerTopicIds: ReadonlySet<Uuid> = new Set();
@@ -67,7 +67,10 @@ export class AppliedMetadata {
     return applied;
   }
 
-  /** Call this before anything else of the broker follows the metadata. `halt` must keep it from acting on the current image. */
+  /**
+   * Call this before any other component subscribes to the metadata. After a rollback, `halt` must keep the broker from acting on
+   * the current image.
+   */
   follow(halt: () => void): void {
     const { observer } = this.context;
     this.#halt = halt;
@@ -137,7 +140,10 @@ export class AppliedMetadata {
   }
 }
 
-/** The controller sees only the newest position, so the broker compares its own directories. A restore begins a history legitimately. */
+/**
+ * The controller sees only the newest position, so the broker compares its own directories. Different histories are allowed
+ * across bucket generations, because a restore begins a new history.
+ */
 function requireOneHistory(files: readonly StoredFile[]): void {
   const [first, ...others] = files.filter(({ historyId }) => historyId !== undefined);
   const other = others.find(

@@ -43,7 +43,7 @@ export class DirectoryAssignments {
 
   async #send(): Promise<void> {
     this.#sending = true;
-    // Replicas of the same turn of the event loop share a request.
+    // Replicas that are noted in the same event-loop iteration share a request.
     await Promise.resolve();
     let sent = true;
     while (this.#due.size > 0 && !this.#stopped && sent) sent = await this.#sendDue();
@@ -56,7 +56,7 @@ export class DirectoryAssignments {
     this.#retry.unref();
   }
 
-  /** Returns false if it has to be tried again later. */
+  /** Sends one request. Returns false if the request has to be retried later. */
   async #sendDue(): Promise<boolean> {
     const { nodeId, peers, telemetry } = this.#context;
     const { nodeEpoch } = this.#registration;

@@ -8,7 +8,7 @@ export interface Directories {
   disk: Pick<Disk, "space">;
 }
 
-/** Gauges of the log directories. Returns how to remove them. */
+/** Gauges of the log directories. Returns a function that removes them. */
 export function directoryGauges(metrics: Metrics, directories: Directories): () => void {
   const spaces = new DirectorySpaces(directories);
   spaces.refresh();
@@ -34,10 +34,13 @@ const observe = sharedGauges<DirectorySpaces>((metrics, all) => {
   space("free_bytes", "Free space that a broker can still use in a log directory.", ({ usableBytes }) => usableBytes);
 });
 
-/** A scrape does not wait for disks: it gets what the scrape before it asked for. */
+/**
+ * Caches the disk space of each directory. A scrape does not wait for disks: it gets the values that the previous scrape
+ * requested.
+ */
 class DirectorySpaces {
   private known: [path: string, space: DiskSpace][] = [];
-  private isAsking = false;
+  private isRefreshing = false;
 
   constructor(private readonly directories: Directories) {}
 
@@ -55,9 +58,9 @@ class DirectorySpaces {
   }
 
   refresh(): void {
-    if (this.isAsking) return;
-    this.isAsking = true;
-    void this.ask().finally(() => (this.isAsking = false));
+    if (this.isRefreshing) return;
+    this.isRefreshing = true;
+    void this.ask().finally(() => (this.isRefreshing = false));
   }
 
   private async ask(): Promise<void> {

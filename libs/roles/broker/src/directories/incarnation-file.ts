@@ -1,3 +1,5 @@
+// An incarnation is one run of a broker process, from its start to its exit. The incarnation file lets the next run decide
+// whether a log directory still has all writes of the earlier runs.
 import { join } from "node:path";
 import type { Uuid } from "@moldau/base";
 import type { LostLogs } from "@moldau/contracts";
@@ -8,7 +10,7 @@ const INCARNATION_FILE = ".moldau_incarnation";
 
 /** Which incarnations of the broker wrote to a directory, and whether their writes survive a power failure. */
 interface IncarnationFile {
-  /** 1 with `lostLogs`, so that earlier releases distrust the whole directory. */
+  /** The version is 1 if `lostLogs` is set, so that earlier releases distrust the whole directory. */
   version: 0 | 1;
   lostLogs?: LostLogs | undefined;
   /** Epoch of the last incarnation that learned its epoch; -1 if records before it may be lost. */
@@ -42,7 +44,8 @@ export async function recordIncarnation(
   const text = JSON.stringify(content);
   for (const directory of directories) {
     const path = join(directory, INCARNATION_FILE);
-    // It needs no sync: after a power failure it is missing, damaged, or names another boot, and all three are understood.
+    // Unless `synced` is set, the file needs no fsync. After a power failure it is missing, damaged, or names another boot, and
+    // each of these counts as a possible loss of records.
     if (synced) await replaceFile(disk, path, text);
     else {
       // A kill during the write must leave the former content.
@@ -63,7 +66,10 @@ export interface SurvivingIncarnations {
   readonly brokerEpoch: number;
   /** Later incarnations, which did not learn their epochs. */
   readonly incarnationIds: readonly Uuid[];
-  /** The exceptions, until the controller knows them. The checkpoints may no longer show them. */
+  /**
+   * The logs that have lost records nevertheless, kept until the controller knows of them. The checkpoints may no longer show
+   * them.
+   */
   readonly lostLogs?: LostLogs | undefined;
 }
 

@@ -18,7 +18,7 @@ import { type SurvivingIncarnations, survivingIncarnations } from "./incarnation
 const PROGRESS_MS = 1_000;
 const withoutRetention = { ...defaultLogConfig, deleteByPolicy: false };
 
-/** What the files in the log directories say before the logs are opened. */
+/** The facts that are read from the log directories before the logs are opened. */
 export interface DirectoryFacts {
   /** Undefined if all directories are new. */
   clusterId: string | undefined;
@@ -29,7 +29,7 @@ export interface DirectoryFacts {
   previousNodeEpoch: number;
   /** Later incarnations that were killed before they learned their epochs, and lost nothing either. */
   previousIncarnationIds: readonly Uuid[];
-  /** Complete once the logs are open. */
+  /** The logs that are missing or too short. The list is complete only once the logs are open. */
   lostLogs?: LostLogs | undefined;
   hasCopiedDirs?: boolean;
 }
@@ -45,7 +45,7 @@ export function withLostLogs(
   return Object.assign({}, facts, { lostLogs: { shortened, emptied: [...empty], committedEnds: [...ends.values()] } });
 }
 
-/** `log.dirs`, else `log.dir`. */
+/** Returns the directories in `log.dirs`, or `log.dir` if that list is empty. */
 export function logDirectories({ config }: Pick<RoleContext, "config">): string[] {
   const several = config.list("log.dirs");
   return several.length > 0 ? several : [config.text("log.dir")];
@@ -93,7 +93,7 @@ export function openStore(
   let lastProgressMs = clock.monotonicMs();
   let loaded = 0;
   let total = 0;
-  const tellProgress = (facts: object, isLast: boolean): void => {
+  const logProgress = (facts: object, isLast: boolean): void => {
     if (clock.monotonicMs() - lastProgressMs < PROGRESS_MS && !isLast) return;
     lastProgressMs = clock.monotonicMs();
     telemetry.log.info({ loaded, total, ...facts }, "loading logs");
@@ -114,11 +114,11 @@ export function openStore(
       if (event.type === "logsFound") total = event.total;
       if (event.type === "logLoaded") {
         loaded = event.loaded;
-        return tellProgress({ elapsedMs: Math.round(event.elapsedMs) }, loaded === total && total > 0);
+        return logProgress({ elapsedMs: Math.round(event.elapsedMs) }, loaded === total && total > 0);
       }
       if (event.type === "recovering") {
         const { path, checkedBytes, sizeBytes } = event;
-        return tellProgress({ recovering: path, checkedBytes, sizeBytes }, false);
+        return logProgress({ recovering: path, checkedBytes, sizeBytes }, false);
       }
       if (event.type !== "logsFound") logEvent(context, event);
       onEvent(event);

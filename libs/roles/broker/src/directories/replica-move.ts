@@ -25,7 +25,8 @@ export interface ReplicaMoveOptions {
 /**
  * Moves one replica to another log directory while it is in use, in these steps:
  * 1. Copy the log. Appends continue.
- * 2. When the copy is one step behind, announce the new directory to the controller. Kafka waits until both ends are equal, which never
+ * 2. When the copy is within STEP_BYTES of the log's end, announce the new directory to the controller. Kafka waits until both
+ * ends are equal, which never
  *    happens under steady load.
  * 3. When the metadata have the new directory, hold appends back, copy the rest, and replace the log by the copy.
  *

@@ -19,8 +19,9 @@ interface Stray {
 }
 
 /**
- * The logs that a returning broker finds, but is no longer assigned. Each is renamed to `-stray` (KIP-858), and deleted once its
- * committed records are safely elsewhere: all replicas of the partition are in sync, and the leader's log includes those records.
+ * Handles stray logs: logs that a restarted broker finds on its disks, although their replicas are no longer assigned to it. Each
+ * is renamed to `-stray` (KIP-858), and deleted once its committed records are safely elsewhere: all replicas of the partition
+ * are in sync, and the leader's log includes those records.
  * An operator decides about the others. The metadata may lack a topic because they are outdated, so its logs are deleted at once only if
  * its deletion is proven.
  */
@@ -29,7 +30,7 @@ export class StrayLogs {
   readonly #store: LogStore;
   readonly #applied: AppliedMetadata;
   readonly #waiting = new Set<Stray>();
-  /** Saves the listing of large directories. */
+  /** False once a search has found no stray log, so that large directories are not listed again. */
   #mayExist = true;
 
   constructor(context: RoleContext<"broker">, store: LogStore, applied: AppliedMetadata) {
@@ -116,7 +117,7 @@ export class StrayLogs {
   }
 }
 
-/** The partition's leader if all its replicas are in sync and sound; otherwise `NO_NODE`. */
+/** The partition's leader if all its replicas are in sync and none is demoted; otherwise `NO_NODE`. */
 function leaderIfWhole(image: MetadataImage, { topicId, partition }: Stray): NodeId {
   const state = image.partition(topicId, partition);
   if (state === undefined) return NO_NODE;

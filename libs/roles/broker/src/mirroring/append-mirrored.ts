@@ -69,7 +69,10 @@ function stateRejection(core: BrokerCore, hosted: LedMirror, asked: AppendPartit
   ];
 }
 
-/** Fills `batches`, and raises the epochs that are absent or decrease. The CRC does not cover them. */
+/**
+ * Parses and checks `records` into `batches`. A leader epoch that is missing or lower than the previous one is raised in place,
+ * which is possible because the CRC does not cover it.
+ */
 function readBatches(
   { replica, log }: LedMirror,
   records: Uint8Array,

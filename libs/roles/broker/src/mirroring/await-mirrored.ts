@@ -9,8 +9,9 @@ import { type LedMirror, ledMirror, readHeaderAt, untilCommitted } from "./led-m
 import { ownSeal } from "./mirrored-partition";
 
 /**
- * Confirms forwarded batches when their copies are committed here. The source's acknowledgement is not enough: a
- * takeover may have ended the mirror before the batch, and the source may have lost it.
+ * A forwarded batch is one that a gateway has sent to the mirror's source for a local producer. This confirms such batches when
+ * their copies are committed here. The source's acknowledgement is not enough: a takeover may have ended the mirror before the
+ * batch, and the source may have lost it.
  */
 export function createAwaitMirrored(core: BrokerCore): (request: AwaitMirroredRequest) => Promise<AwaitMirroredReply> {
   return async ({ batches, timeoutMs }) => {

@@ -70,7 +70,7 @@ function applyReport(core: BrokerCore, hosted: LedMirror, report: SourceReport):
   watch.problem = report.problem;
   if (report.endOffset >= 0) watch.report(report.endOffset, nowMs - report.ageMs);
   const startOffset = Math.min(report.startOffset, hosted.replica.highWatermark);
-  // The next report repeats a step that fails.
+  // A failure is ignored, because the next report tries again.
   if (startOffset > hosted.logStartOffset) followLogStart(core, hosted, startOffset).catch(() => undefined);
 }
 

@@ -7,7 +7,7 @@ import type { BrokerCore } from "../broker-core";
 import type { Broker } from "../schemas/leader-of";
 import { ledMirror } from "./led-mirror";
 
-/** Wraps the append of dead letters. */
+/** Wraps `append`. While a mirror forwards writes, the dead letters wait for a gateway instead of being appended locally. */
 export function withForwardedLetters(core: BrokerCore, append: Broker["append"]): Broker["append"] {
   return async (request, call) => {
     const [asked, ...others] = request.partitions;
@@ -18,13 +18,13 @@ export function withForwardedLetters(core: BrokerCore, append: Broker["append"])
     if (!mirror || phaseOfTopic(mirror, hosted.topic) !== "forwarding") return append(request, call);
 
     const id = Math.floor(Math.random() * Number.MAX_SAFE_INTEGER);
-    const late = {
+    const timedOut = {
       errorCode: KafkaError.REQUEST_TIMED_OUT as number,
       errorMessage: "the mirror's source has not confirmed the write",
     };
-    const { errorCode, errorMessage } = await new Promise<typeof late>((done) => {
+    const { errorCode, errorMessage } = await new Promise<typeof timedOut>((done) => {
       letters.set(id, { batch: new Uint8Array(asked!.records), done });
-      core.timers.after(request.timeoutMs, () => done(late));
+      core.timers.after(request.timeoutMs, () => done(timedOut));
     });
     letters.delete(id);
     return { partitions: [{ ...newAppendResult(asked!, errorCode), errorMessage }] };

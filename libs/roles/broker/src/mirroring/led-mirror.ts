@@ -1,4 +1,4 @@
-// What the requests of mirrors need of a partition's leader.
+// Functions that the mirroring requests share. A `LedMirror` is a mirrored partition that this broker leads.
 import { type Clock, KafkaError, type KafkaErrorCode, type Uuid } from "@moldau/base";
 import { HEADER_BYTES } from "@moldau/record-batch";
 import { StorageError } from "@moldau/segment-store";
@@ -26,7 +26,10 @@ export function copiedEndOf(hosted: LedMirror): number {
   return Math.min(hosted.replica.highWatermark, ownSeal(hosted)?.endOffset ?? Infinity);
 }
 
-/** Until a leader has caught up once, the age of its last record is the better estimate. */
+/**
+ * Returns how far the partition lags behind its source. Until a leader has caught up once, the age of its last record is the
+ * better estimate.
+ */
 export function lagMsOf(hosted: LedMirror, clock: Clock): number {
   const { mirror } = hosted;
   const highWatermark = copiedEndOf(hosted);

@@ -9,7 +9,8 @@ import type { TopicSettings } from "../partitions/topic-settings";
 import { ownSeal } from "./mirrored-partition";
 
 /**
- * The outcome of a local append that must not be written; undefined if it may be. `metadataOffset` is the caller's.
+ * The outcome of a local append that must not be written; undefined if it may be. `metadataOffset` is the offset of the caller's
+ * metadata.
  */
 export function localAppendOutcome(
   { observer: { image } }: BrokerCore,

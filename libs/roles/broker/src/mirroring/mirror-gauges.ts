@@ -13,7 +13,7 @@ interface Observed {
 
 const sum = (a: number, b: number) => a + b;
 
-/** Gauges over the mirrored partitions that a broker leads, by topic. Returns how to remove them. */
+/** Gauges over the mirrored partitions that a broker leads, by topic. Returns a function that removes them. */
 export const mirrorGauges = sharedGauges<Observed>((metrics, all) => {
   const gauge = (name: string, help: string, read: (hosted: LedMirror, from: Observed) => number, combine = sum) =>
     metrics.gauge(name, help, ["mirror", "topic"], () => {

@@ -21,7 +21,7 @@ export class MirroredPartition {
     return (this.#watch ??= new SourceWatch(nowMs));
   }
 
-  /** Returns each batch once. */
+  /** Returns the dead letters that no gateway has taken yet, and marks them as taken. */
   takeLetters(): WaitingLetters[] {
     return [...this.letters].flatMap(([id, waiting]) => {
       const { batch } = waiting;
@@ -37,7 +37,10 @@ export class MirroredPartition {
   }
 }
 
-/** The seal of the topic's takeover, if this log has all of its records. */
+/**
+ * Returns the seal of the topic's takeover, if it is completely written. A seal is the control records that separate the source's
+ * records from this cluster's own.
+ */
 export function ownSeal(hosted: {
   replica: PartitionReplica;
   mirror: MirroredPartition | undefined;

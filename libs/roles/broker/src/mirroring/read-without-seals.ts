@@ -1,5 +1,6 @@
-// kafka-go and kafka-python 2.0 deliver control records as messages. An empty batch is no substitute: kafka-python raises
-// an IndexError if a response has no other, and kafka-go goes back to offset 1. Both accept a gap in the offsets.
+// A seal is the control records that end a mirror's copied records at a takeover. Consumers must not receive it, because kafka-go
+// and kafka-python 2.0 deliver control records as messages. An empty batch is no substitute: kafka-python raises an IndexError if
+// a response has no other, and kafka-go goes back to offset 1. Both accept a gap in the offsets.
 import { batchesOf, isControl } from "@moldau/record-batch";
 import { emptyRead } from "@moldau/segment-store";
 import type { HostedPartition } from "../partitions/hosted-partition";

@@ -1,3 +1,4 @@
+// In a takeover, a mirrored topic stops copying its source and becomes writable in this cluster.
 import {
   firstOwnProducerId,
   isReadOnly,
@@ -41,6 +42,7 @@ export function beginOwnEpoch(settings: WriteSettings, hosted: HostedPartition, 
     return { kind: "abort", producerId, producerEpoch, coordinatorEpoch: Math.max(0, coordinatorEpoch) };
   });
   mirror.abortedProducerIds = open.map(({ producerId }) => producerId);
+  // The aborts of the source's open transactions lie between two seal records.
   const markers = aborts.length > 0 ? [seal, ...aborts, seal] : [seal];
   const shared = { timestamp: settings.clock.nowMs(), partitionLeaderEpoch: leaderEpoch };
   const bytes = Buffer.concat(

@@ -1,4 +1,4 @@
-/** The list is shortened when it has so many entries that have run. */
+/** Finished entries are removed from the waiting list once there are this many of them. */
 const COMPACT_FROM = 1_000;
 
 /**
@@ -35,12 +35,12 @@ export class AppendQueue {
     };
   }
 
-  /** The append that runs now takes time: later ones wait until `release`. */
+  /** Makes later appends wait until `release`. The running append calls this if it has to continue asynchronously. */
   hold(): void {
     this.#isHeld = true;
   }
 
-  /** Ends the append that called `hold` with `last`, and runs the next ones. */
+  /** Runs `last`, the final step of the append that called `hold`, and then the appends that have been waiting. */
   release(last: () => void): void {
     this.#isHeld = false;
     last();

@@ -10,7 +10,7 @@ export interface ReplicatedBatch {
   marker: ControlMarker | undefined;
 }
 
-/** Applies a batch to the replica. Undefined declines it. */
+/** Applies a batch to the replica. Returns undefined if the replica does not accept the batch. */
 export type TakeBatch = (
   replica: PartitionReplica,
   batch: ReplicatedBatch,
@@ -18,7 +18,10 @@ export type TakeBatch = (
 ) => Pick<AppendPart, "aborted"> | undefined;
 
 export interface AppendedBatches {
-  /** Undefined if the log has written them already. Until it settles, the log may use the batches' memory. */
+  /**
+   * Resolves when the batches are written; undefined if they are written already. Until it settles, the log may use the batches'
+   * memory.
+   */
   readonly written: Promise<void> | undefined;
   readonly sizeBytes: number;
 }

@@ -23,7 +23,7 @@ interface OpenTransaction {
 }
 
 interface Watched extends OpenTransaction {
-  /** Monotonic. */
+  /** When a review first saw the transaction in this state (monotonic). */
   readonly sinceMs: number;
   isHanging: boolean;
 }
@@ -32,8 +32,9 @@ interface Watched extends OpenTransaction {
  * Finds and aborts the transactions that no coordinator will end, as when a power failure has kept their records but not the
  * coordinator's. KIP-890 prevents the other causes, and KIP-664 leaves this work to an operator.
  *
- * A transaction is watched → hanging, when it has not changed between two reviews and no coordinator awaits its marker here → aborted,
- * when it has not changed for `transaction.max.timeout.ms`. A batch or marker of its producer, or a new leader epoch, starts that again.
+ * Each open transaction is watched. It counts as hanging if it has not changed between two reviews and no coordinator expects to
+ * write its marker here. A hanging transaction is aborted once it has not changed for `transaction.max.timeout.ms`. A batch or
+ * marker of its producer, or a new leader epoch, restarts the watch.
  *
  * Why no transaction is aborted that could still commit:
  * - A coordinator lists a partition from before its first batch until its marker is replicated. The transaction was open before the

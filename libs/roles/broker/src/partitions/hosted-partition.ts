@@ -32,7 +32,7 @@ export interface Refusal {
 /** A batch that waits behind one whose transaction is being verified. */
 export interface QueuedBatch {
   producerEpoch: number;
-  /** Starts it again from the beginning. */
+  /** Restarts the batch's append from the beginning. */
   proceed(): void;
   refuse(refusal: Refusal): void;
 }
@@ -96,13 +96,13 @@ export class HostedPartition {
   remote: RemoteLog | undefined;
   /** Set if the topic belongs to a mirror. */
   mirror: MirroredPartition | undefined;
-  /** Sampled appends that followers still have to fetch. */
+  /** The appends that were sampled for tracing, and that followers still have to fetch. */
   traced: TracedAppends | undefined;
-  /** Created for the first record that its producer has sampled. */
+  /** The offsets of traced records; undefined until a producer samples a record. */
   sampled: SampledOffsets | undefined;
   /** The batches that wait while a coordinator verifies the transaction of an earlier one, by producer id. */
   #verifying: Map<number, QueuedBatch[]> | undefined;
-  /** Created by the first fetch that returns records. */
+  /** Detects readers that are stuck at a corrupt batch; undefined until a fetch returns records. */
   repeatedFetches: RepeatedFetches | undefined;
   /** Grows with each truncation: operations that began before it must not report afterwards. */
   generation = 0;
@@ -111,11 +111,11 @@ export class HostedPartition {
   /** The directory that is announced to the controller while the replica moves there; see `ReplicaMove`. */
   announcedDirectory: string | undefined;
   readonly #host: PartitionHost;
-  /** Appends that are not reported yet; `#onReported` is called when there are none. */
+  /** The number of appends whose write has not been reported to `replica` yet; `#onReported` is called when there are none. */
   #unreported = 0;
   #onReported: (() => void) | undefined;
   #isMoving = false;
-  /** `isConfirmingHighWatermark` at the last effects. Consumers' reads wait for its end. */
+  /** The value of `replica.isConfirmingHighWatermark` at the last `settle`. Consumers' reads wait while it is true. */
   #isConfirming = false;
   /** Requests that wait for the low watermark to reach an offset. */
   #startWaits: Set<{ offset: number; done: (error: KafkaErrorCode) => void }> | undefined;
@@ -206,7 +206,7 @@ export class HostedPartition {
     return this.#appendWaits.size;
   }
 
-  /** Calls `done` when no in-sync replica has records below `offset`. Returns how to stop waiting. */
+  /** Calls `done` when no in-sync replica has records below `offset`. Returns a function that cancels the wait. */
   onLowWatermark(offset: number, done: (error: KafkaErrorCode) => void): () => void {
     const wait = { offset, done };
     (this.#startWaits ??= new Set()).add(wait);
@@ -214,7 +214,7 @@ export class HostedPartition {
     return () => this.#startWaits?.delete(wait);
   }
 
-  /** A follower reported, or the ISR changed. */
+  /** Completes the waits for the low watermark that are over. Call this after a follower's report or a change of the ISR. */
   noteLogStarts(): void {
     if (!this.#startWaits || this.#startWaits.size === 0) return;
     const error = this.replica.checkLeader(-1);
@@ -355,9 +355,9 @@ export class HostedPartition {
   }
 
   /** Truncates the log and loads the producers' state for the rest of it. Call this only within `step`, or while offline. */
-  async truncate(cut: (log: PartitionLog) => Promise<void>): Promise<void> {
+  async truncate(truncateLog: (log: PartitionLog) => Promise<void>): Promise<void> {
     const before = this.log.logEndOffset;
-    await cut(this.log);
+    await truncateLog(this.log);
     this.#assertExclusive();
     const end = this.log.logEndOffset;
     // Only an epoch without batches was removed.
@@ -386,7 +386,7 @@ export class HostedPartition {
     assert(this.isBusy || this.replica.state.role === "offline", "a log is truncated while appends may be running");
   }
 
-  /** The disk failed. */
+  /** Takes the replica offline after a disk failure. */
   fail(): void {
     this.#goOffline(KafkaError.KAFKA_STORAGE_ERROR);
   }

@@ -81,7 +81,10 @@ export class Housekeeping {
     ];
   }
 
-  /** Retention frees the space of deleted records, for which such a tenant waits. */
+  /**
+   * Makes retention run more often while a tenant is at its storage limit, because only retention frees the space of deleted
+   * records.
+   */
   followTenants(storage: { readonly isAnyAtLimit: boolean }): void {
     this.#isTenantFull = () => storage.isAnyAtLimit;
   }
@@ -108,7 +111,7 @@ export class Housekeeping {
     });
   }
 
-  /** One at a time, to leave the disk to appends. */
+  /** Writes the producer snapshots that shorten the replay after a crash. It writes one at a time, to leave the disk to appends. */
   async #shortenReplays(): Promise<void> {
     for (const { isBusy, snapshots } of this.#partitions.all()) {
       if (this.#timer === undefined) return;

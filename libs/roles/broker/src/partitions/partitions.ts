@@ -71,8 +71,8 @@ export class Partitions {
   }
 
   /**
-   * Works like `whenReady`, for an append. A leader's move reaches its caller, whose metadata end at `metadataOffset`, and
-   * the new leader at slightly different times; a rejection in between would cost the client a back-off.
+   * Works like `whenReady`, for an append. The caller's metadata end at `metadataOffset`. The caller and the new leader learn of
+   * a leader change at slightly different times; a rejection in between would cost the client a back-off.
    */
   whenReadyToLead(address: Address, nodeId: NodeId, metadataOffset: number): Promise<void> | undefined {
     const hosted = this.get(address.topicId, address.partition);
@@ -178,6 +178,9 @@ export class Partitions {
 
 function nested<K, V>(map: Map<K, V>, key: K, make: () => V): V {
   let value = map.get(key);
-  if (value === undefined) map.set(key, (value = make()));
+  if (value === undefined) {
+    value = make();
+    map.set(key, value);
+  }
   return value;
 }

@@ -46,7 +46,9 @@ export class ProducerSnapshots {
   /** The size of the batches after the newest snapshot. */
   replayBytes = 0;
   readonly #hosted: ProducerStateOwner;
+  /** The offset of the newest snapshot; -1 if there is none, or its write has failed. */
   #lastOffset = -1;
+  /** A segment was closed during an append, so `afterAppend` has to write a snapshot. */
   #rolled = false;
   #writing: Promise<void> | undefined;
 

@@ -67,7 +67,8 @@ export async function readLogPatiently(
 async function readLocally(log: PartitionLog, wanted: ReadRequest, isCommitted: boolean): Promise<LogRead> {
   for (;;) {
     const { replacements } = log;
-    // Damage may hide the outcomes of transactions. Other batches do not depend on those, and can be told apart only in memory.
+    // Damage may hide the outcomes of transactions. Non-transactional batches are still readable, but recognizing them requires
+    // reading them into memory.
     const mayLackOutcomes = isCommitted && log.hasIncompleteTransactions;
     const read = await log.read(mayLackOutcomes ? { ...wanted, acceptsFileRanges: false } : wanted);
     if (!isCommitted || read.sizeBytes === 0 || (mayLackOutcomes && !hasTransactions(read)))

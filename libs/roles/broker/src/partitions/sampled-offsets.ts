@@ -16,7 +16,10 @@ interface Entry {
 /** The entries of each process as a ring, in which a new entry displaces the oldest. */
 const rings = new WeakMap<Tracing, { entries: Entry[]; next: number }>();
 
-/** The sampled records of one replica. A read finds their traces here, so it never has to look into its batches. */
+/**
+ * The records of one replica that were sampled for tracing. A read finds their traces here, so it never has to look into its
+ * batches.
+ */
 export class SampledOffsets {
   /** Ascending by offset. Those before `#first` have been displaced. */
   #entries: Entry[] = [];
@@ -30,7 +33,10 @@ export class SampledOffsets {
   /** The offsets of `records` count from `baseOffset`. Those at or above `endOffset` are not in the log, and are ignored. */
   add(records: readonly SampledRecord[], { baseOffset, endOffset }: { baseOffset: number; endOffset: number }): void {
     let ring = rings.get(this.tracing);
-    if (ring === undefined) rings.set(this.tracing, (ring = { entries: [], next: 0 }));
+    if (ring === undefined) {
+      ring = { entries: [], next: 0 };
+      rings.set(this.tracing, ring);
+    }
     const nowMs = this.clock.monotonicMs();
     for (const { offset: delta, traceparent, ageUs } of records) {
       const offset = baseOffset + delta;
@@ -38,7 +44,8 @@ export class SampledOffsets {
       const oldest = ring.entries[ring.next];
       if (oldest !== undefined) oldest.owner.#displace(oldest);
       const entry = { offset, traceparent, appendedMs: nowMs - ageUs / 1_000, owner: this };
-      this.#entries.push((ring.entries[ring.next] = entry));
+      ring.entries[ring.next] = entry;
+      this.#entries.push(entry);
       ring.next = (ring.next + 1) % SAMPLED_MAX;
     }
   }
@@ -61,7 +68,10 @@ export class SampledOffsets {
   }
 
   #displace(entry: Entry): void {
-    if (this.#entries[this.#first] === entry && 2 * ++this.#first >= this.#entries.length) this.truncate(Infinity);
+    if (this.#entries[this.#first] !== entry) return;
+    this.#first++;
+    // Displaced entries are removed once they make up half of the array.
+    if (2 * this.#first >= this.#entries.length) this.truncate(Infinity);
   }
 
   /** The index of the first entry at or above the offset. */

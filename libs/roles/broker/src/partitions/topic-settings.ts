@@ -131,7 +131,8 @@ export function readTopicSettings(given: (key: string) => string | undefined, br
 
 /**
  * Reads settings once for all partitions whose configuration is the same object: those of one topic, and of all topics without a
- * configuration of their own. Thousands of idle partitions share one object so. Configurations in the metadata image are immutable.
+ * configuration of their own. Thousands of idle partitions therefore share one object. Configurations in the metadata image are
+ * immutable.
  */
 export class SharedSettings {
   #defaults: ReadonlyMap<string, string> | undefined;

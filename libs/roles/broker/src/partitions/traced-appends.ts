@@ -1,7 +1,7 @@
 import type { NodeId } from "@moldau/base";
 import type { Span } from "@moldau/telemetry";
 
-/** A follower that is gone may never fetch an append. The oldest ones give way. */
+/** A follower that is gone may never fetch an append, so the oldest appends are dropped beyond this number. */
 const APPENDS_MAX = 256;
 
 interface TracedAppend {
@@ -20,7 +20,7 @@ export class TracedAppends {
     this.#appends.push(append);
   }
 
-  /** A follower asks for the records from this offset on: it has those before. */
+  /** Ends the follower's spans of the appends below `fetchOffset`, because its fetch shows that it has them. */
   onFollowerFetch(followerId: NodeId, fetchOffset: number): void {
     if (this.#appends.length === 0) return;
     for (const { endOffset, waits } of this.#appends) {
@@ -31,7 +31,7 @@ export class TracedAppends {
     this.#appends = this.#appends.filter(({ waits }) => waits.size > 0);
   }
 
-  /** The contexts for a follower that gets these records, separated by commas. Earlier releases read only the first. */
+  /** Returns the trace contexts for a follower that gets these records, separated by commas. Earlier releases read only the first. */
   contextFor(followerId: NodeId, fromOffset: number, endOffset: number): string {
     if (this.#appends.length === 0) return "";
     const sent = this.#appends.filter((append) => append.baseOffset >= fromOffset && append.endOffset <= endOffset);

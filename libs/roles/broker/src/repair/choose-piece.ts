@@ -1,4 +1,5 @@
-// Which records of other replicas may fill a damaged range.
+// Decides which records of other replicas may fill a damaged range. A piece covers the start of that range, up to its offset
+// `to`. Its `records` are undefined if no copy was found, and empty if those offsets have no records.
 import type { ReadForRepairReply } from "@moldau/contracts";
 import { batchesOf, checkCrc, lastOffset } from "@moldau/record-batch";
 import { type EpochEntry, LeaderEpochs, type OffsetRange, type RepairPiece } from "@moldau/segment-store";
@@ -24,7 +25,10 @@ function commonEnd(a: LogHistory, b: LogHistory): number {
   return commonEpoch === undefined ? -1 : Math.min(endsOfA.get(commonEpoch)!, endsOfB.get(commonEpoch)!);
 }
 
-/** Whether a log ends before tombstones or markers that the other one has removed, so that it may have records that they had ended. */
+/**
+ * Whether `log` has missed tombstones or markers that another replica has purged, up to `purgedOffset`. It may then still have
+ * records that were deleted or aborted.
+ */
 export function missesPurged(log: Omit<LogHistory, "epochs">, purgedOffset: number): boolean {
   return log.logEndOffset < purgedOffset && log.purgedOffset < purgedOffset;
 }

@@ -10,9 +10,9 @@ import type { SetAsideFiles } from "../replication/set-aside-files";
 import { RepairAttempt } from "./repair-attempt";
 
 const BACKOFF = { firstMs: 100, maxMs: 3_000 };
-/** Each attempt fills the disk again. */
+/** The delay after a repair has run out of disk space. It is long, because each attempt fills the disk again. */
 const NO_SPACE_BACKOFF_MS = 30_000;
-/** Each needs the disk space of one segment. */
+/** Each repair needs the disk space of one segment. */
 const REPAIRS_AT_ONCE = 2;
 
 interface Repair {

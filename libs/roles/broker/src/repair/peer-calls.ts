@@ -14,7 +14,10 @@ export function isRunning({ observer }: RoleContext<"broker">, brokerId: NodeId)
   return observer.image.brokers.get(brokerId)?.fenced === false;
 }
 
-/** Asks another broker about its replica of this log. With a `checkId`, it verifies every batch first; repeat the call until it has. */
+/**
+ * Asks another broker about its replica of this log. With a `checkId`, that broker verifies every batch first; repeat the call
+ * until `isChecked` is set.
+ */
 export async function inspectPeer(
   context: RoleContext<"broker">,
   { topicId, partition }: PartitionLog,

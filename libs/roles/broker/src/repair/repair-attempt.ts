@@ -71,7 +71,7 @@ export class RepairAttempt {
     }
   }
 
-  /** Only a leader knows the bucket's content. */
+  /** Reads the range from tiered storage. Only a leader can, because followers do not know the bucket's content. */
   async #download({ from, to }: OffsetRange): Promise<RepairPiece | undefined> {
     const { remote } = this.hosted;
     if (!remote?.manifest || from >= remote.manifest.endOffset) return undefined;

@@ -2,7 +2,7 @@ import { sharedGauges } from "../shared-gauges";
 import type { LogChecker } from "./log-checker";
 import type { LogRepairs } from "./log-repairs";
 
-/** Returns how to remove them. */
+/** Gauges of repairs and of the background check. Returns a function that removes them. */
 export const repairGauges = sharedGauges<{ repairs: LogRepairs; checker: LogChecker }>((metrics, all) => {
   metrics.gauge(
     "moldau_damaged_replicas",

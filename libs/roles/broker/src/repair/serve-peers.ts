@@ -1,4 +1,5 @@
-// What a broker does for the repairs of others. Both methods also serve a log that is no longer assigned here, until it is deleted.
+// Serves `Broker.InspectLog` and `Broker.ReadForRepair`, with which other brokers repair their replicas. Both methods also serve
+// a log that is no longer assigned here, until it is deleted.
 import { KafkaError } from "@moldau/base";
 import type { InspectLogReply, InspectLogRequest, ReadForRepairReply, ReadForRepairRequest } from "@moldau/contracts";
 import { type OffsetRange, type PartitionLog, type RepairPiece, StorageError } from "@moldau/segment-store";

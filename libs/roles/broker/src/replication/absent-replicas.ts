@@ -9,6 +9,7 @@ import type { HostedPartition } from "../partitions/hosted-partition";
 
 const FILE = ".moldau_absent_replicas";
 
+/** An upper bound on the committed records that the replica of a fenced broker can have. */
 interface Bound extends AbsentReplica {
   /** The leader epoch in which the bound was noted, if it does not hold under later leaders. */
   readonly onlyInEpoch?: number;

@@ -14,7 +14,7 @@ import { appendUnchanged, type ReplicatedBatch, type TakeBatch } from "../partit
 import { type FetchOptions, type Following, RETRY_MS } from "./following";
 import { endFollowerSpans, keepSampled, startFollowerSpans } from "./trace-follower-write";
 
-/** What a leader says about a partition in addition to its batches, both in a fetch response and in a push. */
+/** What a leader sends about a partition in addition to its batches, both in a fetch response and in a push. */
 export type LeaderFacts = Pick<ReadResult, "highWatermark" | "logStartOffset" | "traceparent" | "sampled">;
 
 /**

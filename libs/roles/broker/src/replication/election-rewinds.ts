@@ -1,6 +1,7 @@
 import { type MetadataImage, rewindsOf } from "@moldau/metadata";
 import type { HostedPartition } from "../partitions/hosted-partition";
 
+/** A rewind is a point from which a partition reuses offsets for other records, here because of an unclean election. */
 export interface ElectionRewind {
   readonly atMs: number;
   readonly leaderEpoch: number;

@@ -12,9 +12,15 @@ import { appendReplicated } from "./append-replicated";
 import { type FetchOptions, type FetchSettings, type Following, RETRY_MS } from "./following";
 import type { ReplicationThrottles } from "./replication-throttles";
 
-/** A new leader hears of its role within milliseconds of its followers, and producers wait for them: the first delays are shorter. */
+/**
+ * The first retries are quick, because a new leader learns of its role within milliseconds of its followers, and producers wait
+ * meanwhile.
+ */
 const FIRST_RETRY_MS = 5;
-/** A leader needs seconds to open thousands of logs, so the delays grow with each this many waiting partitions. */
+/**
+ * A leader needs seconds to open thousands of logs, so the retry delays grow with the loop's size, in units of this many
+ * partitions.
+ */
 const PARTITIONS_PER_DELAY = 200;
 const DELAY_FACTOR_MAX = 10;
 /** The most partitions in a read that does not wait. */
@@ -88,7 +94,7 @@ export class FetchLoop {
     return this.#following.size;
   }
 
-  /** Fetches these too, from now on: a read that waits at the leader is ended. */
+  /** Adds partitions to the loop, and interrupts a read that waits at the leader. */
   add(some: readonly Following[]): void {
     if (some.length === 0) return;
     for (const following of some) this.#following.set(following.hosted, following);
@@ -100,7 +106,7 @@ export class FetchLoop {
     this.#following.delete(hosted);
   }
 
-  /** Removes it; false if it is not fetched here any more, or in a newer leader epoch. */
+  /** Removes the partition. Returns false if this loop no longer has it, or has it in a newer leader epoch. */
   take(following: Following): boolean {
     return this.#following.get(following.hosted) === following && this.#following.delete(following.hosted);
   }
@@ -168,7 +174,10 @@ export class FetchLoop {
     return due;
   }
 
-  /** Shortens a wait or has it interrupted, so that it ends when a partition that is left out for now may be fetched. */
+  /**
+   * Shortens `waitMs` so that the wait ends when a delayed partition is due. A busy partition interrupts the wait when it becomes
+   * idle.
+   */
   #untilNextDue(waitMs: number): number {
     const nowMs = this.#context.clock.monotonicMs();
     let shortestMs = waitMs;
@@ -179,7 +188,10 @@ export class FetchLoop {
     return shortestMs;
   }
 
-  /** After a move of its leader, producers wait for a follower that truncates its log. */
+  /**
+   * Fetches as soon as the partition's step is over, because after a leader change, producers wait for a follower that truncates
+   * its log.
+   */
   #fetchWhenIdle(hosted: HostedPartition): void {
     if (this.#awaited.has(hosted)) return;
     this.#awaited.add(hosted);
@@ -231,7 +243,10 @@ export class FetchLoop {
     }
   }
 
-  /** When a rejected partition is due again. Those of one round share the jitter, so that they share the next round too. */
+  /**
+   * Returns a function that computes when a rejected partition is due again. The partitions of one round share the jitter, so
+   * that they share the next round too.
+   */
   #retryTimes(): (refusals: number) => number {
     const factor = Math.min(DELAY_FACTOR_MAX, Math.max(1, this.size / PARTITIONS_PER_DELAY));
     const backoff = { firstMs: FIRST_RETRY_MS * factor ** 2, maxMs: RETRY_MS * factor };
@@ -388,7 +403,7 @@ export class FetchLoop {
     }
   }
 
-  /** Ends early when a partition is added. */
+  /** Sleeps for `ms`, or without a limit if it is undefined. The sleep ends early when a partition is added. */
   #sleep(ms: number | undefined): Promise<void> {
     if (this.#stopped) return Promise.resolve();
     return new Promise((resolve) => {

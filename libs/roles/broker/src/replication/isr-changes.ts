@@ -64,7 +64,7 @@ export class IsrChanges {
   async #send(): Promise<void> {
     this.#sending = true;
     try {
-      // Changes of the same turn of the event loop share a request.
+      // Changes of the same event-loop iteration share a request.
       await Promise.resolve();
       while (this.#due.size > 0 && !this.#stopped) await this.#sendDue();
     } finally {
@@ -112,7 +112,7 @@ export class IsrChanges {
     }
     for (const { hosted, proposal } of changes) {
       const result = results.get(hosted);
-      const answer = answerOf(result);
+      const answer = responseOf(result);
       if (answer.kind === "accepted") {
         const isr = proposal.newIsr.map(({ brokerId }) => brokerId);
         telemetry.log.info({ partition: hosted.name, isr, leaderEpoch: proposal.leaderEpoch }, "ISR changed");
@@ -127,7 +127,7 @@ export class IsrChanges {
   }
 }
 
-function answerOf(result: IsrChangeResult | undefined): IsrResponse {
+function responseOf(result: IsrChangeResult | undefined): IsrResponse {
   if (result?.errorCode === KafkaError.NONE) {
     const { leaderEpoch, partitionEpoch, isr } = result;
     return { kind: "accepted", leaderEpoch, partitionEpoch, isr };

@@ -16,8 +16,8 @@ export interface IsrGateOptions {
 
 /**
  * Keeps a broker unready after its start until its own replicas are in sync, so that a rolling restart can stop the next broker
- * without knowing the cluster. With `inSync`, it closes again while the broker has fallen behind by its own fault,
- * so that a disruption budget counts it. The trouble of one broker must not make the others unready.
+ * without knowing the cluster. If the readiness query sets `inSync`, the broker becomes unready again while the broker has fallen
+ * behind by its own fault, so that a disruption budget counts it. The trouble of one broker must not make the others unready.
  */
 export class IsrGate {
   #hasOpened = false;

@@ -11,7 +11,7 @@ const IDLE_AFTER_MS = 5_000;
 const IDLE_AFTER_ROUNDS = 16;
 /** Idle partitions change loops together, since each change restarts a waiting read. */
 const SORT_INTERVAL_MS = 1_000;
-/** The most partitions in an idle loop, and therefore the most that an event of one of them lists again. */
+/** The most partitions in an idle loop, which bounds the size of the fetch that is sent again when one of them changes. */
 const IDLE_LOOP_PARTITIONS = 256;
 
 /**

@@ -31,7 +31,10 @@ export class ReplicaFetchers {
     this.unfollow(hosted);
     if (leaderId < 0 || this.#stopped) return;
     let fetcher = this.#fetchers.get(leaderId);
-    if (!fetcher) this.#fetchers.set(leaderId, (fetcher = new LeaderFetcher(this.#options, leaderId)));
+    if (!fetcher) {
+      fetcher = new LeaderFetcher(this.#options, leaderId);
+      this.#fetchers.set(leaderId, fetcher);
+    }
     this.#leaderOf.set(hosted, leaderId);
     fetcher.add({
       hosted,

@@ -25,14 +25,14 @@ export function createAppend(
    * Set while a log's write queue is full. All appends then wait in order, since a slow log usually shares its disk
    * with other logs.
    */
-  let turn: Promise<void> | undefined;
+  let whenWritable: Promise<void> | undefined;
 
   async function serveLater(append: AppendCall): Promise<AppendReply> {
-    while (turn !== undefined) await turn;
+    while (whenWritable !== undefined) await whenWritable;
     const full = fullLogOf(core, append.request);
     if (full) {
-      turn ??= full.whenWritable().finally(() => (turn = undefined));
-      while (turn !== undefined) await turn;
+      whenWritable ??= full.whenWritable().finally(() => (whenWritable = undefined));
+      while (whenWritable !== undefined) await whenWritable;
     }
     append.noteQueued();
     return append.serve();
@@ -45,7 +45,7 @@ export function createAppend(
       return Promise.resolve({ partitions: results, metadataOffset: undefined });
     }
     const append = new AppendCall(core, deduplication, request, call);
-    return turn === undefined && fullLogOf(core, request) === undefined ? append.serve() : serveLater(append);
+    return whenWritable === undefined && fullLogOf(core, request) === undefined ? append.serve() : serveLater(append);
   };
 }
 
@@ -63,7 +63,10 @@ class AppendCall implements AppendOwner {
   readonly #call: CallContext;
   readonly #span: Span | undefined;
   readonly #appends: ClientAppend[] = [];
-  /** Monotonic. They differ if the request has waited for a full log. */
+  /**
+   * When the request arrived, and when its appends began (both monotonic). They differ if the request has waited for a full write
+   * queue.
+   */
   readonly #arrivedMs: number;
   #begunMs: number;
   #pending: number;

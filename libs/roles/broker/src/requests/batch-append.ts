@@ -15,13 +15,13 @@ import { traceAppend } from "./trace-append";
 /** A valid batch in the codec that it is stored with. */
 export interface ValidBatch extends Omit<AppendCandidate, "marker"> {
   readonly records: Uint8Array;
-  /** Set if the one in the header is wrong. */
+  /** The correct maximum timestamp, set only if the header has a wrong one. */
   readonly maxTimestamp?: number | undefined;
   /** Whether the batch is from a coordinator or from this broker, so that it may have any size. */
   readonly internal: boolean;
   /** The offset of the caller's metadata. */
   readonly metadataOffset?: number | undefined;
-  /** If the request is sampled. */
+  /** The request's span, set only if the request is sampled for tracing. */
   readonly span?: Span | undefined;
   readonly sampled?: readonly SampledRecord[] | undefined;
 }
@@ -53,6 +53,7 @@ const TIMED_OUT: Rejection = {
 export abstract class BatchAppend implements AppendWaiter {
   #state: "preparing" | "waiting" | "releasing" | "over" = "preparing";
   #hosted: HostedPartition | undefined;
+  /** The id of the wait that `replica` has begun; 0 if the caller waits for nothing. */
   #waitId = 0;
   #baseOffset = -1;
   #pushed: PushedBatch | undefined;

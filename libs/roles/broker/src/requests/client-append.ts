@@ -18,7 +18,7 @@ export interface AppendOwner {
   readonly deduplication: Deduplication;
   /** The span below which this append is recorded, if any. */
   spanOf(asked: AppendPartition): Span | undefined;
-  /** An append has its result. */
+  /** Called once for each append, when it has its result. */
   onResult(errorCode: KafkaErrorCode): void;
 }
 
@@ -221,7 +221,7 @@ function fullDiskRejection(
   };
 }
 
-/** Returns undefined for an append by a role itself. */
+/** Returns the client's Produce version, or undefined if the append comes from one of the cluster's own roles. */
 function produceVersionOf({ produceVersion }: AppendRequest): number | undefined {
   return produceVersion === 0 ? undefined : produceVersion;
 }

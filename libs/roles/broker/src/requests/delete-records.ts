@@ -23,17 +23,17 @@ async function deleteOne(
   { timeoutMs, internal }: DeleteRecordsRequest,
 ) {
   const { topicId, partition } = asked;
-  const answer = (errorCode: number, lowWatermark = -1) => ({ topicId, partition, errorCode, lowWatermark });
+  const resultOf = (errorCode: number, lowWatermark = -1) => ({ topicId, partition, errorCode, lowWatermark });
   const hosted = core.partitions.get(topicId, partition);
-  if (!hosted) return answer(core.partitions.absence(asked));
+  if (!hosted) return resultOf(core.partitions.absence(asked));
   // Coordinators load their whole state from these logs.
-  if (!internal && isInternalTopic(hosted.topic)) return answer(KafkaError.INVALID_TOPIC_EXCEPTION);
+  if (!internal && isInternalTopic(hosted.topic)) return resultOf(KafkaError.INVALID_TOPIC_EXCEPTION);
   const { replica, settings } = hosted;
   const error = replica.checkLeader(-1);
-  if (error !== KafkaError.NONE) return answer(error);
-  if (!settings.deletes || isReadOnly(hosted.mirror?.topic)) return answer(KafkaError.POLICY_VIOLATION);
+  if (error !== KafkaError.NONE) return resultOf(error);
+  if (!settings.deletes || isReadOnly(hosted.mirror?.topic)) return resultOf(KafkaError.POLICY_VIOLATION);
   const offset = asked.offset === -1 ? replica.highWatermark : asked.offset;
-  if (offset < 0 || offset > replica.highWatermark) return answer(KafkaError.OFFSET_OUT_OF_RANGE);
+  if (offset < 0 || offset > replica.highWatermark) return resultOf(KafkaError.OFFSET_OUT_OF_RANGE);
   if (settings.tier.isTiered) {
     // The manifest has the log start offset, so that no later leader can serve these records.
     const raised = core.tiering.raiseLogStart(hosted, offset).then(
@@ -41,7 +41,7 @@ async function deleteOne(
       () => replica.checkLeader(-1) || KafkaError.KAFKA_STORAGE_ERROR,
     );
     const outcome = await within(timeoutMs, raised, KafkaError.REQUEST_TIMED_OUT);
-    if (outcome !== KafkaError.NONE) return answer(outcome);
+    if (outcome !== KafkaError.NONE) return resultOf(outcome);
   }
   // In a tiered partition, the replicas' low watermark is that of their local logs.
   const lowWatermark = () => Math.min(replica.lowWatermark, hosted.logStartOffset);
@@ -49,19 +49,19 @@ async function deleteOne(
     await hosted.log.advanceLogStartOffset(offset);
   } catch (failure) {
     if (!(failure instanceof StorageError)) throw failure;
-    return answer(failure.code);
+    return resultOf(failure.code);
   }
   replica.onLogStartOffset(hosted.log.logStartOffset);
   hosted.settle();
-  if (replica.lowWatermark >= offset) return answer(KafkaError.NONE, lowWatermark());
-  return new Promise<ReturnType<typeof answer>>((resolve) => {
+  if (replica.lowWatermark >= offset) return resultOf(KafkaError.NONE, lowWatermark());
+  return new Promise<ReturnType<typeof resultOf>>((resolve) => {
     const timer = core.timers.after(timeoutMs, () => {
       cancel();
-      resolve(answer(KafkaError.REQUEST_TIMED_OUT));
+      resolve(resultOf(KafkaError.REQUEST_TIMED_OUT));
     });
     const cancel = hosted.onLowWatermark(offset, (error) => {
       timer.cancel();
-      resolve(answer(error, error === KafkaError.NONE ? lowWatermark() : -1));
+      resolve(resultOf(error, error === KafkaError.NONE ? lowWatermark() : -1));
     });
   });
 }

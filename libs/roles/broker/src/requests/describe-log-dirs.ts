@@ -74,7 +74,10 @@ export function createDescribeLogDirs(
   };
 }
 
-/** While a copy replaces its log, neither is listed, which would look like a cancelled move. */
+/**
+ * Waits until no log is being replaced by its copy in another directory. During a replacement neither is listed, which would look
+ * like a cancelled move.
+ */
 async function whenNoneIsReplaced(core: BrokerCore): Promise<void> {
   for (;;) {
     const moving = [...core.partitions.all()].find(({ isMoving }) => isMoving);

@@ -9,7 +9,7 @@ import { batchesOf, lastOffset } from "@moldau/record-batch";
 import { StorageError } from "@moldau/segment-store";
 import type { BrokerCore } from "../broker-core";
 
-/** Logs diverge near their ends. */
+/** Only this many of a log's latest leader epochs are described, because logs diverge near their ends. */
 const EPOCHS_MAX = 64;
 const SET_ASIDE_MAX = 1_000;
 

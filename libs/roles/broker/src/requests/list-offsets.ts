@@ -46,7 +46,7 @@ export function listOffset(core: BrokerCore, request: Lookup, asked: OffsetsPart
 
 async function listOne(core: BrokerCore, request: Lookup, asked: OffsetsPartition): Promise<OffsetsResult> {
   const { topicId, partition, timestamp } = asked;
-  const answer = (errorCode: number, found?: { timestamp?: number; offset: number; leaderEpoch?: number }) => ({
+  const resultOf = (errorCode: number, found?: { timestamp?: number; offset: number; leaderEpoch?: number }) => ({
     topicId,
     partition,
     errorCode,
@@ -55,51 +55,51 @@ async function listOne(core: BrokerCore, request: Lookup, asked: OffsetsPartitio
     leaderEpoch: found?.leaderEpoch ?? -1,
   });
   const hosted = core.partitions.get(topicId, partition);
-  if (!hosted) return answer(core.partitions.absence(asked));
+  if (!hosted) return resultOf(core.partitions.absence(asked));
   const { replica, log } = hosted;
   const error = replica.checkLeader(asked.currentLeaderEpoch);
-  if (error !== KafkaError.NONE) return answer(error);
+  if (error !== KafkaError.NONE) return resultOf(error);
   const consumerKind = request.isolationLevel === 1 ? "committed" : "uncommitted";
   const reader: ReaderKind = request.replicaId === -1 ? consumerKind : "log-end";
   const latest = replica.latestOffset(reader);
   const tiers = hosted.settings.tier.isTiered ? new RemoteOffsets(hosted) : undefined;
   try {
-    if (tiers && timestamp === EARLIEST) return answer(KafkaError.NONE, await tiers.earliest());
-    if (timestamp === LATEST_TIERED) return answer(KafkaError.NONE, await tiers?.latestTiered());
-    if (timestamp === EARLIEST_PENDING_UPLOAD) return answer(KafkaError.NONE, await tiers?.earliestPendingUpload());
+    if (tiers && timestamp === EARLIEST) return resultOf(KafkaError.NONE, await tiers.earliest());
+    if (timestamp === LATEST_TIERED) return resultOf(KafkaError.NONE, await tiers?.latestTiered());
+    if (timestamp === EARLIEST_PENDING_UPLOAD) return resultOf(KafkaError.NONE, await tiers?.earliestPendingUpload());
     if (timestamp === EARLIEST || timestamp === EARLIEST_LOCAL) {
       const offset = replica.logStartOffset;
       if (tiers && request.replicaId >= 0) core.tiering.noteRestartingFollower(hosted);
-      return answer(KafkaError.NONE, { offset, leaderEpoch: log.epochForOffset(offset) });
+      return resultOf(KafkaError.NONE, { offset, leaderEpoch: log.epochForOffset(offset) });
     }
     if (timestamp === LATEST) {
-      if (latest.error !== KafkaError.NONE) return answer(latest.error);
+      if (latest.error !== KafkaError.NONE) return resultOf(latest.error);
       if (asked.writtenOffset !== undefined) {
         const offset = asked.writtenOffset;
-        return answer(KafkaError.NONE, { offset, timestamp: await writtenAtMs(hosted, offset, latest.offset) });
+        return resultOf(KafkaError.NONE, { offset, timestamp: await writtenAtMs(hosted, offset, latest.offset) });
       }
       if (request.notesEnds) noteEnd(hosted, core.clock.nowMs(), latest.offset);
       if (asked.markersMax) {
         const floor = Math.max(replica.logStartOffset, latest.offset - asked.markersMax);
-        return answer(KafkaError.NONE, { offset: await offsetBeforeMarkers(log, { floor, end: latest.offset }) });
+        return resultOf(KafkaError.NONE, { offset: await offsetBeforeMarkers(log, { floor, end: latest.offset }) });
       }
-      return answer(KafkaError.NONE, { offset: latest.offset, leaderEpoch: log.leaderEpochs.latest()?.epoch });
+      return resultOf(KafkaError.NONE, { offset: latest.offset, leaderEpoch: log.leaderEpochs.latest()?.epoch });
     }
-    if (timestamp < 0 && timestamp !== MAX_TIMESTAMP) return answer(KafkaError.NONE);
+    if (timestamp < 0 && timestamp !== MAX_TIMESTAMP) return resultOf(KafkaError.NONE);
     const searched = tiers ?? log;
     const found = await (timestamp === MAX_TIMESTAMP
       ? searched.maxTimestampOffset()
       : searched.offsetForTimestamp(timestamp));
-    if (found && found.offset < replica.readable(reader)) return answer(KafkaError.NONE, found);
-    // A record above the readable bound may be the result later.
-    return answer(timestamp >= 0 ? latest.error : KafkaError.NONE);
+    if (found && found.offset < replica.readable(reader)) return resultOf(KafkaError.NONE, found);
+    // A matching record may not be readable yet, so a search by timestamp fails while the latest offset is unavailable.
+    return resultOf(timestamp >= 0 ? latest.error : KafkaError.NONE);
   } catch (failure) {
     // The batch with the result is damaged, or larger than the broker decompresses.
-    if (failure instanceof CompressionError || failure instanceof CorruptBatchError) return answer(failure.code);
+    if (failure instanceof CompressionError || failure instanceof CorruptBatchError) return resultOf(failure.code);
     if (!(failure instanceof StorageError)) throw failure;
     // The replica has moved to another log directory.
     if (hosted.isMoving || hosted.log !== log) return hosted.whenIdle().then(() => listOffset(core, request, asked));
-    return answer(failure.code);
+    return resultOf(failure.code);
   }
 }
 

@@ -1,3 +1,5 @@
+// Serves `Broker.Read`. The request's `replicaId` identifies the reader: a follower's node id, -1 for a consumer, or -2 for a
+// coordinator.
 import { KafkaError, type KafkaErrorCode, offAbort, onAbort } from "@moldau/base";
 import {
   newReadResult,
@@ -25,10 +27,13 @@ import { RepeatedFetches } from "../repair/repeated-fetches";
 const COORDINATOR = -2;
 /** One fetch begins at most this many downloads. Those of hundreds of partitions would evict each other from the cache. */
 const DOWNLOADS_MAX = 16;
-/** A slow disk may need longer for a thousand logs than a follower waits, and each repetition of that fetch would time out too. */
+/**
+ * A follower's read returns what it has after this time. A slow disk may need longer for a thousand logs than a follower waits,
+ * and each repetition of that fetch would time out too.
+ */
 const FOLLOWER_PASS_MS = 1_000;
 
-/** One look at all partitions of a request. */
+/** The outcome of reading each partition of a request once. */
 interface ReadPass {
   results: LocalReadResult[];
   bytes: number;
@@ -53,7 +58,7 @@ interface ReadPass {
   /** Downloads from remote storage. The read may wait for them, but only while it has too few other records. */
   loading: Promise<void>[];
   call: Pick<CallContext, "lend" | "acceptsFileRanges">;
-  /** Monotonic. */
+  /** When the pass began (monotonic). */
   startedMs: number;
 }
 
@@ -86,7 +91,7 @@ export function createRead(core: BrokerCore): (request: ReadRequest, call: CallC
       }
       pass = await readAll(core, request, call);
     }
-    if (request.isForCache !== true) count(core, request, pass);
+    if (request.isForCache !== true) updateMetrics(core, request, pass);
     if (span !== undefined) {
       span.setAttribute("partitions", request.partitions.length);
       span.setAttribute("moldau.node.id", core.nodeId);
@@ -136,7 +141,10 @@ function untilReadable(core: BrokerCore, request: ReadRequest, pass: ReadPass, c
   });
 }
 
-/** Reads each partition once, without waiting for new records. A promise only if there are records, or very many partitions. */
+/**
+ * Reads each partition once, without waiting for new records. Returns a promise only if there are records, or very many
+ * partitions.
+ */
 function readAll(core: BrokerCore, request: ReadRequest, call: ReadPass["call"]): ReadPass | Promise<ReadPass> {
   const pass: ReadPass = {
     results: [],
@@ -205,7 +213,7 @@ function readOne(
 ): LocalReadResult | Promise<LocalReadResult> {
   const result = newReadResult(asked);
   const hosted = core.partitions.get(asked.topicId, asked.partition);
-  if (!hosted) return refuse({ core, asked, pass, result }, core.partitions.absence(asked));
+  if (!hosted) return reject({ core, asked, pass, result }, core.partitions.absence(asked));
   const one: PartitionRead = { core, request, asked, pass, result, hosted };
   return (
     checkRole(one) ??
@@ -217,7 +225,7 @@ function readOne(
   );
 }
 
-function refuse(
+function reject(
   { core, asked, pass, result }: Pick<PartitionRead, "core" | "asked" | "pass" | "result">,
   error: number,
 ): LocalReadResult {
@@ -232,9 +240,9 @@ function refuse(
 /** Whether this broker may serve the reader, in the leader epoch that the reader knows. */
 function checkRole(one: PartitionRead): StepResult {
   const { hosted } = one;
-  if (hosted.isBusy && !hosted.isMoving) return refuse(one, KafkaError.NOT_LEADER_OR_FOLLOWER);
+  if (hosted.isBusy && !hosted.isMoving) return reject(one, KafkaError.NOT_LEADER_OR_FOLLOWER);
   const error = epochError(one);
-  return error === KafkaError.NONE ? undefined : refuse(one, error);
+  return error === KafkaError.NONE ? undefined : reject(one, error);
 }
 
 function epochError({ request, asked, hosted: { replica } }: PartitionRead): KafkaErrorCode {
@@ -256,12 +264,12 @@ function checkOffset(one: PartitionRead): StepResult {
   const { fetchOffset } = asked;
   setBounds(one);
   if (request.replicaId < 0 && hosted.isRemote(fetchOffset)) return undefined;
-  if (fetchOffset < replica.logStartOffset) return refuse(one, KafkaError.OFFSET_OUT_OF_RANGE);
-  if (mustRestartFromBucket(one)) return refuse(one, KafkaError.OFFSET_OUT_OF_RANGE);
+  if (fetchOffset < replica.logStartOffset) return reject(one, KafkaError.OFFSET_OUT_OF_RANGE);
+  if (mustRestartFromBucket(one)) return reject(one, KafkaError.OFFSET_OUT_OF_RANGE);
   if (asked.lastFetchedEpoch >= 0) {
     const { lastFetchedEpoch } = asked;
     const diverging = divergence({ lastFetchedEpoch, fetchOffset }, endOfEpochIn(hosted, lastFetchedEpoch));
-    if (diverging && diverging.endOffset < 0) return refuse(one, KafkaError.OFFSET_OUT_OF_RANGE);
+    if (diverging && diverging.endOffset < 0) return reject(one, KafkaError.OFFSET_OUT_OF_RANGE);
     if (diverging) {
       result.divergingEpoch = diverging.epoch;
       result.divergingEndOffset = diverging.endOffset;
@@ -273,8 +281,8 @@ function checkOffset(one: PartitionRead): StepResult {
   if (outOfRange === KafkaError.NONE) return undefined;
   // A new leader may still be writing records that its predecessor has.
   if (request.replicaId >= 0 && fetchOffset <= replica.assignedEndOffset)
-    return refuse(one, KafkaError.OFFSET_NOT_AVAILABLE);
-  return request.replicaId === -1 && isStillToCopy(core, hosted, fetchOffset) ? undefined : refuse(one, outOfRange);
+    return reject(one, KafkaError.OFFSET_NOT_AVAILABLE);
+  return request.replicaId === -1 && isStillToCopy(core, hosted, fetchOffset) ? undefined : reject(one, outOfRange);
 }
 
 /**
@@ -310,7 +318,7 @@ function redirectToRack({ core, request, asked, pass, result, hosted }: Partitio
 
 /**
  * A consumer that reads up to the high watermark must not miss acknowledged records, so it waits until a new leader's followers have
- * confirmed them. If its time is up before that, it gets the error that every client repeats its fetch after.
+ * confirmed them. If its time is up before that, it gets NOT_LEADER_OR_FOLLOWER, which every client retries.
  */
 function awaitHighWatermark({ request, pass, result, hosted }: PartitionRead): StepResult {
   if (request.replicaId !== -1 || !hosted.replica.isConfirmingHighWatermark) return undefined;
@@ -331,7 +339,7 @@ function noteFollower(one: PartitionRead): StepResult {
   const fetch = { replicaId, fetchOffset, logStartOffset, nodeEpoch: replicaEpoch, eligible };
   const isFirstFetch = !replica.hasFetched(replicaId);
   const refused = replica.onFollowerFetch(fetch, core.clock.nowMs());
-  if (refused !== KafkaError.NONE) return refuse(one, refused);
+  if (refused !== KafkaError.NONE) return reject(one, refused);
   if (!eligible || isFirstFetch) core.absent.note(hosted, replicaId);
   hosted.traced?.onFollowerFetch(replicaId, fetchOffset);
   hosted.settle();
@@ -371,7 +379,8 @@ async function readRecords(one: PartitionRead, upToOffset: number): Promise<Loca
   const maxBytes = Math.min(asked.maxBytes, pass.maxBytes - pass.bytes);
   try {
     const isCommitted = request.replicaId === -1 && request.isolationLevel === 1;
-    // A range is read when it is sent. Above the high watermark a truncation may have replaced its batches by then.
+    // A file range is read only when the response is sent. Above the high watermark a truncation may have replaced its batches by
+    // then.
     const acceptsFileRanges =
       request.replicaId === -1 && pass.call.acceptsFileRanges === true && pass.call.lend !== undefined;
     const mayDownload = pass.loading.length < DOWNLOADS_MAX && (maxBytes > 0 || pass.bytes === 0);
@@ -389,21 +398,23 @@ async function readRecords(one: PartitionRead, upToOffset: number): Promise<Loca
       ? readWithoutSeals(hosted, wanted, isCommitted, result)
       : readLog(hosted, wanted, isCommitted));
     if (loading) pass.loading.push(loading);
-    // The log was truncated, or the leader epoch changed, during the read: bounds and bytes are not of one log (KAFKA-18723).
+    // The log was truncated, or the leader epoch changed, during the read: the offsets and the bytes may not match (KAFKA-18723).
     if (
       hosted.generation !== generation ||
       replica.leaderEpoch !== leaderEpoch ||
       (hosted.isBusy && !hosted.isMoving)
     ) {
       read.release();
-      return refuse(one, epochError(one) || KafkaError.NOT_LEADER_OR_FOLLOWER);
+      return reject(one, epochError(one) || KafkaError.NOT_LEADER_OR_FOLLOWER);
     }
     result.records = read.chunks;
     if (read.inFile !== undefined) result.recordsInFile = read.inFile;
     core.responseMemory.lend(pass.call, read);
     pass.bytes += read.sizeBytes;
-    if (read.sizeBytes > 0)
-      (hosted.repeatedFetches ??= new RepeatedFetches(core.clock)).note(log, request.replicaId, read);
+    if (read.sizeBytes > 0) {
+      hosted.repeatedFetches ??= new RepeatedFetches(core.clock);
+      hosted.repeatedFetches.note(log, request.replicaId, read);
+    }
     if (request.replicaId >= 0) {
       if (fetchOffset < log.purgedOffset) result.purgedOffset = log.purgedOffset;
       core.throttles.noteSent(hosted, read.sizeBytes, request.replicaId);
@@ -420,7 +431,7 @@ async function readRecords(one: PartitionRead, upToOffset: number): Promise<Loca
     if (hosted.isMoving || hosted.log !== log) return result;
     if (failure.code === KafkaError.KAFKA_STORAGE_ERROR) hosted.fail();
     setBounds(one);
-    return refuse(one, hosted.isRemoved ? core.partitions.absence(asked) : errorOf(one, failure));
+    return reject(one, hosted.isRemoved ? core.partitions.absence(asked) : errorOf(one, failure));
   }
   return result;
 }
@@ -445,7 +456,7 @@ export function closestReplica(
   return replica.closestReplica({ rackId, fetchOffset, rackOf });
 }
 
-function count(core: BrokerCore, request: ReadRequest, pass: ReadPass): void {
+function updateMetrics(core: BrokerCore, request: ReadRequest, pass: ReadPass): void {
   for (const result of pass.results) {
     const hosted = core.partitions.get(result.topicId, result.partition);
     if (!hosted) continue;

@@ -3,13 +3,13 @@ import type { ReadResult } from "@moldau/segment-store";
 
 /**
  * How much memory the responses to consumers may hold together. Without a limit, ten groups of three consumers that fetch 4 MB at a time
- * doubled the process's memory for good, at the same speed.
+ * permanently doubled the process's memory, without a gain in speed.
  */
 const LIMIT_BYTES = 48 * 1024 * 1024;
 /** Each response may have at least this much, whatever is left. A single larger batch is always returned whole (KIP-74). */
 const LEAST_BYTES = 64 * 1024;
-/** One answer may take a quarter of what is left, so that the next ones get something too. */
-const ANSWERS_SHARING = 4;
+/** One response may take a quarter of what is left, so that the next ones get something too. */
+const RESPONSES_SHARING = 4;
 
 /**
  * Counts the bytes of responses that have not been sent yet. Consumers choose how much they fetch at once (50 MB by default) and how fast
@@ -24,7 +24,7 @@ export class ResponseMemory {
 
   /** The most that the next response may hold. Unit: bytes. */
   share(): number {
-    return Math.max(LEAST_BYTES, Math.floor((LIMIT_BYTES - this.#lentBytes) / ANSWERS_SHARING));
+    return Math.max(LEAST_BYTES, Math.floor((LIMIT_BYTES - this.#lentBytes) / RESPONSES_SHARING));
   }
 
   /** Counts a read until the caller gives it back. Callers that keep the bytes, and ranges of files, are not counted. */

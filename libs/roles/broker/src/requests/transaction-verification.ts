@@ -33,11 +33,12 @@ export function addsPartitions(produceVersion: number | undefined): boolean {
 
 /**
  * Asks the coordinator of a transaction whether partitions are part of it (KIP-890). Partitions of one transaction that are asked about
- * in the same turn of the event loop share a request. Source: AddPartitionsToTxnManager.
+ * in the same event-loop iteration share a request. Source: AddPartitionsToTxnManager.
  */
 export class TransactionVerification {
   readonly #context: RoleContext<"broker">;
   readonly #timers: TimerWheel;
+  /** The requests that still collect partitions, by transaction. */
   readonly #forming = new Map<string, VerificationRequest>();
 
   constructor(context: RoleContext<"broker">, timers: TimerWheel) {
@@ -67,7 +68,7 @@ export class TransactionVerification {
     return true;
   }
 
-  /** NONE: the transaction is open, and the partition is part of it. Never rejects. */
+  /** Resolves with NONE if the transaction is open and includes the partition. Never rejects. */
   ask(transaction: VerifiedTransaction, partition: TopicPartitionRef): Promise<KafkaErrorCode> {
     const { transactionalId, producerId, producerEpoch, add } = transaction;
     const key = `${producerId} ${producerEpoch} ${add} ${transactionalId}`;

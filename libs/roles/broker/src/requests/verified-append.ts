@@ -9,8 +9,9 @@ import { addsPartitions, errorForProducer } from "./transaction-verification";
  * partition, else when the coordinator has confirmed it. Later batches of the same producer wait behind it to keep their order, and share
  * its rejection. Kafka verifies each of them; either way the producer sends all of them again.
  *
- * The first batch of a transaction may come while the coordinator finishes the transaction before. That takes milliseconds, and a
- * producer that adds partitions by writing would wait longer before it sent all records again: the coordinator is asked again instead.
+ * The first batch of a transaction may arrive while the coordinator is still finishing the previous one, which takes
+ * milliseconds. If the producer adds partitions by writing to them, the broker asks the coordinator again, which is quicker than
+ * a retry by the producer.
  *
  * The confirmation is void if the leader epoch changed, or a marker of the producer was written, in the meantime. After a new epoch the
  * client gets NOT_LEADER_OR_FOLLOWER and retries, even if this broker leads again; after a marker INVALID_TXN_STATE, as in Kafka.
@@ -41,7 +42,8 @@ export function appendVerified(
     let verification = first;
     let error = await core.verification.ask(transaction, { topicId, partition });
     while (error === KafkaError.CONCURRENT_TRANSACTIONS && adds && (await core.verification.pause(retryDeadlineMs))) {
-      // The marker of the transaction before makes a verification void that began earlier.
+      // The previous transaction's marker invalidates a verification that began before it, so a new one begins. 0 means that none
+      // is needed.
       verification = begin() ?? 0;
       error = verification === 0 ? KafkaError.NONE : await core.verification.ask(transaction, { topicId, partition });
     }

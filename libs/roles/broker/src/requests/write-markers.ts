@@ -16,17 +16,17 @@ import type { BrokerCore } from "../broker-core";
 const AT_ONCE = 1_000;
 
 /**
- * Ends transactions: appends a control batch to each partition that this broker leads, and answers when the in-sync replicas have it. A
- * repeated marker succeeds without a second batch. Only coordinators write to partitions of their own topics
+ * Ends transactions: appends a control batch to each partition that this broker leads, and responds when the in-sync replicas
+ * have it. A repeated marker succeeds without a second batch. Only coordinators write to partitions of their own topics
  * (INVALID_TOPIC_EXCEPTION). Source: KIP-98, KIP-890; WriteTxnMarkers.
  */
 export function createWriteMarkers(core: BrokerCore): (request: WriteMarkersRequest) => Promise<WriteMarkersReply> {
   return async ({ markers, timeoutMs }) => {
     const endMs = core.clock.monotonicMs() + timeoutMs;
-    const answers: PartitionResult[][] = markers.map(() => []);
+    const results: PartitionResult[][] = markers.map(() => []);
     let batch: MarkerWrite[] = [];
     const write = async (): Promise<void> => {
-      for (const [i, result] of (await writeBatch(core, batch, endMs)).entries()) answers[batch[i]!.at]!.push(result);
+      for (const [i, result] of (await writeBatch(core, batch, endMs)).entries()) results[batch[i]!.at]!.push(result);
       batch = [];
     };
     for (const [at, marker] of markers.entries()) {
@@ -37,7 +37,7 @@ export function createWriteMarkers(core: BrokerCore): (request: WriteMarkersRequ
       }
     }
     if (batch.length > 0) await write();
-    return { markers: answers.map((partitions) => ({ partitions })) };
+    return { markers: results.map((partitions) => ({ partitions })) };
   };
 }
 
@@ -81,15 +81,15 @@ function writeOne(
   endMs: number,
 ): Promise<PartitionResult> | PartitionResult {
   const { topicId, partition } = asked;
-  const answer = (errorCode: KafkaErrorCode): PartitionResult => ({ topicId, partition, errorCode });
+  const resultOf = (errorCode: KafkaErrorCode): PartitionResult => ({ topicId, partition, errorCode });
   const hosted = core.partitions.get(topicId, partition);
-  if (!hosted) return answer(core.partitions.absence(asked));
-  if (isInternalTopic(hosted.topic)) return answer(KafkaError.INVALID_TOPIC_EXCEPTION);
-  if (hosted.isBusy) return answer(KafkaError.NOT_LEADER_OR_FOLLOWER);
+  if (!hosted) return resultOf(core.partitions.absence(asked));
+  if (isInternalTopic(hosted.topic)) return resultOf(KafkaError.INVALID_TOPIC_EXCEPTION);
+  if (hosted.isBusy) return resultOf(KafkaError.NOT_LEADER_OR_FOLLOWER);
   const leftMs = endMs - core.clock.monotonicMs();
-  if (leftMs <= 0) return answer(KafkaError.REQUEST_TIMED_OUT);
+  if (leftMs <= 0) return resultOf(KafkaError.REQUEST_TIMED_OUT);
   // Base offset and epoch are patched in place, so each partition needs a copy.
   const records = template.slice();
   const batch = { records, header: readBatchHeader(records, 0), ownerEpoch: -1, transactionVersion };
-  return appendOwnBatch(core, hosted, batch, leftMs).then(({ error }) => answer(error));
+  return appendOwnBatch(core, hosted, batch, leftMs).then(({ error }) => resultOf(error));
 }

@@ -1,9 +1,10 @@
-// When a record was written, for the age of a group's backlog. A coordinator asks about the records that predate its own samples.
+// Estimates when a record was written, from which the age of a group's backlog follows. A coordinator asks about the records that
+// predate its own samples.
 import { OffsetHistory } from "@moldau/base";
 import { hasDeleteHorizon, isLogAppendTime, readBatchHeader } from "@moldau/record-batch";
 import type { HostedPartition } from "../partitions/hosted-partition";
 
-/** The end offsets that coordinators have polled. They outlive each coordinator. */
+/** The end offsets that coordinators have polled. The broker keeps them, so they survive a change of coordinator. */
 const histories = new WeakMap<HostedPartition, OffsetHistory>();
 
 export function noteEnd(hosted: HostedPartition, nowMs: number, endOffset: number): void {

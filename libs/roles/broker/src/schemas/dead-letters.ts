@@ -1,4 +1,5 @@
-// The dead-letter topic has a fixed name: if a topic's configuration chose it, the right to alter one topic would be a right to write to all.
+// The dead-letter topic has a fixed name: if a topic's configuration chose it, the permission to alter one topic would allow
+// writing to any topic.
 import { isRetriable, isTrue, KafkaError, kafkaErrorName, type Uuid } from "@moldau/base";
 import { newAppendResult } from "@moldau/contracts";
 import type { RoleContext } from "@moldau/host";
@@ -8,7 +9,10 @@ import { type Broker, CALL_TIMEOUT_MS, leaderOf } from "./leader-of";
 const SUFFIX = ".dead-letters";
 const TOPIC_RESOURCE = 2;
 
-/** Appends the batches with acks=all. Returns why that is impossible; rejects if it may be possible later. */
+/**
+ * Appends the batches with acks=all. Returns undefined on success, and the reason for a permanent failure. Rejects after a
+ * failure that a retry may resolve.
+ */
 export async function writeDeadLetters(
   context: RoleContext<"broker">,
   source: { readonly topic: string; readonly partition: number },
@@ -51,7 +55,7 @@ export function acceptsShareDeadLetters(image: MetadataImage, topic: string): bo
   return isTrue(value) && !topic.startsWith("__");
 }
 
-/** The receiving side. Brokers may append to no other topics of each other. */
+/** Wraps `append` for requests from other brokers, which may write only to dead-letter topics. */
 export function onlyDeadLetters(
   { observer }: Pick<RoleContext, "observer">,
   append: Broker["append"],

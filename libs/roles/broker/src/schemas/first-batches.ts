@@ -9,8 +9,9 @@ type Batch = Pick<BatchHeader, "producerId" | "producerEpoch" | "baseSequence">;
 type Place = { readonly topicId: string; readonly partition: number };
 
 /**
- * A partition takes any sequence from a producer that it does not know. So if a first batch has to be sent again because its schema
- * could not be read, the second would overtake it, and the first could never be written.
+ * Remembers the lowest sequence that each new producer has sent. A partition accepts any sequence from a producer that it does
+ * not know. So if a first batch has to be sent again because its schema could not be read, the second would overtake it, and the
+ * first could never be written.
  */
 export class FirstBatches {
   readonly #lowest = new BoundedMap<string, { sequence: number; seenMs: number }>(ENTRIES_MAX);
@@ -24,7 +25,7 @@ export class FirstBatches {
     return true;
   }
 
-  /** The batch will not come again. */
+  /** Call this when the batch is rejected for good, so that its producer will not send it again. */
   forget(place: Place, batch: Batch): void {
     this.#lowest.delete(keyOf(place, batch));
   }

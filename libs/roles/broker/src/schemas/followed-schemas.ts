@@ -3,7 +3,10 @@ import type { RoleContext } from "@moldau/host";
 import { type BatchToCheck, type Findings, type ValidatorThread } from "@moldau/schema-validation";
 import { CALL_TIMEOUT_MS, leaderOf } from "./leader-of";
 
-/** Deletions are noticed only by reading. A batch starts that after `REFRESH_MS`, and waits for it after `STALE_MS`. */
+/**
+ * Deleted schemas are noticed only by reading their topic. A batch starts a read if the last one is older than `REFRESH_MS`, and
+ * waits for it if the last one is older than `STALE_MS`.
+ */
 const REFRESH_MS = 1_000;
 const STALE_MS = 10_000;
 /** After a pause of this length, compaction may have removed tombstones, so the topic is read from its start. */
@@ -26,7 +29,10 @@ export class FollowedSchemas {
     readonly thread: ValidatorThread,
   ) {}
 
-  /** Rejects if it cannot be told now whether the batch is valid. Known schemas serve while their topic is unavailable. */
+  /**
+   * Rejects if the batch's validity cannot be determined now. Schemas that are already known are used while their topic is
+   * unavailable.
+   */
   async check(batch: BatchToCheck): Promise<Findings | undefined> {
     const ageMs = this.context.clock.monotonicMs() - this.#triedMs;
     if (ageMs > REPLAY_MS) this.#position = { topicId: "", offset: 0 };
@@ -57,7 +63,7 @@ export class FollowedSchemas {
 
   async #readToEnd(): Promise<void> {
     const topicId = this.context.observer.image.topicsByName.get(this.schemaTopic)?.id;
-    // Also this is no reason to refuse for good: this broker's metadata may be a moment behind.
+    // A missing topic is a retriable failure too: this broker's metadata may be a moment behind.
     if (topicId === undefined) throw new Error("it does not exist; register a schema first");
     const { broker, leaderEpoch, call } = leaderOf(this.context, topicId, 0);
     const partition = { topicId, partition: 0, currentLeaderEpoch: leaderEpoch };

@@ -3,7 +3,10 @@ import { type BatchToCheck, type Findings, ValidatorThread } from "@moldau/schem
 import { type SchemaSource, schemaSourcesOf, tenantOwning } from "@moldau/tenants";
 import { FollowedSchemas } from "./followed-schemas";
 
-/** A slow batch delays all registries of its thread, so each gets its own, as far as the memory of this many allows. */
+/**
+ * A slow batch delays all registries of its thread, so each registry gets its own thread. To bound memory, registries share
+ * threads beyond this number.
+ */
 const THREADS_MAX = 8;
 
 type Batch = Omit<BatchToCheck, "schemaTopic">;
@@ -45,7 +48,8 @@ export class SchemaSources {
     let followed = this.#followed.get(schemaTopic);
     if (followed === undefined || followed.thread.hasEnded) {
       this.#dropUnused();
-      this.#followed.set(schemaTopic, (followed = new FollowedSchemas(this.context, schemaTopic, this.#nextThread())));
+      followed = new FollowedSchemas(this.context, schemaTopic, this.#nextThread());
+      this.#followed.set(schemaTopic, followed);
     }
     return followed.check(Object.assign({}, batch, { schemaTopic, topic: topicName }));
   }

@@ -30,7 +30,7 @@ export class SchemaValidation {
     );
   }
 
-  /** `prepareForAppend`, and then the topic's rules. The caller holds back the partition's later appends. */
+  /** Runs `prepareForAppend`, and then applies the topic's schema rules. The caller holds back the partition's later appends. */
   async prepare(hosted: HostedPartition, work: AppendWork, rules: SchemaRules): Promise<PreparedBatch> {
     const prepared = await prepareForAppend(work);
     if (!prepared.ok) return prepared;
@@ -60,11 +60,13 @@ export class SchemaValidation {
 
   async #actOn({ refusal, diversion }: Findings, hosted: HostedPartition, header: BatchHeader): Promise<PreparedBatch> {
     const sequence = hosted.replica.producers.check(header);
-    // The batch is in the log, whatever the schemas say today. Its header is enough to get the first response again.
+    // A duplicate is in the log already, even if the current schemas would reject it. Its header is enough to get the first
+    // response again.
     if (sequence.kind === "duplicate") return accepted(emptiedBatch(header));
     let obstacle: string | undefined;
     if (diversion) {
-      // If the rest cannot be appended, each attempt would write the letters again.
+      // A diversion splits the batch into dead letters and a valid rest. If the rest cannot be appended, each retry would write
+      // the dead letters again, so that is checked first.
       if (sequence.kind === "refused") return refused(sequence.error, sequence.message);
       if (hosted.replica.isUnderMinIsr) throw new Error("too few replicas are in sync for the rest of the batch");
       const overLimit = this.storage.admit(hosted, header);
@@ -83,7 +85,7 @@ export class SchemaValidation {
     return { ok: false, ...(obstacle === undefined ? refusal : withRemark(refusal, obstacle)) };
   }
 
-  /** All clients retry NOT_ENOUGH_REPLICAS, which is why Kafka also answers so when it cannot verify a transaction (KIP-890). */
+  /** All clients retry NOT_ENOUGH_REPLICAS, which is why Kafka also returns it when it cannot verify a transaction (KIP-890). */
   #unavailable(hosted: HostedPartition, header: BatchHeader, error: Error): PreparedBatch {
     const { clock, telemetry } = this.context;
     const message = `records cannot be validated at the moment: ${error.message}`;

@@ -16,7 +16,7 @@ import type { StoredBatch } from "./read-page";
 /** Smaller batches are sent whole. */
 const CUT_FROM_BYTES = 4 * 1024;
 
-/** Consecutive records in the bytes of their batch. */
+/** The part of a batch that is sent: consecutive records, given as byte positions in the batch. */
 interface Cut {
   readonly start: number;
   readonly end: number;

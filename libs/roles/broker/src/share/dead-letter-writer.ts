@@ -105,7 +105,10 @@ export class DeadLetterWriter {
     this.#isRunning = false;
   }
 
-  /** Writes the first letters, as many as fit into one batch, and returns them. Throws with the reason for a person. */
+  /**
+   * Writes the first letters, as many as fit into one batch, and returns them. Throws an error whose message is shown to the
+   * operator.
+   */
   async #write(letters: readonly DeadLetter[]): Promise<readonly DeadLetter[]> {
     const { metrics } = this.host;
     const { key, config } = this.source;
@@ -132,7 +135,10 @@ export class DeadLetterWriter {
     return letters.slice(0, count);
   }
 
-  /** The batch, and then ever smaller forms of a single letter. `codec` has made the record fit into its own topic. */
+  /**
+   * Yields the batches to try in order: the plain batch and, for a single letter, a compressed one and then one without the
+   * record's copy. `codec` is that of the original batch, with which the record fitted into its own topic.
+   */
   async *#formsOf(drafts: readonly RecordDraft[], codec: number): AsyncGenerator<Uint8Array> {
     const plain = buildBatch({ records: drafts });
     if (plain.length <= PLAIN_BYTES_MAX) yield plain;
@@ -171,7 +177,10 @@ export class DeadLetterWriter {
     return topic;
   }
 
-  /** `count`: the number of letters that the drafts settle. `codec`: of the first draft's original batch. */
+  /**
+   * Builds the records for the first letters. `count` is the number of letters that they cover, and `codec` is the codec of the
+   * first record's original batch.
+   */
   async #draftsOf(letters: readonly DeadLetter[]): Promise<{ drafts: RecordDraft[]; count: number; codec: number }> {
     const { hosted } = this.source;
     const { logStartOffset } = hosted;

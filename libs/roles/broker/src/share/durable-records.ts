@@ -5,7 +5,7 @@ import { isCoordinatorUnavailable, type Outcome, type StateUpdate } from "./pers
 import type { ShareHost } from "./share-host";
 
 const RETRY_MS = 100;
-/** Acknowledgements fail when the share coordinator has been unavailable for this long. The write itself is repeated further. */
+/** Acknowledgements fail when the share coordinator has been unavailable for this long. The write itself is still retried. */
 const PATIENCE_MS = 10_000;
 /** The share coordinator stores a request as one record, so a larger write is sent in parts. */
 const PART_BYTES = 400_000;
@@ -30,7 +30,7 @@ export function sleep({ core }: ShareHost, delayMs: number): Promise<void> {
   return new Promise((resolve) => core.timers.after(delayMs, resolve));
 }
 
-/** What a client learns of an error of the share coordinator. Source: SharePartition.fetchPersisterError. */
+/** Maps an error of the share coordinator to the one that the client gets. Source: SharePartition.fetchPersisterError. */
 export function rejectionOf({ errorCode, errorMessage }: Outcome): Rejection {
   const message = errorMessage ?? "";
   switch (errorCode) {
@@ -77,6 +77,7 @@ export class DurableRecords {
   #isClosed = false;
   #failingSinceMs: number | undefined;
   #leaseEndMs = -Infinity;
+  /** No acknowledgement is confirmed before this time (monotonic); see `LEASE_MS`. */
   readonly #confirmsFromMs: number;
   /** The write that is not confirmed yet. */
   #write: StateWrite | undefined;
@@ -152,6 +153,7 @@ export class DurableRecords {
     part.to = part.from;
     for (let bytes = 0; part.to < batches.length && bytes < PART_BYTES; part.to++) {
       const { failure = "", member = "" } = batches[part.to]!;
+      // The size is an estimate, with three bytes for each character.
       bytes += 44 + 3 * (failure.length + member.length);
     }
     const stateBatches = batches.slice(part.from, part.to);

@@ -5,7 +5,10 @@ import type { BrokerCore } from "../broker-core";
 import type { HostedPartition } from "../partitions/hosted-partition";
 import { listOffset } from "../requests/list-offsets";
 
-/** It bounds a share-partition to some tens of megabytes, and its state to the share coordinator's limit. */
+/**
+ * The limit on unfinished records. It bounds a share-partition to some tens of megabytes, and its state to the share
+ * coordinator's limit.
+ */
 const UNFINISHED_MAX = 2_000_000;
 /** A share coordinator that returns no pages stores at most 32,000 ranges. */
 const UNPAGED_UNFINISHED_MAX = 10_000;

@@ -37,10 +37,11 @@ const wasReset: Rejection = { error: KafkaError.NOT_LEADER_OR_FOLLOWER, message:
 
 /**
  * A share-partition at its leader, for one leader epoch. It loads the state, reads the log for the fetches in its queue, runs the one
- * timer for locks and pauses, and has the changes and the dead letters written. Every event ends in `serve`.
+ * timer for locks and pauses, and starts the writes of state changes and dead letters. Every event ends in `serve`.
  */
 export class LedSharePartition implements RecordSource {
   readonly key: SharePartitionId;
+  /** See `RecordSource` for this field and the next. */
   servedFetch = -1;
   servedTimestampMs = -1;
   /** Set if the share coordinator has responded that the group has no start offset here. */
@@ -143,7 +144,7 @@ export class LedSharePartition implements RecordSource {
     return durable;
   }
 
-  /** Ends a worker's reclaim. `kept`: the offsets that it still has. */
+  /** Ends a worker's reclaim of its records: releases all of them except `kept`, the offsets that the worker still has. */
   releaseForgotten(fetch: WaitingFetch, kept: ReadonlySet<number>): Rejection | undefined {
     if (this.#state === undefined) return this.#closedBy ?? isLoading;
     this.#state.records.releaseForgotten(fetch, kept, nowOf(this.host));

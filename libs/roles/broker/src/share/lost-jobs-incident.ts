@@ -6,7 +6,10 @@ import { incident } from "@moldau/problems";
 /** Each attempt waits for the controller. If all fail, the health checks still warn of the loss from its metric. */
 const ATTEMPTS = 30;
 
-/** Only a declared queue expects all of its records. Other share groups may have been abandoned. Never rejects. */
+/**
+ * Opens a "lost-jobs" incident if the group is a declared queue. Only such a queue expects all of its records. Other share groups
+ * may have been abandoned. Never rejects.
+ */
 export async function reportLostJobs(
   context: RoleContext<"broker">,
   { groupId, topic }: Record<"groupId" | "topic", string>,

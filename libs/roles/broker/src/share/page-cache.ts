@@ -12,7 +12,7 @@ export interface PageBudget {
   usedBytes: number;
 }
 
-/** The pages that a share-partition has read recently, the most recently used last. */
+/** The pages that a share-partition has read recently, the most recently used last. A page is the batches of one read of the log. */
 export class PageCache {
   #pages: Page[] = [];
   #wasUsed = false;

@@ -13,7 +13,10 @@ import {
 import type { StateBatch } from "@moldau/share-partition";
 
 const DEADLINE_MS = 6_000;
-/** A client's group id can exceed it, because each byte that is not valid UTF-8 becomes a character of three bytes. */
+/**
+ * The longest string in Kafka's protocol. A client's group id can exceed it, because each byte that is not valid UTF-8 becomes a
+ * character of three bytes.
+ */
 const STRING_BYTES_MAX = 32_767;
 
 export interface StateRead {
@@ -21,7 +24,7 @@ export interface StateRead {
   readonly leaderEpoch: number;
   /** Requests one page of ranges, from this offset on. */
   readonly pageOffset?: number;
-  /** The coordinator cuts a state that is older than one of these unclean elections. */
+  /** The coordinator truncates a state that is older than one of these unclean elections. */
   readonly rewinds?: readonly { leaderEpoch: number; atMs: number; offset: number }[];
 }
 

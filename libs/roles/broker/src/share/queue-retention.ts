@@ -44,6 +44,7 @@ function readsOfferedTopic(image: MetadataImage, { name, owner }: WorkloadRecord
   return prefix !== undefined && name.startsWith(prefix) && !topic.startsWith(prefix);
 }
 
+/** One queue's limit on the retention of one partition, valid for one leader epoch. */
 interface Hold {
   readonly leaderEpoch: number;
   /** The queue has durably finished all records below this offset. */
@@ -118,7 +119,10 @@ export class QueueRetention {
   }
 }
 
-/** Ends early if it cannot continue, as with a missing dead-letter topic. The next retention check tries again. */
+/**
+ * Turns the waiting jobs below `endOffset` into dead letters. It ends early if it cannot continue, as with a missing dead-letter
+ * topic. The next retention check tries again.
+ */
 async function failExpired(
   host: ShareHost,
   led: LedSharePartition,

@@ -28,6 +28,7 @@ class Rejected extends Error {
   }
 }
 
+/** The share-partition on which a call works. */
 interface Target {
   readonly host: ShareHost;
   readonly led: LedSharePartition;
@@ -86,7 +87,10 @@ async function list(target: Target, request: ShareJobsRequest): Promise<Listed> 
   };
 }
 
-/** Lists the jobs whose id has one of the hashes. The index has those below its end, and is extended by the pages after it. */
+/**
+ * Lists the jobs whose id has one of the hashes. Jobs below the end of the id index are looked up there. Later ones are read from
+ * the log, and added to the index.
+ */
 async function search(target: Target, request: ShareJobsRequest): Promise<Listed> {
   const { host, led, records } = target;
   const { jobs } = records;

@@ -130,6 +130,7 @@ function addSampled(result: ShareResult, sampled: SampledOffsets): void {
   if (records.length > 0) result.sampled = { records };
 }
 
+/** If there is a rejection, removes the acquired records from the result and reports the error instead. */
 function withhold(result: ShareResult, rejection: Rejection | undefined): void {
   if (rejection === undefined) return;
   Object.assign(result, { errorCode: rejection.error, errorMessage: rejection.message, records: [], acquired: [] });

@@ -1,18 +1,22 @@
-// Reads the log for the census of a share-partition, so that its figures count jobs instead of offsets.
+// A census counts the waiting and delayed jobs of a share-partition by reading its log. Offsets alone would also count
+// transaction markers, aborted records and gaps.
 import { StorageError } from "@moldau/segment-store";
 import { nowOf } from "./durable-records";
 import type { LedSharePartition } from "./led-share-partition";
 import { readableOffset, readJobFacts } from "./read-page";
 import type { ShareHost } from "./share-host";
 
-/** The first count of a large backlog can take longer than a description may. The census then continues, for the next one. */
+/**
+ * The first count of a large backlog can take longer than a describe request may wait. The census then continues in the
+ * background, for the next request.
+ */
 const WAIT_MS = 2_000;
 /** One census reads no more, so that large records that no member fetches do not keep the disk or the bucket busy. */
 const BYTES_MAX = 1024 * 1024 * 1024;
 
 const running = new WeakMap<LedSharePartition, Promise<void>>();
 
-/** Resolves when the census has reached the present end of the log, or has had its time. */
+/** Resolves when the census has reached the present end of the log, or after WAIT_MS. */
 export async function takeCensus(host: ShareHost, led: LedSharePartition): Promise<void> {
   let isLate = false;
   let timer;

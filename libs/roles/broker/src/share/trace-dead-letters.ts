@@ -2,7 +2,7 @@ import type { RoleContext } from "@moldau/host";
 import type { RecordDraft } from "@moldau/record-batch";
 import { parseTraceparent, type Span } from "@moldau/telemetry";
 
-/** When all jobs of a queue fail, their spans must not displace all others. */
+/** When all jobs of a queue fail, their spans must not displace all other spans. */
 const SPANS_OF_BATCH_MAX = 20;
 
 /** Starts a span in the trace of each sampled job that becomes a dead letter. */

@@ -106,13 +106,18 @@ class RecentLetters {
 
   #remember(headers: readonly RecordHeader[]): void {
     const identity = identityOf(headers);
-    if (identity === undefined || this.#newer.add(identity).size < RECENT_LETTERS) return;
+    if (identity === undefined) return;
+    this.#newer.add(identity);
+    if (this.#newer.size < RECENT_LETTERS) return;
     this.#older = this.#newer;
     this.#newer = new Set();
   }
 }
 
-/** A hash, since any producer of the topic can choose the size of these headers. Undefined for other records. */
+/**
+ * Returns a dead letter's identity as a hash, since any producer of the topic can choose the size of these headers. Undefined for
+ * other records.
+ */
 function identityOf(headers: readonly RecordHeader[]): string | undefined {
   const hash = createHash("sha256");
   for (const name of IDENTITY) {

@@ -7,7 +7,7 @@ import { copyBatches } from "./copy-batches";
 import type { StoredBatch } from "./read-page";
 import type { ShareHost } from "./share-host";
 
-/** How long a fetch that is due waits for loads and reads in progress: with records, and without any. */
+/** How long a fetch that is due waits for loads and reads in progress: GRACE_MS if it has records, else EMPTY_GRACE_MS. */
 const GRACE_MS = 20;
 const EMPTY_GRACE_MS = 1_000;
 /** How long a fetch waits for the partition whose turn it is, before it takes the records of others. */
@@ -121,7 +121,10 @@ export class WaitingFetch {
     });
   }
 
-  /** A producer fills one partition after another. If these always took turns, new jobs would overtake a short backlog. */
+  /**
+   * Orders the partitions; see `BY_AGE_MS`. A producer fills one partition after another, so if partitions always took turns, new
+   * jobs would overtake a short backlog.
+   */
   #sortParts(): void {
     const parts = this.#parts;
     parts.sort((a, b) => a.source.servedFetch - b.source.servedFetch);

@@ -12,7 +12,7 @@ import type { BrokerCore } from "../broker-core";
 import type { HostedPartition, StreamListener } from "../partitions/hosted-partition";
 import { closestReplica } from "../requests/read";
 
-/** More new records of a partition are left to Read, which can send them without a copy. Unit: bytes. */
+/** The most bytes of one partition in an update. More are left to Read, which can send them without a copy. Unit: bytes. */
 const PARTITION_BYTES_MAX = 48 * 1024;
 /**
  * The higher limit for a gateway that shares reads, whose Read would cost a round trip. It is the largest batch that a log's
@@ -20,7 +20,10 @@ const PARTITION_BYTES_MAX = 48 * 1024;
  */
 const SHARED_PARTITION_BYTES_MAX = 256 * 1024;
 const UPDATE_BYTES_MAX = 512 * 1024;
-/** An update also returns the calls above the first number. Above the second, each further call makes the oldest return at once. */
+/**
+ * After an update, waiting calls beyond WAITING_CALLS are returned empty. Beyond WAITING_CALLS_MAX, each new call makes the
+ * oldest return at once.
+ */
 const WAITING_CALLS = 32;
 const WAITING_CALLS_MAX = 64;
 const NONE: never[] = [];
@@ -30,7 +33,7 @@ interface Subscribed extends StreamListener {
   readonly handle: number;
   readonly hosted: HostedPartition;
   readonly leaderEpoch: number;
-  /** Earlier updates have sent or omitted everything below. */
+  /** Earlier updates have sent or omitted all records below this offset. */
   fetchOffset: number;
   followed: Followed;
   isChanged: boolean;
@@ -51,8 +54,9 @@ interface WaitingCall {
  * An update is read in one synchronous pass, from the caches of the logs' ends. Records that are not there are omitted if the gateway
  * shares reads. Otherwise their partition leaves.
  *
- * Each update has all changes of all partitions up to the moment at which it is read, and the highest fetch mark that had arrived by
- * then. So the gateway knows for which Fetch requests its copy is recent enough.
+ * Each update has all changes of all partitions up to the moment at which it is read, and the highest fetch mark that had arrived
+ * by then. A fetch mark is a counter of the Fetch requests that the gateway has received. So the gateway knows for which Fetch
+ * requests its copy is recent enough.
  */
 export class GatewaySubscription {
   nextSequence = 0;

@@ -116,7 +116,8 @@ export class BucketSweep {
         const tombstone = await objects.swapManifest(claimed(manifest, claimant), version);
         if (!tombstone) throw new Fenced("another writer has changed the manifest");
       } catch (error) {
-        // Only the deletion makes room. The next sweep finds what a former leader still adds.
+        // A full store rejects the tombstone, and only the deletion frees space. The next sweep finds what a former leader still
+        // adds.
         if (!isFull(error)) throw error;
       }
     }

@@ -1,4 +1,4 @@
-/** Makes a replica's log continue the records in the bucket. */
+// Brings a replica's log up to date from the bucket, so that it continues where the uploaded records end.
 import type { PartitionReader } from "@moldau/cluster-bucket";
 import { LeaderRecoveryState, type PartitionImage } from "@moldau/metadata";
 import {

@@ -1,6 +1,6 @@
 /**
- * A file in a partition's directory while its compacted log is downloaded. After a crash, nothing else distinguishes a part
- * of a copy from a complete log whose high watermark was never checkpointed, and only the former may wait for the store.
+ * A file in a partition's directory while its compacted log is downloaded. After a crash, nothing else distinguishes a partial
+ * download from a complete log whose high watermark was never checkpointed, and only the former may wait for the store.
  */
 import { join } from "node:path";
 import { type Disk, isMissing, replaceFile } from "@moldau/disk";

@@ -18,7 +18,8 @@ import type { Inventory, Repairs } from "./repairs";
 const VERIFYING_MS_MAX = 5_000;
 
 /**
- * A leader's deletions. An object is deleted only after a manifest without it has been written, unless the store is full.
+ * Applies a leader's retention to the local log and to the bucket. An object is deleted only after a manifest without it has been
+ * written, unless the store is full.
  *
  * Each deletion waits for the step that makes it safe:
  * - A local segment: the manifest lists its records, and their objects are found intact; or the log start offset has
@@ -68,7 +69,7 @@ export class Expiry {
     return false;
   }
 
-  /** Applies `retention.*`. A copy follows the retention of the local log. */
+  /** Applies `retention.*`. The bucket's copy of a compacted log follows the retention of the local log. */
   async retain(): Promise<void> {
     const { writer } = this.#led;
     const manifest = await writer.claim();
@@ -85,7 +86,10 @@ export class Expiry {
     await raiseLocalStart(this.#led, startOffset);
   }
 
-  /** Removes the segments with records from `offset` on, and all tails. A rebuild would adopt objects that stayed. */
+  /**
+   * Removes the segments with records from `offset` on, and all tails. They are deleted at once, because a rebuild of the
+   * manifest would adopt any that remained.
+   */
   async truncate(offset: number): Promise<Manifest> {
     const { writer, segments, objects } = this.#led;
     const { after } = await writer.commit(async (current) =>

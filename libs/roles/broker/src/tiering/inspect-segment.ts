@@ -6,7 +6,7 @@ import { type IndexedSegment, type IndexerOptions, SegmentIndexer } from "@molda
 /** This much of a segment's end is read back. */
 const VERIFIED_BYTES = 4096;
 
-/** Only the message of an error leaves the thread. */
+/** The uploader recognizes a corrupt batch by this text, because only an error's message leaves the thread. */
 export const CORRUPT_BATCH = "is corrupt; the upload continues when the log is repaired";
 
 export interface SegmentInspection extends IndexerOptions {

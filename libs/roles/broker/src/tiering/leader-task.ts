@@ -35,6 +35,12 @@ const CLAIM_BACKOFF = { firstMs: 50, maxMs: 1_000 };
 const LAST_UPLOAD_BACKOFF = { firstMs: 100, maxMs: 1_000 };
 const UPLOAD_REQUESTS_MAX = 8;
 
+/**
+ * How a partition uses the bucket:
+ * - tiered: its segments move to the bucket, and consumers read old records from there.
+ * - copy: the bucket keeps a backup of a compacted or internal log, which stays complete on the disk.
+ * - disabled: it no longer uses the bucket, and its objects are being deleted.
+ */
 export type TaskMode = "tiered" | "copy" | "disabled";
 
 export interface TaskOptions {
@@ -77,7 +83,10 @@ export class LeaderTask {
   readonly mode: TaskMode;
   readonly leaderEpoch: number;
   readonly remote: RemoteLog;
-  /** Set if `finish` has uploaded a tail. */
+  /**
+   * The end of the tail, if `finish` has uploaded one. A tail has the committed records after the last stable offset, which the
+   * manifest cannot list yet.
+   */
   tailOffset: number | undefined;
   readonly #led: LedPartition;
   readonly #uploader: Uploader;
@@ -96,6 +105,7 @@ export class LeaderTask {
   #problem: string | undefined;
   /** When a sweep next reads the remote segments that the local log could replace. */
   #verifyDueMs: number;
+  /** The records below this offset are uploaded without waiting for the upload interval. */
   #urgentOffset = 0;
   #hasCaughtUp = false;
 
@@ -410,7 +420,10 @@ export class LeaderTask {
     if (this.mode === "disabled") void this.stop();
   }
 
-  /** Whether segments follow the manifest's end, which this leader can upload again. An earlier version of it was put back, or an upload has failed. */
+  /**
+   * Whether the bucket has segments beyond the manifest's end that this leader can upload again. That happens if an earlier
+   * version of the manifest was put back, or an upload has failed.
+   */
   #mayBeOutdated({ manifest: { endOffset }, keys }: Inventory): boolean {
     const { replica, settings } = this.hosted;
     if (this.mode === "disabled" || settings.tier.isCopyDisabled || replica.logEndOffset <= endOffset) return false;
@@ -424,7 +437,10 @@ export class LeaderTask {
     return this.#repairs.check();
   }
 
-  /** No consumer reads a copy, so only this finds its corruption. Tiered segments are read before their local deletion. */
+  /**
+   * When to verify the remote segments next. No consumer reads a copy, so only this verification finds its corruption. Tiered
+   * segments are read before their local deletion.
+   */
   #nextVerificationMs(): number {
     const intervalMs = this.#led.shared.context.config.number("moldau.remote.storage.sweep.interval.ms");
     return this.mode === "copy" ? this.#nowMs() + intervalMs : Infinity;

@@ -17,7 +17,7 @@ export interface LedPartition {
   readonly writer: ManifestWriter;
   /** Check this after each `await`, before a change of the local log. */
   isLeading(): boolean;
-  /** The bucket may have objects that the manifest does not reference. */
+  /** Schedules a sweep. Call this when the bucket may have objects that the manifest does not reference. */
   needsSweep(): void;
 }
 

@@ -1,4 +1,4 @@
-/** Limits on the work for remote storage. Their keys may change at run time, so they read them at each use. */
+/** Limits on the work for remote storage. Their keys may change at run time, so the limits are read at each use. */
 import { type Clock } from "@moldau/base";
 import { within } from "@moldau/host";
 import { sleep } from "@moldau/timers";

@@ -20,11 +20,12 @@ interface Found {
 }
 
 /**
- * A leader's access to its manifest. The leader first claims it, with a conditional write that makes all pending
- * writes of earlier leaders fail. Each later write is conditional on the previous one.
+ * A leader's access to its manifest, the object that lists a partition's segments in the bucket. The leader first claims it, with
+ * a conditional write that makes all pending writes of earlier leaders fail. Each later write is conditional on the previous one.
  *
  * A write that has failed may still take effect, at any later time. So any failure ends the claim: the next claim reads
- * the manifest again, and its own write settles the matter. A claim also replaces a manifest that is lost, corrupt or outdated.
+ * the manifest again, and its own write invalidates any write that is still pending. A claim also replaces a manifest that is
+ * lost, corrupt or outdated.
  *
  * - unclaimed → claimed: the claim's write has succeeded. A manifest of a later generation or leader epoch is never
  *   claimed.

@@ -59,7 +59,7 @@ export class RemoteLog {
   readonly #segments: RemoteSegments;
   readonly #repairs: ReadRepairs;
   readonly #loads = new Map<number, Promise<void>>();
-  /** Where recent reads ended. A read that begins there is sequential, and is prefetched for. */
+  /** Where recent reads ended. A read that begins there is sequential, and triggers prefetching. */
   readonly #readEnds = new Set<number>();
   #failure: Failure | undefined;
 

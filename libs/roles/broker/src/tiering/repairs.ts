@@ -12,6 +12,7 @@ export interface Inventory {
   readonly keys: readonly string[];
 }
 
+/** A segment's position in its partition: `at` is its index in `segments`. */
 interface Place {
   readonly manifest: Manifest;
   readonly segments: readonly RemoteSegment[];
@@ -44,7 +45,7 @@ export class Repairs {
     return this.#problem;
   }
 
-  /** Lost objects may have been put back, or have left the manifest. */
+  /** Whether a check is due: a read has found damage, or lost objects may have been put back or have left the manifest. */
   get isDue(): boolean {
     if (this.#suspects.size > 0) return true;
     const { shared, writer } = this.#led;

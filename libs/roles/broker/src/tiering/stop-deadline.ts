@@ -32,7 +32,10 @@ export class StopDeadline {
     this.#responses = store.responses;
   }
 
-  /** How much longer to wait before the next call; 0 if the store has been silent since the last one, or `limitMs` of a limited stop are over. */
+  /**
+   * Returns how much longer to wait for the store. That is 0 if it has not responded since the previous call of this method, or
+   * if a timeout is configured and `limitMs` have passed since the stop began.
+   */
   extensionMs(limitMs: number): number {
     const hasResponded = this.#store.responses > this.#responses;
     this.#responses = this.#store.responses;

@@ -193,7 +193,7 @@ export class Tiering {
   }
 
   /**
-   * Call this before the replica takes the role that `image` gives it. False: it must not lead yet, and `assignAgain`
+   * Call this before the replica takes the role that `image` gives it. Returns false if the replica must not lead yet; `assignAgain`
    * is called when it may.
    */
   admits(hosted: HostedPartition, image: PartitionImage, assignAgain: () => void): boolean {
@@ -221,7 +221,10 @@ export class Tiering {
             isOptional: need === "optional" && !isCopy,
             needsFence: need === "required" && image.replicas.length > 1,
             isUnclean: image.leaderRecoveryState === LeaderRecoveryState.RECOVERING,
-            onDone: () => (this.#current.add(hosted), assignAgain()),
+            onDone: () => {
+              this.#current.add(hosted);
+              assignAgain();
+            },
           };
     this.#begin(hosted, { mode, leaderEpoch, catchUp, onOutdated: assignAgain });
     return !catchUp;
@@ -350,7 +353,7 @@ export class Tiering {
     };
   }
 
-  /** A closed segment that the settings keep from the bucket for a while has no lag in time, and is not due. */
+  /** Describes the partitions that wait for remote storage. A closed segment whose upload the settings still delay does not count. */
   pendingWork(): string[] {
     return [...this.#tasks].flatMap(([hosted, task]) => {
       const { lag, problem } = this.factsOf(hosted)!;
@@ -367,7 +370,10 @@ export class Tiering {
     return { disk: this.#context.disk, role: "broker", directories };
   }
 
-  /** A restore starts `__transaction_state` empty, so it needs no copy. */
+  /**
+   * Returns undefined if the partition does not use the bucket. A restore starts `__transaction_state` empty, so it needs no
+   * copy.
+   */
   #modeOf({ settings, topic }: HostedPartition): TaskMode | undefined {
     if (settings.tier.isTiered) return "tiered";
     if (settings.tier.isCopyDisabled && settings.tier.deletesOnDisable) return undefined;

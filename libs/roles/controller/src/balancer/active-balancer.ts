@@ -55,14 +55,17 @@ interface Planned {
 
 /** The pause between rounds while moves are running, and after a command. */
 const BUSY_MS = 500;
-/** Reports for each interval in those rounds. Only the end of a move between directories needs one in every round. */
+/**
+ * While moves are running, load reports are collected this many times per interval. During a move between directories they are
+ * collected in every round, because only a report shows its end.
+ */
 const BUSY_REPORTS = 5;
 /** The time constant of the moving averages, in intervals. */
 const AVERAGED_INTERVALS = 6;
-/** The throttle makes a copy pause after a large fetch. */
+/** The shortest time after which a move without progress counts as stalled. The throttle makes a copy pause after a large fetch. */
 const PATIENCE_MS_MIN = 15_000;
 const RECENT_MAX = 50;
-/** The values of single nodes do not apply, because a failover would change them. */
+/** The dynamic configuration of a single node does not apply, because a failover would change them. */
 const NO_VALUES: ReadonlyMap<string, string> = new Map();
 
 /**
@@ -81,7 +84,7 @@ export class ActiveBalancer {
   private collecting: Promise<void> | undefined;
   private collectedMs: number | undefined;
   private logged = new Set<string>();
-  /** Undefined during a round. */
+  /** The timer of the next round; undefined during a round. */
   private timer: { handle: NodeJS.Timeout; delayMs: number } | undefined;
   private isStopped = false;
 
@@ -228,7 +231,7 @@ export class ActiveBalancer {
     return (this.collecting ??= update().finally(() => (this.collecting = undefined)));
   }
 
-  /** Plans run one at a time. `isExact`: even a change of the load that cannot affect the moves needs a new plan. */
+  /** Plans run one at a time. With `isExact`, even a change of the load that cannot affect the moves needs a new plan. */
   private plan({ isExact }: { isExact: boolean }): Promise<Planned> {
     const planned = this.planning.then(async () => {
       const { last, settings } = this;

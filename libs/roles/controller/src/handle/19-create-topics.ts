@@ -35,7 +35,7 @@ export const createTopics = controllerApi({
     const maySeeConfigs = (name: string) =>
       version < 5 ||
       context.access.allows(client, AclOperation.DESCRIBE_CONFIGS, AclResourceType.TOPIC, name, { quiet: true });
-    // Most topics have no configuration of their own, and so the same effective one.
+    // Most topics have no configuration of their own, so they share one effective configuration.
     let defaults: ReturnType<typeof effectiveConfig> | undefined;
     const configsOf = (configs: CreatedTopic["configs"]) => {
       if (version < 5 || configs === null) return [];

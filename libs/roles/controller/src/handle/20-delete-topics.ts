@@ -15,7 +15,7 @@ export const deleteTopics = controllerApi({
   async answer(request, context, version, client) {
     const { queue, settings, mutations } = context;
     const quota = mutations.of(client, { version, strictSince });
-    // The cluster has no operation Delete, so only an ACL for all operations gives this right.
+    // The cluster has no operation Delete, so only an ACL for all operations gives this permission.
     const mayUse = topicRights(context, client, AclOperation.DELETE);
     const { reply, offset } = await queue.decide(function* (image) {
       const { records, reply } = yield* decideTopics(image, settings, request, quota.admit, mayUse);

@@ -24,7 +24,7 @@ const refuse = (errorCode: AlteredResource["errorCode"], errorMessage: string) =
   responses: [{ resourceType: 0, resourceName: "", errorCode, errorMessage }],
 });
 
-/** Needs AlterConfigs: on the topic or group itself, for all else on the cluster. */
+/** Requires AlterConfigs on the topic or group itself, and on the cluster for all other resources. */
 function resourceAuthorizer(access: Access, client: Requester): ResourceAuthorizer {
   return ({ resourceType, resourceName }) => {
     const { type, name } = aclResourceOfConfig(resourceType, resourceName);
@@ -32,7 +32,7 @@ function resourceAuthorizer(access: Access, client: Requester): ResourceAuthoriz
   };
 }
 
-/** The topic, or "" for the defaults of all brokers. */
+/** Returns the name under which policy warnings are kept: the topic, or "" for the defaults of all brokers. */
 function subjectOf({ resourceType, resourceName }: AlteredResource): string | undefined {
   const isDefault = resourceType === ConfigResourceType.BROKER && resourceName === "";
   return isDefault || resourceType === ConfigResourceType.TOPIC ? resourceName : undefined;

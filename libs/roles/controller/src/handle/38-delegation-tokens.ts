@@ -1,7 +1,7 @@
 /**
  * CreateDelegationToken (38), versions 0–3, RenewDelegationToken (39) and ExpireDelegationToken (40), versions 0–2. A token is its id and
- * an HMAC, which proves that somebody was given it. Who has logged in with a token, or over a listener that anybody can read, gets none;
- * the gateway sees to the latter. KIP-48, KIP-373 (tokens for others, version 3).
+ * an HMAC, which proves that somebody was given it. A client gets no token if it has authenticated with a token, or uses a
+ * listener without security; the gateway checks the latter. KIP-48, KIP-373 (tokens for others, version 3).
  */
 import { KafkaError, type KafkaErrorCode } from "@moldau/base";
 import {
@@ -22,8 +22,8 @@ import { AclOperation, AclResourceType } from "@moldau/security";
 import { controllerApi } from "./controller-api";
 
 /**
- * A time in answers with an error. Source: DelegationTokenManager.ErrorTimestamp. For a token that is unknown or somebody else's, renewals
- * have 0.
+ * The timestamp in error responses. Source: DelegationTokenManager.ErrorTimestamp. A renewal of an unknown token, or of another
+ * principal's, returns 0 instead.
  */
 const NEVER = -1;
 const ownersSince = 3;
@@ -36,7 +36,7 @@ export const createDelegationToken = controllerApi({
     const { ownerPrincipalType: type, ownerPrincipalName: name, renewers, maxLifetimeMs } = request;
     const requester = client.principal;
     const owner = version >= ownersSince && name ? `${type}:${name}` : requester;
-    const answered = (errorCode: KafkaErrorCode, token?: DelegationTokenImage) => ({
+    const responseOf = (errorCode: KafkaErrorCode, token?: DelegationTokenImage) => ({
       errorCode,
       ...principalOf(owner),
       ...(version >= ownersSince && requesterOf(requester)),
@@ -46,7 +46,7 @@ export const createDelegationToken = controllerApi({
       tokenId: token?.tokenId ?? "",
       hmac: token === undefined ? new Uint8Array() : tokens.hmacOf(token.tokenId),
     });
-    const refuse = (errorCode: KafkaErrorCode) => ({ response: answered(errorCode), offset: undefined });
+    const refuse = (errorCode: KafkaErrorCode) => ({ response: responseOf(errorCode), offset: undefined });
     if (client.byDelegationToken) return refuse(KafkaError.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED);
     if (owner !== requester && !access.allows(client, AclOperation.CREATE_TOKENS, AclResourceType.USER, owner)) {
       return refuse(KafkaError.DELEGATION_TOKEN_AUTHORIZATION_FAILED);
@@ -59,7 +59,7 @@ export const createDelegationToken = controllerApi({
       maxLifetimeMs,
     };
     const { reply, offset } = await queue.decide((image) => decideToken(image, tokens.settings, asked, clock.nowMs()));
-    return { response: answered(reply.errorCode, reply.token), offset, token: reply.token };
+    return { response: responseOf(reply.errorCode, reply.token), offset, token: reply.token };
   },
   refuse: (errorCode) => ({ errorCode }),
 });

@@ -15,7 +15,7 @@ import { AclOperation } from "@moldau/security";
 import { tenantOf } from "@moldau/tenants";
 import { controllerApi } from "./controller-api";
 
-/** Limits the host names of a request that are resolved, since each occupies a thread until the resolver answers. */
+/** Limits the host names of a request that are resolved, since each occupies a thread until the resolver responds. */
 const LOOKUPS_MAX = 100;
 const LOGGED_MAX = 20;
 
@@ -64,7 +64,10 @@ export const alterClientQuotas = controllerApi({
   }),
 });
 
-/** Host names in place of IP addresses. They are resolved before the decision, which cannot wait. */
+/**
+ * Returns the host names that the request uses in place of IP addresses. They are resolved before the decision, which cannot
+ * wait.
+ */
 function hostsOf({ entries }: AlterClientQuotasRequest): Set<string> {
   const names = new Set<string>();
   for (const { entity } of entries) {

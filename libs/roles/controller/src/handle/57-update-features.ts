@@ -17,7 +17,7 @@ export const updateFeatures = controllerApi({
       (await olderReleases(request.featureUpdates)) ??
       (request.validateOnly ? undefined : raiseKraftVersion(request, quorum));
     if (problem !== undefined) {
-      // Results by feature, which versions 0 and 1 have, are only for those that were finalized.
+      // Results by feature, which versions 0 and 1 have, list only the features that were finalized.
       const refusal = { errorCode: KafkaError.INVALID_UPDATE_VERSION, errorMessage: problem, results: [] };
       return { response: refusal, offset: undefined };
     }

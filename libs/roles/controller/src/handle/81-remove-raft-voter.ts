@@ -1,6 +1,6 @@
 /**
- * RemoveRaftVoter, version 0: removes a voter, possibly the active controller itself. While it runs, it continues as an observer. The
- * answer waits for the commit. Errors: VOTER_NOT_FOUND, INVALID_REQUEST for the last voter, and those of AddRaftVoter.
+ * RemoveRaftVoter, version 0: removes a voter, possibly the active controller itself. While it runs, it continues as an observer.
+ * The response waits for the commit. Errors: VOTER_NOT_FOUND, INVALID_REQUEST for the last voter, and those of AddRaftVoter.
  * KIPs: 853.
  */
 import { readRemoveRaftVoterRequest, writeRemoveRaftVoterResponse } from "@moldau/protocol";

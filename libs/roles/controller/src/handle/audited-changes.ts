@@ -27,14 +27,17 @@ import {
 } from "@moldau/protocol";
 import { AclOperation, AclPermission, AclPatternType, AclResourceType, wordOfCode } from "@moldau/security";
 
-/** What a response says to have changed, for people. Never values: they may be secrets. */
+/** Lists what a request has changed, as text for the audit log. It never includes values, because they may be secrets. */
 type Describe = (response: never, request: never, token: DelegationTokenImage | undefined) => string[];
 
 interface Outcome {
   readonly errorCode?: number | undefined;
 }
 
-function done<T extends Outcome>(results: readonly T[] | null | undefined, name: (result: T) => string): string[] {
+function namesOfSuccesses<T extends Outcome>(
+  results: readonly T[] | null | undefined,
+  name: (result: T) => string,
+): string[] {
   return (results ?? []).flatMap((each) =>
     (each.errorCode ?? KafkaError.NONE) === KafkaError.NONE ? [name(each)] : [],
   );
@@ -50,7 +53,7 @@ interface Acl {
   readonly permissionType: number;
 }
 
-/** "Allow User:alice from * Read on Topic orders*" */
+/** Formats an ACL, for example as "Allow User:alice from * Read on Topic orders*". */
 function aclInWords({
   permissionType,
   principal,
@@ -66,23 +69,25 @@ function aclInWords({
 }
 
 const altered = ({ responses }: Draft<IncrementalAlterConfigsResponse>) =>
-  done(
+  namesOfSuccesses(
     responses,
     ({ resourceType, resourceName }) =>
       `${wordOfCode(ConfigResourceType, resourceType!)} ${resourceName || "defaults"}`,
   );
 
-const voter = (outcome: Outcome, { voterId }: { voterId: number }) => done([outcome], () => `node ${voterId}`);
+const voter = (outcome: Outcome, { voterId }: { voterId: number }) =>
+  namesOfSuccesses([outcome], () => `node ${voterId}`);
 
 const token: Describe = (_response, _request, changed) =>
   changed === undefined ? [] : [`token ${changed.tokenId} of ${changed.owner}`];
 
 /** Every API with which a client changes the metadata or the quorum. */
 export const describers: ReadonlyMap<number, Describe> = new Map<number, Describe>([
-  [ApiKey.CreateTopics, ({ topics }: Draft<CreateTopicsResponse>) => done(topics, ({ name }) => name!)],
+  [ApiKey.CreateTopics, ({ topics }: Draft<CreateTopicsResponse>) => namesOfSuccesses(topics, ({ name }) => name!)],
   [
     ApiKey.DeleteTopics,
-    ({ responses }: Draft<DeleteTopicsResponse>) => done(responses, ({ name, topicId }) => name ?? topicId!),
+    ({ responses }: Draft<DeleteTopicsResponse>) =>
+      namesOfSuccesses(responses, ({ name, topicId }) => name ?? topicId!),
   ],
   [
     ApiKey.CreatePartitions,
@@ -90,7 +95,7 @@ export const describers: ReadonlyMap<number, Describe> = new Map<number, Describ
       const change = receiveCall("policies", unknownTags, () => true)?.request;
       if (change?.action === "set") return [`set the policy ${change.policy.name}`];
       if (change?.action === "delete") return [`delete the policy ${change.name}`];
-      return done(results, ({ name }) => name!);
+      return namesOfSuccesses(results, ({ name }) => name!);
     },
   ],
   [ApiKey.AlterConfigs, altered],
@@ -118,7 +123,7 @@ export const describers: ReadonlyMap<number, Describe> = new Map<number, Describ
   [
     ApiKey.AlterClientQuotas,
     ({ entries }: Draft<AlterClientQuotasResponse>) =>
-      done(entries, ({ entity }) =>
+      namesOfSuccesses(entries, ({ entity }) =>
         (entity ?? []).map(({ entityType, entityName }) => `${entityType} ${entityName ?? "default"}`).join(", "),
       ),
   ],
@@ -132,11 +137,13 @@ export const describers: ReadonlyMap<number, Describe> = new Map<number, Describ
   [
     ApiKey.DeleteAcls,
     ({ filterResults }: Draft<DeleteAclsResponse>) =>
-      (filterResults ?? []).flatMap(({ matchingAcls }) => done(matchingAcls, (acl) => aclInWords(acl as Acl))),
+      (filterResults ?? []).flatMap(({ matchingAcls }) =>
+        namesOfSuccesses(matchingAcls, (acl) => aclInWords(acl as Acl)),
+      ),
   ],
   [
     ApiKey.AlterUserScramCredentials,
-    ({ results }: Draft<AlterUserScramCredentialsResponse>) => done(results, ({ user }) => user!),
+    ({ results }: Draft<AlterUserScramCredentialsResponse>) => namesOfSuccesses(results, ({ user }) => user!),
   ],
   [
     ApiKey.UpdateFeatures,
@@ -168,7 +175,7 @@ export function recordChange(
   { apiKey, principal, clientHost: host, clientId }: KafkaCall,
   { request, response, offset, token: changed }: Change,
 ): void {
-  // Voters are not part of the metadata that have offsets.
+  // No offset means that nothing has changed. Voter changes are the exception, because they are not metadata records.
   if (offset === undefined && apiKey !== ApiKey.AddRaftVoter && apiKey !== ApiKey.RemoveRaftVoter) return;
   const names = describers.get(apiKey)?.(response as never, request as never, changed) ?? [];
   if (names.length === 0) return;

@@ -37,7 +37,7 @@ export interface ControllerContext {
   readonly log: Pick<Logger, "warn">;
   readonly quorum: Pick<Quorum, "describe" | "controllers" | "convertStaticVoters">;
   readonly voterChanges: Pick<VoterChanges, "add" | "remove">;
-  /** "" until the log contains it. */
+  /** Returns "" until the metadata log contains the cluster id. */
   clusterId(): string;
   readonly access: Access;
   readonly audit?: AuditLog | undefined;
@@ -58,7 +58,7 @@ export interface ControllerContext {
 
 /** The client that sent a request. */
 export interface Client extends QuotaClient, Requester {
-  /** It has logged in with a delegation token, which gives fewer permissions than a password (KIP-48). */
+  /** The client has authenticated with a delegation token, which gives fewer permissions than a password (KIP-48). */
   readonly byDelegationToken: boolean;
 }
 
@@ -100,16 +100,16 @@ export interface ControllerApiParts<Q, S> {
   read(reader: Reader, version: number): Q;
   write(writer: Writer, message: Draft<S>, version: number): void;
   answer(request: Q, context: ControllerContext, version: number, client: Client): Promise<Answered<S>>;
-  /** What the client must be allowed to do with the cluster. */
+  /** The operation on the cluster that the client must be authorized for. */
   readonly needs?: AclOperation;
-  /** The response for an error that concerns the whole request, which is undefined if it is malformed. */
+  /** Builds the response for an error that concerns the whole request. `request` is undefined if it could not be decoded. */
   refuse(errorCode: KafkaErrorCode, errorMessage: string, request?: Q): Draft<S>;
 }
 
-/** For larger requests, decoding, decision and encoding run in separate turns of the event loop. */
+/** For larger requests, decoding, decision and encoding run in separate event-loop iterations. */
 const LARGE_BYTES = 16 * 1024;
 
-/** Combines the codecs of an API with its decision. A malformed request is answered with INVALID_REQUEST. */
+/** Combines the codecs of an API with its decision. A malformed request gets INVALID_REQUEST. */
 export function controllerApi<Q, S>(parts: ControllerApiParts<Q, S>): ControllerApi {
   return async (call, context) => {
     const { apiVersion } = call;
@@ -144,7 +144,10 @@ export function controllerApi<Q, S>(parts: ControllerApiParts<Q, S>): Controller
   };
 }
 
-/** Whether the client may do this with the cluster. `quiet`: another right may allow the request as well. */
+/**
+ * Whether the client is authorized for `operation` on the cluster. Set `quiet` if another permission may allow the request, so
+ * that a denial is not logged.
+ */
 export function mayUseCluster(
   { access }: Pick<ControllerContext, "access">,
   client: Requester,
@@ -154,14 +157,17 @@ export function mayUseCluster(
   return access.allows(client, operation, AclResourceType.CLUSTER, CLUSTER_NAME, options);
 }
 
-/** Whether the client may do this with a topic, or with all topics because of its right on the cluster. */
+/**
+ * Returns the authorization check for topics. A client that is authorized for `ofCluster` on the cluster needs no ACL for a
+ * topic.
+ */
 export function topicRights(
   context: Pick<ControllerContext, "access" | "image">,
   client: Requester,
   ofCluster?: AclOperation,
 ): MayUseTopic {
   const { access } = context;
-  // A tenant's administrator has that right without an ACL, so it must not override a DENY for the topic.
+  // A tenant's administrator has that permission without an ACL, so it must not override a DENY for the topic.
   const mayUseAll = (operation: AclOperation) =>
     (client.tenant === undefined || !tenantOf(context.image(), client.principal)?.admin) &&
     mayUseCluster(context, client, operation, { quiet: true });

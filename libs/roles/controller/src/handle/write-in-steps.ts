@@ -26,10 +26,10 @@ function* partsOf(message: Fields, write: Write): Steps<Uint8Array[]> {
   let begin = 0;
   while (empty[begin] === one[begin]) begin++;
   const isCompact = empty[begin++] === 1;
-  const behind = empty.length - begin;
+  const bytesAfterList = empty.length - begin;
   const elementsOf = (elements: readonly Fields[]) => {
     const bytes = withList(elements);
-    return bytes.subarray(begin, bytes.length - behind);
+    return bytes.subarray(begin, bytes.length - bytesAfterList);
   };
   const length = new Writer();
   if (isCompact) length.compactLength(list.length);

@@ -18,7 +18,10 @@ export class NotActiveError extends Error {
   override name = "NotActiveError";
 }
 
-/** Whether the caller should ask again, this controller or the next one: it is not active, or accepts no changes at the moment. */
+/**
+ * Whether the caller should retry, with this controller or the next one: this one is not active, or accepts no changes at the
+ * moment.
+ */
 export function isTemporaryFailure(error: unknown): boolean {
   return error instanceof NotActiveError || (error instanceof ProposalRefusedError && !error.isTooLarge);
 }
@@ -36,7 +39,7 @@ export interface Decided<R> {
 export type Deciding<R> = Decision<R> | Steps<Decision<R>>;
 
 interface Job {
-  /** Whether it runs before the cluster has begun. */
+  /** Whether the job may run before `hasBegun` is true, while the cluster is being created or restored. */
   isEarly: boolean;
   decide(image: MetadataImage): Deciding<unknown>;
   resolve(decided: Decided<unknown>): void;
@@ -71,9 +74,11 @@ export class ControllerQueue {
   private running = false;
   /** Number of proposals that are not committed yet. */
   private inFlight = 0;
+  /** No decision is made until all proposals are committed; see the states above. */
   private held = false;
   /** The image with all proposals; undefined if all of them are committed. */
   private ahead: MetadataImage | undefined;
+  /** The commit of the latest proposal; undefined if all are committed. */
   private last: Promise<unknown> | undefined;
   /** Incremented by `revert`, so that late results from before it are ignored. */
   private generation = 0;
@@ -122,7 +127,7 @@ export class ControllerQueue {
   }
 
   private async run(): Promise<void> {
-    // The caller may be a listener of the quorum, which would not answer a proposal before the listener returns.
+    // The caller may be a listener of the quorum, which would not process a proposal before the listener returns.
     await Promise.resolve();
     while (!this.held) {
       const job = this.waiting.shift();
@@ -171,7 +176,7 @@ export class ControllerQueue {
   private propose(job: Job, image: MetadataImage, change: Change): void {
     const { quorum, metadata, clock } = this.options;
     const { reply } = change;
-    if (change.payload === undefined) return this.answerWithout(job, { reply, offset: undefined, image });
+    if (change.payload === undefined) return this.replyWithoutRecords(job, { reply, offset: undefined, image });
     const { payload, delta, registers } = change;
     const { generation, ahead: formerImage, last: formerLast } = this;
     assert(!this.held, "a decision is proposed while the queue is held");
@@ -204,7 +209,7 @@ export class ControllerQueue {
     );
   }
 
-  private answerWithout(job: Job, decided: Decided<unknown>): void {
+  private replyWithoutRecords(job: Job, decided: Decided<unknown>): void {
     if (this.last === undefined) return job.resolve(decided);
     this.last.then(
       () => job.resolve(decided),
@@ -264,7 +269,7 @@ function* changeOf(image: MetadataImage, job: Pick<Job, "decide">, clock: Clock)
   if (shards.length > 0) {
     for (const each of shards) written.push(writeMetadataRecord(each));
     const further = applyRecords(delta.after, shards, position).delta;
-    // Decisions do not contain shard owners themselves, so these are all changes of them.
+    // Decisions do not contain shard owners themselves, so `further` has all changes of shard owners.
     delta = { ...delta, after: further.after, shards: further.shards };
   }
   return { reply, payload: packEntry(written), delta, registers };

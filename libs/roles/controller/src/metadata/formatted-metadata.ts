@@ -5,7 +5,7 @@ import { readMetadataRecord } from "@moldau/protocol";
 import { checkCrc, cursorOf, HEADER_BYTES, isControl, readBatchHeader } from "@moldau/record-batch";
 import { isMoldauSnapshot, METADATA_LOG_DIRECTORY } from "../quorum";
 
-/** Where `kafka-storage format` leaves the first records of a new cluster: Kafka since 4.2, and before that. */
+/** Where `kafka-storage format` leaves the first records of a new cluster: the path since Kafka 4.2, and the earlier one. */
 const places = [join(METADATA_LOG_DIRECTORY, "00000000000000000000-0000000000.checkpoint"), "bootstrap.checkpoint"];
 
 /**

@@ -11,7 +11,7 @@ const SALT_BYTES = 26;
 /**
  * The accounts that a new cluster begins with, from a folder as Kubernetes, Docker and systemd provide secrets: a file for each user.
  * It does what `kafka-storage format --add-scram` does (KIP-900), without a step before the start.
- * @throws ConfigError, also for a folder without users: the cluster would begin with no way to log in
+ * @throws ConfigError, also for a folder without users: the cluster would begin with no way to authenticate
  */
 export async function readInitialUsers(folder: string): Promise<MetadataRecord[]> {
   const wrong = (what: string) => new ConfigError(`${INITIAL_USERS}: ${what}`);

@@ -14,7 +14,7 @@ export function logChanges(log: Logger, delta: MetadataDelta): void {
       ofTopics.info({ topic: name, topicId: id, partitions: topic.partitions.size }, "topic created");
     else if (topic.kind === "deleted") ofTopics.info({ topic: name, topicId: id }, "topic deleted");
   }
-  // Who did it is in the audit log.
+  // The audit log names the principal that made these changes.
   if (delta.aclsChanged) log.info({ acls: after.acls.size }, "ACLs changed");
   if (delta.scramCredentialsChanged) log.info({ users: after.scramCredentials.size }, "SCRAM credentials changed");
   for (const nodeId of nodes) {

@@ -54,7 +54,7 @@ export class MetadataLog {
     this.tailEntriesMax = options.tailEntriesMax ?? 10_000;
   }
 
-  /** Applies everything that the quorum commits. Call this in the same turn of the event loop in which `startQuorum` resolves. */
+  /** Applies everything that the quorum commits. Call this in the same event-loop iteration in which `startQuorum` resolves. */
   follow(quorum: Pick<Quorum, "onCommitted" | "onSnapshotLoaded">): void {
     quorum.onSnapshotLoaded((snapshot) => this.load(snapshot));
     quorum.onCommitted((entry) => this.apply(entry));
@@ -106,7 +106,7 @@ export class MetadataLog {
     return () => this.waiting.delete(callback);
   }
 
-  /** Ends all waits for a change. For changes outside the log: another leader, or the end of this role. */
+  /** Ends all waits for a change. Call this after a change outside the log: a new leader, or the stop of this role. */
   notify(): void {
     const callbacks = [...this.waiting];
     this.waiting.clear();
@@ -148,7 +148,7 @@ export class MetadataLog {
       bytes -= oldest.bytes;
       this.tailStart = oldest.offset;
     }
-    // One `splice` for all: each moves the rest of the list.
+    // All entries are dropped with one `splice`, because each call moves the rest of the list.
     if (drop === 0) return;
     this.tail.splice(0, drop);
     this.tailBytes = bytes;

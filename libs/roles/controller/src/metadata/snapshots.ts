@@ -21,7 +21,7 @@ const RETRY_MS = 60_000;
 
 /**
  * Saves the image as a snapshot after a certain amount of log, or after a certain time if there are new entries. Every controller saves its
- * own snapshots. Call this in the same turn of the event loop in which `startQuorum` resolves.
+ * own snapshots. Call this in the same event-loop iteration in which `startQuorum` resolves.
  */
 export function startSnapshots(options: SnapshotsOptions): { stop(): void } {
   const { metadata, quorum, clock, bytesBetween, intervalMs, log } = options;
@@ -50,7 +50,7 @@ export function startSnapshots(options: SnapshotsOptions): { stop(): void } {
   quorum.onSnapshotLoaded(({ index }) => void (savedOffset = Math.max(savedOffset, index)));
   metadata.onChange(() => {
     if (quorum.bytesSinceSnapshot < bytesBetween || saving || clock.monotonicMs() < retryAtMs) return;
-    // Later, because the caller that changed the metadata is waiting for this listener.
+    // The snapshot is deferred, because the caller that changed the metadata is waiting for this listener.
     setImmediate(() => void save());
   });
   const timer =

@@ -6,11 +6,14 @@ import type { MetadataLog } from "./metadata-log";
 import type { Quorum } from "../quorum";
 import { nextTurn } from "../turns";
 
-/** Bytes of records in one update of a snapshot. Each update is encoded, sent and decoded in one turn of the event loop. */
+/** Bytes of records in one update of a snapshot. Each update is encoded, sent and decoded in one event-loop iteration. */
 const SNAPSHOT_UPDATE_BYTES = 128 * 1024;
 /** Interval of updates without records, which share the wake-ups of the pings. Watchers close a stream that is silent for 1.5 s. */
 const HEARTBEAT_MS = 500;
-/** After this number of heartbeats without a leader, or behind the watcher, this controller ends the stream, and the watcher asks another. */
+/**
+ * After this number of heartbeats without a leader, or behind the watcher, this controller ends the stream, and the watcher
+ * connects to another controller.
+ */
 const STALLED_HEARTBEATS_MAX = 6;
 
 export interface WatchSource {
@@ -42,6 +45,7 @@ export async function* watchMetadata(
   // A watcher keeps the first history that it gets, which must not be one that the other controllers have left.
   const isIsolated = () => quorum.leaderId === NO_NODE && quorum.histories?.conflict() !== undefined;
   const ended = () => stopping.aborted || signal?.aborted === true || isIsolated();
+  // Whether the watcher's last entry has been compared with this log. A watcher without metadata has nothing to compare.
   let isCompared = position < 0;
   while (!ended()) {
     let isRollback = false;
@@ -117,7 +121,8 @@ function heartbeat(source: WatchSource, position: number): MetadataUpdate {
     leaderId: source.quorum.leaderId,
     clusterId: image.clusterId,
     historyId: historyIdOf(image),
-    // Not the high watermark of the quorum: that includes raft's own entries, which watchers never get, so they could not catch up.
+    // The quorum's own high watermark is not sent, because it includes raft's own entries, which watchers never get, so they
+    // could not catch up.
     highWatermark: image.offset,
   };
 }

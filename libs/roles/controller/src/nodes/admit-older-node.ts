@@ -26,7 +26,7 @@ export function isOlderNode(image: MetadataImage, { shareVersion = 0 }: Register
 /**
  * Decides whether a node of an older release may register. A node of an older release must never own a share group or its
  * state. While share groups are unused, the node is admitted and the feature is lowered to its level, as during an upgrade.
- * After that the reply is why it is rejected.
+ * Once they are in use, the node is rejected, and the reply is the reason.
  */
 export function admitOlderNode(image: MetadataImage, node: Registering): Decision<string | undefined> {
   const streamsOff = record("FeatureLevelRecord", { name: STREAMS_FEATURE, featureLevel: 0 });
@@ -53,7 +53,10 @@ function lacksMirrors({ features }: MetadataImage, { mirrorVersion = 0 }: Regist
   return mirrorVersion < (features.get(MIRROR_FEATURE) ?? 0);
 }
 
-/** Admits such a node, and disables mirrors, unless the cluster has had one. Then the reply is why it is rejected. */
+/**
+ * Admits a node without mirrors, and disables that feature. If the cluster has ever had a mirror, the reply is the reason for a
+ * rejection.
+ */
 function admitNodeWithoutMirrors(image: MetadataImage, nodeId: number): Decision<string | undefined> {
   if (firstOwnProducerId(image) > 0)
     return {
@@ -68,7 +71,10 @@ export function lacksTenants({ features }: MetadataImage, { tenantVersion = 0 }:
   return tenantVersion < (features.get(TENANT_FEATURE) ?? 0);
 }
 
-/** Admits such a node, and disables tenants, unless the cluster has one or a topic policy. Then the reply is why it is rejected. */
+/**
+ * Admits a node without tenants, and disables that feature. If the cluster has a tenant or a topic policy, the reply is the
+ * reason for a rejection.
+ */
 export function admitNodeWithoutTenants(image: MetadataImage, nodeId: number): Decision<string | undefined> {
   const used = tenantsOf(image).size > 0 ? "tenants" : policiesOf(image).size > 0 && "topic policies";
   if (used)
@@ -81,7 +87,10 @@ function lacksDeduplication({ features }: MetadataImage, { queueVersion = 0 }: R
   return queueVersion < (features.get(QUEUE_FEATURE) ?? 0);
 }
 
-/** Admits such a node, and disables these, unless a topic or tenant uses them. Then the reply is why it is rejected. */
+/**
+ * Admits a node without deduplication, and disables that feature. If a topic or tenant uses it, the reply is the reason for a
+ * rejection.
+ */
 function admitNodeWithoutDeduplication(image: MetadataImage, nodeId: number): Decision<string | undefined> {
   const topic = deduplicatingTopicOf(image);
   if (topic !== undefined)
@@ -95,7 +104,10 @@ function admitNodeWithoutDeduplication(image: MetadataImage, nodeId: number): De
   return { records: [record("FeatureLevelRecord", { name: QUEUE_FEATURE, featureLevel: 0 })], reply: undefined };
 }
 
-/** A node that lacks a feature lacks the newer ones too. Those come first, so a feature stays unless the newer ones could be disabled. */
+/**
+ * A node that lacks a feature lacks the newer ones too. The newest feature is checked first, so a feature is disabled only after
+ * all newer ones.
+ */
 export const OWN_FEATURE_CHECKS = [
   { lacks: lacksDeduplication, admit: admitNodeWithoutDeduplication },
   { lacks: lacksTenants, admit: admitNodeWithoutTenants },

@@ -28,7 +28,7 @@ const CALL_MS = 5000;
 /**
  * Adds this controller to the voters as soon as it follows the log, like an operator would with AddRaftVoter
  * (controller.quorum.auto.join.enable). If its id is a voter with the directory of a former disk, it removes that voter first. It
- * leaves the vote to another controller of its machine if there are enough machines.
+ * stays or becomes an observer if another controller on its machine is a voter and there are enough machines; see `shouldVote`.
  * Source: KIP-853.
  */
 export function startAutoJoin(options: AutoJoinOptions): { stop(): void } {
@@ -36,7 +36,7 @@ export function startAutoJoin(options: AutoJoinOptions): { stop(): void } {
   let isJoining = false;
 
   const call = async (apiKey: number, body: Uint8Array): Promise<Uint8Array | undefined> => {
-    const answer = await peers.controller().handle(
+    const reply = await peers.controller().handle(
       {
         apiKey,
         apiVersion: 0,
@@ -50,16 +50,16 @@ export function startAutoJoin(options: AutoJoinOptions): { stop(): void } {
       },
       { traceparent: "", deadlineMs: CALL_MS, callerNodeId: quorum.nodeId },
     );
-    return answer.errorCode === undefined || answer.errorCode === KafkaError.NONE ? answer.body : undefined;
+    return reply.errorCode === undefined || reply.errorCode === KafkaError.NONE ? reply.body : undefined;
   };
 
-  const remove = async (voterId: NodeId, voterDirectoryId: string, why: string): Promise<void> => {
+  const remove = async (voterId: NodeId, voterDirectoryId: string, voterDescription: string): Promise<void> => {
     const writer = new Writer();
     writeRemoveRaftVoterRequest(writer, { clusterId: null, voterId, voterDirectoryId }, 0);
     const body = await call(ApiKey.RemoveRaftVoter, writer.toBytes());
     if (body === undefined) return;
     const { errorCode, errorMessage } = readRemoveRaftVoterResponse(new Reader(body), 0);
-    log.info({ errorCode, errorMessage, voterDirectoryId }, `requested the removal of ${why}`);
+    log.info({ errorCode, errorMessage, voterDirectoryId }, `requested the removal of ${voterDescription}`);
   };
 
   const add = async (): Promise<void> => {
@@ -81,15 +81,16 @@ export function startAutoJoin(options: AutoJoinOptions): { stop(): void } {
 
   const join = async (): Promise<void> => {
     const { voters, kraftVersion, logEndOffset } = quorum.describe();
-    if (kraftVersion === 0 || quorum.leaderId < 0 || logEndOffset <= 1) return;
+    const isLogEmpty = logEndOffset <= 1;
+    if (kraftVersion === 0 || quorum.leaderId < 0 || isLogEmpty) return;
     const mine = voters.find(({ id }) => id === quorum.nodeId);
     const places = voters.map(({ id, endpoints }) => ({ id, host: endpoints[0]?.host ?? "" }));
-    const votes = shouldVote(self, places, quorum.leaderId);
+    const shouldBeVoter = shouldVote(self, places, quorum.leaderId);
     if (mine === undefined) {
-      if (votes) await add();
+      if (shouldBeVoter) await add();
     } else if (mine.directoryId !== quorum.directoryId) {
       await remove(mine.id, mine.directoryId, "the voter with this controller's previous disk");
-    } else if (!votes) {
+    } else if (!shouldBeVoter) {
       await remove(
         mine.id,
         mine.directoryId,

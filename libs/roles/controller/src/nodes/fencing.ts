@@ -44,13 +44,13 @@ export class Fencing {
   /** When the timer should fire. That is after `dueMs` if a session has ended while others were being fenced. */
   private firesMs = 0;
   private stopped = false;
-  private fencing = false;
+  private isFencing = false;
 
   constructor(private readonly options: FencingOptions) {}
 
   /** Call this when the controller becomes active, when nodes have changed, and when a node was found dead. */
   watch(): void {
-    if (this.stopped || this.fencing) return;
+    if (this.stopped || this.isFencing) return;
     const { sessions, image, isActive } = this.options;
     if (!isActive()) return this.clear();
     const next = sessions.nextExpiryMs(image());
@@ -87,11 +87,12 @@ export class Fencing {
     if (this.forgivePause(nowMs - this.firesMs)) return this.watch();
     const expired = sessions.expired(image(), nowMs);
     if (expired.length === 0) return this.watch();
-    this.fencing = true;
+    this.isFencing = true;
     const longestGapMs = this.measureGaps();
+    // Other members of the expired brokers' ISRs may have failed with them, so they are probed first.
     await this.options.rollCall?.after(expired);
     const fenced = await Promise.all(expired.map((nodeId) => this.fence(nodeId)));
-    this.fencing = false;
+    this.isFencing = false;
     const gapMs = longestGapMs();
     if (this.stopped) return;
     this.forgivePause(gapMs);
@@ -99,7 +100,10 @@ export class Fencing {
     else this.watch();
   }
 
-  /** Starts all sessions again if this process has not run for long. It may then have received heartbeats that it has not read yet. */
+  /**
+   * Restarts all sessions if this process was paused for too long, and returns whether it was. It may then have received
+   * heartbeats that it has not read yet.
+   */
   private forgivePause(lateMs: number): boolean {
     const { sessions, image, isActive, clock, settings, log } = this.options;
     if (lateMs <= settings.sessionTimeoutMs * STALL_SHARE || !isActive()) return false;
@@ -109,7 +113,10 @@ export class Fencing {
     return true;
   }
 
-  /** Fencing waits for brokers and for the quorum, which is no pause. The returned function ends the measurement, and returns how late a timer was. */
+  /**
+   * Measures the longest event-loop pause during fencing; waiting for brokers or the quorum is not a pause. The returned function
+   * ends the measurement, and returns the result in ms.
+   */
   private measureGaps(): () => number {
     const { clock, settings } = this.options;
     const intervalMs = timerMs((settings.sessionTimeoutMs * STALL_SHARE) / 2);
@@ -139,7 +146,7 @@ export class Fencing {
       await queue.decide((image) => {
         // The node may have sent a heartbeat while this decision was waiting.
         const late = sessions.expired(image, clock.monotonicMs()).includes(nodeId);
-        return late ? fence(image, settings, nodeId, sessions) : { records: [], reply: undefined };
+        return late ? fencingDecision(image, settings, nodeId, sessions) : { records: [], reply: undefined };
       });
       return true;
     } catch (error) {
@@ -149,6 +156,6 @@ export class Fencing {
   }
 }
 
-function* fence(...node: Parameters<typeof fenceNodeInSteps>): Steps<Decision<undefined>> {
+function* fencingDecision(...node: Parameters<typeof fenceNodeInSteps>): Steps<Decision<undefined>> {
   return { records: yield* fenceNodeInSteps(...node), reply: undefined };
 }

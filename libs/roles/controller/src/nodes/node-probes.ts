@@ -32,6 +32,7 @@ const PROBE_INTERVAL: Backoff = { firstMs: 50, maxMs: 1_000 };
  * switch.
  */
 export class NodeProbes {
+  /** The state of the connections from each node to this controller. A node without a connection has no entry. */
   private readonly calling = new Map<NodeId, "connected" | "silent">();
   private readonly timers = new Set<NodeJS.Timeout>();
   private stopped = false;
@@ -45,7 +46,10 @@ export class NodeProbes {
     if (state !== "connected") this.suspect(nodeId);
   }
 
-  /** Call this when the controller becomes active, or after it was paused. Soon probes all nodes that have not been heard. */
+  /**
+   * Call this when the controller becomes active, or after it was paused. Soon probes all nodes that have not sent a heartbeat
+   * yet.
+   */
   start(): void {
     this.clear();
     this.after(CONNECT_MS, () => {

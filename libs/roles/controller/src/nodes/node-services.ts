@@ -49,7 +49,7 @@ type NodeServices = Pick<
   | "reportRewinds"
 >;
 
-/** The requests of nodes. A controller that is not active answers with the id of the active one. */
+/** Handles the requests of nodes. A controller that is not active responds with the id of the active one. */
 export function nodeServices(options: NodeServicesOptions): NodeServices {
   const { queue, metadata, quorum, settings, sessions, rollCall, heartbeats, waiting, clock, log } = options;
   /** The late request of a killed process must not replace its successor, which would look like a loss of the disk. */
@@ -84,7 +84,10 @@ export function nodeServices(options: NodeServicesOptions): NodeServices {
     return rejection;
   };
 
-  /** A node of another cluster is rejected for that reason instead. */
+  /**
+   * Whether the node has applied metadata that this controller lacks. A node of another cluster is rejected for that reason
+   * instead.
+   */
   const lacksMetadataOf = async ({ appliedMetadata, clusterId }: RegisterNodeRequest): Promise<boolean> => {
     if (appliedMetadata === undefined || metadata.includes(appliedMetadata)) return false;
     await quorum.readBarrier().catch((error: Error) => Promise.reject(new NotActiveError(error.message)));
@@ -182,7 +185,7 @@ export function nodeServices(options: NodeServicesOptions): NodeServices {
           if (isOtherHistory(metadata.image, request.historyId)) return notAlive(KafkaError.STALE_BROKER_EPOCH);
           const decide = (image: MetadataImage) =>
             heartbeatInSteps(image, settings, sessions, request, clock.monotonicMs());
-          // Most heartbeats change nothing. They are answered from the committed image, without the queue and the disk.
+          // Most heartbeats change nothing. They are served from the committed image, without the queue and the disk.
           const { image } = metadata;
           const direct = mayChangeNode(image, request) ? undefined : atOnce(decide(image));
           const { reply } = direct?.records.length === 0 ? direct : await queue.decide(decide);

@@ -3,15 +3,15 @@ import type { NodeHeartbeatRequest } from "@moldau/contracts";
 import { isEphemeral, type MetadataImage } from "@moldau/metadata";
 import { noContext, type PeersOf } from "@moldau/rpc";
 
-/** Levels that every release supports. Nodes of the first one do not tell theirs. */
-const everywhere: ReadonlyMap<string, number> = new Map([
+/** Levels that every release supports. Nodes of the first release do not report their levels. */
+const levelsOfAllReleases: ReadonlyMap<string, number> = new Map([
   ["metadata.version", 25],
   ["kraft.version", 1],
   ["group.version", 1],
   ["transaction.version", 2],
   ["eligible.leader.replicas.version", 1],
 ]);
-const ANSWER_MS = 3_000;
+const RESPONSE_WAIT_MS = 3_000;
 
 export interface WantedLevel {
   readonly feature: string;
@@ -32,7 +32,7 @@ export interface ClusterNodes {
 
 /**
  * Why some node cannot work with these levels yet; undefined if all can. A node that stopped would stop again at the first record of
- * the new level, so one that does not answer counts as old. Source: Kafka's QuorumFeatures.reasonNotSupported.
+ * the new level, so one that does not respond counts as old. Source: Kafka's QuorumFeatures.reasonNotSupported.
  */
 export async function olderReleases(
   cluster: ClusterNodes,
@@ -41,7 +41,7 @@ export async function olderReleases(
   const { brokers, features } = cluster.image();
   const raised = wanted.filter(
     ({ feature, maxVersionLevel: level }) =>
-      level > (features.get(feature) ?? 0) && level > (everywhere.get(feature) ?? 0),
+      level > (features.get(feature) ?? 0) && level > (levelsOfAllReleases.get(feature) ?? 0),
   );
   if (raised.length === 0) return undefined;
   // An ephemeral node that has ended does not return.
@@ -57,7 +57,7 @@ async function reasonOf(
   nodeId: NodeId,
   raised: readonly WantedLevel[],
 ): Promise<string | undefined> {
-  const describe = () => peers.node(nodeId).describe({}, { ...noContext, deadlineMs: ANSWER_MS });
+  const describe = () => peers.node(nodeId).describe({}, { ...noContext, deadlineMs: RESPONSE_WAIT_MS });
   try {
     const last = heartbeats.get(nodeId);
     const isCurrent = last !== undefined && last.nodeEpoch === image().brokers.get(nodeId)?.epoch;

@@ -1,7 +1,7 @@
 import type { NodeId } from "@moldau/base";
 
-// Voters on one machine fail together: two of three there, and its loss stops the cluster's metadata. A machine is known by the address at
-// which the other controllers reach it, like those of brokers (`libs/cores/control`, placement.ts).
+// Voters on one machine fail together: if two of three share a machine, its loss stops the metadata quorum. A machine is
+// identified by the host at which the other controllers reach it, as for brokers (`libs/cores/control`, placement.ts).
 
 export interface VoterPlace {
   readonly id: NodeId;
@@ -12,8 +12,8 @@ export interface VoterPlace {
 const MACHINES_ENOUGH = 3;
 
 /**
- * Whether a controller that decides by itself should vote: not beside another voter of its machine, if the quorum has three machines. Of
- * those that vote already, the leader stays, or else the lowest id.
+ * Whether a controller that joins automatically should be a voter. With at least three machines, each machine gets one voter. If
+ * several controllers on a machine are voters already, the leader stays, or else the one with the lowest id.
  */
 export function shouldVote(self: VoterPlace, voters: readonly VoterPlace[], leaderId: NodeId): boolean {
   const beside = voters.filter(({ id, host }) => id !== self.id && host === self.host);

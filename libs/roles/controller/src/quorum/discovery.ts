@@ -18,7 +18,7 @@ export interface DiscoveryOptions {
 
 /**
  * Finds the quorum for a controller that does not know the others. It announces itself at the bootstrap addresses. Any controller
- * answers with the addresses of the voters, and the leader. Kafka uses a Fetch to a voter instead.
+ * responds with the addresses of the voters, and the leader. Kafka uses a Fetch to a voter instead.
  */
 export class Discovery {
   readonly #options: DiscoveryOptions;
@@ -61,8 +61,8 @@ const PAUSE_MS = 300;
 
 /**
  * Whether a controller at the bootstrap addresses knows of a cluster. A controller asks before it starts a new cluster as its only voter,
- * since it may have lost its disk. An address that does not answer a few attempts is ignored. If that is a mistake, the two clusters
- * have different histories and reject each other's messages.
+ * since it may have lost its disk. An address that does not respond to a few attempts is ignored. If that is a mistake, the two
+ * clusters have different histories and reject each other's messages.
  */
 export async function clusterExists(
   options: Omit<DiscoveryOptions, "onAnswer"> & { clusterId: string },

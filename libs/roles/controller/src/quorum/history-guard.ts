@@ -15,7 +15,7 @@ export interface HistoryGuardOptions {
   readonly log: { error(fields: object, message: string): void };
 }
 
-/** Keeps the messages of other histories from Raft, and remembers who has sent them. */
+/** Drops Raft messages from controllers whose log is unrelated to this one (another history), and remembers their senders. */
 export class HistoryGuard {
   /** "" until the first entry of a new log is committed. */
   clusterId: string;
@@ -46,7 +46,7 @@ export class HistoryGuard {
       this.onForeign({ nodeId: from, clusterId, historyId: identity?.historyId ?? "" });
       return { rejectedBy: this.#own() };
     }
-    // Only a voter with an empty disk inquires.
+    // Only a voter with an empty disk sends an `inquire` message.
     this.peers.noteRelated(from, { isEmpty: identity ? !identity.hasData : message.type === "inquire" });
     return verdict === "ignore" ? {} : undefined;
   }

@@ -20,7 +20,7 @@ export interface LogEnd extends LogPosition {
   readonly hasOtherVoters: boolean;
 }
 
-/** Calls must not overlap. */
+/** Reads and writes the file `log-end`. Calls must not overlap. */
 export class LogEndFile {
   /** The recorded end, while the log is behind it. It stays in the file until the log has reached it again. */
   #lost: LogEnd | undefined;

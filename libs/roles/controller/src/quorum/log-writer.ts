@@ -1,4 +1,4 @@
-// Writes what Raft wants on disk, in order. Writes that arrive during another write share the next one; no timer delays
+// Carries out Raft's writes to the disk, in order. Writes that arrive during another write share the next one; no timer delays
 // the first.
 //
 //   idle → writing   `flush` finds work

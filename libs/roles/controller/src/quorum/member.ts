@@ -98,20 +98,21 @@ const CONTACTS_MAX = 64;
 
 interface QueuedEvent {
   readonly event: RaftEvent;
-  readonly answered?: (outcome: ProposalOutcome) => void;
+  readonly onOutcome?: (outcome: ProposalOutcome) => void;
 }
 
 type Phase = "waiting" | "running" | "stopping" | "stopped" | "failed";
 
 /**
  * Drives `libs/cores/raft`: passes it ticks, messages and completed writes as events, and carries out their effects. Events are processed one
- * at a time, in order. `log-writer.ts` puts what it wants on disk, `waiting-callers.ts` has those who wait for the majority.
+ * at a time, in order. `log-writer.ts` carries out the writes, and `waiting-callers.ts` tracks the callers that wait for the
+ * majority.
  */
 export class QuorumMember implements Quorum {
   readonly #options: MemberOptions;
   readonly #state: RaftState;
   readonly #outboxes = new Map<NodeId, Outbox>();
-  /** Unknown controllers can send any id. */
+  /** The last contact with each member. The map is bounded, because unknown controllers can send any id. */
   readonly #contacts = new BoundedMap<NodeId, Contact>(CONTACTS_MAX);
   readonly #addresses: ControllerAddresses;
   readonly #discovery: Discovery | undefined;
@@ -244,7 +245,7 @@ export class QuorumMember implements Quorum {
   }
 
   #tick(): void {
-    // An event is paused between two steps. No ticks then, as there would be none without the pause.
+    // Ticks are skipped while an event is paused between two steps, as they would be if the event ran without a pause.
     if (this.#stepping) return;
     this.#ticksAlone++;
     this.#run({ type: "tick", random: this.#options.random.next() });
@@ -437,15 +438,16 @@ export class QuorumMember implements Quorum {
   #contact(id: NodeId): Contact {
     let contact = this.#contacts.get(id);
     if (contact === undefined) {
-      this.#contacts.set(id, (contact = { lastMs: -1, caughtUpMs: -1 }));
+      contact = { lastMs: -1, caughtUpMs: -1 };
+      this.#contacts.set(id, contact);
     }
     return contact;
   }
 
   // ---- events
 
-  #run(event: RaftEvent, answered?: (outcome: ProposalOutcome) => void): void {
-    this.#events.push({ event, answered });
+  #run(event: RaftEvent, onOutcome?: (outcome: ProposalOutcome) => void): void {
+    this.#events.push({ event, onOutcome });
     if (!this.#stepping) this.#processEvents();
   }
 
@@ -455,9 +457,13 @@ export class QuorumMember implements Quorum {
     this.#guard(() => {
       for (let next = this.#events[0]; next !== undefined && this.#phase === "running"; next = this.#events[0]) {
         this.#work ??= this.#process(next);
-        // No pauses on the active controller, so that callers of `propose` know immediately whether the proposal is accepted.
+        // The active controller never pauses an event, so that callers of `propose` know immediately whether the proposal is
+        // accepted.
         if (this.#leadership.active) atOnce(this.#work);
-        else if (stepsOfATurn(this.#work) === undefined) return void (paused = true);
+        else if (stepsOfATurn(this.#work) === undefined) {
+          paused = true;
+          return;
+        }
         this.#work = undefined;
         this.#events.shift();
       }
@@ -475,13 +481,13 @@ export class QuorumMember implements Quorum {
     }
   }
 
-  *#process({ event, answered }: QueuedEvent): Steps<void> {
+  *#process({ event, onOutcome }: QueuedEvent): Steps<void> {
     const { snapshot } = this.#options;
     if (event.type === "start" && snapshot !== undefined) yield* this.#loadSnapshot(snapshot);
     const effects = step(this.#state, event);
     if (effects.write !== undefined) this.#options.history.onWrite(effects.write);
     for (const message of effects.messages) this.#send(message);
-    if (effects.proposal !== undefined) answered?.(effects.proposal);
+    if (effects.proposal !== undefined) onOutcome?.(effects.proposal);
     this.#writer.add(effects.write, effects.compactedTo);
     if (effects.restored !== undefined) yield* this.#onRestored(effects.restored);
     for (const entry of effects.committed) yield* this.#onCommitted(entry);
@@ -603,8 +609,8 @@ export class QuorumMember implements Quorum {
     clearInterval(this.#ticker);
     this.#leaderWatch?.stop();
     for (const outbox of this.#outboxes.values()) outbox.close();
-    for (const { answered } of this.#events)
-      answered?.({ ok: false, reason: "not-leader", detail: "the controller is stopping" });
+    for (const { onOutcome } of this.#events)
+      onOutcome?.({ ok: false, reason: "not-leader", detail: "the controller is stopping" });
     this.#events = [];
     this.#callers.refuseAll(this.leaderId);
     this.#leadership = { active: false, leaderId: this.#leadership.leaderId, epoch: this.#leadership.epoch };

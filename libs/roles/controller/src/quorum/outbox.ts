@@ -8,7 +8,7 @@ import type { Credentials } from "./history-guard";
 const CALLS_MAX = 32;
 const WAITING_MAX = 256;
 const WAITING_BYTES_MAX = 8 * 1024 * 1024;
-/** After this time, a call to a peer that does not answer is given up. */
+/** After this time, a call to a peer that does not respond is abandoned. */
 const DEADLINE_MS = 2000;
 
 /**

@@ -3,7 +3,7 @@ import type { ForeignController } from "@moldau/contracts";
 
 /** Controllers send messages at least every few seconds, so an older report is from a process that has ended. */
 const VALID_MS = 10_000;
-/** Unknown controllers can send any id. */
+/** Bounds the peers that are remembered, because unknown controllers can send any id. */
 const PEERS_MAX = 64;
 
 const OTHER_HISTORY_REMEDY = "move the directory __cluster_metadata-0 away on those whose history you give up";
@@ -18,7 +18,7 @@ function historyText({ clusterId, historyId }: Omit<ForeignController, "nodeId">
   return clusterId === "" ? history : `${history} (cluster ${clusterId})`;
 }
 
-/** Which node has which history, and what to do. */
+/** Builds the message that lists each controller's history, and the remedy. */
 export function conflictText(own: ForeignController, others: readonly ForeignController[]): string {
   const all = [own, ...others].sort((a, b) => a.nodeId - b.nodeId);
   const clusterIds = new Set(all.map(({ clusterId }) => clusterId).filter((id) => id !== ""));
@@ -36,7 +36,7 @@ export class PeerHistories {
 
   constructor(private readonly clock: Pick<Clock, "monotonicMs">) {}
 
-  /** Returns whether this is news. */
+  /** Records a controller with another history. Returns false if it was already known with that history. */
   noteForeign(peer: ForeignController): boolean {
     const known = this.foreign().find(({ nodeId }) => nodeId === peer.nodeId);
     this.#seen.set(peer.nodeId, { log: peer, atMs: this.clock.monotonicMs() });

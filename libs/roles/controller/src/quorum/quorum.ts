@@ -30,7 +30,7 @@ export interface VoterState {
   readonly directoryId: Uuid;
   /** Empty for static voters. */
   readonly endpoints: readonly VoterEndpoint[];
-  /** Exclusive, as in Kafka. */
+  /** The offset after the voter's last entry, as in Kafka. */
   readonly logEndOffset: number;
   /** Number of entries in the leader's log that this member does not have. */
   readonly lag: number;

@@ -22,7 +22,7 @@ export interface InspectedQuorum {
   readonly brokers: { readonly known: readonly NodeId[]; readonly stranded: readonly NodeId[] };
 }
 
-/** Changes nothing. */
+/** Requests the status of every voter, and plans the recovery. It changes nothing. */
 export async function inspectQuorum(recovery: MajorityRecovery, lostIds: readonly NodeId[]): Promise<InspectedQuorum> {
   const { peers, callerNodeId, voterIds } = recovery;
   const call = { ...noContext, callerNodeId, deadlineMs: CALL_TIMEOUT_MS };

@@ -58,8 +58,8 @@ export interface QuorumOptions {
 }
 
 /**
- * Opens the log and joins the quorum. Register the listeners before you await anything else: they are called from the next turn of the
- * event loop on.
+ * Opens the log and joins the quorum. Register the listeners before you await anything else: they are called from the next
+ * event-loop iteration on.
  * @throws QuorumStorageError if the directory cannot be used; the message says what to do
  */
 export async function startQuorum(options: QuorumOptions): Promise<Quorum> {

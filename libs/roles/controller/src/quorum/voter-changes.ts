@@ -16,7 +16,7 @@ export interface NewVoter {
   readonly endpoints: readonly VoterEndpoint[];
   /** False: the response does not wait for the commit. */
   readonly ackWhenCommitted: boolean;
-  /** Time until the new voter must have the log, and again until the change must be committed. */
+  /** The timeout for the new voter to catch up. The same timeout then applies to the commit of the change. */
   readonly timeoutMs: number;
 }
 

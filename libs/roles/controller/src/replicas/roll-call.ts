@@ -20,7 +20,7 @@ export class RollCall {
     private readonly image: () => MetadataImage,
   ) {}
 
-  /** Never rejects. */
+  /** Probes the brokers that share an ISR with one of the `failed` brokers. Never rejects. */
   async after(failed: readonly NodeId[]): Promise<void> {
     const image = this.image();
     const brokers = failed.filter((id) => isActiveBroker(image, id));

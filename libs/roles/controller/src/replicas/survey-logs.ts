@@ -30,6 +30,7 @@ interface SurveyResult {
 
 /** Requests the logs of these partitions from the running brokers. Brokers that do not respond are omitted. */
 export async function surveyLogs(caller: Caller, request: SurveyRequest): Promise<SurveyResult> {
+  // The offsets at which the replicas of a leaderless partition may differ. A second round requests the batches there.
   const disputes = new Map<string, number[]>();
   const first = await describeLogs(caller, request, disputes);
   const responses = [...first.survey.values()].filter((response) => response !== "earlier-release");

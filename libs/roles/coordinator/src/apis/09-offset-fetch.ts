@@ -20,7 +20,7 @@ export const offsetFetch: ApiHandler = async (call, context, signal) => {
   const { clock } = context;
   if (call.apiVersion >= GROUPS_SINCE_VERSION) {
     const byId = call.apiVersion >= IDS_SINCE_VERSION;
-    // Clients identify answers by the group, so a group that occurs several times is answered once, for its last occurrence.
+    // Clients identify results by the group, so a group that occurs several times gets one result, for its last occurrence.
     const wanted = new Map(body.groups.map((group) => [group.groupId, group]));
     const groups = await mapInTurns(clock, wanted.values(), ({ groupId, topics, memberId, memberEpoch }) =>
       fetchGroup(call, context, { groupId, topics, byId, requireStable, member: { memberId, memberEpoch } }, signal),

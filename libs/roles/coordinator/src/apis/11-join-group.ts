@@ -53,7 +53,7 @@ function isWritable({ groupId, memberId, protocolType, protocols }: JoinGroupReq
   );
 }
 
-/** An error answer has no protocol name: null in versions that allow it. */
+/** An error response has no protocol name: null in versions that allow it. */
 const noName = (version: number) => (version >= nullNameSince ? null : "");
 
 /** The format of Java's UUID, as in Kafka's member ids. */

@@ -1,7 +1,7 @@
 /**
  * DescribeGroups, versions 0–6. A group that does not exist is "Dead", since v6 with GROUP_ID_NOT_FOUND (KIP-1043). v3 adds authorized
  * operations (KIP-430). On request the response includes the last rebalances, see `RebalanceSummary`. A group that occurs several times in
- * the request is answered once.
+ * the request is described once.
  */
 import { mapInTurns } from "@moldau/host";
 import { KafkaError } from "@moldau/base";

@@ -1,6 +1,7 @@
 /**
- * ListGroups, versions 0–5: the groups of the shards that this node owns. While one of them loads, the list would be incomplete, so the
- * answer is an error. Who may not describe the cluster sees the groups that it may describe. v4 filters by state (KIP-518), v5 by type (KIP-848).
+ * ListGroups, versions 0–5: the groups of the shards that this node owns. While one of them loads, the list would be incomplete,
+ * so the response is an error. A client that may not describe the cluster sees only the groups that it may describe. v4 filters
+ * by state (KIP-518), v5 by type (KIP-848).
  */
 import { KafkaError } from "@moldau/base";
 import { groupStates, groupTypes, type ListedGroup } from "@moldau/groups";

@@ -1,4 +1,4 @@
-/** InitProducerId, versions 0–5, with a transactional id. The gateway answers requests without one. KIP-98, KIP-360. */
+/** InitProducerId, versions 0–5, with a transactional id. The gateway handles requests without one. KIP-98, KIP-360. */
 import { readInitProducerIdRequest, writeInitProducerIdResponse } from "@moldau/protocol";
 import {
   type ApiHandler,

@@ -53,7 +53,7 @@ export const addPartitionsToTxn: ApiHandler = async (call, context, signal) => {
   return encodeInTurns(call, clock, writeAddPartitionsToTxnResponse, answered, path);
 };
 
-/** All partitions get the same response. */
+/** Adds a client's partitions to its transaction, all or none. Returns a function that gives each partition's error code. */
 async function add(
   call: KafkaCall,
   context: ApiContext,

@@ -84,7 +84,7 @@ async function commit(
   const { groupId, producerId, producerEpoch } = body;
   const { apiVersion } = call;
   if (groupId === "") return KafkaError.INVALID_GROUP_ID;
-  // Taken before the check, so that a marker that is written in between is noticed.
+  // The guard is taken before the verification, so that a marker that is written in between is noticed.
   const guarded = await context.shards.ask(groupId, "guardTransaction", { producerId, producerEpoch }, signal);
   if ("refused" in guarded) return guarded.refused;
   const adds = apiVersion >= ADDS_SINCE_VERSION;
@@ -139,7 +139,8 @@ function errorForCommitter(errorCode: KafkaErrorCode): KafkaErrorCode {
     case KafkaError.NOT_COORDINATOR:
     case KafkaError.COORDINATOR_NOT_AVAILABLE:
     case KafkaError.NETWORK_EXCEPTION:
-    // Also to be retried: its metadata lack the group's topic, or the markers of the previous transaction are not all written.
+    // These are retried too: that coordinator's metadata lack the group's topic, or the markers of the previous transaction are
+    // not all written.
     case KafkaError.UNKNOWN_TOPIC_OR_PARTITION:
     case KafkaError.CONCURRENT_TRANSACTIONS:
       return KafkaError.COORDINATOR_LOAD_IN_PROGRESS;

@@ -30,7 +30,7 @@ export const offsetDelete: ApiHandler = async (call, context, signal) => {
     const answer = await shards.ask(body.groupId, "deleteOffsets", { body: { ...body, topics } }, signal);
     return "refused" in answer ? { errorCode: answer.refused } : answer.reply;
   };
-  // Without topics: checks whether the group allows deletions at all.
+  // A first call without topics checks whether the group allows deletions at all.
   let { errorCode = NONE } = await ask([]);
   if (errorCode !== NONE) return encode(call, writeOffsetDeleteResponse, { errorCode });
   const decided = await decideInBatches(clock, body.topics, {

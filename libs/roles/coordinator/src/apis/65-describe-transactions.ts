@@ -1,5 +1,7 @@
-/** DescribeTransactions, version 0 (KIP-664). An id that occurs several times is answered once. Topics that the client may not
- * describe are left out. */
+/**
+ * DescribeTransactions, version 0 (KIP-664). An id that occurs several times is described once. Topics that the client may not
+ * describe are omitted.
+ */
 import { mapInTurns } from "@moldau/host";
 import type { DescribedTransaction } from "@moldau/transactions";
 import { readDescribeTransactionsRequest, writeDescribeTransactionsResponse } from "@moldau/protocol";

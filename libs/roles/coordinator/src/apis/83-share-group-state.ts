@@ -55,10 +55,11 @@ function stateApi<R extends StateRequest, K extends PartitionCall>(
       return { partition, ...result };
     });
     let next = 0;
-    const results = topics.map(({ topicId, partitions }) => ({
-      topicId,
-      partitions: answered.slice(next, (next += partitions.length)),
-    }));
+    const results = topics.map(({ topicId, partitions }) => {
+      const from = next;
+      next += partitions.length;
+      return { topicId, partitions: answered.slice(from, next) };
+    });
     return encode(call, write, { results });
   };
 }

@@ -1,6 +1,6 @@
 /**
  * DescribeShareGroupOffsets, versions 0–1 (KIP-932). Start offsets come from the shards of share state. v1 adds the lag
- * (KIP-1226), which comes from the leaders, as do Moldau's own queue figures. The lag is -1 while a leader is away.
+ * (KIP-1226), which comes from the leaders, as do Moldau's own queue figures. The lag is -1 while a leader is unavailable.
  * It also carries the call `listJobs`.
  */
 import { KafkaError, type Uuid, ZERO_UUID } from "@moldau/base";

@@ -29,7 +29,7 @@ export interface ApiContext {
   readonly clock: Pick<Clock, "monotonicMs">;
   /** The source of randomness for member ids. */
   readonly random: Random;
-  /** Who may do what. */
+  /** The authorizer. */
   readonly access: Access;
   readonly peers: PeersOf<"coordinator">;
   readonly nodeId: NodeId;
@@ -42,7 +42,10 @@ export interface ApiContext {
   verifiesTransactions(): boolean;
 }
 
-/** Answers a client's request in its version. Rejects only if `signal` is aborted or the request is malformed. */
+/**
+ * Handles a client's request, and encodes the response in the request's version. Rejects only if `signal` is aborted or the
+ * request is malformed.
+ */
 export type ApiHandler = (call: KafkaCall, context: ApiContext, signal: AbortSignal | undefined) => Promise<Uint8Array>;
 
 export function decode<T>(call: KafkaCall, read: (reader: Reader, version: number) => T): T {
@@ -80,12 +83,12 @@ export function callerOf(call: KafkaCall): Caller {
   };
 }
 
-/** Whose permissions a request has. */
+/** Returns the identity against which a request is authorized. */
 export function requesterOf({ principal, clientHost, confinement }: KafkaCall): Requester {
   return { principal, host: clientHost, tenant: confinement?.tenant };
 }
 
-/** Whether the client may do this with the group. */
+/** Whether the client is authorized for `operation` on the group. */
 export function mayUseGroup(
   call: KafkaCall,
   { access }: Pick<ApiContext, "access">,
@@ -95,7 +98,7 @@ export function mayUseGroup(
   return access.allows(requesterOf(call), operation, AclResourceType.GROUP, groupId);
 }
 
-/** Whether the client may do this with the transactional id. */
+/** Whether the client is authorized for `operation` on the transactional id. */
 export function mayUseTransactionalId(
   call: KafkaCall,
   { access }: Pick<ApiContext, "access">,
@@ -105,7 +108,10 @@ export function mayUseTransactionalId(
   return access.allows(requesterOf(call), operation, AclResourceType.TRANSACTIONAL_ID, transactionalId);
 }
 
-/** Tells of each topic whether the client may do this with it. Several questions about one topic in a row are one. */
+/**
+ * Returns a function that checks whether the client is authorized for `operation` on a topic. Consecutive checks of the same
+ * topic reuse the result.
+ */
 export function topicRights(
   call: KafkaCall,
   { access }: Pick<ApiContext, "access">,

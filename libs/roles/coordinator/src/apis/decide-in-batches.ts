@@ -21,7 +21,7 @@ export interface Decided {
   errorCode: KafkaErrorCode;
 }
 
-/** Error codes per partition, in the form of the shards' answers. */
+/** Error codes per partition, in the form of the shards' replies. */
 export type AnsweredTopics = readonly {
   readonly partitions?: readonly { readonly errorCode?: number }[] | undefined;
 }[];
@@ -31,7 +31,10 @@ export interface DecisionSteps<P extends { readonly partitionIndex: number }, T 
   judge(topic: T, partition: number): KafkaErrorCode;
   /** Bytes of the partition's record in addition to names. */
   textOf(partition: P): number;
-  /** Returns the codes in the order of the request. A single code applies to all remaining partitions, too, which are not sent any more. */
+  /**
+   * Sends one batch to the shard, and returns the error codes in the order of the request. A single code applies to this batch
+   * and to all later ones, which are then not sent.
+   */
   decide(portion: T[]): Promise<AnsweredTopics | KafkaErrorCode>;
 }
 
@@ -47,11 +50,11 @@ export async function decideInBatches<P extends { readonly partitionIndex: numbe
   const decided: Decided[][] = [];
   let portion: T[] = [];
   let asked: Decided[] = [];
-  let text = 0;
+  let textBytes = 0;
   let refused: KafkaErrorCode = NONE;
   const turn = new LoopTurn(clock);
 
-  const ask = async (): Promise<void> => {
+  const decidePortion = async (): Promise<void> => {
     if (asked.length === 0) return;
     const answer = refused === NONE ? await decide(portion) : refused;
     if (typeof answer === "number") {
@@ -63,7 +66,7 @@ export async function decideInBatches<P extends { readonly partitionIndex: numbe
         for (const { errorCode = NONE } of partitions) asked[next++]!.errorCode = errorCode as KafkaErrorCode;
       }
     }
-    [portion, asked, text] = [[], [], 0];
+    [portion, asked, textBytes] = [[], [], 0];
     if (turn.isOver()) await turn.next();
   };
 
@@ -82,18 +85,18 @@ export async function decideInBatches<P extends { readonly partitionIndex: numbe
       ofTopic.push(each);
       if (each.errorCode === NONE) {
         const more = topic.name.length + textOf(partition);
-        if (asked.length >= PARTITIONS_PER_STEP || text + more > TEXT_PER_STEP) {
+        if (asked.length >= PARTITIONS_PER_STEP || textBytes + more > TEXT_PER_STEP) {
           take();
-          await ask();
+          await decidePortion();
         }
         some.push(partition);
         asked.push(each);
-        text += more;
+        textBytes += more;
       }
       if (++looked % ITEMS_PER_CLOCK_CHECK === 0 && turn.isOver()) await turn.next();
     }
     take();
   }
-  await ask();
+  await decidePortion();
   return decided;
 }

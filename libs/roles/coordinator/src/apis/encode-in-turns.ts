@@ -9,8 +9,8 @@ const ELEMENTS_AT_ONCE = 2_000;
 type Item = Readonly<Record<string, unknown>>;
 
 /**
- * Encodes a response with long lists in several turns of the event loop. `path` has the names of the nested lists, for example topics and
- * partitions. None of them may be a tagged field.
+ * Encodes a response with long lists over several event-loop iterations. `path` has the names of the nested lists, for example
+ * topics and partitions. None of them may be a tagged field.
  */
 export async function encodeInTurns<M extends object>(
   call: KafkaCall,
@@ -59,10 +59,10 @@ async function writeLong(item: Item, path: readonly string[], writer: ListWriter
   while (empty[end] === one[end]) end++;
   end++;
   const begin = end - lengthOf(0).length;
-  const behind = empty.length - end;
+  const bytesAfterList = empty.length - end;
   const elementsOf = (elements: readonly Item[]): Uint8Array => {
     const bytes = withList(elements);
-    return bytes.subarray(begin + lengthOf(elements.length).length, bytes.length - behind);
+    return bytes.subarray(begin + lengthOf(elements.length).length, bytes.length - bytesAfterList);
   };
 
   chunks.push(empty.subarray(0, begin), lengthOf(list.length));
@@ -97,6 +97,9 @@ function elementsIn(item: Item, [name, ...inner]: readonly string[]): number {
   if (!list) return 0;
   let count = list.length;
   if (inner.length === 0) return count;
-  for (const element of list) if ((count += elementsIn(element, inner)) > ELEMENTS_AT_ONCE) break;
+  for (const element of list) {
+    count += elementsIn(element, inner);
+    if (count > ELEMENTS_AT_ONCE) break;
+  }
   return count;
 }

@@ -46,7 +46,7 @@ export async function fetchGroup(
     errorCode: errorForClient(errorCode),
   });
   if (!mayUseGroup(call, context, DESCRIBE, groupId)) return refuse(GROUP_AUTHORIZATION_FAILED);
-  // Topics that were not asked for by name are not mentioned.
+  // In a request for all topics, unauthorized topics are omitted without an error.
   const mayDescribe = topicRights(call, context, DESCRIBE, { quiet: wanted.topics === null });
   const topics = wanted.topics ?? (await committedTopics(context, wanted, signal));
   if (typeof topics === "number") return refuse(topics);
@@ -54,14 +54,15 @@ export async function fetchGroup(
   const { topicsById } = context.image();
   const fetched: FetchedTopic[] = [];
   let asked: { name: string; topicId: Uuid; partitionIndexes: number[] }[] = [];
+  /** For each entry of `asked`, the list of the response that receives its results. */
   let into: FetchedPartition[][] = [];
   let count = 0;
   let wasAsked = false;
   const turn = new LoopTurn(clock);
   const ask = async (): Promise<number> => {
     wasAsked = true;
-    const question = { groupId, topics: asked, requireStable, ...(member === undefined ? {} : { member }) };
-    const answer = await shards.ask(groupId, "fetchOffsets", question, signal);
+    const query = { groupId, topics: asked, requireStable, ...(member === undefined ? {} : { member }) };
+    const answer = await shards.ask(groupId, "fetchOffsets", query, signal);
     if ("refused" in answer) return answer.refused;
     const { errorCode = NONE, topics: answered = [] } = answer.reply;
     answered.forEach(({ partitions = [] }, at) => into[at]!.push(...partitions));
@@ -113,7 +114,7 @@ async function committedTopics(
   });
 }
 
-/** Answers all partitions with the same error. */
+/** Builds results that have the same error for all partitions. */
 export async function withSameError(
   clock: Pick<Clock, "monotonicMs">,
   topics: readonly WantedTopic[],

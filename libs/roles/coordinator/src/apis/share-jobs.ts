@@ -1,4 +1,5 @@
-// The calls `listJobs`, `changeJob` and `changeJobs`, which the partition's leader carries out. Their carriers have checked the ACL for the group.
+// The calls `listJobs`, `changeJob` and `changeJobs`, which the partition's leader carries out. The handlers of the Kafka
+// requests that carry them have checked the ACL for the group.
 import { KafkaError } from "@moldau/base";
 import type { KafkaCall, ShareJobsReply, ShareJobsRequest } from "@moldau/contracts";
 import type { JobChangeRequest, JobOutcome, JobQuery, JobRange, JobsChangeRequest } from "@moldau/extensions";

@@ -38,7 +38,7 @@ export class Matcher {
     this.listener = listener;
   }
 
-  /** Number of unanswered requests. */
+  /** The number of requests that await a response. */
   get waitingCount(): number {
     return this.waiting.size;
   }
@@ -48,7 +48,7 @@ export class Matcher {
     this.worker.postMessage(request);
   }
 
-  /** Resolves with undefined if the thread ends before it answers. */
+  /** Resolves with undefined if the thread ends before it responds. */
   ask(
     request: { do: "follow"; source: string } | { do: "filter"; source: string; texts: readonly string[] },
   ): Promise<Matched | undefined> {

@@ -26,7 +26,10 @@ const EXPRESSIONS_KEPT = 10_000;
 const NAMES_KEPT = 2_000_000;
 /** Limit of expressions that wait for the matcher. Others are only started after one is done. */
 const WAITING_MAX = 100;
-/** How long a heartbeat waits for its expression. After that it is answered, and a later heartbeat brings the topics or the rejection. */
+/**
+ * How long a heartbeat waits for its expression. After that it gets its response, and a later heartbeat brings the topics or the
+ * rejection.
+ */
 const RESOLVE_TIMEOUT_MS = 1_000;
 
 /**

@@ -27,7 +27,10 @@ import { streamsOverridesOf } from "./streams-settings-of";
 
 /** Kafka's ConfigResource.Type of groups. */
 const GROUP_RESOURCE = 32;
-/** Groups whose last heartbeat is remembered. Expressions of others keep their topics until the next one. */
+/**
+ * The most groups whose last requester is remembered. The expressions of a forgotten group keep their topics until its next
+ * heartbeat.
+ */
 const REQUESTERS_KEPT = 100_000;
 
 /**
@@ -69,7 +72,10 @@ export class ClusterTopics implements ClusterView {
     const topic = this.image().topicsByName.get(name);
     if (topic === undefined) return undefined;
     let racks = this.racks.get(topic.id);
-    if (racks === undefined) this.racks.set(topic.id, (racks = racksIn(this.image(), topic)));
+    if (racks === undefined) {
+      racks = racksIn(this.image(), topic);
+      this.racks.set(topic.id, racks);
+    }
     return racks;
   }
 

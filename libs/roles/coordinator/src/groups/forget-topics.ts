@@ -7,7 +7,7 @@ export function forgetDeletedTopics(shards: GroupShards, delta: MetadataDelta): 
   if (deleted.length > 0) void forgetInTurns([...shards.all()], deleted);
 }
 
-/** Each shard searches its groups in a turn of its own. */
+/** Each shard searches its groups in an event-loop iteration of its own. */
 async function forgetInTurns(shards: readonly GroupShard[], topics: readonly string[]): Promise<void> {
   for (const shard of shards) {
     void forget(shard, topics);

@@ -1,6 +1,7 @@
 /**
- * Keeps a group from running here while a restore has stopped it, or while it belongs to a mirror's source. Gateways move
- * groups, but their metadata may be stale, so the coordinator decides, in the same event-loop iteration as the shard.
+ * A hold keeps a group from running in this cluster while a restore has stopped it, or while it belongs to a mirror's source.
+ * Gateways move groups, but their metadata may be stale, so the coordinator decides, in the same event-loop iteration as the
+ * shard.
  * Its own metadata may be stale too, so it also applies a hold that the gateway has found in newer metadata.
  */
 import { KafkaError } from "@moldau/base";
@@ -20,7 +21,7 @@ import type { Refusal } from "../shards/owned-shard";
 import type { GroupShards } from "./group-kind";
 import type { GroupRejection } from "../limits/new-groups";
 
-/** A `newcomer` asks to join, or sets offsets without being a member. */
+/** How a call uses its group. A `newcomer` asks to join, or sets offsets without being a member. */
 type Use = "member" | "newcomer" | "leaving" | "deletion";
 
 function byEpoch({ body }: { body: { memberEpoch: number } }): Use {
@@ -44,7 +45,10 @@ const USES: { [K in keyof GroupCalls]?: (ask: GroupCalls[K]["ask"]) => Use } = {
   shareBeginDelete: () => "deletion",
 };
 
-/** The shards as the handler of one request sees them. `overLimit` judges the calls that no hold applies to. */
+/**
+ * Returns a view of `shards` for one request, whose `ask` rejects calls for groups that are held. `overLimit` checks the other
+ * calls against the limits.
+ */
 export function withHolds(
   shards: GroupShards,
   call: KafkaCall,

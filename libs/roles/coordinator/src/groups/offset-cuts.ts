@@ -1,3 +1,5 @@
+// When a partition loses records, a group's committed offset may point beyond the loss, at an offset that now belongs to a new
+// record. Such an offset is outdated. A cut moves it back, so that the group does not skip the new records.
 import { setMaxListeners } from "node:events";
 import type { OutdatedOffset } from "@moldau/groups";
 import { sleep, within } from "@moldau/timers";

@@ -75,7 +75,7 @@ export class RebalanceHistory {
   }
 }
 
-/** The slowest last. */
+/** Returns the members that took longest, with the slowest last. */
 function slowest(members: RebalanceSummary["members"]): RebalanceSummary["members"] {
   return [...members]
     .sort((a, b) => a.tookMs - b.tookMs)

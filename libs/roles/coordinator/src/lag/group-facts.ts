@@ -1,4 +1,4 @@
-// This coordinator's groups, for the health checks and the pipeline's graph. They are computed on request, from the
+// Facts about this coordinator's groups, for the health checks and the pipeline's graph. They are computed on request, from the
 // figures that the lag metrics already have.
 import type { Clock } from "@moldau/base";
 import { isStreamsMetadata } from "@moldau/extensions";
@@ -32,7 +32,7 @@ interface AnyGroup {
 }
 
 const CLIENT_IDS_MAX = 1_000;
-/** Longer than the usual commit intervals. */
+/** The window for a group's consumption rate. It is longer than the usual commit intervals. */
 const RATE_WINDOW_MS = 30_000;
 const STREAMS_PROTOCOLS = ["stream", "moldau-streams"];
 

@@ -12,8 +12,8 @@ interface IdleGroup {
 }
 
 /**
- * The groups without members whose offsets or share-partitions exceed `seriesMax`. Each tenant may use an equal share, and what the others leave,
- * so one tenant's groups do not displace those of another.
+ * Chooses the groups without members that are omitted from the metrics, so that the rest have at most `seriesMax` series. Each
+ * tenant may use an equal share plus what the others leave, so one tenant's groups do not displace those of another.
  */
 export function omittedGroups(
   states: readonly GroupState[],

@@ -22,19 +22,19 @@ export interface LagPollerContext {
 
 interface LedPartition extends TrackedPartition {
   readonly leaderEpoch: number;
-  /** A group has no committed offset for it. */
+  /** The log start offset is needed, because a group has no committed offset for the partition. */
   needsStart: boolean;
   readonly committed: number[];
-  /** Requests the time of this offset. */
+  /** If set, the leader returns the time at which this offset was written. */
   readonly writtenOffset?: number;
 }
 
 const LEADERS_AT_ONCE = 8;
 /** Limit per request, because encoding it delays heartbeats. */
 const PARTITIONS_PER_REQUEST = 2_000;
-/** Offsets that are processed in one turn of the event loop; a shard may have tens of thousands. */
+/** Offsets that are processed in one event-loop iteration; a shard may have tens of thousands. */
 const OFFSETS_PER_TURN = 5_000;
-/** The leader may read a batch for each. */
+/** Limits the write times in one request, because the leader may read a batch for each. */
 const TIMES_PER_REQUEST = 100;
 const ASK_TIMEOUT_MS = 5_000;
 const LATEST = -1;
@@ -57,7 +57,7 @@ export class LagPoller {
     clearTimeout(this.timer);
   }
 
-  /** One round. */
+  /** Polls every leader once. */
   async poll(): Promise<void> {
     const byLeader = await this.partitionsByLeader();
     this.tracker.keepOnly([...byLeader.values()].flat());
@@ -103,18 +103,13 @@ export class LagPoller {
         const key = `${topic.id}:${partition}`;
         let entry = seen.get(key);
         if (entry === undefined) {
-          seen.set(
-            key,
-            (entry = {
-              topicId: topic.id,
-              partition,
-              leaderEpoch: known.leaderEpoch,
-              needsStart: false,
-              committed: [],
-            }),
-          );
+          entry = { topicId: topic.id, partition, leaderEpoch: known.leaderEpoch, needsStart: false, committed: [] };
+          seen.set(key, entry);
           let led = byLeader.get(known.leader);
-          if (led === undefined) byLeader.set(known.leader, (led = []));
+          if (led === undefined) {
+            led = [];
+            byLeader.set(known.leader, led);
+          }
           led.push(entry);
         }
         if (committed === undefined) entry.needsStart = true;

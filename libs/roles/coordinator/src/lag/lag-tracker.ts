@@ -26,7 +26,10 @@ export class LagTracker {
   /** The times at which the records that groups read next were written, by offset, if they predate the history. */
   private readonly earlier = new Map<string, Map<number, number>>();
 
-  /** Returns the positions of groups whose time only the leader knows, and forgets the times of those that they have left. */
+  /**
+   * Returns the groups' offsets that predate the history, and whose write time therefore has to be requested from the leader. It
+   * also forgets the times that no group needs any more.
+   */
   undated(partition: TrackedPartition, committed: readonly number[], hasUncommitted: boolean): number[] {
     const key = keyOf(partition);
     const historyStart = this.histories.get(key)?.startOffset ?? Infinity;
@@ -52,20 +55,26 @@ export class LagTracker {
   ended(partition: TrackedPartition, timeMs: number, endOffset: number): void {
     const key = keyOf(partition);
     let history = this.histories.get(key);
-    if (history === undefined) this.histories.set(key, (history = new OffsetHistory()));
+    if (history === undefined) {
+      history = new OffsetHistory();
+      this.histories.set(key, history);
+    }
     // A truncation may have replaced the markers.
     if (endOffset < (history.endOffset ?? 0)) this.markers.delete(key);
     history.add(timeMs, endOffset);
   }
 
-  /** Whether only markers may follow one of these offsets. Many clients do not commit past a marker. */
+  /**
+   * Whether the leader has to be asked if only transaction markers follow one of these offsets. Many clients do not commit past a
+   * marker.
+   */
   needsMarkers(partition: TrackedPartition, committed: readonly number[]): boolean {
     const end = this.histories.get(keyOf(partition))?.endOffset;
     if (end === undefined || this.markers.get(keyOf(partition))?.examinedEnd === end) return false;
     return committed.some((offset) => offset < end && offset >= end - MARKERS_MAX);
   }
 
-  /** There are only markers between `from` and the last known end offset. */
+  /** Records that there are only transaction markers between `from` and the last known end offset. */
   endsWithMarkers(partition: TrackedPartition, from: number): void {
     const key = keyOf(partition);
     const end = this.histories.get(key)?.endOffset;

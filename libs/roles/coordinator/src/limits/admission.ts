@@ -14,7 +14,10 @@ import { OffsetCounts, type OwnedOffsets } from "./offset-counts";
 export type IdKind = "groups" | "transactionalIds";
 
 const HEAP_KEY = "moldau.coordinator.heap.percent.max";
-/** The largest owner is rejected at this share of the maximum, which leaves the rest to the other tenants. */
+/**
+ * An owner is a tenant, or all users outside the tenants together. The largest owner is rejected from this share of the maximum,
+ * which leaves the rest to the other tenants.
+ */
 const LARGEST_OWNER_SHARE = 0.8;
 /** This many offsets need about as much memory as an ordinary group. */
 const OFFSETS_PER_OBJECT = 30;

@@ -8,9 +8,9 @@ const YOUNG_BYTES_MAX = 192 * MIB;
 /** The old generation of this process, which is what runs out. */
 export interface Heap {
   readonly limitBytes: number;
-  /** It includes garbage. */
+  /** Returns the used bytes, including garbage. */
   usedBytes(): number;
-  /** Returns a function that ends the calls. */
+  /** Calls `listener` after each full garbage collection. Returns a function that unsubscribes it. */
   afterFullCollection(listener: () => void): () => void;
 }
 

@@ -25,7 +25,8 @@ export class IdCounts {
     const atMs = this.monotonicMs();
     const last = this.#last;
     if (last?.total === total && last.tenants === tenants && atMs - last.atMs < RECOUNT_MS) return last.byTenant;
-    return (this.#last = { total, tenants, atMs, byTenant: countByTenant(image, this.ids.all()) }).byTenant;
+    this.#last = { total, tenants, atMs, byTenant: countByTenant(image, this.ids.all()) };
+    return this.#last.byTenant;
   }
 
   /** The result of the last count. */

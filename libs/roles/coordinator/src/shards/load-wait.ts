@@ -1,9 +1,12 @@
-/** Most shards load in less, also on a busy machine. Clients that are rejected try again after 100 ms to a second. */
+/**
+ * How long calls wait for a loading shard. Most shards load in less time, even on a busy machine. Clients that are rejected try
+ * again after 100 ms to a second.
+ */
 const LOAD_WAIT_MS = 1_500;
 
 /**
- * Holds back the calls that come while a shard loads, but only in the first moments of that: so they take little memory, and a request
- * with many calls waits once.
+ * Holds back the calls that come while a shard loads, but only for the first LOAD_WAIT_MS of the load. They therefore take little
+ * memory, and a request with many calls waits once.
  */
 export class LoadWait {
   /** Resolves when the calls may continue; undefined if they need not wait. */

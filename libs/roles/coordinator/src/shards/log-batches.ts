@@ -59,8 +59,9 @@ export interface ShardEntries<Entry> {
 }
 
 /**
- * Decodes the entries from `offset` (the first batch may begin before it) to `endOffset`, in the order of the log. Claims have no
- * entries. `nextOffset` equals `offset` if `bytes` has no complete batch. Throws if a batch or record is malformed.
+ * Decodes the entries from `offset` (the first batch may begin before it) to `endOffset`, in the order of the log. The markers
+ * that claim a shard yield no entries. `nextOffset` equals `offset` if `bytes` has no complete batch. Throws if a batch or record
+ * is malformed.
  */
 export function readShardBatches<Entry>(
   bytes: Uint8Array,

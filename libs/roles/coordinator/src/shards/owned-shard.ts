@@ -1,3 +1,6 @@
+// A shard is one partition of an internal topic, together with the state that its log describes. Its owner is the one coordinator
+// that may append to it. The owner claims the shard by having the leader write a marker that fences earlier owners, replays the
+// log up to that marker, and then serves calls.
 import { assert, KafkaError, type KafkaErrorCode } from "@moldau/base";
 import { ProtocolError } from "@moldau/protocol";
 import {
@@ -73,7 +76,7 @@ const BATCH_BYTES_MAX = 900_000;
 const LARGE_BATCH_BYTES = 200_000;
 const WAITING_BYTES_MAX = 32 * 1024 * 1024;
 const REFUSED_PAUSE_MS = 500;
-/** With so few characters in total, no string of a record takes more than 32,767 bytes. */
+/** A record with at most this many characters has no string that takes more than 32,767 bytes. */
 const WRITABLE_CHARACTERS = 10_922;
 const PROGRESS_EVERY_MS = 1_000;
 
@@ -366,7 +369,7 @@ export class OwnedShard<C extends ShardCalls<C>, Entry, Event, State> {
     return undefined;
   }
 
-  /** Whether to stop here: the shard was closed meanwhile, or another owner has claimed it (`lost`). */
+  /** Whether the caller must stop after an `await`: the shard was closed meanwhile, or another owner has claimed it (`lost`). */
   private isOver(lost: boolean): boolean {
     if (this.signal.aborted || this.shard.phase === "closed") return true;
     if (!lost) return false;

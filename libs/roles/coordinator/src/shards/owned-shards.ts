@@ -90,7 +90,7 @@ export class OwnedShards<C extends ShardCalls<C>, Entry, Event, State> {
     return count ? this.shards.get(shardOf(id, count))?.shard.state : undefined;
   }
 
-  /** Opens and closes shards as the metadata say. */
+  /** Opens and closes shards according to their owners in the metadata. */
   onImage(delta: MetadataDelta, image: MetadataImage): void {
     if (this.stopped) return;
     const topic = image.topicsByName.get(this.kind.topic);

@@ -2,12 +2,12 @@ import { type BatchHeader, batchesOf, lastOffset } from "@moldau/record-batch";
 import type { ReadBounds } from "./log-batches";
 import type { ShardLog } from "./shard-log";
 
-/** Small, since this node serves clients meanwhile, and they wait while a part is replayed. */
+/** The log is read in small parts, since this node serves clients meanwhile, and they wait while a part is replayed. */
 const PART_BYTES = 64 * 1024;
 
 /** Reads the committed part of a shard's log while another node still owns the shard, so that little is left when it moves. */
 export class ReadAhead {
-  /** The last batch that was handed on. */
+  /** The last batch that was replayed. */
   private last: BatchHeader | undefined;
   private isStopped = false;
 
@@ -33,7 +33,7 @@ export class ReadAhead {
       this.last = last;
       offset = endOffset;
       goal = Math.min(goal, highWatermark);
-      // A leader in the same process answers without a turn of the event loop.
+      // A leader in the same process responds without yielding to the event loop.
       await new Promise((resolve) => setImmediate(resolve));
     }
   }

@@ -46,7 +46,10 @@ export type AppendOutcome =
       readonly why: string;
       /** Set if a retry cannot succeed: the error for the waiting clients. */
       readonly permanentError?: KafkaErrorCode;
-      /** The broker is not the leader any more. After a retry the batch is in the log once or, at worst, twice in a row, which means the same. */
+      /**
+       * The broker is not the leader any more. After a retry the batch is in the log once or, at worst, twice in a row, which
+       * gives the same state.
+       */
       readonly leaderChanged?: boolean;
     }
   | { readonly is: "lost" }
@@ -264,7 +267,8 @@ function judgeAppend(result: { errorCode: number; errorMessage: string }): Appen
     return { is: "refused", why: `${why}; raise max.message.bytes of the shard's topic`, permanentError: clientError! };
   }
   if (clientError !== undefined) return { is: "refused", why, permanentError: clientError };
-  // The next leader may have the batch. Finding out would take a load of the shard, at each move of a leader.
+  // The next leader may have the batch. The append is retried anyway, because finding out would need a reload of the shard after
+  // each leader change.
   if (errorCode === KafkaError.NOT_LEADER_OR_FOLLOWER) return { is: "refused", why, leaderChanged: true };
   return { is: notWritten.has(errorCode) ? "refused" : "unknown", why };
 }

@@ -38,7 +38,7 @@ export class ShareGroups {
     return queued;
   }
 
-  /** Returns an outcome for each partition, or one for the group. `shards` are those of the request, with its holds. */
+  /** Returns an outcome for each partition, or one for the group. `shards` is the request's view from `withHolds`. */
   reset(
     groupId: string,
     offsets: readonly PartitionStart[],

@@ -2,7 +2,10 @@ import { KafkaError } from "@moldau/base";
 import { within } from "@moldau/host";
 import type { Answer } from "../shards/owned-shard";
 
-/** Below the request timeouts of clients, which then repeat the request until the transaction is complete. */
+/**
+ * How long a commit waits for its markers. This is below the request timeouts of clients, which then repeat the request until the
+ * transaction is complete.
+ */
 const MARKERS_WAIT_MS = 3_000;
 
 /**

@@ -35,6 +35,7 @@ interface PendingMarker {
 
 interface Job {
   readonly transaction: DecidedTransaction;
+  /** The number of partitions whose marker is not settled yet. */
   left: number;
   /** Aborted when this node loses the shard; the next owner writes the markers. */
   readonly signal: AbortSignal;
@@ -118,11 +119,14 @@ export class MarkerSender {
     if (nodeId < 0) return this.retryLater(marker, "the partition has no leader or owner");
     const key = `${isCoordinator ? "c" : "b"}${nodeId}`;
     let queue = this.queues.get(key);
-    if (queue === undefined) this.queues.set(key, (queue = { nodeId, isCoordinator, waiting: [], underWay: false }));
+    if (queue === undefined) {
+      queue = { nodeId, isCoordinator, waiting: [], underWay: false };
+      this.queues.set(key, queue);
+    }
     queue.waiting.push(marker);
     if (!queue.underWay) {
       queue.underWay = true;
-      // Includes markers that are added in the same event-loop iteration.
+      // The request is deferred, so that it includes the markers that are added in the same event-loop iteration.
       queueMicrotask(() => void this.sendAll(key, queue));
     }
   }

@@ -61,8 +61,8 @@ export async function verifyPartitions(
   let asked: TopicPartitions[] = [];
   let count = 0;
   const ask = async (): Promise<void> => {
-    const question = { transactionalId, producerId, producerEpoch, partitions: asked, add };
-    const answer = await transactions.shards.ask(transactionalId, "verify", question, signal);
+    const query = { transactionalId, producerId, producerEpoch, partitions: asked, add };
+    const answer = await transactions.shards.ask(transactionalId, "verify", query, signal);
     if ("refused" in answer) {
       for (const { topic, partitions: numbers } of asked) {
         for (const partition of numbers) codes.get(topic)!.set(partition, answer.refused);
@@ -80,7 +80,10 @@ export async function verifyPartitions(
     const states = topicsByName.get(topic)?.partitions;
     if (states === undefined) continue;
     let ofTopic = codes.get(topic);
-    if (ofTopic === undefined) codes.set(topic, (ofTopic = new Map()));
+    if (ofTopic === undefined) {
+      ofTopic = new Map();
+      codes.set(topic, ofTopic);
+    }
     let some: number[] = [];
     for (const [at, partition] of numbers.entries()) {
       if (states[partition] !== undefined && !ofTopic.has(partition)) {

@@ -36,7 +36,10 @@ const NO_LEADER = { topicId: ZERO_UUID, leaderId: -1, leaderEpoch: -1 };
 type TopicData = ProduceRequest["topicData"][number];
 type PartitionResponse = ReturnType<typeof partitionResponse>;
 
-/** The figures for `countProduced` are noted during routing, while their memory is in the processor's cache. */
+/**
+ * One partition of the request. The figures for `countProduced` are noted during routing, while their memory is in the
+ * processor's cache.
+ */
 interface Item extends PartitionAppend {
   /** Undefined if the topic does not exist. */
   readonly topic: string | undefined;
@@ -84,9 +87,8 @@ class ProduceCall implements Delivery<ResponseFrame> {
   }
 
   /**
-   * Serves a request that is split over several event-loop iterations, or is held for a mirror's promotion. The
-   * connection's next requests
-   * wait until its records are sent on, since they must keep their order.
+   * Serves a request that is split over several event-loop iterations, or is held for a mirror's promotion. The connection's next
+   * requests wait until this request's records are forwarded, to keep their order.
    */
   async #serveInTurns(): Promise<ResponseFrame> {
     const { call, gateway } = this;

@@ -97,7 +97,10 @@ function fetchWanted(
 /** Where a fetch may be served. One that the cache has failed twice, or for a lasting reason, goes to the brokers. */
 type Source = "anywhere" | "brokers";
 
-/** `next`: where the fetch goes if a partition leaves the cache, or the metadata change. */
+/**
+ * Waits for records in the cache, and responds with them. `next` is where the fetch goes if a partition leaves the cache, or the
+ * metadata change.
+ */
 async function readFromCache(
   asked: Fetch,
   gateway: Gateway,
@@ -250,7 +253,7 @@ class FetchResponseBuilder {
   /** The leaders that the response names. */
   #hinted: NodeId[] | undefined;
   readonly #topics: TopicData[] = [];
-  /** Created for the second topic. */
+  /** The topics after the first, by id or name; undefined while the response has only one topic. */
   #byKey: Map<string, TopicData> | undefined;
 
   constructor(
@@ -295,7 +298,8 @@ class FetchResponseBuilder {
     if (first !== undefined && key === (byId ? first.topicId : first.topic)) return first;
     let topic = this.#byKey?.get(key);
     if (topic !== undefined) return topic;
-    this.#topics.push((topic = { topic: topicName, topicId, partitions: [] }));
+    topic = { topic: topicName, topicId, partitions: [] };
+    this.#topics.push(topic);
     if (first !== undefined) (this.#byKey ??= new Map()).set(key, topic);
     return topic;
   }

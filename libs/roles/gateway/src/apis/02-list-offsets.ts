@@ -1,5 +1,6 @@
 /**
- * ListOffsets, versions 0–11. Each partition's leader answers; v0 (many offsets) is answered with at most one. Needs Describe on each topic.
+ * ListOffsets, versions 0–11. Each partition's leader responds. Version 0 may request many offsets, but gets at most one. Needs
+ * Describe on each topic.
  * KIPs: 79, 207 (OFFSET_NOT_AVAILABLE from v5), 734 (max timestamp, v7), 405 (v8), 1005 (v9), 1023 (v11).
  */
 import { KafkaError } from "@moldau/base";
@@ -52,7 +53,10 @@ export async function listOffsets(call: Call, gateway: Gateway): Promise<Respons
   const topics: { name: string; items: Item[] }[] = [];
   for (const { name, partitions } of request.topics) {
     let ofTopic = known.get(name);
-    if (!ofTopic) known.set(name, (ofTopic = new Map()));
+    if (!ofTopic) {
+      ofTopic = new Map();
+      known.set(name, ofTopic);
+    }
     const asked: Item[] = [];
     const isDenied = !mayUse(call, gateway, AclOperation.DESCRIBE, name);
     for (const { partitionIndex: partition, currentLeaderEpoch, timestamp } of partitions) {
@@ -101,14 +105,14 @@ export async function listOffsets(call: Call, gateway: Gateway): Promise<Respons
     const partitions = [];
     for (const item of items) {
       if (answering.isOver()) await answering.next();
-      partitions.push(answerTo(call.version, item));
+      partitions.push(partitionResponse(call.version, item));
     }
     answered.push({ name, partitions });
   }
   return encodeResponse(call, writeListOffsetsResponse, { throttleTimeMs: 0, topics: answered });
 }
 
-function answerTo(version: number, { partition: partitionIndex, refusal, result }: Item) {
+function partitionResponse(version: number, { partition: partitionIndex, refusal, result }: Item) {
   if (result === undefined) return { partitionIndex, errorCode: refusal };
   return {
     partitionIndex,

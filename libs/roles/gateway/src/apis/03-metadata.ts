@@ -1,5 +1,5 @@
 /**
- * Metadata, versions 0–13. Answered from the image; addresses come from `advertise`, and node ids are the true ones, except
+ * Metadata, versions 0–13. The response comes from the image; addresses come from `advertise`, and node ids are the true ones, except
  * as `shared-addresses.ts` explains. A null list means all topics, an empty one none (v0: empty means all).
  * A missing topic is created if the client and
  * `auto.create.topics.enable` allow it; the first response contains LEADER_NOT_AVAILABLE or UNKNOWN_TOPIC_OR_PARTITION, and the next
@@ -107,7 +107,7 @@ export async function metadata(call: Call, gateway: Gateway): Promise<ResponseFr
     if (!mayDescribe(name)) return { ...missing(TOPIC_DENIED, name), isInternal: false };
     const creation = created?.get(name);
     if (creation === TOPIC_DENIED) return missing(creation, name);
-    // Kafka tells the permissions on topics that do not exist as well.
+    // Kafka also returns the authorized operations of topics that do not exist.
     const absent = (errorCode: number) => ({
       ...missing(errorCode, name),
       topicAuthorizedOperations: operationsOn(name),
@@ -256,8 +256,9 @@ async function createOne(call: Call, gateway: Gateway, name: string): Promise<nu
 }
 
 /**
- * In Kafka, the broker that was asked decides the size of the topics that it has created. Where its configuration says nothing, -1
- * stands for that of the controller. Source: AutoTopicCreationManager.creatableTopic.
+ * In Kafka, the broker that receives the request chooses the partition count and replication factor of a topic that it creates
+ * automatically. If its configuration does not set them, -1 selects the controller's defaults. Source:
+ * AutoTopicCreationManager.creatableTopic.
  */
 function ownTopicDefaults(
   { config, image }: Gateway,

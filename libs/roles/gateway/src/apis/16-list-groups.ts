@@ -1,6 +1,6 @@
 /**
- * ListGroups, versions 0–5. A client asks every node, and each answers for the shards that it owns. A bootstrap port stands for
- * no node; there the gateway answers for all coordinators, so that no client gets a group twice. KIPs: 518 (states filter, v4),
+ * ListGroups, versions 0–5. A client asks every node, and each responds for the shards that it owns. A bootstrap port stands for
+ * no node; there the gateway responds for all coordinators, so that no client gets a group twice. KIPs: 518 (states filter, v4),
  * 848 (types filter, v5).
  */
 import { KafkaError } from "@moldau/base";
@@ -13,7 +13,7 @@ import type { Gateway } from "../gateway";
 export async function listGroups(call: Call, gateway: Gateway): Promise<ResponseFrame> {
   const owners = coordinatorsAtPort(call, gateway);
   const replies = await Promise.all(owners.map((ownerId) => askCoordinator(call, gateway, ownerId, kafkaCall(call))));
-  // A single answer is passed on as it is: the coordinator wrote it in the client's version.
+  // A single response is passed on as it is: the coordinator wrote it in the client's version.
   const [first, ...others] = replies;
   if (first?.error === undefined && first !== undefined && others.length === 0) return relay(call, first.body);
   let errorCode: number = KafkaError.NONE;

@@ -1,8 +1,8 @@
 /**
  * ApiVersions, versions 0–5: the APIs that this gateway serves, and the finalized features. The response header is always v0. An
- * unknown version is answered in v0 with error 35 and the range that is served. From v3 the request names the client software,
- * which must be well formed. Before v4, features whose minimum level is 0 are left out. From v5 a client may name the cluster
- * and the node that it expects, and must bootstrap again if it has reached others. KIPs: 35, 511, 584, 1022, 1242.
+ * unknown version gets a v0 response with UNSUPPORTED_VERSION and the range that is served. From v3 the request names the client
+ * software, which must be well formed. Before v4, features whose minimum level is 0 are left out. From v5 a client may name the
+ * cluster and the node that it expects, and must bootstrap again if it has reached others. KIPs: 35, 511, 584, 1022, 1242.
  */
 import { KafkaError, type KafkaErrorCode } from "@moldau/base";
 import { clusterFeatures, type MetadataImage } from "@moldau/metadata";
@@ -17,14 +17,14 @@ import {
 import { type ResponseFrame, encodeResponse, type Call, decode, relay, type Request } from "../requests/call";
 import type { Gateway } from "../gateway";
 
-const softwareVersion = 3;
+const FIRST_VERSION_WITH_SOFTWARE = 3;
 const featuresWithZeroMinimumFrom = 4;
-const software = /^[a-zA-Z0-9](?:[a-zA-Z0-9\-.]*[a-zA-Z0-9])?$/;
+const SOFTWARE_PATTERN = /^[a-zA-Z0-9](?:[a-zA-Z0-9\-.]*[a-zA-Z0-9])?$/;
 
-/** What the response depends on: clients also ask before they log in. */
+/** The part of a call that the response depends on. It has no identity, because clients send ApiVersions before they authenticate. */
 export type VersionsCall = Request & Pick<Call, "client" | "targetNode">;
 
-/** Whom clients reach at a listener (KIP-919). */
+/** The kind of node that a listener serves (KIP-919). */
 export type Endpoint = "brokers" | "controllers";
 
 export interface AdvertisedApi {
@@ -41,20 +41,19 @@ export function apiVersions(
 ): ResponseFrame {
   const request = decode(call, readApiVersionsRequest);
   if (
-    call.version >= softwareVersion &&
-    !(software.test(request.clientSoftwareName) && software.test(request.clientSoftwareVersion))
+    call.version >= FIRST_VERSION_WITH_SOFTWARE &&
+    !(SOFTWARE_PATTERN.test(request.clientSoftwareName) && SOFTWARE_PATTERN.test(request.clientSoftwareVersion))
   ) {
     return encodeResponse(call, writeApiVersionsResponse, { errorCode: KafkaError.INVALID_REQUEST });
   }
   const errorCode = checkExpectedNode(request, call, gateway, endpoint);
   if (errorCode !== KafkaError.NONE) return encodeResponse(call, writeApiVersionsResponse, { errorCode });
-  if (call.version >= softwareVersion) {
+  if (call.version >= FIRST_VERSION_WITH_SOFTWARE) {
     call.client.softwareName = request.clientSoftwareName;
     call.client.softwareVersion = request.clientSoftwareVersion;
   }
-  // Some clients cannot skip unknown tagged fields.
   const terms = { endpoint, version: call.version, isOwnClient: request.clientSoftwareName === "moldau-client" };
-  return relay(call, encodedAnswer(terms, gateway, advertised));
+  return relay(call, encodedResponse(terms, gateway, advertised));
 }
 
 /**
@@ -70,23 +69,30 @@ function checkExpectedNode(
   if (clusterId === null && nodeId === -1) return KafkaError.NONE;
   if (clusterId === null || nodeId === -1) return KafkaError.INVALID_REQUEST;
   const addressed = endpoint === "brokers" ? gateway.addressedNode(call) : undefined;
-  // A listener of controllers is open before the metadata is loaded.
-  const isExpected = (gateway.image.clusterId || clusterId) === clusterId && (addressed ?? nodeId) === nodeId;
-  return isExpected ? KafkaError.NONE : KafkaError.REBOOTSTRAP_REQUIRED;
+  // A listener of controllers is open before the metadata is loaded, so the cluster id may still be unknown.
+  const isRightCluster = gateway.image.clusterId === "" || gateway.image.clusterId === clusterId;
+  const isRightNode = addressed === undefined || addressed === nodeId;
+  return isRightCluster && isRightNode ? KafkaError.NONE : KafkaError.REBOOTSTRAP_REQUIRED;
 }
 
-/** Encoded answers by endpoint and version, for the newest image. Clients ask with every connection. */
-const encodedAnswers = new WeakMap<Gateway, { image: MetadataImage; encoded: Map<string, Uint8Array> }>();
+/**
+ * Encoded responses by endpoint and version, for the newest image. They are cached, because every connection begins with this
+ * request.
+ */
+const encodedResponses = new WeakMap<Gateway, { image: MetadataImage; encoded: Map<string, Uint8Array> }>();
 
-function encodedAnswer(
+function encodedResponse(
   { endpoint, version, isOwnClient }: { endpoint: Endpoint; version: number; isOwnClient: boolean },
   gateway: Gateway,
   advertised: () => AdvertisedApi[],
 ): Uint8Array {
   const { image } = gateway;
   const key = `${endpoint} ${version} ${isOwnClient}`;
-  let known = encodedAnswers.get(gateway);
-  if (known?.image !== image) encodedAnswers.set(gateway, (known = { image, encoded: new Map() }));
+  let known = encodedResponses.get(gateway);
+  if (known?.image !== image) {
+    known = { image, encoded: new Map() };
+    encodedResponses.set(gateway, known);
+  }
   let body = known.encoded.get(key);
   if (body === undefined) {
     const writer = new Writer();
@@ -94,6 +100,7 @@ function encodedAnswer(
       errorCode: 0,
       apiKeys: advertised(),
       throttleTimeMs: 0,
+      // Only Moldau's own client gets this tagged field, because some clients cannot skip unknown ones.
       delaysJobs: isOwnClient,
       supportedFeatures: [...clusterFeatures]
         .filter(([, { min }]) => min > 0 || version >= featuresWithZeroMinimumFrom)
@@ -106,7 +113,8 @@ function encodedAnswer(
       })),
     };
     writeApiVersionsResponse(writer, message, version);
-    known.encoded.set(key, (body = writer.toBytes()));
+    body = writer.toBytes();
+    known.encoded.set(key, body);
   }
   return body;
 }

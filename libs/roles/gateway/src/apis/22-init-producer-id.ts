@@ -1,6 +1,6 @@
 /**
  * InitProducerId, versions 0–5. An idempotent producer gets a unique id and epoch 0. For a transactional id, the owner of its
- * shard answers. Without one, whoever may write to any topic gets an id (KIP-679). KIPs: 98, 360, 890.
+ * shard responds. Without a transactional id, a client that may write to any topic gets an id (KIP-679). KIPs: 98, 360, 890.
  */
 import { KafkaError } from "@moldau/base";
 import { TRANSACTION_STATE_TOPIC } from "@moldau/metadata";

@@ -17,7 +17,8 @@ import { groupByNode, routeToLeader } from "../routing/routes";
 
 const timeoutMs = 30_000;
 
-interface Errand {
+/** One marker for one partition, with the node that writes it and the result. */
+interface MarkerWrite {
   readonly topic: string;
   readonly partition: number;
   readonly topicId: string;
@@ -31,9 +32,9 @@ export async function writeTxnMarkers(call: Call, gateway: Gateway): Promise<Res
   const isDenied =
     !mayUseCluster(call, gateway, AclOperation.ALTER, { quiet: true }) &&
     !mayUseCluster(call, gateway, AclOperation.CLUSTER_ACTION);
-  const errands = request.markers.map(({ topics, transactionResult, ...rest }) =>
+  const markerWrites = request.markers.map(({ topics, transactionResult, ...rest }) =>
     topics.flatMap(({ name: topic, partitionIndexes }) =>
-      partitionIndexes.map((partition): Errand => {
+      partitionIndexes.map((partition): MarkerWrite => {
         const marker = { ...rest, commit: transactionResult };
         const writer = isDenied
           ? { topicId: "", nodeId: -1, errorCode: CLUSTER_DENIED }
@@ -42,8 +43,8 @@ export async function writeTxnMarkers(call: Call, gateway: Gateway): Promise<Res
       }),
     ),
   );
-  const routed = errands.flat().filter(({ errorCode }) => errorCode === KafkaError.NONE);
-  const isGroups = ({ topic }: Errand): boolean => topic === GROUP_METADATA_TOPIC;
+  const routed = markerWrites.flat().filter(({ errorCode }) => errorCode === KafkaError.NONE);
+  const isGroups = ({ topic }: MarkerWrite): boolean => topic === GROUP_METADATA_TOPIC;
   await Promise.all([
     ...[...groupByNode(routed.filter(isGroups), ({ nodeId }) => nodeId)].map(([nodeId, items]) =>
       write(call, gateway, items, `coordinator ${nodeId}`, gateway.context.peers.coordinator(nodeId)),
@@ -64,7 +65,7 @@ export async function writeTxnMarkers(call: Call, gateway: Gateway): Promise<Res
           name,
           partitions: partitionIndexes.map((partitionIndex) => ({
             partitionIndex,
-            errorCode: errands[at]![next++]!.errorCode,
+            errorCode: markerWrites[at]![next++]!.errorCode,
           })),
         })),
       };
@@ -90,7 +91,7 @@ type MarkerWriter = Pick<ReturnType<Gateway["context"]["peers"]["broker"]>, "wri
 async function write(
   call: Call,
   gateway: Gateway,
-  items: readonly Errand[],
+  items: readonly MarkerWrite[],
   peer: string,
   writer: MarkerWriter,
 ): Promise<void> {

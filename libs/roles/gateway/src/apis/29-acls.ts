@@ -21,7 +21,7 @@ import type { Gateway, Handler } from "../gateway";
 import { respondInSlices } from "../slices";
 import { changeAccounts } from "./51-alter-user-scram-credentials";
 
-/** ACLs that are given together. A resource with more of them is listed again; clients make one flat list anyway. */
+/** The most ACLs in one entry of the response. A resource with more ACLs is listed again; clients make one flat list anyway. */
 const ACLS_AT_ONCE = 100;
 
 const noAuthorizer = (errorMessage: string) => ({ errorCode: KafkaError.SECURITY_DISABLED, errorMessage });

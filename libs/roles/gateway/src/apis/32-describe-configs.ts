@@ -1,7 +1,7 @@
 /**
  * DescribeConfigs, versions 0–4: topics, brokers, loggers of a broker's process, client metrics subscriptions and groups, each
  * with all its keys, their sources and synonyms. Dynamic values come from the image, a node's own configuration from that node.
- * Every gateway answers for every broker, where Kafka's brokers answer for themselves only: clients ask the right one anyway, and
+ * Every gateway responds for every broker, whereas Kafka's brokers respond only for themselves: clients ask the right one anyway, and
  * under `ports` no gateway is a broker. KIPs: 133, 226 (synonyms, v1), 412 (loggers), 569 (types and documentation, v3), 714,
  * 1043. Source: ConfigHelper.
  */
@@ -41,7 +41,7 @@ export async function describeConfigs(call: Call, gateway: Gateway): Promise<Res
   const allowed = resources.filter((resource) => denied.get(resource) === undefined);
   const needsAsked = allowed.some(({ resourceType: type }) => type === Resource.TOPIC || type === Resource.GROUP);
   const asked = needsAsked ? await layersOfRequested(call, gateway) : undefined;
-  // All nodes are asked at once; only registered ones are.
+  // The nodes are asked concurrently. `ofNode` rejects the ids of unregistered nodes.
   const nodes = new Map(
     await Promise.all(
       allowed
@@ -82,7 +82,7 @@ export async function describeConfigs(call: Call, gateway: Gateway): Promise<Res
   });
 }
 
-/** What the client may not see. Source: ConfigHelper. */
+/** Returns the authorization error for a resource that the client may not describe. Source: ConfigHelper. */
 function refusalOf(
   call: Call,
   { access }: Gateway,
@@ -93,7 +93,7 @@ function refusalOf(
   return access.allows(call.requester, AclOperation.DESCRIBE_CONFIGS, type, name) ? undefined : denialFor[type];
 }
 
-/** A resource's configuration takes thousands of bytes, so each one is answered once; clients put the responses into maps anyway. */
+/** A resource's configuration takes thousands of bytes, so each one is described once; clients put the responses into maps anyway. */
 async function withoutDuplicates(resources: readonly Wanted[], { clock }: Gateway): Promise<Wanted[]> {
   const found = new Map<string, Wanted>();
   const turn = new LoopTurn(clock);

@@ -50,7 +50,10 @@ export async function alterReplicaLogDirs(call: Call, gateway: Gateway): Promise
     }
     asked.forEach(({ topicName, partition }, i) => {
       let result = results.get(topicName);
-      if (!result) results.set(topicName, (result = { topicName, partitions: [] }));
+      if (!result) {
+        result = { topicName, partitions: [] };
+        results.set(topicName, result);
+      }
       result.partitions.push({ partitionIndex: partition, errorCode: failure ?? errorCodes[i]! });
     });
   }

@@ -1,6 +1,6 @@
 /**
  * DescribeLogDirs, versions 0–5. The body does not name a node: a client asks each one at its own address, so the port (or, under
- * `self`, this process) determines the broker that answers. A decommission cordons its directories (v5). KIPs: 113, 827, 1066.
+ * `self`, this process) determines the broker that responds. A decommission cordons its directories (v5). KIPs: 113, 827, 1066.
  * Moldau's tagged field `uploadId` makes the leaders upload to tiered storage, and needs Alter on the cluster.
  */
 import { KafkaError } from "@moldau/base";
@@ -19,7 +19,7 @@ import { unavailabilityOf } from "../routing/forward";
 import type { Gateway } from "../gateway";
 
 const timeoutMs = 30_000;
-/** Each partition remembers the id. */
+/** The length of an upload id is limited, because each partition remembers it. */
 const UPLOAD_ID_LENGTH_MAX = 64;
 
 export async function describeLogDirs(call: Call, gateway: Gateway): Promise<ResponseFrame> {
@@ -82,7 +82,10 @@ function byTopic(replicas: readonly LogDirReplica[]): DescribeLogDirsResponseDes
   for (const { topicName: name, partition, sizeBytes, offsetLag, isFuture, ...extensions } of replicas) {
     const { remoteSizeBytes = -1, uploadLagBytes = -1, uploadLagMs = -1, remoteError = null } = extensions;
     let topic = topics.get(name);
-    if (!topic) topics.set(name, (topic = { name, partitions: [] }));
+    if (!topic) {
+      topic = { name, partitions: [] };
+      topics.set(name, topic);
+    }
     topic.partitions.push({
       partitionIndex: partition,
       partitionSize: sizeBytes,

@@ -1,7 +1,7 @@
 /**
- * CreateDelegationToken (38), versions 0–3, RenewDelegationToken (39) and ExpireDelegationToken (40), versions 0–2, which the controller
- * answers, and DescribeDelegationToken (41), versions 0–3, from the image. Nobody gets a token who has logged in with one, has not logged
- * in, or is at a listener without TLS and logins. KIP-48, KIP-373.
+ * CreateDelegationToken (38), versions 0–3, RenewDelegationToken (39) and ExpireDelegationToken (40), versions 0–2, which the
+ * controller handles, and DescribeDelegationToken (41), versions 0–3, from the image. A client gets no token if it has
+ * authenticated with a token, has not authenticated, or uses a listener with neither TLS nor SASL. KIP-48, KIP-373.
  */
 import { KafkaError, type KafkaErrorCode } from "@moldau/base";
 import { listenerSecurity } from "@moldau/config";
@@ -23,10 +23,10 @@ import type { Gateway, Handler } from "../gateway";
 import { respondInSlices } from "../slices";
 import { changeAccounts } from "./51-alter-user-scram-credentials";
 
-/** A time in answers with an error. Source: DelegationTokenManager.ErrorTimestamp. */
+/** The timestamp in error responses. Source: DelegationTokenManager.ErrorTimestamp. */
 const NEVER = -1;
 const notAllowed = { errorCode: KafkaError.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED };
-/** From this version on, tokens may be for others than those who ask for them. */
+/** From this version on, a token's owner may differ from its requester. */
 const requestersSince = 3;
 
 /** Source: KafkaApis.allowTokenRequests. */
@@ -65,7 +65,10 @@ export const expireDelegationToken: Handler = (call, gateway) => {
   return mayHaveTokens(call, gateway) ? changeAccounts(call, gateway, refuse) : refuse(notAllowed);
 };
 
-/** Lists tokens with their HMACs: those that the requester has to do with, and those that it has the right to see. */
+/**
+ * Lists tokens with their HMACs: those that the client owns, has requested or may renew, and those that it is authorized to
+ * describe.
+ */
 export async function describeDelegationTokens(call: Call, gateway: Gateway): Promise<ResponseFrame> {
   const { owners } = decode(call, readDescribeDelegationTokenRequest);
   const secretKey = gateway.config.string("delegation.token.secret.key");

@@ -59,7 +59,7 @@ async function alterLoggers(
   call: Call,
   gateway: Gateway,
 ): Promise<ConfigOutcome> {
-  // At a listener of controllers, Kafka asks for another right than at a broker.
+  // At a listener of controllers, Kafka requires a different permission than at a broker.
   const needed = gateway.controllerListener ? AclOperation.CLUSTER_ACTION : AclOperation.ALTER_CONFIGS;
   if (!mayUseCluster(call, gateway, needed)) return denialFor[CLUSTER];
   const { resourceName, configs } = resource;

@@ -1,6 +1,6 @@
 /**
- * DescribeUserScramCredentials, version 0: which mechanisms users can log in with, and the iterations, but no keys. Without names it
- * lists all users; kafka-configs sends it before it shows the quotas of users. KIP: 554.
+ * DescribeUserScramCredentials, version 0: which mechanisms users can authenticate with, and the iterations, but no keys. Without
+ * names it lists all users; kafka-configs sends it before it shows the quotas of users. KIP: 554.
  */
 import { KafkaError } from "@moldau/base";
 import type { MetadataImage } from "@moldau/metadata";

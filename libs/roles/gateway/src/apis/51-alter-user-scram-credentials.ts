@@ -1,4 +1,4 @@
-/** AlterUserScramCredentials, version 0: the controller sets and removes what proves the passwords of users. KIP: 554. */
+/** AlterUserScramCredentials, version 0: the controller sets and removes the SCRAM credentials of users. KIP: 554. */
 import { KafkaError, type KafkaErrorCode } from "@moldau/base";
 import { accountsProblem } from "@moldau/metadata";
 import { readAlterUserScramCredentialsRequest, writeAlterUserScramCredentialsResponse } from "@moldau/protocol";
@@ -17,8 +17,8 @@ export const alterUserScramCredentials: Handler = (call, gateway) => {
 };
 
 /**
- * Has the controller change users, ACLs or tokens. While an upgrade is not finished, it may be one of an older release, which does not
- * know these requests.
+ * Forwards a change of users, ACLs or tokens to the controller. It is rejected until an upgrade is finalized, because the
+ * controller may run an older release, which does not know these requests.
  */
 export function changeAccounts(
   call: Call,

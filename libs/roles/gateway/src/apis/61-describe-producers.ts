@@ -24,10 +24,15 @@ export async function describeProducers(call: Call, gateway: Gateway): Promise<R
     },
   });
   let next = 0;
+  const takeResults = (count: number) => {
+    const from = next;
+    next += count;
+    return results.slice(from, next);
+  };
   return respondInSlices(call, gateway.clock, writeDescribeProducersResponse, {
     items: request.topics.map((topic) => ({
       ...topic,
-      results: results.slice(next, (next += topic.partitionIndexes.length)),
+      results: takeResults(topic.partitionIndexes.length),
     })),
     describe: ({ name, partitionIndexes, results }) => ({
       name,

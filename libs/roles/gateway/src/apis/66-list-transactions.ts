@@ -12,7 +12,7 @@ import type { Gateway } from "../gateway";
 export async function listTransactions(call: Call, gateway: Gateway): Promise<ResponseFrame> {
   const owners = coordinatorsAtPort(call, gateway);
   const replies = await Promise.all(owners.map((ownerId) => askCoordinator(call, gateway, ownerId, kafkaCall(call))));
-  // A single answer is passed on as it is: the coordinator wrote it in the client's version.
+  // A single response is passed on as it is: the coordinator wrote it in the client's version.
   const [first, ...others] = replies;
   if (first?.error === undefined && first !== undefined && others.length === 0) return relay(call, first.body);
   let errorCode: number = KafkaError.NONE;

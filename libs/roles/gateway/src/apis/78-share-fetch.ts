@@ -33,7 +33,7 @@ const AcquireMode = { batchOptimized: 0, recordLimit: 1 } as const;
 const WAIT_SLICE_MS = 1_000;
 /** The longest wait of a fetch that may not acquire. Without a wait, clients would fetch in a busy loop. */
 const IDLE_WAIT_MS = 100;
-/** Known partitions are bounded by the cluster. This bounds the others in a session. */
+/** The most partitions in a session that do not exist. The number of existing ones is bounded by the cluster. */
 const UNKNOWN_PARTITIONS_MAX = 1_000;
 
 export async function shareFetch(call: Call, gateway: Gateway): Promise<ResponseFrame> {

@@ -2,7 +2,7 @@
  * Requests that change metadata: CreateTopics (19), DeleteTopics (20), CreatePartitions (37), ElectLeaders
  * (43), AlterPartitionReassignments (45), ListPartitionReassignments (46), AlterClientQuotas (49), DescribeQuorum (55),
  * UpdateFeatures (57), UnregisterBroker (64), AddRaftVoter (80), RemoveRaftVoter (81),
- * UnregisterController (94). The active controller answers in the
+ * UnregisterController (94). The active controller responds in the
  * client's version. The gateway then waits until its own image contains the change, so that the client's next request sees it.
  * UpdateRaftVoter (82) is not served: in Kafka only controllers send it to each other.
  */
@@ -44,7 +44,7 @@ import type { Gateway, Handler } from "../gateway";
 export const defaultTimeoutMs = 30_000;
 export const errorMessage = "the active controller cannot be reached; try again";
 
-/** Has the active controller answer. `refuse` creates the response if it cannot be reached. */
+/** Forwards the request to the active controller, and relays its response. `refuse` creates the response if it cannot be reached. */
 export async function toController(
   call: Call,
   gateway: Gateway,

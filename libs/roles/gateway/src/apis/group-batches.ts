@@ -1,7 +1,7 @@
 /**
  * Group requests that name several groups: OffsetFetch from v8 (9), DescribeGroups (15), DeleteGroups (42),
  * ConsumerGroupDescribe (69). Each shard's
- * owner answers for its groups; the responses are joined in the order of the request.
+ * owner responds for its groups; the responses are joined in the order of the request.
  */
 import { KafkaError, type KafkaErrorCode } from "@moldau/base";
 import { GROUP_METADATA_TOPIC } from "@moldau/metadata";
@@ -36,7 +36,8 @@ const offsetFetchBatchVersion = 8;
 
 export async function offsetFetch(call: Call, gateway: Gateway): Promise<ResponseFrame> {
   const request = decode(call, readOffsetFetchRequest);
-  // Consumers name one group. Tools that name several get the periodic copy.
+  // A mirrored group's offsets are refreshed only if the request names one group, as consumers do. Tools that name several get
+  // the offsets that the mirror copies periodically.
   const only = call.version < offsetFetchBatchVersion ? request : request.groups.length === 1 && request.groups[0];
   const refresh = only && refreshOffsets(call, gateway, only.groupId);
   if (refresh) await refresh;

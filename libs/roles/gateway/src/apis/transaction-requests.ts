@@ -1,6 +1,6 @@
 /**
  * Requests of one transactional producer: AddPartitionsToTxn up to v3 (24), AddOffsetsToTxn (25), EndTxn (26). The owner of the
- * transactional id's shard answers in the client's version. KIPs: 98, 360, 588, 890.
+ * transactional id's shard responds in the client's version. KIPs: 98, 360, 588, 890.
  */
 import type { KafkaErrorCode } from "@moldau/base";
 import { TRANSACTION_STATE_TOPIC } from "@moldau/metadata";

@@ -3,7 +3,7 @@ import type { ClientAttributes } from "@moldau/config";
 import type { MetadataImage } from "@moldau/metadata";
 import { Subscriptions, type MetricsSubscription } from "./subscriptions";
 
-/** The most client instances that are tracked; the one silent for longest makes room. As in Kafka. */
+/** The most client instances that are tracked; as in Kafka, the one that has been silent longest is evicted. */
 const INSTANCES_MAX = 16_384;
 /** A client instance is forgotten after it has been silent for this long or for three push intervals, whichever is longer. */
 const EXPIRY_MS = 60_000;

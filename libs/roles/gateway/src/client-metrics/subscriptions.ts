@@ -13,7 +13,7 @@ export interface MetricsSubscription {
   /** Prefixes of metric names; only "*" for all metrics, empty for none. */
   metrics: readonly string[];
   intervalMs: number;
-  /** A hash of the above: the same in every gateway. */
+  /** A hash of the client instance id and the fields above, so that every gateway computes the same id. */
   subscriptionId: number;
 }
 

@@ -13,9 +13,9 @@ export interface ClientSession {
   readonly client: ClientInformation;
   /** Undefined on a listener without SASL. */
   readonly login: Login | undefined;
-  /** Why its requests are not served; undefined if they are. */
+  /** Why the connection's requests are not served; undefined if they are. */
   readonly refusal: string | undefined;
-  /** Set if the listener may have had outdated TLS settings at the handshake; tells whether it had. */
+  /** Set if the listener may have had outdated TLS settings at the handshake. It returns whether they were outdated. */
   readonly isOutdated: (() => boolean) | undefined;
 }
 
@@ -61,7 +61,10 @@ export class Authenticator {
     };
   }
 
-  /** Where clients authenticate with certificates, a handshake that fails over one is a failed authentication. */
+  /**
+   * Audits a handshake that has failed because of a certificate as a failed authentication, if the listener requests client
+   * certificates.
+   */
   handshakeFailed(listener: string, host: string, reason: string): void {
     if (this.securedListeners.certificatesOf(listener)?.clientAuth === "none" || !reason.includes("certificate"))
       return;

@@ -54,7 +54,7 @@ export class ClientListeners {
     private readonly server: Pick<KafkaServer<unknown>, "listen" | "unlisten">,
     private readonly log: RoleContext["telemetry"]["log"],
     private readonly shared?: RoleContext["sharedPort"],
-    /** Prepares a listener before it opens; rejects if nobody could use it. */
+    /** Prepares a listener before it opens; rejects if no client could use it. */
     private readonly prepare: (name: string) => Promise<ListenerTransport> = () => Promise.resolve({}),
   ) {}
 

@@ -9,7 +9,10 @@ const TOTAL = "max.connections";
 const PER_ADDRESS = "max.connections.per.ip";
 const OVERRIDES = "max.connections.per.ip.overrides";
 
-/** The limits for clients of this process, from its configuration. `isApart`: other gateways can take its clients. */
+/**
+ * The limits for clients of this process, from its configuration. `isApart` is set for a standalone gateway, whose clients can
+ * move to other gateways.
+ */
 export function clientLimits(
   config: Pick<DynamicConfig, "number" | "list" | "isSet">,
   { isApart = false } = {},
@@ -68,7 +71,7 @@ export function followConnectionLimits(config: DynamicConfig, limit: (limits: Co
 
 function overridesOf(config: Pick<DynamicConfig, "list">): [host: string, count: number][] {
   return config.list(OVERRIDES).map((item) => {
-    // The count has the place of a port.
+    // An override is written `host:count`, so it parses like an address.
     const { host, port: count } = splitAddress(item);
     return [host.trim(), count];
   });

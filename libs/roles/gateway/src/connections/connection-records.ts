@@ -9,7 +9,7 @@ import type { Metrics, Telemetry } from "@moldau/telemetry";
 import { CloseConnection } from "../requests/channel";
 import { CountedLog } from "../counted-log";
 
-/** The ordinary ends of connections, logged at debug level. Refused logins have lines of their own. */
+/** The ordinary ends of connections, logged at debug level. Failed authentications are logged separately. */
 const ordinary: ReadonlySet<EndedBy> = new Set([
   "client",
   "owner",
@@ -65,7 +65,7 @@ export class ConnectionRecords {
     );
   }
 
-  /** A request closes its connection. */
+  /** Logs a request that has failed in a way that closes its connection. */
   failed({ remoteAddress: client, localPort: port }: Ended, error: unknown): void {
     if (error instanceof CloseConnection) {
       if (error.reason === "login") return;
@@ -75,7 +75,7 @@ export class ConnectionRecords {
     }
   }
 
-  /** Registers the memory that clients take as metrics, under Kafka's names. */
+  /** Registers gauges for the clients' connections and memory, under Kafka's names. */
   follow(
     server: Pick<KafkaServer<unknown>, "connections" | "queuedBytes">,
     memoryBytesMax: number,

@@ -9,12 +9,12 @@ export interface Identity {
   readonly byDelegationToken: boolean;
 }
 
-/** A client that has logged in as `user`. */
+/** The identity of a client that has authenticated as `user`. */
 export function identityOf(user: string, address: string, byDelegationToken = false): Identity {
   return { requester: { principal: `User:${user}`, host: hostOf(address) }, user, byDelegationToken };
 }
 
-/** A client of a listener without logins, or one without a certificate where none is required. */
+/** A client of a listener without SASL, or one without a certificate where none is required. */
 export function anonymousAt(address: string): Identity {
   return identityOf("ANONYMOUS", address);
 }

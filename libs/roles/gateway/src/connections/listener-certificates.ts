@@ -35,11 +35,11 @@ export function tlsSettingsOfListener(listener: string, security: ListenerSecuri
 }
 
 /**
- * A listener's key and certificates as its files and the configuration have them now. New connections use the newest; what cannot be
- * used changes nothing and is logged.
+ * A listener's key and certificates as its files and the configuration have them now. New connections use the newest; settings
+ * that cannot be used are logged, and the previous ones stay in use.
  */
 export class ListenerCertificates implements TlsPort {
-  /** Changes of the settings that were noticed, and those that are done. */
+  /** The numbers of changes of the settings that have been noticed, and that have been processed. */
   private noticed = 0;
   private applied = 0;
   /** Why the configured settings are not in use. */

@@ -22,7 +22,10 @@ import { rulesOf } from "./secured-listeners";
 import { sharedListeners } from "./listener-policies";
 
 const JAAS = "sasl.jaas.config";
-/** Keys that decide who gets in. Stores are not among them: they may be set before their listener gets TLS. */
+/**
+ * The keys that decide which clients may connect. Keystores and truststores are not among them: they may be set before their
+ * listener gets TLS.
+ */
 const protective = ["ssl.client.auth", "ssl.enabled.protocols", "ssl.cipher.suites", "sasl.enabled.mechanisms", JAAS];
 
 /**

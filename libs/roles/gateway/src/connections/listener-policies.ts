@@ -4,14 +4,14 @@ import { clientListeners } from "./client-listeners";
 
 const MAP = "moldau.advertise.map";
 
-/** A listener at which a gateway answers for every node, and how a client says there which one it means. */
+/** A listener at which a gateway serves every node. `kind` is how a client selects the node: by port, or by TLS host name. */
 export interface SharedListener {
   readonly listener: Listener;
   readonly kind: "ports" | "sni";
 }
 
 /**
- * The listeners of a gateway that stands apart from the brokers: the first one, and those of `moldau.advertise.map`. None under
+ * The listeners of a standalone gateway: the first one, and those of `moldau.advertise.map`. None under
  * `moldau.advertise=self`.
  * @throws ConfigError
  */
@@ -41,7 +41,7 @@ export function sharedListeners(
   if (further.length > 0) throw new ConfigError(`${MAP} needs moldau.advertise=ports, or sni with TLS`);
   if (config.string("moldau.gateway.pool") !== "")
     throw new ConfigError("moldau.gateway.pool needs moldau.advertise=ports, or sni with TLS");
-  // Not refused: releases without TLS accepted this value, with this meaning.
+  // This is only a warning, because releases without TLS accepted this value, with this meaning.
   if (kind === "sni")
     warn(`moldau.advertise=sni needs TLS at ${first.name}: clients receive each broker's own address`);
   return [];

@@ -12,7 +12,7 @@ export class NodePorts {
   private readonly open = new Map<number, NodeId>();
   private wanted = new Map<number, NodeId>();
   private work: Promise<void> = Promise.resolve();
-  /** Nodes whose port is taken by somebody else. */
+  /** Nodes whose port is in use by another listener or process. */
   private readonly taken = new Set<NodeId>();
   private again: NodeJS.Timeout | undefined;
 
@@ -46,7 +46,7 @@ export class NodePorts {
       .map(([port, nodeId]) => `port ${port} of node ${nodeId} is not open`);
   }
 
-  /** One for each port that this gateway cannot open. */
+  /** Returns a finding for each port that this gateway cannot open. */
   findings(gatewayId: NodeId): HealthFinding[] {
     return this.closed().map(([port, nodeId]) =>
       finding("gateway-port-unavailable", { subject: String(gatewayId), problem: problemOf({ port, nodeId }) }),
@@ -61,7 +61,7 @@ export class NodePorts {
     clearTimeout(this.again);
     const gone = lacking(this.open, this.wanted).map(([port]) => port);
     for (const port of gone) this.open.delete(port);
-    // Together, since each may take its grace period.
+    // The ports are closed concurrently, since each may take its grace period.
     await Promise.all(gone.map((port) => this.unlisten(port)));
     for (const [port, nodeId] of lacking(this.wanted, this.open)) {
       try {

@@ -1,7 +1,7 @@
 import { seesOwnRegistration } from "@moldau/host";
 import type { Gateway } from "../gateway";
 
-/** Delays requests until the gateway can answer them. */
+/** Delays requests until the gateway can serve them. */
 export interface StartupGate {
   /** Never becomes false again. */
   readonly isOpen: boolean;
@@ -13,8 +13,8 @@ export interface StartupGate {
 /**
  * Requests wait until the metadata contain this node's registration since its start, and an address to advertise. Older metadata
  * may say that the cluster has no nodes: librdkafka then forgets the nodes that it knew, and waits forever if one of them was a
- * coordinator. Kafka's brokers do not listen before they are unfenced. An open port that answers late is found sooner than one
- * that clients have to try again; meanwhile only the first frames of a connection are read.
+ * coordinator. Kafka's brokers do not listen before they are unfenced. This gateway listens at once, because a delayed response
+ * reaches a client sooner than a retry after a refused connection; meanwhile only the first frames of a connection are read.
  */
 export function startupGate(gateway: Gateway): StartupGate {
   const { observer, nodeId } = gateway.context;

@@ -13,14 +13,17 @@ const REACTION_MS = 200;
 export type Handshake = Pick<Call, "clientId" | "client" | "channel">;
 
 /**
- * An idle librdkafka requests metadata when it loses a connection, but only if it has another one at that moment; it
- * does not when it connects. So a stopping gateway delays the handshake of a new connection until the client has opened
- * a second one, and closes the first when both are complete. Source: rd_kafka_broker_fail, rd_kafka_connect_any.
+ * An idle librdkafka requests metadata when it loses a connection, but only if it has another one at that moment. It does not
+ * request metadata when it connects. So a stopping gateway delays the handshake of a new connection until the client has opened a
+ * second one, and closes the first when both are complete. Source: rd_kafka_broker_fail, rd_kafka_connect_any.
  *
  * A gateway cannot tell which connections belong to one client, since the processes of a host often share a client id.
- * It therefore treats each connection by itself: the handshake waits until a second connection must have been opened, and
- * the connection stays open until the second handshake, which waits as long, must be complete. A client that has the new
- * addresses closes its other connections. Any other client connects again, which starts a further attempt.
+ * It therefore treats each connection by itself:
+ * 1. The first connection's handshake is held for HOLD_MS. Meanwhile the client opens a second connection.
+ * 2. The second handshake is held for HOLD_MS too, so it is complete at most HOLD_MS after the first.
+ * 3. The first connection is closed HOLD_MS + REACTION_MS after its handshake, and the client requests metadata on the second.
+ *
+ * A client that has the new addresses closes its other connections. Any other client connects again, which starts a further attempt.
  */
 export class ConnectionPairs {
   private readonly held = new Map<string, () => void>();
@@ -41,6 +44,7 @@ export class ConnectionPairs {
     const releaseFirst = this.held.get(key);
     releaseFirst?.();
     const isFirstOfPair = releaseFirst === undefined && (await this.findsSecond(key));
+    // The first connection of a pair closes REACTION_MS before the second.
     closeAfter(channel, isFirstOfPair ? HOLD_MS : HOLD_MS + REACTION_MS);
   }
 

@@ -2,7 +2,10 @@ import type { Connection } from "@moldau/net";
 import { sleep } from "@moldau/timers";
 
 const STEP_MS = 50;
-/** Up to 200 handshakes and logins a second are little for the other gateways, so a few clients do not delay a stop. */
+/**
+ * At least this many connections are closed in each step, so that a few clients do not delay a stop. The other gateways easily
+ * handle the resulting 200 handshakes and authentications per second.
+ */
 const PER_STEP_MIN = 10;
 
 /**

@@ -8,12 +8,15 @@ import { redirectFetch, redirectHeartbeat, redirectJoinGroup, redirectProduce } 
 /** By default, kafkajs sends a heartbeat after the first fetch (5 s) that ends 3 s or more after the last heartbeat. */
 const HEARTBEAT_GAP_MS = 8_000;
 
-/** Covers the requests that a client has already sent, which must fail together to keep their order. It is shorter than a backoff. */
+/**
+ * How long `redirectOnce` rejects requests. It covers the requests that a client has already sent, which must fail together to
+ * keep their order. It is shorter than a backoff.
+ */
 const REDIRECT_MS = 50;
 
 /**
  * Which requests are rejected:
- * - `none`: the gateway does not stop.
+ * - `none`: the gateway is not stopping.
  * - `some`: Produce and Fetch of clients that keep addresses.
  * - `all`: Produce, Fetch, Heartbeat and JoinGroup of all clients. Group requests come later than Fetch, because
  *   kafkajs requests metadata after a failed fetch, but not after a failed heartbeat.
@@ -131,7 +134,7 @@ export class Redirects {
     return response;
   }
 
-  /** A connection has one fetch at a time. */
+  /** Tracks a waiting fetch, so that `enter` can reject it. A connection has one fetch at a time. */
   private untilRejected(
     call: Call,
     fetching: Promise<ResponseFrame> | ResponseFrame,

@@ -1,5 +1,6 @@
 /**
- * Who may log in: the SCRAM credentials and delegation tokens of the metadata, and the accounts of PLAIN that the configuration has.
+ * The accounts that may authenticate: the SCRAM credentials and delegation tokens of the metadata, and the accounts of PLAIN that
+ * the configuration has.
  * PLAIN also checks passwords against the SCRAM credential that was set last, so one account works with each mechanism.
  */
 import { createHmac, randomBytes } from "node:crypto";
@@ -25,9 +26,10 @@ export interface AccountSources {
   readonly hashing: Pick<PasswordHashing, "salt">;
 }
 
-/** What clients learn of an account. */
+/** The part of a credential that SCRAM reveals before the client is authenticated. */
 type Shape = Pick<ScramCredential, "salt" | "iterations">;
 
+/** A decoy is a made-up credential for an unknown name, so that a client cannot tell which users exist. This is their template. */
 interface Decoys {
   readonly like: Shape;
   readonly secret: Uint8Array;
@@ -39,26 +41,26 @@ const TOKEN_ITERATIONS = 4096;
 const USER = "User:";
 
 export class Accounts {
-  /** Makes what is remembered of passwords useless to other processes. */
+  /** The key for hashing passwords. It is random, so the remembered hashes are useless outside this process. */
   private readonly secret = randomBytes(32);
   private readonly noAccounts: Decoys = { like: { salt: randomBytes(16), iterations: 4096 }, secret: this.secret };
   private readonly decoys = new WeakMap<MetadataImage["scramCredentials"], Map<ScramMechanism, Decoys>>();
   private readonly tokens = new BoundedMap<string, ScramCredential>(REMEMBERED_MAX);
-  /** The last password of a user that was right, as a keyed hash, and the credential that it was right for. */
+  /** Each user's last verified password as a keyed hash, with the credential that it matched. */
   private readonly verifiedPasswords = new BoundedMap<string, { credential: ScramCredentialImage; proof: Uint8Array }>(
     REMEMBERED_MAX,
   );
 
   constructor(private readonly sources: AccountSources) {}
 
-  /** What SCRAM needs of a name; a decoy if nobody can log in with it. `host`: the client's. */
+  /** Returns the SCRAM credential and account for a name, or a decoy if there is none. `host` is the client's host. */
   forScram(
     mechanism: ScramMechanism,
     name: string,
     byDelegationToken: boolean,
     host: string,
   ): ScramAccount | Promise<ScramAccount> {
-    // Made in any case, so that it takes the same time.
+    // The decoy is always computed, so that known and unknown names take the same time.
     const decoy = this.decoyOf(mechanism, name);
     if (byDelegationToken) return this.forToken(mechanism, name, host, decoy);
     const ofUser = this.sources.image().scramCredentials.get(name);
@@ -96,7 +98,7 @@ export class Accounts {
     const stored = scramCredentials.get(user);
     const isKnown = expected !== undefined || stored !== undefined;
     const wrong = isKnown ? "wrong password" : "no such user";
-    // Without any account of this kind there is none whose existence the time could tell.
+    // Without any SCRAM account, the response time cannot reveal a user, so no hash has to be computed.
     if (scramCredentials.size === 0) return wrong;
     const mechanism = this.latestMechanism(user) ?? "SCRAM-SHA-256";
     const credential = stored?.get(ScramMechanismCode[mechanism]);
@@ -142,13 +144,19 @@ export class Accounts {
   private decoyOf(mechanism: ScramMechanism, name: string): ScramCredential {
     const { scramCredentials } = this.sources.image();
     let known = this.decoys.get(scramCredentials);
-    if (known === undefined) this.decoys.set(scramCredentials, (known = new Map()));
+    if (known === undefined) {
+      known = new Map();
+      this.decoys.set(scramCredentials, known);
+    }
     let decoys = known.get(mechanism);
-    if (decoys === undefined) known.set(mechanism, (decoys = this.decoysLike(mechanism, scramCredentials)));
+    if (decoys === undefined) {
+      decoys = this.decoysLike(mechanism, scramCredentials);
+      known.set(mechanism, decoys);
+    }
     return decoyCredential(mechanism, name, decoys.secret, decoys.like);
   }
 
-  /** Decoys look like the account whose name is first. All gateways know it, so all answer the same. */
+  /** Decoys look like the account whose name is first. All gateways know that account, so they return the same decoy for a name. */
   private decoysLike(mechanism: ScramMechanism, credentials: MetadataImage["scramCredentials"]): Decoys {
     let first: string | undefined;
     for (const [name, stored] of credentials) {

@@ -1,4 +1,4 @@
-/** What Kafka's start scripts pass on to Java in KAFKA_OPTS, as far as logins need it. */
+/** Environment variables. Authentication reads the Java system properties that Kafka's start scripts pass in KAFKA_OPTS. */
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { JAAS_FILE_PROPERTY, systemProperty } from "@moldau/base";
@@ -13,7 +13,7 @@ export function javaProperty({ KAFKA_OPTS = "" }: Variables, name: string): stri
 }
 
 /**
- * The sections of the file with accounts; none if there is no such file.
+ * Reads the sections of the JAAS file; none if there is no such file.
  * @throws ConfigError
  */
 export function readLoginFile(variables: Variables): ReadonlyMap<string, readonly JaasModule[]> {
@@ -28,7 +28,10 @@ export function readLoginFile(variables: Variables): ReadonlyMap<string, readonl
   }
 }
 
-/** The login modules of a listener: of its own section, or else of everybody's. Source: JaasContext.loadServerContext. */
+/**
+ * Returns the login modules of the listener's own section, or else of the general section `KafkaServer`. Source:
+ * JaasContext.loadServerContext.
+ */
 export function modulesOf(
   sections: ReadonlyMap<string, readonly JaasModule[]>,
   listenerName: string,

@@ -1,4 +1,4 @@
-/** How clients log in at a listener, from its configuration as it is at the time of each login. */
+/** What a listener needs to authenticate clients. Its configuration is read again for each authentication. */
 import { randomBytes } from "node:crypto";
 import {
   type Account,
@@ -17,19 +17,19 @@ import type { TokenKeys } from "./token-keys";
 
 export interface ListenerLoginsOptions extends LoginSources {
   readonly accounts: Accounts;
-  /** The keys at an address; the same object for the same address. @throws ConfigError */
+  /** Returns the token signing keys at a URL, always as the same object for the same URL. @throws ConfigError */
   keysAt(url: string): TokenKeys;
   nowMs(): number;
 }
 
 export class ListenerLogins extends LoginSettings {
-  /** @throws ConfigError if nobody could log in */
+  /** @throws ConfigError if no client could authenticate */
   constructor(private readonly options: ListenerLoginsOptions) {
     super(options);
     this.check(options.keysAt);
   }
 
-  /** `host`: the client's. */
+  /** Begins a SASL exchange. `host` is the client's host. */
   begin(mechanism: Mechanism, host: string): SaslServer {
     const { accounts } = this.options;
     switch (mechanism) {

@@ -4,7 +4,7 @@ import type { Metrics, Telemetry } from "@moldau/telemetry";
 import { CountedLog } from "../counted-log";
 import type { Authenticated } from "./login";
 
-/** Addresses and users that are told apart in the log; both are up to clients. */
+/** The most pairs of address and user that the log distinguishes. It is bounded, because clients choose both. */
 const KINDS_MAX = 1_000;
 
 interface Client {
@@ -13,7 +13,7 @@ interface Client {
   readonly label: string;
 }
 
-/** Logins under Kafka's metric names, and a line a minute at most for the failed ones of each address and user. */
+/** Counts authentications under Kafka's metric names. Failures are logged at most once a minute for each address and user. */
 export class LoginRecords {
   private readonly log: CountedLog;
   private readonly count: (name: string, help: string) => (listener: string) => void;

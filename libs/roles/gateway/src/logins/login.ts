@@ -29,13 +29,13 @@ import { unsupportedApiVersions, type VersionsCall } from "../apis/18-api-versio
 import { type ResponseFrame, encodeResponse, type ClientInformation, decode, type Request } from "../requests/call";
 import { CloseConnection } from "../requests/channel";
 
-/** What a connection's listener decides. */
+/** The settings and services of a connection's listener. */
 export interface LoginRules {
   /** The enabled mechanisms, by name. */
   readonly mechanisms: readonly string[];
-  /** Begins a login with one of them. `host`: the client's address. */
+  /** Begins a SASL exchange with one of those mechanisms. `host` is the client's address. */
   begin(mechanism: string, host: string): SaslServer;
-  /** How long a login is valid (connections.max.reauth.ms); 0 forever. */
+  /** How long a session is valid (connections.max.reauth.ms); 0 means no limit. */
   maxSessionMs(mechanism: string): number;
   answerVersions(call: VersionsCall): ResponseFrame;
   budgetOf(apiKey: number): ReadBudget;
@@ -49,16 +49,16 @@ export interface Reply {
   readonly ends?: true;
   /** The reason of a rejection, for the operator. */
   readonly refused?: Refused;
-  /** The connection is in since this response. */
+  /** Set if this response completes an authentication. */
   readonly entered?: Authenticated;
 }
 
 export interface Authenticated {
   readonly account: Account;
   readonly mechanism: string;
-  /** How long it took if the connection was in before; undefined otherwise. */
+  /** The duration of a re-authentication; undefined for the first authentication. */
   readonly again: { readonly tookMs: number } | undefined;
-  /** Whether the client can log in again before its session ends. */
+  /** Whether the client can re-authenticate before its session ends. */
   readonly knowsSessions: boolean;
 }
 
@@ -67,10 +67,11 @@ interface Session {
   readonly account: Account;
   /** Monotonic ms; Infinity for a session without an end. */
   readonly endsMs: number;
-  /** When it last began to log in again. */
+  /** When the last re-authentication began; -Infinity if there was none. */
   readonly renewedMs: number;
 }
 
+/** The state in which the client and the mechanism exchange SASL tokens. */
 interface Tokens {
   readonly at: "tokens";
   readonly mechanism: string;
@@ -89,8 +90,8 @@ type State =
 
 /** Sessions are at least this long: a token that is only valid because clocks differ would otherwise end with its first request. */
 const SESSION_MS_MIN = 10_000;
-/** An earlier re-authentication is rejected. Source: KafkaChannel.MIN_REAUTH_INTERVAL_ONE_SECOND_NANOS. */
-const AGAIN_MS_MIN = 1_000;
+/** The shortest time between two re-authentications. Source: KafkaChannel.MIN_REAUTH_INTERVAL_ONE_SECOND_NANOS. */
+const REAUTHENTICATION_INTERVAL_MS_MIN = 1_000;
 
 export class Login {
   private state: State = { at: "new" };
@@ -119,8 +120,8 @@ export class Login {
   }
 
   /**
-   * Takes a request that is part of a login. `targetNode` is the node that the connection's port or host name stands for.
-   * @throws CloseConnection if nothing can be answered
+   * Handles a request that is part of an authentication. `targetNode` is the node that the connection's port or host name stands for.
+   * @throws CloseConnection if the request can get no response
    */
   async receive(frame: Uint8Array, targetNode?: NodeId): Promise<Reply> {
     if (this.isBusy) throw this.unexpected(apiKeyOf(frame), "before the authentication response");
@@ -145,23 +146,23 @@ export class Login {
     const apiKey = apiKeyOf(frame);
     switch (state.at) {
       case "new":
-        if (apiKey === ApiKey.ApiVersions) return this.tellVersions(readHeader(frame, this.rules), targetNode);
-        if (apiKey === ApiKey.SaslHandshake) return this.shakeHands(readHeader(frame, this.rules));
+        if (apiKey === ApiKey.ApiVersions) return this.handleApiVersions(readHeader(frame, this.rules), targetNode);
+        if (apiKey === ApiKey.SaslHandshake) return this.handleHandshake(readHeader(frame, this.rules));
         throw this.unexpected(apiKey, "without authenticating");
       case "versions told":
-        if (apiKey === ApiKey.SaslHandshake) return this.shakeHands(readHeader(frame, this.rules));
+        if (apiKey === ApiKey.SaslHandshake) return this.handleHandshake(readHeader(frame, this.rules));
         throw this.unexpected(apiKey, "without authenticating");
       case "tokens":
         if (apiKey === ApiKey.SaslAuthenticate) return this.takeToken(readHeader(frame, this.rules), state);
         throw this.unexpected(apiKey, "during authentication");
       case "in":
-        if (apiKey === ApiKey.SaslHandshake) return this.shakeHands(readHeader(frame, this.rules), state.session);
+        if (apiKey === ApiKey.SaslHandshake) return this.handleHandshake(readHeader(frame, this.rules), state.session);
         if (apiKey === ApiKey.SaslAuthenticate) return illegalState(readHeader(frame, this.rules));
         throw new SessionEnded(state.session.account.user);
     }
   }
 
-  private tellVersions(request: Request, targetNode: NodeId | undefined): Reply {
+  private handleApiVersions(request: Request, targetNode: NodeId | undefined): Reply {
     const { min, max } = apis.get(ApiKey.ApiVersions)!.versions;
     if (request.version > max) return { answer: unsupportedApiVersions(request.correlationId, { min, max }) };
     const told = this.rules.answerVersions({ ...request, client: this.client, targetNode });
@@ -170,14 +171,17 @@ export class Login {
     return { answer: told };
   }
 
-  private shakeHands(request: Request, before?: Session): Reply {
+  private handleHandshake(request: Request, before?: Session): Reply {
     const { rules } = this;
     const { mechanism } = decode(request, readSaslHandshakeRequest);
     const { mechanisms } = rules;
     const nowMs = rules.monotonicMs();
     const reply = (errorCode: number): ResponseFrame =>
       encodeResponse(request, writeSaslHandshakeResponse, { errorCode, mechanisms: [...mechanisms] });
-    if (before !== undefined && (before.endsMs === Infinity || nowMs - before.renewedMs < AGAIN_MS_MIN)) {
+    if (
+      before !== undefined &&
+      (before.endsMs === Infinity || nowMs - before.renewedMs < REAUTHENTICATION_INTERVAL_MS_MIN)
+    ) {
       return { answer: reply(KafkaError.ILLEGAL_SASL_STATE) };
     }
     if (!mechanisms.includes(mechanism)) {
@@ -206,7 +210,7 @@ export class Login {
     const { authBytes } = decode(request, readSaslAuthenticateRequest);
     const step = await this.step(authBytes, state);
     if (step.state === "refused") {
-      const errorMessage = `authentication failed: ${wrongThing(state.mechanism)} (${state.mechanism})`;
+      const errorMessage = `authentication failed: ${failureForClient(state.mechanism)} (${state.mechanism})`;
       const message = { errorCode: KafkaError.SASL_AUTHENTICATION_FAILED, errorMessage };
       return { answer: encodeResponse(request, writeSaslAuthenticateResponse, message), ...this.refuse(step) };
     }
@@ -265,10 +269,10 @@ export class Login {
   }
 }
 
-/** A request that is not part of a login, from a client that is not in. */
+/** A request that is not part of an authentication, from a client that is not authenticated. */
 export class UnexpectedRequest extends CloseConnection {}
 
-/** The login was valid for a time that is over, and the client has not renewed it. */
+/** The SASL session has expired, and the client has not re-authenticated. */
 export class SessionEnded extends CloseConnection {
   constructor(user: string) {
     super(`the session of ${user} has expired, and the client did not reauthenticate`);
@@ -310,7 +314,7 @@ function notEnabled(asked: string, mechanisms: readonly string[]): string {
         `this listener supports ${known} (sasl.enabled.mechanisms)`;
 }
 
-/** Whether the account exists is not told. */
-function wrongThing(mechanism: string): string {
+/** The cause that the client is given. It does not reveal whether the account exists. */
+function failureForClient(mechanism: string): string {
   return mechanism === "OAUTHBEARER" ? "the token is invalid" : "the username or password is wrong";
 }

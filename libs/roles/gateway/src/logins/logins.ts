@@ -23,12 +23,12 @@ import { keyUrl, TokenKeys } from "./token-keys";
 
 export interface LoginsOptions {
   readonly context: RoleContext<"gateway">;
-  /** Used from the first connection on. */
+  /** Returns the gateway. It is not called before the first connection. */
   gateway(): Gateway;
   answerVersions(call: VersionsCall, gateway: Gateway): ResponseFrame;
 }
 
-/** What a login changes of its connection. */
+/** The part of a connection's data that an authentication uses and changes. */
 interface Session {
   identity: Identity;
   readonly targetNode?: NodeId | undefined;
@@ -49,7 +49,7 @@ function allowedKeyUrl(text: string): URL {
   return keyUrl(text, javaProperty(process.env, ALLOWED_URLS)?.split(","));
 }
 
-/** The logins at all listeners of a gateway. */
+/** Handles SASL authentication at all listeners of a gateway. */
 export class Logins {
   private readonly rules = new Map<string, LoginRules & Pick<ListenerLogins, "isRevoked">>();
   private readonly revocations = new Revocations();
@@ -69,9 +69,9 @@ export class Logins {
   }
 
   /**
-   * Prepares the logins at a listener before it opens. Returns how long a request of a client that is not in may be; undefined if its
-   * clients do not log in.
-   * @throws ConfigError if none of them could
+   * Prepares SASL at a listener before it opens. Returns the largest request, in bytes, that an unauthenticated client may send;
+   * undefined if the listener does not use SASL.
+   * @throws ConfigError if no client could authenticate
    */
   prepare(listener: string): number | undefined {
     const { config, clock } = this.options.context;
@@ -101,14 +101,14 @@ export class Logins {
     return logins.maxReceiveBytes;
   }
 
-  /** Begins the login of a new connection; undefined if its listener has none. */
+  /** Begins the authentication of a new connection; undefined if its listener does not use SASL. */
   begin(connection: Pick<Connection, "label" | "remoteAddress">, client: ClientInformation): Login | undefined {
     const rules = this.rules.get(connection.label);
     return rules && new Login(rules, client, connection.remoteAddress);
   }
 
   /**
-   * Answers a request that is part of a login. The response to a wrong one is late, so that nobody can try passwords fast.
+   * Handles a request that is part of an authentication. The response to a failure is delayed, to slow down password guessing.
    * @throws CloseConnection
    */
   async receive(login: Login, frame: Uint8Array, connection: Connection<Session>): Promise<ResponseFrame> {

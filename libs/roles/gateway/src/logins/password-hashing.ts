@@ -5,14 +5,14 @@ import { AuthenticationPostponed } from "./authentication-postponed";
 
 const derive = promisify(pbkdf2);
 
-/** More logins than this wait for seconds. */
+/** The longest queue of authentications. In a longer one, they would wait for seconds. */
 const WAITING_MAX = 200;
 /** The share of the queue that one address may take. */
 const WAITING_MAX_OF_HOST = 50;
 
 /**
- * Hashes passwords outside the event loop. One at a time: the access to files uses the same threads, and each takes milliseconds.
- * Whoever floods the queue with passwords takes only a part of it.
+ * Hashes passwords outside the event loop. It hashes one at a time, because file access uses the same threads, and each hash
+ * takes milliseconds. An address that floods the queue with passwords takes only a part of it.
  */
 export class PasswordHashing {
   private last: Promise<unknown> = Promise.resolve();

@@ -76,7 +76,7 @@ export function writeOffsetsBack(call: Call, gateway: Gateway, groupId: string):
   return withAgent(call, gateway, { groupId, operation: AclOperation.READ }, (groups) => groups.writeBack(groupId));
 }
 
-/** `next()`, in this event-loop iteration unless something is pending. */
+/** Calls `next` when `pending` has resolved, or synchronously if nothing is pending. */
 export function after<T>(pending: Pending, next: () => Promise<T>): Promise<T> {
   return pending === undefined ? next() : pending.then(next);
 }

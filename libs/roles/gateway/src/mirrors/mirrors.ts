@@ -73,7 +73,7 @@ export class Mirrors {
     this.agent().catch((err: unknown) => telemetry.log.error({ err }, "cannot run the mirrors"));
   }
 
-  /** The mirror that copies the topic. */
+  /** Returns the mirror that is copying the topic, if there is one. */
   #mirrorOf(topicId: Uuid | undefined): Mirror | undefined {
     const { image } = this.context.observer;
     const mirrored = topicId === undefined ? undefined : mirroredTopicOf(image, topicId);

@@ -2,8 +2,8 @@
 const VERSION_MAX = 10;
 
 /**
- * Whether the sender of a Fetch request may take the control record of a takeover for a message. Other consumers need
- * that record, because Kafka Streams and Connect wait until their position is the log's end.
+ * Whether the sender of a Fetch request may mistake a seal, the control record that marks a mirror's takeover, for a message.
+ * Other consumers need that record, because Kafka Streams and Connect wait until their position is the log's end.
  */
 export function omitsSeals(version: number, { sessionEpoch }: { sessionEpoch: number }): boolean {
   return version <= VERSION_MAX && sessionEpoch < 0;

@@ -7,7 +7,7 @@ type Direction = ClientFlow["direction"];
 export const FLOWS_MAX = 10_000;
 const CLIENT_ID_LENGTH_MAX = 200;
 const WINDOW_MS = 10_000;
-/** A producer may write rarely, but a consumer fetches all the time. */
+/** How long an idle flow is kept. A producer may write rarely, but a consumer fetches all the time. */
 const KEEP_MS = { produce: 3_600_000, fetch: WINDOW_MS };
 /** When the table is full, idle producers make room sooner. */
 const CROWDED_KEEP_MS = 60_000;
@@ -127,7 +127,8 @@ export class ClientTraffic {
     call.client.traffic = { clientId: call.clientId, produce: client.produce, fetch: client.fetch };
     if (flow !== undefined) return flow;
     this.size++;
-    client[direction].set(topic, (flow = new Flow(nowMs)));
+    flow = new Flow(nowMs);
+    client[direction].set(topic, flow);
     return flow;
   }
 

@@ -1,3 +1,7 @@
+// A pool is the standalone gateways that serve the same clients. Clients are divided into shares by a hash of client id and host,
+// and each share gets its own assignment of brokers to gateways. The pool's plan, which the controller stores, can pin a share's
+// broker to a gateway. A crowd is a share with too many clients for one gateway, such as those behind one NAT address. Each of
+// its clients stays where it is connected.
 import { type NodeId, shardOf } from "@moldau/base";
 import {
   type Anchor,
@@ -67,7 +71,10 @@ export class ClientAddresses {
 
   forShare(listener: string, share: number, anchor?: Anchor): AdvertisedEndpoints {
     let known = this.#byListener.get(listener);
-    if (known === undefined) this.#byListener.set(listener, (known = new Map()));
+    if (known === undefined) {
+      known = new Map();
+      this.#byListener.set(listener, known);
+    }
     const isPinned = this.#pinnedShares.has(share);
     const shareKey = isPinned ? HASHED_SHARES + share : share % HASHED_SHARES;
     const key = anchor ? `${anchor.brokerId} ${anchor.gatewayId}` : shareKey;
@@ -79,7 +86,8 @@ export class ClientAddresses {
         anchor,
         pins: this.plan.pins,
       });
-      known.set(key, (endpoints = advertise(this.#nodes.values(), policy)));
+      endpoints = advertise(this.#nodes.values(), policy);
+      known.set(key, endpoints);
     }
     return endpoints;
   }

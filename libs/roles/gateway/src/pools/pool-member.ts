@@ -14,7 +14,7 @@ import { ConnectionMoves } from "./connection-moves";
  * repeated. The repetitions end, because a client with a fixed address would otherwise never stay connected.
  */
 const REPEAT_AFTER_MS = [2_000, 6_000, 30_000];
-/** For so long, every client of a crowd that requests metadata is given the target of the move. */
+/** For `lastsMs`, every client of a crowd that requests metadata is given the target of the move. */
 const CROWD_MOVE = { lastsMs: 5_000, repeatAfterMs: [2_000] };
 /**
  * Gateways that are started together join within seconds, and each one changes addresses. A kafkajs consumer ends for good if it
@@ -24,7 +24,7 @@ const AFTER_JOIN_MS = 5_000;
 /** A controller failover takes fewer attempts, and needs no warning. */
 const FAILURES_BEFORE_WARNING = 10;
 
-/** A machine that runs refuses a connection to a closed port within this time. */
+/** A running machine refuses a connection to a closed port within this time. */
 const PROBE_MS = 300;
 
 const BALANCE = "moldau.gateway.balance.enable";
@@ -129,7 +129,7 @@ export class PoolMember {
     if (fraction === undefined) return;
     const isConcerned = ({ client, targetNode, listener }: Origin) =>
       crowdMove ? client.share === crowdMove.share && targetNode === crowdMove.brokerId : this.#isBalanced(listener);
-    // Evenly from old and new connections, which often belong to different applications.
+    // The moved fraction is taken evenly from old and new connections, which often belong to different applications.
     const stays = (_: Movable, i: number) => Math.round(i * fraction) === Math.round((i + 1) * fraction);
     const staying = new Set(this.#connections(isConcerned).filter(stays));
     const select = () => this.#connections(isConcerned).filter((each) => !staying.has(each));

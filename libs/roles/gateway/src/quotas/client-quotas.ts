@@ -14,9 +14,9 @@ const PERCENT_PER_MS = 0.1;
 const mutations: ReadonlySet<number> = new Set([ApiKey.CreateTopics, ApiKey.DeleteTopics, ApiKey.CreatePartitions]);
 
 /**
- * Enforces the quotas of clients at this gateway: bytes produced and fetched, and processing time. A client above its quota is
- * answered at once with a throttle time, and its connection is muted for as long, whatever its version (KIP-219). Without quotas
- * a request costs one comparison. Source: ClientQuotaManager, ClientRequestQuotaManager, RequestHandlerHelper.
+ * Enforces the quotas of clients at this gateway: bytes produced and fetched, and processing time. A client above its quota gets
+ * an immediate response with a throttle time, and its connection is muted for as long, whatever its version (KIP-219). Without
+ * quotas a request costs one comparison. Source: ClientQuotaManager, ClientRequestQuotaManager, RequestHandlerHelper.
  *
  * Processing time is what a request takes before it first waits: decoding, routing and, if the roles share the process, most of
  * the append or read. All of it is in one thread, so 100 percent is the whole process.
@@ -70,7 +70,7 @@ export class ClientQuotas {
   }
 
   /**
-   * Counts a produce request on arrival and mutes a client that is too fast. Kafka counts when it answers, but handles one
+   * Counts a produce request on arrival and mutes a client that is too fast. Kafka counts when it responds, but handles one
    * request of a connection at a time; here further ones would arrive meanwhile. Returns the throttle time. Unit: ms.
    */
   countProduce(call: Call): number {

@@ -8,7 +8,7 @@ const beginsWithThrottleTime = new Map<number, number>([
   [ApiKey.DeleteTopics, 1],
   [ApiKey.CreatePartitions, 0],
 ]);
-/** A response header and the throttle time take no more. */
+/** The most bytes that a response header and the throttle time take together. */
 const BEGIN_BYTES = 16;
 
 /** The throttle time that the controller put into the response to one of these APIs; 0 if there is none. Unit: ms. */
@@ -33,7 +33,7 @@ export function withThrottleTime(call: Call, answer: ResponseFrame, throttleTime
   return writer.chunks();
 }
 
-/** Fetch answers are throttled elsewhere, so no part of these lies in a file. */
+/** Decodes a response. Fetch responses are throttled elsewhere, so no piece of it is a range of a file. */
 function decode(call: Call, answer: readonly Piece[]) {
   const chunks = chunksOf(answer);
   const reader = new Reader(chunks.length === 1 ? chunks[0]! : Buffer.concat(chunks));

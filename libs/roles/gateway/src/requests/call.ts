@@ -33,7 +33,7 @@ export interface Call {
   requester: Requester;
   /** Set if a tenant's names are mapped when the request is decoded and the response is encoded. */
   mapping?: TenantMapping | undefined;
-  /** The client has logged in with a delegation token. */
+  /** The client has authenticated with a delegation token. */
   readonly byDelegationToken: boolean;
   /** The name of the principal without its type, for quotas. */
   readonly user: string;
@@ -50,10 +50,11 @@ export interface Call {
   otherSpans: readonly Span[] | undefined;
   /** The first error in the response. A failed request is traced even if it was not sampled. */
   failure: string | undefined;
-  /** When it was handed over, and since when it had waited for the end of a mute; 0 if it had not. Monotonic ms. */
+  /** When the gateway began to handle the request (monotonic ms). */
   readonly startedMs: number;
+  /** When the request began to wait because its connection was muted (monotonic ms); 0 if it did not wait. */
   readonly heldSinceMs: number;
-  /** Whether the span for what precedes its calls to other roles was recorded. */
+  /** Whether the "route" span was recorded, which covers the work before the first call to another role. */
   isRouted: boolean;
   /** The calls to other roles of a request that is not sampled, in case it turns out to be slow or fails. */
   hops: HopMark[] | undefined;
@@ -71,7 +72,10 @@ export interface Call {
   laterWorkMs: number;
 }
 
-/** A call to another role, of a request that is not sampled: cheaper than a span, which it becomes only if it is wanted. */
+/**
+ * Records a call to another role (a hop) for a request that is not sampled. It is cheaper than a span, and becomes one only if
+ * the request is slow or fails.
+ */
 export class HopMark implements Hop {
   readonly traceparent = "";
   /** Undefined until the role has responded. */
@@ -112,7 +116,7 @@ export interface ClientInformation {
   carriesRecords?: boolean;
   /** The connection's Produce and Fetch requests are rejected until then, so that it requests metadata. Monotonic ms. */
   redirectedUntilMs?: number;
-  /** Created by its first Produce request. */
+  /** Keeps the connection's batches in order; undefined until its first Produce request. */
   appendOrder?: AppendOrder;
   /** Set while a Produce request is routed over several event-loop iterations. Resolves when the latest one has been sent on. */
   routing?: Promise<void> | undefined;
@@ -125,7 +129,7 @@ export interface ClientInformation {
   smallReads?: number;
   /** Set when the connection has closed. */
   hasLeft?: boolean;
-  /** Set by its first Produce or Fetch request. */
+  /** The client's entry in `ClientTraffic`; undefined until its first Produce or Fetch request. */
   traffic?: TrafficEntry;
   /** Set while the connection counts towards a tenant's limits. */
   tenantTraffic?: TenantTraffic | undefined;

@@ -5,7 +5,10 @@ import type { Gateway } from "../gateway";
 import type { ResponseFrame } from "./call";
 import { advertised, type ServedApi, servedApis } from "./served-apis";
 
-/** What Kafka's controllers answer to administrators (KIP-919), as far as this gateway serves it. Source: ApiMessageType.ListenerType. */
+/**
+ * The APIs that Kafka's controllers serve to administrators (KIP-919), as far as this gateway supports them. Source:
+ * ApiMessageType.ListenerType.
+ */
 const keys: readonly number[] = [
   ApiKey.SaslHandshake,
   ApiKey.CreateTopics,

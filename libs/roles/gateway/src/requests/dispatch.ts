@@ -33,7 +33,7 @@ export interface Origin {
   signal: AbortSignal;
   memory: ExchangeMemory;
   channel: Channel;
-  /** A request fails, and closes the connection. */
+  /** Called when a request fails in a way that closes the connection. */
   onFailure?: ((error: unknown) => void) | undefined;
 }
 
@@ -53,7 +53,8 @@ export function dispatch(
     const opened = openCall(frame, origin, gateway, metrics);
     if ("response" in opened) return Promise.resolve(opened.response);
     const { served } = opened;
-    const started = (call = opened.call);
+    const started = opened.call;
+    call = started;
     const { quotas, redirects } = gateway;
     quotas.follow(gateway.image);
     const tenantCall = tenantCallOf(call, gateway, origin.forControllers === true);
@@ -92,7 +93,7 @@ function openCall(
     header = readRequestHeader(reader);
     if (header.unknownTags !== undefined) {
       parent = readTraceTag(header.unknownTags);
-      // The header lives as long as the request.
+      // The tags are dropped to free their memory, because the header lives as long as the request.
       delete header.unknownTags;
     }
   } catch (error) {

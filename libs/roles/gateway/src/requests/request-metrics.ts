@@ -55,7 +55,7 @@ export class RequestMetrics {
     cell.value++;
   }
 
-  /** A request closes its connection for this reason. */
+  /** Counts a request that closes its connection for this reason. */
   closing(reason: CloseReason): void {
     this.metrics
       .counter(

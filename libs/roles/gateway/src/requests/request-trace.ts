@@ -49,7 +49,7 @@ export function endWithResponse(call: Call, span: Span): void {
   });
 }
 
-/** The request closes its connection. */
+/** Ends the spans of a request that has failed and closes its connection. */
 export function endFailed(call: Call, span: Span, error: unknown): void {
   describe(call, span);
   span.setAttribute("error.type", error instanceof Error ? error.name : "error");
@@ -58,8 +58,8 @@ export function endFailed(call: Call, span: Span, error: unknown): void {
 }
 
 /**
- * Records a request that was not sampled, but was slow or has failed, with its calls to other roles. What these did is not known any
- * more; after a slow one, some of the next requests are sampled, since they are probably slow for the same reason.
+ * Records a request that was not sampled, but was slow or has failed, with its calls to other roles. What those roles did is no
+ * longer known. After a slow request, some of the next requests are sampled, since they are probably slow for the same reason.
  */
 export function recordLate(
   call: Call,
@@ -84,15 +84,15 @@ export function recordLate(
   endWithResponse(call, span);
 }
 
-/** What a node of this process does is no call; without spans of its own it still is a part of the request. */
+/** The span names for work that a role of this node does. It is no remote call, but still appears as a part of the request. */
 const ownWork: ReadonlyMap<string, string> = new Map([
   ["broker call", "broker work"],
   ["coordinator call", "coordinator work"],
 ]);
 
 /**
- * Starts the span of a call to another node; a call to this one is no hop. The first one also shows what the gateway did before it.
- * A request that is not sampled only gets a mark.
+ * Starts the span of a call to another node; a call to this node gets none. The first call also records the gateway's preceding
+ * work. A request that is not sampled gets only a `HopMark`.
  */
 export function openHop(
   call: Call,
@@ -112,7 +112,7 @@ export function openHop(
   call.isRouted = true;
   if (nodeId === context.nodeId) return undefined;
   const hop = span.child(name, { kind: "client" });
-  // The active controller is found on the way.
+  // The node id is -1 for the active controller, which is looked up during the call.
   if (nodeId >= 0) hop.setAttribute("moldau.peer.node.id", nodeId);
   return hop;
 }

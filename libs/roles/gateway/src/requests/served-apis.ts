@@ -90,7 +90,7 @@ export interface ServedApi {
    * so 0 is advertised although versions below 3 are not served, as in Kafka 4.
    */
   readonly advertisedMin?: number;
-  /** The API is advertised only while this feature of the cluster is on; otherwise it answers UNSUPPORTED_VERSION. */
+  /** The API is advertised only while this feature of the cluster is on; otherwise it returns UNSUPPORTED_VERSION. */
   readonly feature?: string;
   /**
    * The highest version is advertised only while this feature is on. The gateway forwards requests in the client's

@@ -2,7 +2,7 @@ import { KafkaError, type KafkaErrorCode } from "@moldau/base";
 import { ApiKey } from "@moldau/protocol";
 import type { Call } from "./call";
 
-/** From this version on, Produce and Fetch give topics by id (KIP-516). All other APIs that leaders answer give names. */
+/** From this version on, Produce and Fetch give topics by id (KIP-516). All other APIs that go to leaders use names. */
 const topicIdsSince = 13;
 /** Clients of older Fetch versions do not know KAFKA_STORAGE_ERROR, and would give up. */
 const storageErrorSince = 6;
@@ -15,8 +15,8 @@ export function givesTopicIds({ apiKey, version }: Pick<Call, "apiKey" | "versio
 }
 
 /**
- * The code that a client gets for the code of a partition's leader. Leaders know partitions by topic id and no versions of requests;
- * a client takes a code that its version does not have for a fatal one. Source: KafkaApis.maybeDownConvertStorageError, and
+ * Maps a leader's error code to the one that the client gets. Leaders identify partitions by topic id, and do not know the
+ * request's version. A client treats a code that its version lacks as fatal. Source: KafkaApis.maybeDownConvertStorageError, and
  * handleListOffsetRequest.
  */
 export function visibleError(call: Pick<Call, "apiKey" | "version">, errorCode: number): KafkaErrorCode {

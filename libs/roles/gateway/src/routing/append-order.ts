@@ -131,7 +131,10 @@ export class AppendOrder {
   enter(topic: string, partition: number, records: Uint8Array, leaderChecksStart: boolean): SequencedBatch | undefined {
     if (!hasSequence(records) || topic.length > TOPIC_NAME_MAX) return undefined;
     let partitions = this.#latest.get(topic);
-    if (partitions === undefined) this.#latest.set(topic, (partitions = new Map()));
+    if (partitions === undefined) {
+      partitions = new Map();
+      this.#latest.set(topic, partitions);
+    }
     const latest = partitions.get(partition);
     if (latest === undefined) this.#size++;
     const batch = new SequencedBatch(this.#requests, records, latest, leaderChecksStart);
@@ -169,5 +172,6 @@ export class AppendOrder {
 
 /** Whether a client's records claim to have a producer id and a sequence number: neither is negative. */
 function hasSequence(records: Uint8Array): boolean {
+  // The first byte of each big-endian field has its sign bit.
   return records.length >= HEADER_BYTES && (records[Layout.producerId]! | records[Layout.baseSequence]!) < 0x80;
 }

@@ -29,7 +29,7 @@ type Values = ReadonlyMap<string, string>;
 const TIMEOUT_MS = 5_000;
 export const ConfigOperation = { SET: 0, DELETE: 1, APPEND: 2, SUBTRACT: 3 } as const;
 
-/** The resources that must not reach the controller, which reports all other errors itself. */
+/** Returns the resources that a node has rejected, with their errors. The controller reports all other errors itself. */
 export async function rejectedBrokerConfigs<R extends ConfigResource>(
   call: Call,
   gateway: Gateway,

@@ -3,8 +3,8 @@ import type { Call } from "../requests/call";
 import type { Gateway } from "../gateway";
 
 /**
- * The coordinators for whose shards this port answers. A client asks every node and joins the responses, so a broker's port answers
- * for the coordinators that FindCoordinator names it for. A bootstrap port stands for no node and answers for all.
+ * The coordinators whose shards this port lists. A client asks every node and joins the responses, so a broker's port lists the
+ * coordinators for which FindCoordinator returns that broker. A bootstrap port stands for no node, and lists all of them.
  */
 export function coordinatorsAtPort(call: Call, gateway: Gateway): NodeId[] {
   const live = [...gateway.image.brokers.values()].filter((node) => !node.fenced && node.roles.includes("coordinator"));

@@ -38,7 +38,7 @@ export function codeOf(error: unknown): KafkaErrorCode {
   return error instanceof MessageTooLong ? KafkaError.MESSAGE_TOO_LARGE : KafkaError.UNKNOWN_SERVER_ERROR;
 }
 
-/** A client's request in its own encoding, for the role that answers it. */
+/** A client's request in its own encoding, for the role that handles it. */
 export function kafkaCall(call: Call, body: Uint8Array = call.body, version: number = call.version): KafkaCall {
   return {
     apiKey: call.apiKey,

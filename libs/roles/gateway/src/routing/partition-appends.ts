@@ -14,9 +14,12 @@ import { groupByNode, leaderAfter } from "./routes";
 /** How long a rejection waits for the metadata by which the broker is no longer the leader. */
 const METADATA_WAIT_MS = 250;
 
-/** The leader epoch of a batch that goes to a mirror's source. It orders the batches when that begins or ends. */
+/**
+ * The stand-in leader epoch of a batch that is forwarded to a mirror's source. It keeps batches in order when forwarding begins
+ * or ends.
+ */
 const FORWARDED = -2;
-/** A client with acks=1 may send a timeout of 0. */
+/** The shortest timeout of a forwarded write, because a client with acks=1 may send a timeout of 0. */
 const FORWARD_MS_MIN = 5_000;
 
 /** The records of a Produce request for one partition. */
@@ -72,7 +75,8 @@ export class PartitionAppends<T> {
 
   static #afterAttempt<T>(this: void, appends: PartitionAppends<T>): T | Promise<T> {
     if (appends.delivery.items.some(hasFailed)) return appends.#recover();
-    // Only then: after a timeout the append may still be in the log's queue and read this memory.
+    // The frame is freed only if all appends have succeeded: after a timeout, an append may still be in the log's queue and read
+    // this memory.
     appends.call.memory.frameIsFree();
     appends.#complete();
     return appends.delivery.onDelivered(undefined);
@@ -260,7 +264,8 @@ export class PartitionAppends<T> {
   #takeResults(items: readonly PartitionAppend[], results: readonly AppendResult[]): void {
     for (let i = 0; i < items.length; i++) {
       const item = items[i]!;
-      const result = (item.result = results[i] ?? newAppendResult(item.append, KafkaError.UNKNOWN_SERVER_ERROR));
+      const result = results[i] ?? newAppendResult(item.append, KafkaError.UNKNOWN_SERVER_ERROR);
+      item.result = result;
       if (result.errorCode !== KafkaError.NONE) result.errorCode = visibleError(this.call, result.errorCode);
     }
   }

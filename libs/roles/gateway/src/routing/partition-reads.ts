@@ -11,7 +11,7 @@ import { groupByNode, leaderAfter } from "./routes";
 /** The replica id of tools that compare replicas (kafka-replica-verification): they read from the connected node, leader or not. */
 const debuggingConsumer = -2;
 
-/** The wishes of a fetch request for all its partitions together. */
+/** The limits of a fetch request, which apply to all its partitions together. */
 interface FetchLimits {
   maxWaitMs: number;
   minBytes: number;
@@ -31,8 +31,8 @@ export function consumerOf(call: Call, gateway: Gateway, asked: Omit<Consumer, "
 }
 
 /**
- * The node that a consumer with a rack is connected to: if the leader has sent it there (KIP-392), that follower answers. -1 if
- * the connection stands for no particular node, or the consumer reads from leaders only.
+ * The node that a consumer with a rack is connected to: if the leader has sent it there (KIP-392), that follower serves the
+ * fetch. -1 if the connection stands for no particular node, or the consumer reads from leaders only.
  */
 function targetOf(call: Call, gateway: Gateway, rackId: string): NodeId {
   if (rackId === "") return -1;

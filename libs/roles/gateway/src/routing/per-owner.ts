@@ -31,7 +31,7 @@ export async function perOwner<Request, Result>(
   codec: PerOwner<Request, Result>,
 ): Promise<Result[]> {
   const results = new Map<string, Result>();
-  // An id that is repeated is asked and answered once: a short request could repeat a long answer.
+  // A repeated id gets only one result, because otherwise a short request could cause a very long response.
   const asked = new Set<string>();
   const routed: { item: Request; ownerId: NodeId }[] = [];
   const turn = new LoopTurn(gateway.clock);

@@ -7,7 +7,7 @@ import { leaderAfter, routeToLeader } from "./routes";
 /** A rack that no node has: it allows reads from followers, as for any consumer with a rack, without making a replica the closest. */
 export const rackWithoutNodes = "(replica verification)";
 
-/** One partition of a fetch, and what a broker has answered for it. */
+/** One partition of a fetch, and the broker's result for it. */
 export interface PartitionRead {
   wanted: WantedPartition;
   topicId: string;
@@ -21,7 +21,7 @@ export interface Consumer {
   replicaId: NodeId;
   rackId: string;
   usesTopicIds: boolean;
-  /** The node that answers if it has a replica; -1: the leader does. */
+  /** The node that serves the fetch if it has a replica; -1 to read from the leader. */
   target: NodeId;
 }
 
@@ -45,7 +45,7 @@ export function routeRead(
   if (route.error !== KafkaError.UNKNOWN_TOPIC_ID && !mayRead(wanted.topicName)) {
     read.result = failedRead(read, KafkaError.TOPIC_AUTHORIZATION_FAILED);
   } else if (replicaId >= 0 && route.error === undefined) {
-    // Brokers replicate by a protocol of their own, so a client that claims to be a replica is none of this partition's.
+    // Brokers replicate by a protocol of their own, so a client that claims to be a replica cannot be a replica of this partition.
     const moved = leaderAfter(image, { topicId, partition: wanted.partition }, -1);
     read.result = { ...failedRead(read, KafkaError.NOT_LEADER_OR_FOLLOWER), ...moved };
   } else if (route.error !== undefined) {

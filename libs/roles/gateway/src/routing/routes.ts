@@ -15,7 +15,7 @@ export function routeToLeader(
   if (!found) return { error: "id" in topic ? KafkaError.UNKNOWN_TOPIC_ID : KafkaError.UNKNOWN_TOPIC_OR_PARTITION };
   const state = found.partitions[partition];
   if (!state) return { error: KafkaError.UNKNOWN_TOPIC_OR_PARTITION };
-  // Kafka's brokers answer this for any partition that they do not lead. Every client refreshes its metadata then.
+  // Kafka's brokers return this error for any partition that they do not lead. Every client refreshes its metadata then.
   if (state.leader < 0) return { error: KafkaError.NOT_LEADER_OR_FOLLOWER };
   return { leaderId: state.leader, leaderEpoch: state.leaderEpoch, topicId: found.id };
 }
@@ -42,7 +42,7 @@ export function routeToOwner(image: MetadataImage, shardTopic: string, id: strin
   return { ownerId: owner.ownerId };
 }
 
-/** Groups items by the node that answers them, keeping their order within a node. */
+/** Groups items by the node that handles them, keeping their order within a node. */
 export function groupByNode<T>(items: Iterable<T>, nodeOf: (item: T) => NodeId): Map<NodeId, T[]> {
   const groups = new Map<NodeId, T[]>();
   for (const item of items) {

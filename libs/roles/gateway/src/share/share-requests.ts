@@ -23,7 +23,7 @@ import type { SessionName } from "./share-sessions";
 const DEADLINE_MS = 20_000;
 const MEMBER_ID_LENGTH_MAX = 36;
 const RENEW = 4;
-/** A partition has no more locks. */
+/** The most offsets in a reclaim. A partition never has more record locks than this. */
 const RECLAIMED_MAX = 15_000;
 
 /** An error of the whole request. */
@@ -157,7 +157,9 @@ export function routeItems(
     }
     const route =
       last.error === undefined ? routeToLeader(image, { id: topicId }, item.partition) : { error: last.error };
-    if (route.error === undefined && route.leaderId === (session.brokerId ??= route.leaderId)) routed.push(item);
+    // At a bootstrap port, the first leader becomes the session's broker.
+    if (route.error === undefined) session.brokerId ??= route.leaderId;
+    if (route.error === undefined && route.leaderId === session.brokerId) routed.push(item);
     else {
       fail(item, route.error ?? KafkaError.NOT_LEADER_OR_FOLLOWER);
       session.noteHeld(item.key, undefined);

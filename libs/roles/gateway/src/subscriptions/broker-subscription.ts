@@ -5,12 +5,15 @@ import { CachedPartition, type Isolation, type PartitionReader } from "./cached-
 import { MarkAnnouncements } from "./fetch-marks";
 import type { SubscriptionOptions } from "./subscription-options";
 
-/** Each waiting call allows the broker one update. They are replaced together, so that they share a message. */
+/**
+ * Each waiting call lets the broker send one update. Calls are refilled together, from CALLS_MIN to CALLS_MAX, so that they share
+ * a message.
+ */
 const CALLS_MAX = 32;
 const CALLS_MIN = 8;
-/** Each sweep adds a call, for which the broker returns the oldest. */
+/** No call reaches this deadline in normal operation: each sweep adds a call, and the broker then returns the oldest. */
 const DEADLINE_MS = 60_000;
-/** Without records for this many sweeps, the consumers' own reads cost less. */
+/** The subscription ends after this many sweeps without records, because the consumers' own reads cost less. */
 const IDLE_SWEEPS = 5;
 /** The consumers of one update return at about the same time, and share the calls that announce their fetches. */
 const ANNOUNCEMENT_PAUSE_MS = 1;
@@ -118,7 +121,7 @@ export class BrokerSubscription {
     this.#requestUpdate();
   }
 
-  /** A fetch begins to wait. */
+  /** Call this when a fetch begins to wait. It may announce the fetch's mark to the broker; see `MarkAnnouncements`. */
   noteWait(): void {
     if (!this.announcements.takeNext() || this.#announcing !== undefined) return;
     if (this.options.clock.monotonicMs() - this.#announcedMs >= ANNOUNCEMENT_PAUSE_MS) this.#announce();

@@ -20,7 +20,7 @@ const BLOCK_BYTES_MAX = 1024 * 1024;
 const BLOCKS_MIN = 16;
 /** Covers the objects that describe a range. */
 const RANGE_OVERHEAD_BYTES = 256;
-/** The blocks of one response may take this part of the limit. */
+/** The blocks of one response may take the limit divided by this number. */
 const RESPONSE_PART = 8;
 
 export interface BlockOwner {
@@ -38,7 +38,7 @@ export interface Block {
   chargedBytes: number;
   /** The responses that are being sent from it, plus one until it is evicted. */
   holders: number;
-  /** Monotonic. */
+  /** When the block was last used (monotonic). */
   usedMs: number;
 }
 

@@ -52,7 +52,7 @@ interface Wait extends FetchLimits {
 
 /** What the cache has for a fetch. */
 interface Survey {
-  /** A partition that has reached its limit counts with that. */
+  /** The bytes that are available. A partition whose byte limit is reached counts as that limit. */
   sizeBytes: number;
   readonly gaps: Gap[];
   hasUnknownPartition: boolean;
@@ -77,9 +77,9 @@ export class CachedConsumer implements PartitionReader, ReadWaiter {
   #mark = Infinity;
   #hasRecords = false;
   #wait: Wait | undefined;
-  /** It outlives a wait, because nearly all waits end early, and a timer for each would cost more than the wait. */
+  /** The timer outlives a wait, because nearly all waits end early, and a timer for each would cost more than the wait. */
   #timer: NodeJS.Timeout | undefined;
-  /** When it fires. Monotonic. */
+  /** When `#timer` fires (monotonic). */
   #timerMs = 0;
 
   constructor(

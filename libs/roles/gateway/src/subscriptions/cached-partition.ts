@@ -136,7 +136,8 @@ export class CachedPartition {
     this.#reachedEnd[isolation] = true;
     this.#followedOffset = this.endOffset(isolation);
     if (this.followed[isolation]) return false;
-    return (this.followed[isolation] = true);
+    this.followed[isolation] = true;
+    return true;
   }
 
   /** Stops following at the isolation levels that are no longer needed. Returns true if the broker has to be told. */

@@ -32,10 +32,13 @@ export interface CachedRange {
   /** The positions in the block. */
   readonly start: number;
   readonly end: number;
-  /** Undefined if it has transactions whose outcomes are unknown, so that it cannot serve `read_committed`. */
+  /**
+   * The aborted transactions in the range. Undefined if some outcomes are unknown, so that the range cannot serve
+   * `read_committed`.
+   */
   readonly aborted: readonly AbortedSpan[] | undefined;
   readonly sampled: readonly SampledRecord[];
-  /** Monotonic. */
+  /** When the batches arrived, on the monotonic clock. */
   readonly receivedMs: number;
   /** Whether the CRCs are known to be correct. */
   isVerified: boolean;

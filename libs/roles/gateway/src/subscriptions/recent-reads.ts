@@ -3,7 +3,7 @@ import { UNUSED_MS } from "./cache-memory";
 
 /** Further positions are not recorded, so that their consumers read from the brokers. About 30 MB. */
 const POSITIONS_MAX = 250_000;
-/** Assumed until a consumer of the partition has advanced. */
+/** The bytes per offset that are assumed until a consumer of the partition has advanced. */
 const OFFSET_BYTES = 1_000;
 
 /** A consumer's connection. */
@@ -28,7 +28,7 @@ interface Position {
   offset: number;
   /** What it has received from `offset`. */
   sizeBytes: number;
-  /** Monotonic. */
+  /** When the position was last recorded, on the monotonic clock. */
   notedMs: number;
 }
 
@@ -76,7 +76,8 @@ export class RecentReads {
       if (this.#count >= POSITIONS_MAX) return false;
       if (positions === undefined) {
         const ofTopic = this.#topics.get(topicId) ?? new Map<number, PartitionReads>();
-        this.#topics.set(topicId, ofTopic.set(partition, (positions = new PartitionReads())));
+        positions = new PartitionReads();
+        this.#topics.set(topicId, ofTopic.set(partition, positions));
       }
       positions.byReader.set(reader, { firstOffset: offset, offset, sizeBytes: 0, notedMs });
       this.#count++;

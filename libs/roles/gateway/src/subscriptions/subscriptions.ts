@@ -20,7 +20,7 @@ const SMALL_READS = 4;
 const SMALL_READ_BYTES = 48 * 1024;
 /** A fetch with more partitions has to yield to other requests. */
 const PARTITIONS_MAX = 5_000;
-/** The default of `moldau.gateway.cache.bytes`: this part of the process's memory, up to a maximum. */
+/** The default of `moldau.gateway.cache.bytes`: the process's memory divided by this number, up to a maximum. */
 const MEMORY_PART = 8;
 const MEMORY_BYTES_MAX = 512 * 1024 * 1024;
 const SWEEP_MS = 1_000;
@@ -184,7 +184,10 @@ export class Subscriptions {
     const sizeBytes = reads.reduce((sum, { result }) => sum + bytesOf(result!), 0);
     if (sizeBytes > 0) this.#metrics.fetches.bypass.value++;
     const target = this.#targetOf(fetch);
-    if (target === undefined) return void (client.smallReads = 0);
+    if (target === undefined) {
+      client.smallReads = 0;
+      return;
+    }
     const known = this.#subscriptionFor(target);
     // Records would expire while a fetch with a higher minimum waits.
     const isSmall =

@@ -11,7 +11,7 @@ const PAUSE_MS = 10;
 type Decide = (isAdmitted: boolean) => void;
 
 /**
- * Holds the tenants' limits on connections for all gateways together. The active controller admits each new connection
+ * Enforces the tenants' limits on connections for all gateways together. The active controller admits each new connection
  * of a tenant with a limit. One call is in flight at a time, so the counts that it reports include all earlier decisions.
  */
 export class ConnectionAdmission {

@@ -72,7 +72,8 @@ function mapList(
   while (entries.length < count) {
     const nameAt = end + 2;
     if (nameAt > bytes.length || bytes.readInt16BE(end) < 0) return undefined;
-    const nameEnd = (end = nameAt + bytes.readInt16BE(end));
+    const nameEnd = nameAt + bytes.readInt16BE(end);
+    end = nameEnd;
     if (hasPartitions) {
       if (end + INT32_BYTES > bytes.length || bytes.readInt32BE(end) < 0) return undefined;
       end += INT32_BYTES * (1 + bytes.readInt32BE(end));

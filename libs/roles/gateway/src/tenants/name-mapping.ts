@@ -1,4 +1,5 @@
 // Maps the fields that the schemas mark with `entityType`: to full names in a request, and to the tenant's names in a response.
+// A full name is the tenant's prefix followed by the local name, which is the name that the tenant's clients use.
 import { randomUuid, type Uuid, ZERO_UUID } from "@moldau/base";
 import { ConfigResourceType } from "@moldau/metadata";
 import type { EntityField, EntityType } from "@moldau/protocol";

@@ -73,7 +73,7 @@ export class TenantTraffic {
     return this.pausesRejections ? this.mute(channel, REJECTION_PAUSE_MS) : 0;
   }
 
-  /** One second of this gateway's share, and the least possible if the response will be withheld. */
+  /** Returns a fetch's size limit: one second of this gateway's share, or the minimum if the response will be withheld. */
   fetchBytesMax(channel: Channel, nowMs: number): number {
     const share = this.shareOf("consumeRate", nowMs);
     if (share === undefined) return Infinity;

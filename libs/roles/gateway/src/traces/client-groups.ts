@@ -63,7 +63,9 @@ export class ClientGroups {
     const namesakes = this.#byName.get(name) ?? new Set();
     const fetcher = (client.fetcher = { namesakes, lastFetch });
     this.#byName.set(name, namesakes.add(fetcher));
-    const remove = () => void (namesakes.delete(fetcher) && namesakes.size === 0 && this.#byName.delete(name));
+    const remove = () => {
+      if (namesakes.delete(fetcher) && namesakes.size === 0) this.#byName.delete(name);
+    };
     signal.addEventListener("abort", remove, { once: true });
   }
 

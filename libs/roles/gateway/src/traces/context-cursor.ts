@@ -68,7 +68,7 @@ export class ContextCursor {
 
   private search(recordEnd: number): number {
     const { bytes } = this;
-    // Attributes, timestamp delta, offset delta, key, value.
+    // Skip the attributes, timestamp delta, offset delta, key and value.
     this.at++;
     this.varint();
     this.varint();

@@ -34,7 +34,7 @@ interface Response {
 export class Deliveries {
   readonly groups: ClientGroups;
   readonly #skipped: Cell;
-  /** A delivery has its place while its response or group is still awaited. */
+  /** A delivery already has a place reserved in this queue while it waits for its response or group. */
   readonly #queue = new FairQueue<[SampledRecord, Response]>(WAITING_MAX);
   #leftInStep = PACE.deliveries;
   #step: NodeJS.Timeout | undefined;

@@ -20,7 +20,7 @@ const UNCOMPRESSED_SPARE = { perMs: 2, max: 2_000 };
 export class TopicWriter {
   credit: number = CREDIT.first;
   second = 0;
-  /** Halved every second. */
+  /** The cost of this writer's recent batches. It is halved every second. */
   recentCost = 0;
   /** Whether its current batch is compressed. */
   compresses = true;

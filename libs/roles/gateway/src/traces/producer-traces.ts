@@ -116,7 +116,10 @@ export class ProducerTraces {
       "moldau.node.id": this.context.nodeId,
       "messaging.client.id": call.clientId ?? "",
     };
-    if (!request) return (call.span = tracing.open("kafka.Produce", parent, { kind: "server", startMs, attributes }));
+    if (!request) {
+      call.span = tracing.open("kafka.Produce", parent, { kind: "server", startMs, attributes });
+      return call.span;
+    }
     const span = tracing.open("produce", parent, { startMs, attributes });
     span.link(request.traceparent);
     return span;

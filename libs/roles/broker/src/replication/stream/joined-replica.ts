@@ -5,13 +5,13 @@ import type { Following } from "../following";
 
 /** The follower's side of one partition on a replication stream. */
 export class JoinedReplica implements StreamListener {
-  /** Whether it is among those of the next report. */
+  /** Whether the partition is queued for the next report to the leader. */
   isQueued = false;
   hasLeft = false;
   /** Settles when the batches pushed so far are written. */
   written: Promise<void> | undefined;
 
-  /** `onMoved` is called when the leader has to hear of new offsets. */
+  /** `onMoved` is called when the leader has to be sent new offsets. */
   constructor(
     readonly handle: number,
     readonly following: Following,

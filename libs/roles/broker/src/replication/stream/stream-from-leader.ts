@@ -39,13 +39,13 @@ export class StreamFromLeader {
   #failures = 0;
   #isStopped = false;
   #lastHandle = 0;
-  /** The released bytes of the current connection. */
+  /** The bytes of the flow-control window that this follower has released on the current connection. */
   #released = { bytes: 0 };
   /** The contents of the next report. */
   #joined: JoinedPartition[] = [];
   #queued: JoinedReplica[] = [];
   readonly #reports: CoalescedWrite;
-  /** Whether the push that is being applied has caused something to report. */
+  /** Whether the push that is being applied has caused something to report; "none" between pushes. */
   #push: "none" | "unchanged" | "changed" = "none";
   /** Partitions that are about to be fetched again. */
   #returning: JoinedReplica[] = [];
@@ -158,7 +158,7 @@ export class StreamFromLeader {
     if (hasChanged) this.#reports.requestLast();
   }
 
-  /** The logs write from the memory of the push. */
+  /** Releases the push only after its writes, because the logs write directly from its memory. */
   #releaseAfter(writes: readonly Promise<void>[], push: LeaderPush, release: () => void): void {
     const released = this.#released;
     void Promise.all(writes).then(() => this.#release(released, push, release));
@@ -201,7 +201,7 @@ export class StreamFromLeader {
     });
   }
 
-  /** All partitions of a failed connection restart the fetch loop once. */
+  /** Returns the partitions to the fetch loop together, so that a failed connection restarts that loop only once. */
   #resumeReturning(): void {
     const followings: Following[] = [];
     for (const replica of this.#returning.splice(0)) {

@@ -9,7 +9,7 @@ import { endOfEpochIn } from "../../mirroring/local-access";
 import type { PushedBatch } from "./pushed-batch";
 import { emptyEntry, type PushQueue, StreamedReplica } from "./streamed-replica";
 
-/** A new high watermark waits one to two times this long for batches to travel with. */
+/** A new high watermark is held back for one to two times this long, so that it can share a push with batches. */
 const HIGH_WATERMARK_DELAY_MS = 50;
 /** The shorter delay if consumers read from followers (KIP-392), where they wait for it. */
 const AWAITED_HIGH_WATERMARK_DELAY_MS = 5;
@@ -123,7 +123,7 @@ export class StreamToFollower implements StreamReceiver, PushQueue {
     replica.start();
   }
 
-  /** The follower's next fetch finds out what is wrong. */
+  /** Rejects a join without a specific error. The follower then fetches, and the fetch response has the error. */
   #reject(handle: number): void {
     this.#rejected.push(Object.assign(emptyEntry(handle, -1), { endReason: "rejected" }));
     this.#pushes.request();

@@ -26,7 +26,7 @@ export interface PushQueue {
 /** The leader's side of one partition on a replication stream: collects what the next push says about it. */
 export class StreamedReplica implements StreamListener {
   readonly handle: number;
-  /** Whether it is among those of the next push. */
+  /** Whether the partition is queued for the next push. */
   isQueued = false;
   readonly #core: BrokerCore;
   readonly #queue: PushQueue;
@@ -116,7 +116,7 @@ export class StreamedReplica implements StreamListener {
     return entry;
   }
 
-  /** Copied when they change, and not when the push is sent: by then this replica may follow another leader. */
+  /** Copies the leader's offsets when they change, and not when the push is sent: by then this replica may follow another leader. */
   #noteFacts(): void {
     const { replica } = this.#hosted;
     this.#next.highWatermark = replica.highWatermark;
@@ -130,7 +130,10 @@ export class StreamedReplica implements StreamListener {
     return true;
   }
 
-  /** On a busy partition, a follower is never exactly at the end of the log when its join arrives. */
+  /**
+   * Pushes the batches that the follower lacks from the log. On a busy partition, a follower is never exactly at the end of the
+   * log when its join arrives.
+   */
   async #pushBacklog(): Promise<void> {
     try {
       while (this.#stream.state.at === "joining") await this.#queue.backlogReads.run(() => this.#pushFromLog());

@@ -19,8 +19,8 @@ export interface Scope {
 }
 
 /**
- * What the marks in the schema cannot express. It changes a request before its marked fields are mapped, and may return a function
- * that changes the response after they are mapped back.
+ * An adapter maps what the schema's `entityType` marks cannot express. It changes a request before its marked fields are mapped,
+ * and may return a function that changes the response after they are mapped back.
  */
 export type Adapter<Request, Response> = (request: Request, scope: Scope) => ((response: Response) => void) | undefined;
 
