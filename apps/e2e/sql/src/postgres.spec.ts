@@ -178,6 +178,29 @@ it("pages through a cursor, which ends with its transaction", async () => {
   await eventually(async () => expect(await gauge("pull_queries")).toBe(0));
 });
 
+it("skips rows of a cursor, also beyond its buffer and its end", async () => {
+  await client.query("BEGIN; DECLARE page CURSOR FOR SELECT generate_series(1, 20000)");
+  expect(await client.query("MOVE FORWARD 15000 page")).toMatchObject({ command: "MOVE", rowCount: 15000, fields: [] });
+  expect(await rows("FETCH page")).toEqual([[15001]]);
+  expect(await client.query("MOVE ALL IN page")).toMatchObject({ rowCount: 4999 });
+  await client.query("COMMIT");
+});
+
+it("gives a parameter the type of the other side of an operator for arrays or JSON", async () => {
+  const text = "SELECT ARRAY[id] && $1, $2 <@ ARRAY[name], to_jsonb(id) @> $3 FROM customers";
+  const prepare = Buffer.concat([packet("P", "", text, ""), Buffer.of(0)]);
+  prepare.writeInt32BE(prepare.length - 1, 1);
+  const response = await buffer(raw(STARTUP, prepare, packet("D", "S"), packet("S"), packet("X")));
+  // The description lists the OIDs of int4[], text[] and jsonb.
+  expect(response.toString("hex")).toContain(packet("", 1007, 1009, 3802).subarray(4).toString("hex"));
+});
+
+it("names the copies of views for whatever the catalogs lack, but not for other errors", async () => {
+  for (const text of ["* FROM pg_stat_wal", "relpages_odd FROM pg_class", "odd(oid) FROM pg_class"])
+    await expect(client.query(`SELECT ${text}`)).rejects.toThrow("moldau view-copy create");
+  await expect(client.query("SELECT odd FROM customers")).rejects.not.toThrow("view-copy");
+});
+
 it("waits for a client that does not read, and ends its query when it disconnects", async () => {
   const socket = raw(STARTUP, packet("Q", `SELECT repeat('x', 10000) ${ENDLESS}`));
   await eventually(async () => expect(await gauge("pull_queries")).toBe(1));

@@ -87,7 +87,7 @@ export function postgresErrorOf(
   return known && new PostgresError(BY_STATUS[known.status] ?? "object_not_in_prerequisite_state", known.message);
 }
 
-export function statementErrorOf({ reason }: SqlError, position?: number): PostgresError {
+export function statementErrorOf({ reason }: Pick<SqlError, "reason">, position?: number): PostgresError {
   return new PostgresError(conditionOf(reason) ?? "syntax_error_or_access_rule_violation", reason, { position });
 }
 

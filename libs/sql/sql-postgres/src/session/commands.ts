@@ -15,7 +15,7 @@ export type Command =
   | { readonly kind: "set"; readonly name: string; readonly value: string | undefined; readonly isLocal: boolean }
   | { readonly kind: "reset" | "show" | "deallocate" | "close"; readonly name: string | undefined }
   | { readonly kind: "declare"; readonly name: string; readonly isHeld: boolean; readonly text: StatementText }
-  | { readonly kind: "fetch"; readonly name: string; readonly count: number };
+  | { readonly kind: "fetch" | "move"; readonly name: string; readonly count: number };
 
 const NAME = String.raw`([\w.]+|"\d+")`;
 const QUERY = /^[\s(]*(?:SELECT|WITH|VALUES)\b/i;
@@ -109,8 +109,8 @@ function sessionCommandOf(words: string, text: StatementText): Command | undefin
     "DISCARD ALL": () => ({ kind: "discard" }),
     [`DEALLOCATE(?: PREPARE)? ${NAME}`]: (name) => ({ kind: "deallocate", name: nameOf(name) }),
     [`CLOSE ${NAME}`]: (name) => ({ kind: "close", name: nameOf(name) }),
-    [`FETCH(?: NEXT| FORWARD)?(?: (\\d+|ALL))?(?: FROM| IN)? ${NAME}`]: (count = "1", name = "") => ({
-      kind: "fetch",
+    [`(FETCH|MOVE)(?: NEXT| FORWARD)?(?: (\\d+|ALL))?(?: FROM| IN)? ${NAME}`]: (verb, count = "1", name = "") => ({
+      kind: /^MOVE$/i.test(verb) ? "move" : "fetch",
       name: valueOf(name, text),
       count: /^ALL$/i.test(count) ? Infinity : Number(count),
     }),

@@ -73,18 +73,28 @@ export class Portal {
     if (this.state === "new") this.start(flags, frame);
     else if (this.formats !== flags.join())
       throw new PostgresError("feature_not_supported", "All fetches from a cursor must have the same format.");
-    for (let count = 0; ;) {
-      for (const text of this.warnings.splice(0)) channel.send(warning(text));
-      this.control.signal.throwIfAborted();
-      for (; count < limit && this.sentCount < this.rows.length; count++) channel.send(this.rows[this.sentCount++]!);
-      if (count === limit || this.state === "done") return count;
-      if (channel.isFull) await channel.flush();
-      else await this.refill();
-    }
+    return this.advance(channel, limit, (row) => channel.send(row));
+  }
+
+  /** Discards up to `limit` rows. If the query has not started yet, `formats` become those of its later rows. */
+  skip(channel: Channel, limit: number, formats: readonly number[]): Promise<number> {
+    if (this.state === "new") this.start(binaryFlags(formats, this.columns.length), dataRow);
+    return this.advance(channel, limit, () => undefined);
   }
 
   abort(reason: unknown): void {
     this.control.abort(reason);
+  }
+
+  private async advance(channel: Channel, limit: number, onRow: (row: Buffer) => void): Promise<number> {
+    for (let count = 0; ;) {
+      for (const text of this.warnings.splice(0)) channel.send(warning(text));
+      this.control.signal.throwIfAborted();
+      for (; count < limit && this.sentCount < this.rows.length; count++) onRow(this.rows[this.sentCount++]!);
+      if (count === limit || this.state === "done") return count;
+      if (channel.isFull) await channel.flush();
+      else await this.refill();
+    }
   }
 
   private refill(): Promise<void> {

@@ -50,6 +50,8 @@ type ParameterOf = (number: number, at: Span) => Expression;
 
 /** The functions that look up relations. */
 const NEEDS_RELATIONS = /to_regclass|pg_get_viewdef|has_table_privilege/i;
+const CATALOG_REMEDY =
+  "This port has only the catalogs that describe relations and their columns. For a tool that needs others, keep the views as tables in PostgreSQL with moldau view-copy create.";
 
 export class Queries {
   private readonly database: Database & { relations: readonly Relation[] };
@@ -102,14 +104,16 @@ export class Queries {
     const { host, database } = this;
     const { caller } = this.client;
     const { text: sql, keepsPositions } = translate(statement);
+    let readsCatalogs = false;
     try {
       const query = withColumnNames(parseStandardQuery(sql, parameterOf));
       const names = sourceNamesOf(query);
       const stored = names.filter(({ text }) => !systemTableOf(swapCase(text)));
+      readsCatalogs = stored.length < names.length;
       await caller.confirm();
       const session = await host.session(caller, { names: stored.map(({ text }) => text) });
       const { sources, types } = session.catalog;
-      if (stored.length < names.length || NEEDS_RELATIONS.test(sql)) {
+      if (readsCatalogs || NEEDS_RELATIONS.test(sql)) {
         const visible = await host.permitted(caller, "describe", sources.values());
         const readable = new Set(await host.permitted(caller, "read", visible));
         database.relations = visible.map((each) => ({ ...relationOf(each, sources), isReadable: readable.has(each) }));
@@ -134,10 +138,13 @@ export class Queries {
       );
       return { plan: new StandardQuery(query, inputs, pullContext(context)), session, sql };
     } catch (error) {
-      if (!(error instanceof SqlError) || !error.position || !keepsPositions) throw error;
+      if (!(error instanceof SqlError)) throw error;
+      // A tool's query fails for a missing column, function or type of the catalogs as often as for a missing table.
+      const reason = readsCatalogs ? `${error.reason} ${CATALOG_REMEDY}` : error.reason;
+      if (!error.position || !keepsPositions) throw statementErrorOf({ reason });
       const { line, column } = error.position;
       const before = sql.split("\n", line - 1).reduce((sum, each) => sum + each.length + 1, statement.offset);
-      throw statementErrorOf(error, before + column);
+      throw statementErrorOf({ reason }, before + column);
     }
   }
 
@@ -148,7 +155,7 @@ export class Queries {
     if (stored) return { source: respelled(stored, text), stored };
     const name = swapCase(text);
     const remedy = /^(?:pg_|information_schema\.)/.test(name)
-      ? "This port has only the catalogs that describe relations and their columns. For a tool that needs others, keep the views as tables in PostgreSQL with moldau view-copy create."
+      ? CATALOG_REMEDY
       : "Create views, tables and streams with moldau sql.";
     throw new PostgresError("undefined_table", `The relation "${name}" does not exist. ${remedy}`);
   }

@@ -23,7 +23,7 @@ export interface Prepared {
 /** A statement with its parameters and the formats of its result. */
 export interface Bound {
   readonly command: Command;
-  /** The portal of a statement that returns rows. That of FETCH belongs to its cursor. */
+  /** The portal of a statement that returns rows. That of FETCH or MOVE belongs to its cursor. */
   readonly portal: Portal | undefined;
   readonly formats: readonly number[];
   readonly bytes: number;
@@ -64,7 +64,7 @@ export class Session {
   async portalOf(command: Command, parameters: Parameters): Promise<Portal | undefined> {
     this.requireUsable(command);
     if ("text" in command) return new Portal(await this.queries.plan(command.text, parameters));
-    if (command.kind === "fetch") return this.portals.get(command.name).portal;
+    if (command.kind === "fetch" || command.kind === "move") return this.portals.get(command.name).portal;
     if (command.kind !== "show") return undefined;
     const { settings } = this;
     if (command.name === undefined) return portalOver(["name", "setting"], settings.all());
@@ -88,6 +88,8 @@ export class Session {
         if (limit < command.count)
           throw new PostgresError("feature_not_supported", "FETCH cannot have a second limit of rows.");
         return `FETCH ${await portal!.fetch(this.channel, command.count, formats)}`;
+      case "move":
+        return `MOVE ${await portal!.skip(this.channel, command.count, this.portals.get(command.name).formats)}`;
       case "declare": {
         const { name, text, isHeld } = command;
         if (!isHeld) this.requireTransaction("DECLARE CURSOR");
@@ -166,10 +168,10 @@ export class Session {
 
 /** Undefined for a statement that returns no rows. */
 export function columnsOf({ command, portal }: Pick<Bound, "command" | "portal">): readonly Field[] | undefined {
-  return command.kind === "declare" || command.kind === "copy" ? undefined : portal?.columns;
+  return /^(?:declare|copy|move)$/.test(command.kind) ? undefined : portal?.columns;
 }
 
-/** Ends the query of a portal. That of DECLARE or FETCH belongs to its cursor. */
+/** Ends the query of a portal. That of DECLARE, FETCH or MOVE belongs to its cursor. */
 export function release({ command, portal }: Bound): void {
   if (command.kind === "query" || command.kind === "copy")
     portal?.abort(new PostgresError("invalid_cursor_name", "The cursor has been closed."));

@@ -24,7 +24,8 @@ export interface ExpectedType {
 }
 
 const ARITHMETIC = /^(?:INTEGER|BIGINT|DECIMAL|DOUBLE)$/;
-const SAME_TYPES = /^(?:COALESCE|NULLIF|GREATEST|LEAST)$/;
+/** The last three are the operators `&&`, `@>` and `<@`. */
+const SAME_TYPES = /^(?:COALESCE|NULLIF|GREATEST|LEAST|ARRAYOVERLAP|JSONB_CONTAINS|JSONB_CONTAINED)$/;
 
 /** `isOpen` tells the nodes that stand for parameters without a type. Some may be missing in the result. */
 export function expectedTypes(
