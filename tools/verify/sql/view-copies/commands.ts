@@ -104,8 +104,23 @@ export const commandChecks: Checks<Site> = {
     assert.match(await create("--view", "nothing"), /there is no view nothing/);
     assert.match(await create("--view", "spread"), /spread does not follow the commits/);
     assert.match(await create("--view", "typed"), /is written by the connector reports/);
+    await site.sql("CREATE VIEW moldau_view_offsets AS SELECT id, flag FROM things;");
+    assert.match(await create("--view", "moldau_view_offsets"), /needs the name moldau_view_offsets for itself/);
+    await site.sql("DROP VIEW moldau_view_offsets;");
     await site.target.query("CREATE TABLE public.typed (id int)");
     assert.match(await create("--view", "TYPED", "--schema", "public"), /public.typed exists, and is not the copy/);
+  },
+
+  async "the commands show a view's warning as the status table does, and a removed copy leaves no incident"(site) {
+    await site.sql("CREATE VIEW shares AS SELECT id, 1 / (id - 3) AS share FROM things;");
+    await site.moldau(0, "view-copy", "create", "second", urlOf(site.target), "--view", "shares");
+    await untilStatus(site, "shares", /^outdated/);
+    const show = () => site.moldau(0, "view-copy", "show", "second");
+    await until("show has the state", async () => /State: +outdated[^]*shares +outdated/.test(await show()), WAIT);
+    const incidents = openIncidents(site.admin, "second");
+    await site.sql("DROP VIEW shares;");
+    await remedied("waiting-view-copy", incidents, () => site.moldau(0, "view-copy", "remove", "second"));
+    await site.target.query("DELETE FROM moldau_views.moldau_view_offsets WHERE connector = 'second'");
   },
 
   async "all tables wait for a paused or dropped view, until the printed remedy is applied"(site) {

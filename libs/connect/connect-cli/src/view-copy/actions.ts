@@ -26,6 +26,10 @@ export interface ViewCopyCall {
 
 /** The worker reports the tables with the states of a capture's tables. */
 const STATES: Readonly<Record<string, string>> = { IN_SYNC: "current", SNAPSHOTTING: "loading", STALE: "waiting" };
+const WORST_FIRST = ["waiting", "loading", "outdated", "current"];
+
+/** The detail of a table that follows its view is that view's warning. */
+const tableStateOf = ({ state, detail }: TableStatus) => (state === "IN_SYNC" && detail ? "outdated" : STATES[state]);
 
 const workerOf = ({ session, options }: ViewCopyCall) => WorkerApi.of(session, options.url);
 const viewsOf = (config: Readonly<Record<string, string>>): string[] => config.views?.split(",") ?? [];
@@ -106,7 +110,7 @@ export async function resync(call: ViewCopyCall): Promise<void> {
   await api.call("DELETE", `${path}/offsets`).finally(() => api.call("PUT", `${path}/resume`));
   await session.print({
     data: { name },
-    text: () => `The tables are loaded again; see moldau view-copy show ${name}.`,
+    text: () => `The tables are being loaded again; see moldau view-copy show ${name}.`,
   });
 }
 
@@ -151,8 +155,8 @@ async function store(session: Session, api: WorkerApi, config: Config): Promise<
 async function report({ session, options, name }: ViewCopyCall, api: WorkerApi, done: string): Promise<void> {
   if (!options.wait) return session.print({ data: { name }, text: () => done });
   const { tables } = await untilRead({ session, api }, name);
-  const current = tables.filter(({ state }) => state === "IN_SYNC").length;
-  if (current < tables.length) session.exitCode = 1;
+  const current = tables.filter((each) => tableStateOf(each) === "current").length;
+  if (tables.some(({ state }) => state !== "IN_SYNC")) session.exitCode = 1;
   const summary = `Current: ${current} of ${plural(tables.length, "table")}. ${done}`;
   await session.print({ data: { name, tables }, text: async () => `${await tablesText(tables)}\n\n${summary}` });
 }
@@ -170,8 +174,7 @@ const isRunning = ({ status }: Overview): boolean => !failureOf(status) && statu
 function stateOf(copy: Overview): string {
   const { connector, tables = [] } = copy.status;
   if (!isRunning(copy)) return (failureOf(copy.status) ?? connector).state.toLowerCase();
-  const worst = ["STALE", "SNAPSHOTTING", "IN_SYNC"].find((state) => tables.some((each) => each.state === state));
-  return worst === undefined ? "starting" : STATES[worst]!;
+  return WORST_FIRST.find((state) => tables.some((each) => tableStateOf(each) === state)) ?? "starting";
 }
 
 /** Describes the target database without the parameters of its URL, which can contain a password. */
@@ -185,6 +188,6 @@ function lagOf({ statistics }: Overview): string | undefined {
 }
 
 function tablesText(tables: readonly TableStatus[]): Promise<string> {
-  const rows = tables.map(({ name, state, detail }) => [printable(name), STATES[state], detail && printable(detail)]);
+  const rows = tables.map((each) => [printable(each.name), tableStateOf(each), each.detail && printable(each.detail)]);
   return table(["TABLE", "STATE", "DETAIL"], rows);
 }

@@ -4,6 +4,7 @@ import { VIEW_COPY_CLASS } from "@moldau/extensions";
 import { note } from "../capture/waiting";
 import type { Config } from "../copy/plan";
 import { connectionKeysOf } from "../copy/target";
+import { printable } from "../views";
 import { listViews, serverKeys, type SqlServer, sqlServerOf, tableNameOf } from "./sql-server";
 
 export interface Wishes {
@@ -21,7 +22,11 @@ export function targetKeysOf({ terminal }: Session, url: string): Record<string,
 }
 
 export function viewListOf(names: readonly string[]): string {
-  if (names.some((name) => name.includes(","))) throw usageError("pass each view in its own --view, without a comma");
+  const odd = names.find((name) => name.includes(","));
+  if (odd !== undefined)
+    throw usageError(
+      `a copied view cannot have a comma in its name, as ${printable(odd)} has; pass each view in its own --view`,
+    );
   return [...new Set(names.map(tableNameOf))].sort().join();
 }
 

@@ -1,7 +1,8 @@
 import type { ConfigOf, Context } from "@moldau/connect";
-import { checkHttpUrl, tlsKeys } from "@moldau/connectors-kit";
+import { checkHttpUrl, tlsKeys, VIEW_OFFSETS_TABLE } from "@moldau/connectors-kit";
 import { connectionKeys } from "../database/connect";
 
+export const STATUS_VIEW = "moldau_view_status";
 const NAME_BYTES_MAX = 63;
 
 /** The sink takes a dot for the end of a schema's name. */
@@ -21,6 +22,8 @@ export const viewCopyKeys = {
     documentation: "The views, in PostgreSQL's spelling. Each becomes a table of that name.",
     check(names: readonly string[]) {
       if (names.length === 0 || new Set(names).size < names.length) return "Name at least one view, and each once.";
+      const reserved = names.find((name) => name === STATUS_VIEW || name === VIEW_OFFSETS_TABLE);
+      if (reserved) return `The copy needs the name ${reserved} for itself. Give the view another name.`;
       return names.map(checkName).find((problem) => problem !== undefined);
     },
   },

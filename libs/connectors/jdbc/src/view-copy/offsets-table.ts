@@ -4,9 +4,7 @@ import { ConfigError } from "@moldau/connect";
 import { isViewTableSql, VIEW_OFFSETS_TABLE } from "@moldau/connectors-kit";
 import type { CommittedView, ViewColumn, ViewPosition } from "@moldau/extensions";
 import { type Database, quoteTable } from "../database/database";
-import type { ViewCopyContext } from "./config";
-
-const STATUS_VIEW = "moldau_view_status";
+import { STATUS_VIEW, type ViewCopyContext } from "./config";
 
 /** What the target has of one view. */
 export interface StoredView {

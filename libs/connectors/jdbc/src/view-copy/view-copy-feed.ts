@@ -99,6 +99,8 @@ export class ViewCopyFeed implements SinkFeed {
   }
 
   close(): void {
+    // The incident reports no damage, so it must not outlive a removed copy. The next task opens it again if the wait continues.
+    this.resolveIncident();
     this.disconnect();
     this.server.close();
   }
