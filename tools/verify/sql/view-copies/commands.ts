@@ -59,6 +59,7 @@ export const commandChecks: Checks<Site> = {
       CREATE VIEW typed AS SELECT * FROM things;
       CREATE VIEW counts AS SELECT ${keys.replace("id,", "small,")}, count(*) AS n FROM things GROUP BY ${keys.replace("id,", "small,")};
       CREATE VIEW spread WITH (PARTITIONS=2) AS SELECT flag, count(*) AS n FROM things GROUP BY flag;`);
+    await site.target.query("ALTER DATABASE postgres SET array_nulls = off");
     const output = await site.moldau(0, "view-copy", "create", "reports", urlOf(site.target));
     assert.match(output, /do not follow commits, and are left out: spread[^]*Current: 2 of 2 tables/);
     const types = await site.target.query<{
@@ -106,7 +107,11 @@ export const commandChecks: Checks<Site> = {
     assert.match(await create("--view", "typed"), /is written by the connector reports/);
     await site.sql("CREATE VIEW moldau_view_offsets AS SELECT id, flag FROM things;");
     assert.match(await create("--view", "moldau_view_offsets"), /needs the name moldau_view_offsets for itself/);
-    await site.sql("DROP VIEW moldau_view_offsets;");
+    await site.sql(
+      `DROP VIEW moldau_view_offsets; CREATE VIEW wide AS SELECT id, flag AS ${"f".repeat(64)} FROM things;`,
+    );
+    assert.match(await create("--view", "wide", "--schema", "wide"), /Create the view again with a shorter one/);
+    await site.moldau(0, "view-copy", "remove", "second");
     await site.target.query("CREATE TABLE public.typed (id int)");
     assert.match(await create("--view", "TYPED", "--schema", "public"), /public.typed exists, and is not the copy/);
   },

@@ -3,7 +3,7 @@ import { checkHttpUrl, tlsKeys, VIEW_OFFSETS_TABLE } from "@moldau/connectors-ki
 import { connectionKeys } from "../database/connect";
 
 export const STATUS_VIEW = "moldau_view_status";
-const NAME_BYTES_MAX = 63;
+export const NAME_BYTES_MAX = 63;
 
 /** The sink takes a dot for the end of a schema's name. */
 function checkName(name: string): string | undefined {

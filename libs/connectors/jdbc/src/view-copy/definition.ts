@@ -6,6 +6,7 @@ import { VIEW_KEY_PREFIX } from "@moldau/connectors-kit";
 import type { ViewColumn } from "@moldau/extensions";
 import { withoutViews } from "../sink/schema/dependent-views";
 import type { TargetTable } from "../sink/target-table";
+import { NAME_BYTES_MAX } from "./config";
 import type { StoredView } from "./offsets-table";
 
 /** A type becomes a part of statements. */
@@ -27,6 +28,11 @@ export async function define(table: TargetTable, stored: StoredView, columns: re
   const { database, quoted } = table;
   const invalid = columns.find(({ type }) => !TYPE.test(type));
   if (invalid) throw new ConfigError(`The column ${invalid.name} has an unknown type. Upgrade the Connect workers.`);
+  const long = columns.find(({ name }) => Buffer.byteLength(name) > NAME_BYTES_MAX);
+  if (long)
+    throw new ConfigError(
+      `The column ${long.name} of ${quoted} has a name of more than ${NAME_BYTES_MAX} bytes. Create the view again with a shorter one.`,
+    );
   const definitionOf = ({ name, type }: ViewColumn) => `${database.quote(name)} ${type}`;
   if (stored.exists) await alter(table, stored, columns);
   else await database.execute(`CREATE TABLE ${quoted} (${columns.map(definitionOf).join(", ")})`);

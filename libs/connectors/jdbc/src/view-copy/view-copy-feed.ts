@@ -20,8 +20,9 @@ const IDLE_MS = 5_000;
 const OBSTACLE_PAUSE_MS = 1_000;
 /** A shorter wait is a part of ordinary work, such as DROP VIEW followed by CREATE VIEW. */
 const GRACE_MS = 10_000;
-/** The locks of a worker that has vanished must not hold up its successor for long. */
-const BEGIN = "BEGIN; SET LOCAL idle_in_transaction_session_timeout = '90s'; SET CONSTRAINTS ALL DEFERRED";
+/** The locks of a worker that has vanished must not hold up its successor for long. Without `array_nulls`, NULL in an array becomes text. */
+const BEGIN =
+  "BEGIN; SET LOCAL idle_in_transaction_session_timeout = '90s'; SET LOCAL array_nulls = on; SET CONSTRAINTS ALL DEFERRED";
 const INCIDENT_KEY = "waiting-view-copy";
 
 interface Connection {
