@@ -55,7 +55,7 @@ export function join(state: GroupState, call: CallId, ask: Ask, step: Step): voi
   }
   const group = known ?? state.create(body.groupId, step.nowMs);
   if (!group.supportsProtocols(body.protocolType, body.protocols)) {
-    if (group.isBlank) state.groups.delete(group.groupId);
+    if (group.isBlank && !state.hasOffsets(group.groupId)) state.groups.delete(group.groupId);
     return refuse(KafkaError.INCONSISTENT_GROUP_PROTOCOL);
   }
   if (body.memberId === "") joinAsNew(state, group, call, ask, step);
