@@ -1,4 +1,4 @@
-/** A map that never gets empty is copied after this many deletions, or as many as it has entries. */
+/** A map that never becomes empty is copied after this many deletions, or after as many as it has entries, if that is more. */
 const DELETIONS_MAX = 32;
 
 /**
@@ -10,7 +10,7 @@ const DELETIONS_MAX = 32;
  * chain. Source: v8/src/objects/ordered-hash-table.h, "next table".
  */
 export class InFlightMap<K, V> {
-  /** Most of these maps have one entry at a time, which is not worth a `Map`. If it is set, it is the oldest entry. */
+  /** One entry is stored in these three fields, because most maps have only one at a time. If it is set, it is the oldest entry. */
   #hasFirst = false;
   #firstKey: K | undefined;
   #firstValue: V | undefined;

@@ -10,13 +10,14 @@ export class Lent {
     return this.#giveBacks === undefined;
   }
 
+  /** Registers a function that returns a piece of memory to its owner. */
   lend(giveBack: () => void): void {
     if (this.#isOver) giveBack();
     else if (this.#giveBacks === undefined) this.#giveBacks = [giveBack];
     else this.#giveBacks.push(giveBack);
   }
 
-  /** The end: the memory is no longer used. */
+  /** Declares that the memory is no longer used, and calls the registered functions. */
   giveBack(): void {
     this.#isOver = true;
     const giveBacks = this.#giveBacks;

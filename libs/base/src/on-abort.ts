@@ -8,9 +8,8 @@ interface Signal {
 const listeners = new WeakMap<Signal, InFlightSet<() => void>>();
 
 /**
- * Works like `addEventListener`, for a signal that many requests share, such as a connection's. Node's own list keeps
- * finished requests alive
- * in the way that `InFlightMap` describes. The listener must not throw.
+ * Works like `addEventListener`, for a signal that many requests share, such as a connection's. Node's own list keeps finished
+ * requests alive in the way that `InFlightMap` describes. The listener must not throw.
  */
 export function onAbort(signal: Signal | undefined, listener: () => void): void {
   if (signal !== undefined) (listeners.get(signal) ?? listenTo(signal)).add(listener);

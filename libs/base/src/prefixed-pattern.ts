@@ -1,5 +1,5 @@
 /**
- * A pattern for the names that consist of `prefix` and a match of `pattern`. Joining two regular expressions would not do,
+ * A pattern for the names that consist of `prefix` and a match of `pattern`. Concatenating two regular expressions would be wrong,
  * because `^` and `\b` must apply to the rest of the name. RE2 rejects this syntax, so no other pattern has it.
  */
 export function prefixedPattern(prefix: string, pattern: string): string {

@@ -17,7 +17,7 @@ export class SeededRandom implements Random {
     return ((t ^ (t >>> 14)) >>> 0) / 0x1_0000_0000;
   }
 
-  /** Uniform integer in [0, below). */
+  /** Uniform integer in [0, bound). */
   below(bound: number): number {
     return Math.floor(this.next() * bound);
   }

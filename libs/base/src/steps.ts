@@ -12,10 +12,10 @@ export function atOnce<T>(steps: Steps<T>): T {
   }
 }
 
-/** A few milliseconds of work. A number and not a time, so that a simulation is deterministic. */
+/** A few milliseconds of work. It is a count and not a duration, so that a simulation is deterministic. */
 const STEPS_PER_TURN = 1_000;
 
-/** Runs as many steps as fit into one turn of the event loop. Undefined if there are more. */
+/** Runs as many steps as fit into one turn of the event loop. Returns undefined if steps remain. */
 export function stepsOfATurn<T>(steps: Steps<T>): { readonly value: T } | undefined {
   for (let taken = 0; taken < STEPS_PER_TURN; taken++) {
     const step = steps.next();

@@ -12,7 +12,7 @@ const VARIABLE = /^\$\{\w+\}$/;
 
 /** Passwords in what is not a valid URL: unescaped user information, a JAAS configuration, or a connection string. */
 const PASSWORDS = [/:\/\/[^\s/:@]*:([^\s/]+)@/g, /(?:passw(?:or)?d|pwd|secret)\s*=\s*(?:"([^"]*)"|([^\s&;"]+))/gi];
-/** It also matches conditions in queries. */
+/** An assignment to a name that suggests a secret. It also matches conditions in SQL queries, so it finds only possible secrets. */
 const SUSPECT_ASSIGNMENT = /(?:passw(?:or)?d|pwd|secret|token|key)=(?:"([^"]*)"|([^&;]+))/gi;
 
 export const isProviderReference = (text: string): boolean => text.replace(PROVIDER_REFERENCE, "").trim() === "";

@@ -1,4 +1,4 @@
-// Tells secrets by their names. The tests differ in what a false match costs.
+// Recognizes secrets by their names. The patterns differ in strictness, because a false match costs more in some uses than in others.
 
 const SECRET_FIELD =
   /(?:pass(?:word|wd|phrase)?|pwd|secrets?|tokens?|key|signature|sig|credentials?|auth|authorization)$/i;

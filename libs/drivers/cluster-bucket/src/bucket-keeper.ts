@@ -5,6 +5,8 @@
  * - held: the bucket has newer metadata than the disks. The controller makes no decisions, and stops.
  * - uploading: until the term ends.
  *
+ * A claim is the id and the generation with which a cluster owns a bucket. The state is the cluster's uploaded metadata.
+ *
  * A bucket belongs to one cluster. A new cluster claims only an unused one, and commits the claim to its metadata
  * first, so that a successor recognizes it. Each term commits a record before it uploads, which a deposed controller
  * cannot do. A cluster on older disks is held, because its metadata would replace newer ones, and its brokers would
@@ -188,13 +190,19 @@ export class BucketKeeper {
     );
   }
 
-  /** The store was unavailable at the start, so the cluster is already serving. The term begins again, as held. */
+  /**
+   * Restarts the term as held when an upload finds newer metadata in the bucket. That happens if the store was unavailable at the
+   * start.
+   */
   private async hold(signal: AbortSignal): Promise<void> {
     await this.noteOutdated(signal);
     this.onLeadership(true);
   }
 
-  /** A deposed controller also finds newer metadata in the bucket, but cannot commit this record. */
+  /**
+   * Records in the metadata log that the disks are outdated. A deposed controller also finds newer metadata in the bucket, but
+   * cannot commit this record.
+   */
   private async noteOutdated(signal: AbortSignal): Promise<void> {
     const { controller } = this.options;
     signal.throwIfAborted();
@@ -221,7 +229,10 @@ export class BucketKeeper {
     this.isHeld = false;
   }
 
-  /** Lets later terms tell a wrong bucket from a new one. If the write fails, the next upload repeats it. */
+  /**
+   * Records the bucket's location in the metadata, so that later terms can tell a wrong bucket from a new one. If the write
+   * fails, the next upload repeats it.
+   */
   private noteLocation(signal: AbortSignal): void {
     const { store, controller } = this.options;
     if (signal.aborted || bucketLocationOf(controller.image()) === store.location) return;

@@ -7,7 +7,7 @@ import { findOwner } from "./repair/find-owner";
 const CHECK_MS = 3000;
 const REQUIRED_CHECK_MS = 30_000;
 
-/** Sends no request. @throws BucketError if a setting is invalid */
+/** Creates the client of the bucket, without sending a request. @throws BucketError if a setting is invalid */
 export async function openBucket({ config }: { config: Pick<Config, "string"> }): Promise<ObjectStore> {
   try {
     return await openRemoteStorage(config);
@@ -16,7 +16,10 @@ export async function openBucket({ config }: { config: Pick<Config, "string"> })
   }
 }
 
-/** Works like `checkAccess`, for a controller that must not start without the owner. It rejects if the store fails. */
+/**
+ * Works like `checkAccess`, for a controller that must not start before it has read the bucket's owner. It rejects if the store
+ * fails.
+ */
 export async function requireOwner(store: ObjectStore): Promise<Owner | undefined> {
   const deadline = new AbortController();
   const expire = () => deadline.abort(new Error(`${store.location} did not respond within ${REQUIRED_CHECK_MS} ms`));

@@ -1,3 +1,5 @@
+// The owner is the object `cluster/owner`. A state is an upload of the cluster's metadata, and each restore raises the
+// generation.
 import { crc32c } from "@moldau/record-batch";
 import type { BucketClaim } from "@moldau/metadata";
 import type { CallOptions, ObjectStore } from "@moldau/object-store";
@@ -41,12 +43,12 @@ export function decodeOwner(store: ObjectStore, bytes: Buffer): Owner {
   return owner;
 }
 
-/** Without it, a corrupt id would look like another cluster, and a corrupt offset like newer metadata. */
+/** Without a checksum, a corrupt id would look like another cluster, and a corrupt offset like newer metadata. */
 function checksumOf(owner: Owner): number {
   return crc32c(Buffer.from(JSON.stringify(owner)));
 }
 
-/** Returns false if the object is no longer `former`. */
+/** Replaces the owner with a conditional write. Returns false if the stored object no longer has the version of `former`. */
 export async function swapOwner(
   store: ObjectStore,
   { former, next, signal }: CallOptions & { former: Pick<StoredOwner, "version"> | undefined; next: Owner },

@@ -1,9 +1,10 @@
 import type { CallOptions, ObjectStore } from "@moldau/object-store";
 import { decodeProgress, progressPrefix, type ProgressReport } from "@moldau/tiering";
 
-/** What a corrupt report proves. */
+/** Takes the place of a corrupt report, which proves no progress. */
 const NO_PROGRESS: ProgressReport = { atMs: 0, isFinal: false, partitions: [] };
 
+/** Reads the progress reports that the brokers of one generation have stored in the bucket. */
 export async function readProgress(
   store: ObjectStore,
   { generation, signal }: CallOptions & { generation: number },

@@ -13,9 +13,9 @@ const BLOCK_BYTES = 65_536;
 const HEADER = Uint8Array.of(0x04, 0x22, 0x4d, 0x18, 0x60, 0x40, 0x82);
 const STORED = 0x80000000;
 const MATCH_MIN = 4;
-/** A block ends with at least this many literals, */
+/** A block ends with at least this many literals. */
 const LAST_LITERALS = 5;
-/** and its last match begins at least this far before the end. */
+/** The last match of a block begins at least this far before its end. */
 const LAST_MATCH_DISTANCE = 12;
 const ATTEMPTS_MAX = 1024;
 const HASH_BITS = 15;

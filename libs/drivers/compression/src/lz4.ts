@@ -117,7 +117,8 @@ function decompressInJavaScript(input: Buffer): Uint8Array {
       const token = input[at++]!;
       const literals = lengthOf(token >> 4);
       if (at + literals > end) throw new Error("literals exceed their block");
-      copy(at, (at += literals));
+      copy(at, at + literals);
+      at += literals;
       if (at === end) break;
       const distance = at + 2 <= end ? input.readUInt16LE(at) : 0;
       if (distance === 0 || distance > to) throw new Error("a match lies outside the output");

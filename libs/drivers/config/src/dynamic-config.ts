@@ -74,12 +74,12 @@ export class DynamicConfig implements Config {
     const layers = this.#layers;
     this.#layers = { own, clusterDefault };
     this.#current = this.#with(this.#layers);
-    const isOther = own !== layers.own;
+    const hasOwnLayerChanged = own !== layers.own;
     const changed = (key: string) =>
       before.text(key) !== this.#current.text(key) ||
       // An empty value of a listener hides the one that all listeners share.
       (key.startsWith("listener.name.") && before.isSet(key) !== this.#current.isSet(key)) ||
-      (isOther && namesFile.test(key) && own.has(key));
+      (hasOwnLayerChanged && namesFile.test(key) && own.has(key));
     for (const listener of [...this.#listeners]) if (listener.keys.some(changed)) listener.call();
   }
 

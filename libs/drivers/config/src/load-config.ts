@@ -59,7 +59,7 @@ export interface LoadedConfig extends Config {
   value<Key extends string>(key: CheckedKey<Key, AnyNodeKey>): string | undefined;
   /** One line for each key without an effect here that was set to something else than its default, and for each mistake. */
   warnings(): readonly string[];
-  /** The warnings about what the user can hardly have meant: unknown keys, keys given twice. */
+  /** The warnings about probable mistakes: unknown keys, keys given twice. */
   mistakes(): readonly string[];
 }
 
@@ -181,7 +181,10 @@ function checkCompatibility(env: Environment): void {
   if (problem) throw new ConfigError(problem);
 }
 
-/** The pods of a StatefulSet share their configuration, and differ in the ordinal at the end of their names. */
+/**
+ * Sets node.id to moldau.node.id.base plus the ordinal of the host name. The pods of a StatefulSet share their configuration, and
+ * differ in the ordinal at the end of their names.
+ */
 function deriveNodeId(given: Map<string, ExplicitValue>, found: Findings, hostName: string | undefined): void {
   const base = given.get("moldau.node.id.base");
   if (base === undefined || Number(base.value) < 0 || given.has("node.id") || given.has("broker.id")) return;
@@ -215,7 +218,7 @@ function hasCluster(given: ReadonlyMap<string, ExplicitValue>, directories?: rea
   return places.some((directory) => existsSync(join(directory, "meta.properties")));
 }
 
-/** Of a key that is given twice, the last value counts, as for Java: scripts append to such files. */
+/** Reads a configuration file into `given`. If a key is set twice, the last value counts, as in Java: scripts append to such files. */
 function readFile(file: string, given: Map<string, ExplicitValue>, { mistakes }: Findings): void {
   const { entries, hints } = readConfigFile(file);
   mistakes.push(...hints.map(({ text, line }) => `${text} (file ${file} line ${line})`));
@@ -255,7 +258,7 @@ function examine(key: string, value: string, where: string, { problems, mistakes
   } else mistakes.push(`${unknown(key)} (${where})`);
 }
 
-/** What Kafka silently ignores in keys of listeners. Source: ListenerName, JaasContext. */
+/** Returns the remedy for a listener's key that Kafka would silently ignore. Source: ListenerName, JaasContext. */
 function misplacedKey(key: string): string | undefined {
   const { listener, mechanism, key: plain } = listenerKeyOf(key) ?? { listener: "", mechanism: undefined, key };
   if (listener !== listener.toLowerCase())

@@ -62,7 +62,10 @@ export interface Disk {
   close(descriptor: number): Promise<void>;
   /** Fills `into` from `position`. Returns fewer bytes only at the end of the file. */
   read(descriptor: number, into: Uint8Array, position: number): Promise<number>;
-  /** Works like `read`, but synchronous, if that is probably only a copy out of memory. Undefined: nothing was read, call `read`. */
+  /**
+   * Works like `read`, but synchronously, if the bytes are probably in the page cache. Otherwise it reads nothing and returns
+   * undefined.
+   */
   readNow(descriptor: number, into: Uint8Array, position: number): number | undefined;
   /**
    * Whether these bytes are probably in the page cache, so that sending them straight from the file does not wait for the disk.
@@ -72,8 +75,8 @@ export interface Disk {
   /** Writes all parts, one after the other. */
   write(descriptor: number, parts: readonly Uint8Array[], position: number): Promise<void>;
   /**
-   * Works like `write`, but synchronous, if that is probably only a copy into memory. False: nothing was written, call `write`. If it
-   * throws, a part may be written.
+   * Works like `write`, but synchronous, if that is probably only a copy into memory. Otherwise it writes nothing and
+   * returns false. If it throws, a part may have been written.
    */
   writeNow(descriptor: number, parts: readonly Uint8Array[], position: number): boolean;
   truncate(descriptor: number, sizeBytes: number): Promise<void>;
@@ -93,8 +96,8 @@ export interface Disk {
   removeDirectory(path: string): Promise<void>;
   space(path: string): Promise<DiskSpace>;
   /**
-   * Identifies the run of the system that caches this disk: while it is the same, earlier writes are still there, synced or not.
-   * "" if unknown.
+   * Identifies the current boot of the machine. While it stays the same, earlier writes survive in the page cache, synced or not.
+   * It is "" if unknown.
    */
   bootId(): Promise<string>;
   /** How many unused files a store may keep open. Absent: the store decides. */

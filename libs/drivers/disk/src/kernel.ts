@@ -1,7 +1,7 @@
 import { createRequire } from "node:module";
 import type Koffi from "koffi";
 
-/** "unknown": this file system, or this kernel, does not support locks. */
+/** "taken": this process now has the lock. "held": another process has it. "unknown": the file system or the kernel has no locks. */
 export type LockOutcome = "taken" | "held" | "unknown";
 
 /** System calls on files that Node does not offer. Files are given by their descriptors. */
@@ -22,6 +22,7 @@ export interface Kernel {
   writeBack(descriptor: number): Promise<void>;
 }
 
+/** Undefined until the first call, and null if the calls are not available. */
 let known: Kernel | null | undefined;
 
 /** Undefined on systems where these calls are not known to work: not Linux, 32 bits, or no prebuilt koffi. */

@@ -62,7 +62,7 @@ function operatingSystem(): "windows" | "macos" | "linux" {
   return process.platform === "darwin" ? "macos" : "linux";
 }
 
-const pace = new InlineWritePolicy();
+const inlineWrites = new InlineWritePolicy();
 const inlineReads = new InlineReadPolicy();
 
 /**
@@ -98,7 +98,7 @@ let observedMs = -Infinity;
 function observePageCache(nowMs: number): void {
   if (nowMs - observedMs < OBSERVE_MS) return;
   observedMs = nowMs;
-  fs.readFile("/proc/vmstat", "utf8", (error, text) => pace.observe(error ? undefined : readDirtyPages(text)));
+  fs.readFile("/proc/vmstat", "utf8", (error, text) => inlineWrites.observe(error ? undefined : readDirtyPages(text)));
 }
 
 function writeAllNow(descriptor: number, parts: readonly Uint8Array[], position: number): void {
@@ -110,7 +110,7 @@ function writeAllNow(descriptor: number, parts: readonly Uint8Array[], position:
         ? fs.writeSync(descriptor, rest[0]!, 0, rest[0]!.length, at)
         : fs.writevSync(descriptor, rest, at);
     at += written;
-    rest = behind(rest, written);
+    rest = partsAfter(rest, written);
   }
 }
 
@@ -165,7 +165,7 @@ export const nodeDisk: Disk = {
           ? await call<number>((done) => fs.write(descriptor, rest[0]!, 0, rest[0]!.length, at, done))
           : await call<number>((done) => fs.writev(descriptor, rest, at, done));
       at += written;
-      rest = behind(rest, written);
+      rest = partsAfter(rest, written);
     }
     inlineReads.touched(descriptor, position, at - position, performance.now());
   },
@@ -175,16 +175,16 @@ export const nodeDisk: Disk = {
     observePageCache(startedMs);
     let sizeBytes = 0;
     for (const part of parts) sizeBytes += part.length;
-    if (!pace.mayWriteNow(sizeBytes, startedMs)) return false;
+    if (!inlineWrites.mayWriteNow(sizeBytes, startedMs)) return false;
     writeAllNow(descriptor, parts, position);
     const endedMs = performance.now();
-    pace.took(endedMs - startedMs, sizeBytes, endedMs);
+    inlineWrites.took(endedMs - startedMs, sizeBytes, endedMs);
     inlineReads.touched(descriptor, position, sizeBytes, endedMs);
     return true;
   },
 
   async truncate(descriptor, sizeBytes) {
-    // ext4 takes a file that is truncated to nothing for one that is being replaced, and its next close writes all of it to the disk,
+    // ext4 assumes that a file which is truncated to 0 bytes is being replaced, and its next close writes all of it to the disk,
     // even a log that is about to be deleted. A new file must not look like that. Source: ext4(5), auto_da_alloc.
     if (sizeBytes === 0 && (await call<fs.Stats>((done) => fs.fstat(descriptor, done))).size === 0) return;
     await callVoid((done) => fs.ftruncate(descriptor, sizeBytes, done));
@@ -241,7 +241,7 @@ export const nodeDisk: Disk = {
   removeDirectory: (path) => nameChange((done) => fs.rmdir(path, done)),
 
   space: spaceOf,
-  /** Linux generates one at each start of the kernel, which owns the page cache. */
+  /** Linux generates a boot id at each start of the kernel, which owns the page cache. */
   bootId: () =>
     call<string>((done) => fs.readFile("/proc/sys/kernel/random/boot_id", "utf8", done)).then(
       (text) => text.trim(),
@@ -259,7 +259,7 @@ export const nodeDisk: Disk = {
 };
 
 /** The parts after the first `count` bytes: the remainder of a short write. */
-function behind(parts: readonly Uint8Array[], count: number): readonly Uint8Array[] {
+function partsAfter(parts: readonly Uint8Array[], count: number): readonly Uint8Array[] {
   let skip = count;
   for (let i = 0; i < parts.length; i++) {
     if (skip < parts[i]!.length) return skip === 0 ? parts.slice(i) : [parts[i]!.subarray(skip), ...parts.slice(i + 1)];

@@ -1,8 +1,11 @@
-/** Files in use may take another quarter (see `DescriptorQueue`). The rest is for connections. */
+/**
+ * Idle files get a quarter of the process's descriptors. Files in use may take another quarter (see `DescriptorQueue`). The rest
+ * is for connections.
+ */
 const SHARE = 4;
 const LEAST = 16;
 const MOST = 16_384;
-/** If the limit is unknown: well below what current systems allow. */
+/** The number of idle files if the limit is unknown. It is well below what current systems allow. */
 const UNKNOWN = 512;
 
 /**

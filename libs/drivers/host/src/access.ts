@@ -55,7 +55,8 @@ function aclAccess({ config, telemetry }: AccessParts, image: () => MetadataImag
   let access = openAccess;
   function current(): Access {
     if (seen === image()) return access;
-    const shared = clusterAclPolicy((seen = image()));
+    seen = image();
+    const shared = clusterAclPolicy(seen);
     if (isSameAclPolicy(shared, policy)) return access;
     if (shared !== undefined) {
       const ids = storedAclPolicy(seen) ? undefined : nodesWithAuthorizer(seen).map(({ nodeId }) => nodeId);

@@ -34,7 +34,7 @@ const CONNECTIONS_MAX = 64;
 /** How long a client may take to send its request. */
 const REQUEST_MS = 5_000;
 /** How long a response may take, however slowly the client reads. */
-const ANSWER_MS = 30_000;
+const RESPONSE_MS = 30_000;
 /** The longest pause between two renderings of the metrics. */
 const REST_MS_MAX = 2_000;
 
@@ -59,7 +59,7 @@ export async function startAdminServer(options: {
   const access = adminAccess(isGuarded, options.tls);
   const metrics = oneAtATime(async () => Buffer.from(await options.source.metrics()));
   const server = createServer({ connectionsCheckingInterval: 1_000 }, (request, response) => {
-    const late = setTimeout(() => request.socket.destroy(), ANSWER_MS).unref();
+    const late = setTimeout(() => request.socket.destroy(), RESPONSE_MS).unref();
     response.once("close", () => clearTimeout(late)).on(PROLONG_EVENT, () => late.refresh());
     const [path, query] = (request.url ?? "/").split("?");
     const answer = (status: number, body: string | Buffer, type = "text/plain; charset=utf-8") => {

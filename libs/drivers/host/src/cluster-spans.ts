@@ -2,7 +2,7 @@ import type { NodeDefinition } from "@moldau/contracts";
 import { noContext, type Service } from "@moldau/rpc";
 import { type FinishedSpan, querySpans, type SpanQuery, type Tracing } from "@moldau/telemetry";
 
-const ANSWER_MS = 3_000;
+const RESPONSE_MS = 3_000;
 
 /** The spans of this process and of others. A node that does not respond, or whose release has no traces, is left out. */
 export async function clusterSpans(
@@ -12,7 +12,7 @@ export async function clusterSpans(
 ): Promise<FinishedSpan[]> {
   const ask = async (node: Pick<Service<typeof NodeDefinition>, "traces">): Promise<FinishedSpan[]> => {
     try {
-      const { spans } = await node.traces(query, { ...noContext, deadlineMs: query.sampleMs + ANSWER_MS });
+      const { spans } = await node.traces(query, { ...noContext, deadlineMs: query.sampleMs + RESPONSE_MS });
       return JSON.parse(spans) as FinishedSpan[];
     } catch {
       return [];

@@ -3,7 +3,7 @@ import { AclOperation, AclResourceType, type Denial, wordOfCode } from "@moldau/
 import { type AuditLog, type Logger, rateLimited } from "@moldau/telemetry";
 
 const WINDOW_MS = 60_000;
-/** Lines a minute, and so the denials that are remembered. A client may ask for any number of names. */
+/** Limits the lines in a minute, and thus the remembered denials, because a client may request any number of names. */
 const LINES_MAX = 1_000;
 const NAME_LENGTH_SHOWN = 250;
 
@@ -12,7 +12,7 @@ interface Recent {
   leftOut: number;
 }
 
-/** Tells who was denied what: once a minute for each principal and resource, with the number of denials that were left out since. */
+/** Logs authorization denials: once a minute for each principal and resource, with the number of denials that were left out since. */
 export class DenialLog {
   private readonly recent = new Map<string, Recent>();
 

@@ -85,7 +85,7 @@ export interface RunningHost {
   stop(): Promise<void>;
 }
 
-/** The system's own. Its random numbers are unpredictable, which ids need. */
+/** The system's clock, random numbers and disk. Its random numbers are unpredictable, which ids need. */
 export const systemEnvironment: Environment = {
   clock: systemClock,
   random: systemRandom(),
@@ -168,7 +168,7 @@ class Host implements RunningHost {
 
   constructor(
     private readonly options: HostOptions,
-    /** One for each node. */
+    /** The security of each node, in the order of `options.nodes`. */
     private readonly securities: readonly ClusterSecurity[],
   ) {
     this.environment = options.environment ?? systemEnvironment;
@@ -176,7 +176,7 @@ class Host implements RunningHost {
     this.stopLookupLog = onLookupFailure((failure) =>
       options.telemetry.log.warn(failure, "the name of a node could not be resolved; check it and the name servers"),
     );
-    // All of them exist before the first `createPeers`, which looks for controllers in this process.
+    // The services of all nodes exist before the first `createPeers`, which looks for controllers in this process.
     this.services = new Map(options.nodes.map(({ nodeId }) => [nodeId, createServiceRegistry()]));
     this.nodes = options.nodes.map((spec, i) => this.createNode(spec, securities[i]!));
     this.view = new ClusterView({
@@ -283,7 +283,7 @@ class Host implements RunningHost {
     return this.securities[0]!;
   }
 
-  /** Controllers have the metadata themselves. */
+  /** Whether the process needs a metadata observer. A process with only controllers has the metadata itself. */
   private observes(): boolean {
     return this.nodes.some(({ spec }) => spec.roles.some((role) => role.name !== "controller"));
   }

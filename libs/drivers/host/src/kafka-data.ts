@@ -2,8 +2,8 @@ import { ConfigError, type Config } from "@moldau/config";
 import { holdsDataOfKafka } from "@moldau/container";
 
 /**
- * Rejects directories that a node of Apache Kafka has written, as they are in its own server.properties: a new cluster would set its
- * partitions aside. @throws ConfigError
+ * Rejects data directories that Apache Kafka has written, which happens if its server.properties is reused. A new cluster would set
+ * their partitions aside as strays. @throws ConfigError
  */
 export function refuseDataOfKafka(config: Pick<Config, "list">): void {
   for (const directory of new Set([...config.list("log.dirs"), ...config.list("metadata.log.dir")])) {

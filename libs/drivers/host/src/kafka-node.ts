@@ -6,8 +6,8 @@ import { ConfigError, type LoadedConfig, withSettings } from "@moldau/config";
 import { isForControllers, type Listener, parseListeners, parseVoters } from "./parse-listeners";
 
 /**
- * Whether a configuration is one of Apache Kafka, whose roles mean more than Moldau's of the same names. Moldau's own name a role that
- * Kafka does not have, or a listener `RPC`: without either, no client and no other node could reach a broker.
+ * Whether a configuration was written for Apache Kafka, whose roles do more than Moldau's roles of the same names. A configuration
+ * for Moldau has a gateway or coordinator role, or a listener `RPC`: without either, nothing could reach its broker.
  */
 export function isOfKafka(config: Pick<LoadedConfig, "list">): boolean {
   const roles = config.list("process.roles");
@@ -45,7 +45,7 @@ export function nodeOfKafka(config: LoadedConfig): LoadedConfig {
   const address = parseListeners("advertised.listeners", config.list("advertised.listeners")).find(
     ({ name }) => name === shared.name,
   );
-  // A missing node.id is reported with those of all other nodes.
+  // A missing node.id is reported later, as it is for any other configuration.
   const nodeId = config.isSet("node.id") ? config.number("node.id") : -1;
   const voter = parseVoters(config.list("controller.quorum.voters")).find(({ id }) => id === nodeId);
   const reached = (advertised !== "" && address) || (isController && voter) || undefined;

@@ -5,7 +5,7 @@ import { ListenError } from "./admin-server";
 import type { ClusterSecurity } from "./protection/cluster-security";
 import type { SharedPort } from "./shared-port";
 
-/** Room for what surrounds a client's request between processes: enough for 200,000 partitions. */
+/** Room for the fields that an internal message adds to a client's request. It is enough for 200,000 partitions. */
 const AROUND_REQUEST_BYTES = 16 * 1024 * 1024;
 
 /** The longest message from another process: a client's request or a response with records, and what surrounds it. */

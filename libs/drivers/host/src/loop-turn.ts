@@ -1,3 +1,4 @@
+// Splits long work into turns. A turn is the share of one event-loop iteration that a request may use.
 import type { Clock } from "@moldau/base";
 
 /** How long a request may occupy the event loop at a time: many times what a small one takes, and little for those that wait. */

@@ -38,7 +38,7 @@ export interface NewTopic {
 
 export type MirrorOutcome = { response: MirrorResponse } | { errorCode: KafkaErrorCode; errorMessage: string };
 
-/** The calls for requests of groups. None rejects. */
+/** What the gateway calls when it handles the requests of a mirrored group. No method rejects. */
 export interface MirroredGroups {
   /**
    * Moves a group here if it has no members at its source. Resolves with whether it may run here, after `waitMs` at

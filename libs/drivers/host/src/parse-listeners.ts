@@ -40,8 +40,8 @@ export function isForControllers(config: Pick<Config, "list">, name: string): bo
 }
 
 /**
- * The name by which administrators know the listener where controllers reach each other: with a file of Kafka that of a controller
- * listener, else RPC.
+ * The name by which administrators know the listener where controllers reach each other: the controller listener of an
+ * Apache Kafka configuration, and otherwise RPC.
  */
 export function nameOfQuorumListener(config: Pick<Config, "given">): string {
   const listOf = (key: string) => splitList(config.given().get(key) ?? "");

@@ -16,7 +16,7 @@ export class ProducerIds {
   private end = 0;
   private refill: Promise<void> | undefined;
 
-  /** `lowest`: a block below this id is discarded. The first mirror raises it. */
+  /** `lowest` returns the lowest usable id; a block below it is discarded. It rises when the cluster gets its first mirror. */
   constructor(
     private readonly allocate: () => Promise<ProducerIdBlock>,
     private readonly lowest: () => number = () => 0,

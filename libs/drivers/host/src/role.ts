@@ -31,13 +31,16 @@ export interface RoleContext<Name extends ClusterRole = ClusterRole> extends Env
   services: ServiceRegistry;
   /** The cluster's metadata as this process knows it. The controller role feeds it and does not use it. */
   observer: MetadataObserver;
-  /** Who may do what. The role that knows the names in a request checks. The controller has its own, over its own metadata. */
+  /**
+   * The authorizer. A request is checked by the role that knows its resource names. The controller has its own, based on its own
+   * metadata.
+   */
   access: Access;
   /** Where changes, denials and logins are recorded, if the configuration asks for it. */
   audit?: AuditLog | undefined;
   /** The facts for the health checks and the pipeline's graph. */
   facts?: FactExchange | undefined;
-  /** Facts that a role adds to the node's registration. */
+  /** Facts that a role adds to the node's registration; see `node-markers.ts`. */
   markers?: NodeMarkers | undefined;
   /** The port that this node's clients share with the other roles. */
   sharedPort?: SharedPort | undefined;

@@ -7,9 +7,9 @@ import { type Amounts, limitMessage, type MeasuredAmount, tenantNamed, tenantOwn
 import type { RoleContext } from "./role";
 
 const REPORT_MS = 1_000;
-/** Without a limit, the amount is only displayed. */
+/** Without a limit, the amount is only displayed, so it is reported less often. */
 const UNLIMITED_REPORT_MS = 5_000;
-/** For so long after a rejection, health reports it, unless the tenant is below its limit again. */
+/** The health check reports a rejection for this long, unless the tenant is below its limit again. */
 const REJECTION_KEPT_MS = 300_000;
 
 type Context = Pick<
@@ -18,7 +18,7 @@ type Context = Pick<
 >;
 
 /**
- * Holds the tenants' limits on an amount that is spread over many nodes. This node's part is exact, and the others' parts are
+ * Enforces the tenants' limits on an amount that is spread over many nodes. This node's part is exact, and the others' parts are
  * up to two reports old. Without an active controller, their last known parts apply. Nothing runs while there are no tenants.
  */
 export class TenantMeter {
@@ -54,7 +54,10 @@ export class TenantMeter {
     const tenant = tenantOwning(this.context.observer.image, fullName);
     if (tenant?.limits[this.limit] === undefined) return undefined;
     const { name } = tenant;
-    if (!this.#isAtLimit(tenant)) return void this.#own.set(name, (this.#own.get(name) ?? 0) + amount);
+    if (!this.#isAtLimit(tenant)) {
+      this.#own.set(name, (this.#own.get(name) ?? 0) + amount);
+      return undefined;
+    }
     const message = limitMessage(this.limit, tenant.limits[this.limit]!);
     this.#rejectedMs.set(name, this.context.clock.monotonicMs());
     this.#rejections.cell(name, this.limit).value++;

@@ -61,7 +61,7 @@ export function planTopology(options: ClusterShape): NodePlan[] {
   check(options);
   const { dataDir, split } = options;
   const given = options.overrides.get("listeners");
-  // Those for clients do not replace the one for the other roles.
+  // Listeners that the user sets for clients do not replace the RPC listener.
   const forClients = given !== undefined && !/(^|,)\s*RPC:/i.test(given) ? given : undefined;
   const overrides = [...options.overrides].filter(
     ([key]) => !keysOfOneNode.has(key) && !(key === "listeners" && forClients !== undefined),

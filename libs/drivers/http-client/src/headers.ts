@@ -1,6 +1,6 @@
 import type { IncomingHttpHeaders } from "node:http";
 
-/** The client's SASL options are credentials too. */
+/** The credentials of an HTTP request. The SASL options of the Kafka client also fit this type. */
 export type HttpCredentials =
   | { username: string; password: string }
   | { token(): string | Promise<string> }

@@ -18,7 +18,7 @@ export function isLoopback(host: string): boolean {
   return host === "localhost" || isInSubnet(host, "127.0.0.0/8") || isInSubnet(host, "::1");
 }
 
-/** Returns undefined for a direct connection. Loopback is always direct, since a proxy would reach its own. */
+/** Returns undefined for a direct connection. Loopback is always direct, since a proxy would connect to its own loopback address. */
 export function proxyOf(url: URL, env: Environment): URL | undefined {
   const variable = (name: string) => (env[name.toLowerCase()] || env[name])?.trim();
   const name = url.protocol === "https:" ? "HTTPS_PROXY" : "HTTP_PROXY";
@@ -31,7 +31,10 @@ export function proxyOf(url: URL, env: Environment): URL | undefined {
   throw new Error(`${name} is not an http:// or https:// URL; correct it, or add ${url.hostname} to NO_PROXY`);
 }
 
-/** The variables apply with Node's own switch, so that those meant for other programs do not divert internal requests. */
+/**
+ * Applies the proxy variables only if Node's --use-env-proxy is on, so that variables for other programs do not divert internal
+ * requests.
+ */
 export function standardProxyOf(url: URL): URL | undefined {
   const { env, execArgv } = process;
   const flag = "--use-env-proxy";

@@ -26,8 +26,9 @@ export interface MetadataObserverOptions {
 }
 
 /**
- * The silence is measured in these parts. A process that was paused finds only one of them over, and reads what has arrived before
- * the next one ends. The first part is longer than the interval of a controller's updates, so no timer fires while those arrive.
+ * `silenceMs` is divided into two timers with these shares. In a process that was paused, only one of them expires, and the
+ * process reads what has arrived before the next one does.
+ * The first part is longer than the interval of a controller's updates, so no timer fires while those arrive.
  */
 const SILENCE_PARTS = [0.8, 0.2];
 

@@ -63,7 +63,7 @@ const STALL_KEY = "moldau.connection.stall.ms";
 /** A connection that holds more than this while its request is answered counts as a holder of memory. */
 const HOLDER_BYTES_MIN = 4 * 1024;
 
-/** `leave`: a request to leave that waits for the end of the authentication. */
+/** `leave` holds a call of `ClientConnection.leave` that waits for the end of the authentication. */
 type LoginState = { readonly at: "pending"; readonly leave?: () => void } | { readonly at: "done" };
 
 const LOGIN_PENDING: LoginState = { at: "pending" };
@@ -99,9 +99,9 @@ export class ClientConnection<D> implements Connection<D>, MemoryHolder {
   private slots: Slot[] = [];
   /** What `pipeline` returned for the requests in flight. */
   private pipeline: number | undefined;
-  /** Sends answers that contain ranges of files, and all responses after them. Created for the first such answer. */
+  /** Sends responses that contain ranges of files, and all responses after them. It is created for the first such response. */
   private sendQueue: SendQueue | undefined;
-  /** Answers in the socket's buffers whose memory is lent. */
+  /** The slots whose responses are not fully sent, so that their borrowed memory cannot be given back yet. */
   private readonly lentSlots = new InFlightSet<Slot>();
   private inFlightBytes = 0;
   private waitsForBudget = false;
@@ -114,6 +114,7 @@ export class ClientConnection<D> implements Connection<D>, MemoryHolder {
   private abort: AbortController | undefined;
   private readonly maxAgeMs: number;
   private readonly progress = new ProgressCheck();
+  /** The result of `queuedInHandle` at the previous sweep. A change shows that the client is reading. */
   private queuedBefore = 0;
 
   constructor(private readonly options: ConnectionOptions<D>) {
@@ -135,7 +136,7 @@ export class ClientConnection<D> implements Connection<D>, MemoryHolder {
     this.lastReadMs = this.lastWrittenMs = this.readSinceMs = options.nowMs();
     this.openedAtMs = options.acceptedMs;
     this.login = options.maxLoginBytes === undefined ? LOGIN_DONE : LOGIN_PENDING;
-    // Between 80 and 120 %, evenly spread: clients that came together do not leave together.
+    // The maximum age is spread evenly between 80 and 120 %, so that clients that connected together do not reconnect together.
     this.maxAgeMs = options.limits.maxAgeMs * (0.8 + 0.4 * ((options.id * GOLDEN_RATIO) % 1));
     this.reader = new FrameReader({
       maxFrameBytes: options.limits.maxFrameBytes,
@@ -222,7 +223,7 @@ export class ClientConnection<D> implements Connection<D>, MemoryHolder {
   }
 
   leave(reason: string, endedBy: EndedBy = "moved"): void {
-    // Clients such as kafkajs take a connection that closes during the login for a rejection, and do not try again.
+    // Clients such as kafkajs treat a close during authentication as a rejection, and do not retry.
     if (this.login.at === "done" || endedBy === "refused_login") this.ending.leave(reason, endedBy);
     else if (this.login.leave === undefined)
       this.login = { at: "pending", leave: () => this.ending.leave(reason, endedBy) };
@@ -457,7 +458,7 @@ export class ClientConnection<D> implements Connection<D>, MemoryHolder {
     });
   }
 
-  /** Lets answers that become ready together share a write, since each write also wakes the client. */
+  /** Lets responses that become ready together share a write, since each write also wakes the client. */
   private cork(): void {
     if (this.isCorked) return;
     this.isCorked = true;
@@ -497,11 +498,13 @@ export class ClientConnection<D> implements Connection<D>, MemoryHolder {
     else this.lentSlots.add(slot);
   }
 
+  /** Gives a slot's memory back when its response has been sent. */
   private left(slot: Slot): void {
     this.lentSlots.delete(slot);
     slot.giveBack();
   }
 
+  /** Pauses or resumes the reading of the socket. */
   private update(): void {
     if (this.closed || this.ending.lingers) return;
     const { limits, budget } = this.options;
@@ -511,7 +514,7 @@ export class ClientConnection<D> implements Connection<D>, MemoryHolder {
       this.ready === undefined &&
       !this.muting.isMuted &&
       !this.waitsForDrain &&
-      // Behind a request that must run alone, only a small one is read ahead. Reading on is how a disconnect is noticed.
+      // After a request that must run alone, only a small one is read ahead. A disconnect is noticed only while reading.
       (this.slots.length === 0 || this.pipeline !== undefined || frameLength <= SMALL_REQUEST_BYTES) &&
       this.slots.length < limits.maxInFlight &&
       (this.inFlightBytes < limits.maxInFlightBytes || frameLength > 0);
@@ -525,6 +528,7 @@ export class ClientConnection<D> implements Connection<D>, MemoryHolder {
     } else this.socket.pause();
   }
 
+  /** Releases everything that the connection holds, after its socket has closed. */
   private gone(): void {
     // The handler gets the accepted requests before it hears of the end.
     if (this.slots.length > 0) this.options.gathered.startAll();

@@ -11,7 +11,7 @@ const LEAVE_MS = 2_000;
 /** How long a connection that was ended waits for its client to close it. */
 const LINGER_MS = 500;
 
-/** What the end of a connection depends on. */
+/** What `ConnectionEnd` needs from its connection. */
 export interface EndingConnection {
   readonly socket: Socket;
   readonly closed: boolean;
@@ -116,7 +116,7 @@ export class ConnectionEnd {
     this.state = { ...state, at: "lingering" };
     const { socket } = connection;
     socket.resume();
-    // After what is still to be sent. The caller's grace period cuts off a client that does not read.
+    // The socket ends after the bytes that are still to be sent. The caller's grace period cuts off a client that does not read.
     queueMicrotask(() =>
       socket.end(() => {
         if (!connection.closed) this.lingerTimer = setTimeout(() => socket.destroy(), LINGER_MS);

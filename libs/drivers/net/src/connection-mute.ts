@@ -41,7 +41,7 @@ export class ConnectionMute {
     this.state = { at: "muted", startedMs, untilMs, timer: setTimeout(lift, timerMs(atLeastMs(ms))) };
   }
 
-  /** Returns since when the mute has kept this request in the socket or at the client; 0 if it has not. */
+  /** Returns the start time of the mute that has delayed this request; 0 if none has. */
   takeRequest(nowMs: number): number {
     const { state } = this;
     assert(state.at !== "muted", "a request of a muted connection is taken");

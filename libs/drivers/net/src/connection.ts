@@ -26,8 +26,8 @@ export interface Connection<D = unknown> {
   /** Aborted when the connection closes. */
   readonly signal: AbortSignal;
   /**
-   * Hands over no further request for this long; a longer mute in force stays. Answers still leave: Kafka throttles by answering
-   * first and muting then.
+   * Passes no further request to the handler for this long, unless a longer mute is in force. Responses are still sent, because
+   * Kafka throttles by responding first and muting afterwards.
    */
   mute(ms: number): void;
   /**
@@ -37,14 +37,14 @@ export interface Connection<D = unknown> {
   readonly heldSinceMs: number;
   /** The client has logged in, so the limits for unauthenticated connections no longer apply. */
   loggedIn(): void;
-  /** Closes the connection; answers that have not been sent are lost. The reason goes to the log. */
+  /** Closes the connection; responses that have not been sent are lost. The reason goes to the log. */
   close(reason: string): void;
   /**
-   * Closes the connection between two requests, so that its client connects again without losing a response; after two seconds behind
-   * the responses of the requests that it is sending without a pause. Default for `endedBy`: "moved".
+   * Closes the connection between two requests, so that its client connects again without losing a response. If the client sends
+   * without a pause for two seconds, the connection closes after the responses in progress. `endedBy` defaults to "moved".
    */
   leave(reason: string, endedBy?: EndedBy): void;
-  /** `leave` was called. */
+  /** Whether `leave` was called. */
   readonly isLeaving: boolean;
   /** Set by the owner: `leave` waits for as long as this returns true. It is called after each response, and periodically. */
   isNeeded: (() => boolean) | undefined;

@@ -1,7 +1,7 @@
-// The end of a turn of the event loop, in two steps: work that was gathered, then the writes that it causes. With `setImmediate` alone,
-// those writes would wait for the end of the next turn, while their receiver may have nothing to do.
+// A turn is one event-loop iteration. Its end has two steps: the deferred work runs, and then the writes that it causes. With
+// `setImmediate` alone, those writes would wait for the end of the next turn, while their receiver may have nothing to do.
 
-/** Defined while work is waiting or running. */
+/** The writes that follow the deferred work; undefined while no work is waiting or running. */
 let writes: (() => void)[] | undefined;
 
 export function workAtEndOfTurn(work: () => void): void {

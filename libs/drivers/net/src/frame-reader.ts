@@ -79,6 +79,7 @@ export class FrameReader implements StreamReader {
   private filledBytes = 0;
   /** What the current frame has taken of `ahead`. */
   private aheadBytes = 0;
+  /** Whether the last frame was large, so that the next length is read alone. */
   private bulk = false;
   /** Whether `space` gave the memory of the frame, not the shared buffer. */
   private isDirect = false;
@@ -106,7 +107,7 @@ export class FrameReader implements StreamReader {
     return this.frame === undefined ? 0 : this.length - this.filledBytes;
   }
 
-  /** Bytes that have arrived and were not handed over: of the current frame, and behind the last one. */
+  /** Bytes that have arrived and were not handed over: of the current frame, and after the last one. */
   get heldBytes(): number {
     return (this.frame === undefined ? 0 : this.filledBytes) + (this.rest?.buffer.byteLength ?? 0);
   }

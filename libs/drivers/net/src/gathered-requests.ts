@@ -1,6 +1,9 @@
 import { workAtEndOfTurn } from "./end-of-turn";
 
-/** Shorter requests share a read, and so run together anyway. Longer ones would leave the processor's cache while they wait. */
+/**
+ * The sizes of requests that are worth gathering. Shorter ones share a read, and so run together anyway. Longer ones would leave
+ * the processor's cache while they wait.
+ */
 const FRAME_BYTES_MIN = 16 * 1024;
 const FRAME_BYTES_MAX = 128 * 1024;
 /** Bounds the work that `SharedTurn` has not timed yet. */

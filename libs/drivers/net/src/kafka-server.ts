@@ -237,7 +237,7 @@ class KafkaTcpServer<D> implements KafkaServer<D> {
     });
   }
 
-  /** Clients wait for their handshake unread, in order. */
+  /** Adds the delay of the handshake rate limit. Clients wait in order, and are not read meanwhile. */
   private admitTls(address: string, label: string): Admission {
     const admission = this.options.admit?.(address, label) ?? { kind: "accept", afterMs: 0 };
     if (admission.kind === "close") return admission;

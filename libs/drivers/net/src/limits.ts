@@ -21,7 +21,7 @@ export interface Limits extends ConnectionLimits {
   /** TLS handshakes that may begin in a second (moldau.tls.max.handshake.rate); further clients wait. */
   maxHandshakeRate: number;
   /**
-   * A connection that is older is closed between two requests (moldau.connection.max.age.ms), a fifth earlier or later, so that its
+   * A connection that is older is closed between two requests (moldau.connection.max.age.ms, give or take 20 %), so that its
    * client chooses among the servers that there are now.
    */
   maxAgeMs: number;

@@ -28,7 +28,9 @@ const AHEAD_BYTES_MAX = 32 * 1024 * 1024;
  */
 export class MemoryBudget {
   private used = 0;
+  /** The bytes that are allocated for announced requests, and have not arrived yet. */
   private ahead = 0;
+  /** The one holder that may exceed the budget to complete its request. */
   private overBudget: MemoryHolder | undefined;
   /** Connections that wait: between two requests, in the middle of a small one, in the middle of a larger one. */
   private readonly queues: readonly [Queue, Queue, Queue] = [new Set(), new Set(), new Set()];
@@ -95,7 +97,10 @@ export class MemoryBudget {
     this.ahead -= bytes;
   }
 
-  /** Small once half of the budget is used: every connection that is being read may bring this much before it is stopped. */
+  /**
+   * The limit of one read. It is small once half of the budget is used, because every connection that is being read may bring
+   * this much before it is stopped.
+   */
   get readBytesMax(): number {
     const part = this.used < this.maxBytes / 2 ? this.maxBytes / 256 : 0;
     return Math.max(SMALL_REQUEST_BYTES, Math.min(part, READ_BYTES_MAX));
@@ -108,8 +113,8 @@ export class MemoryBudget {
   }
 
   /**
-   * Lets as many holders continue as there is room for, each with one read. Called periodically too, since not all of them use
-   * it.
+   * Lets as many holders continue as there is room for, each with one read. It is also called periodically, because a woken
+   * holder may not use its room.
    */
   wake(): void {
     let given = 0;

@@ -24,7 +24,8 @@ export class MemoryReclaimer {
 
   begin(): void {
     if (this.timer !== undefined) return;
-    // After the reads of this turn of the event loop: if the process was paused, it has not yet read what arrived meanwhile.
+    // The check runs after the reads of the event-loop iteration: if the process was paused, it has not yet read what arrived
+    // meanwhile.
     this.timer = setInterval(() => setImmediate(() => this.reclaim()), PROGRESS_CHECK_MS).unref();
     setImmediate(() => this.reclaim());
   }

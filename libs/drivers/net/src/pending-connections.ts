@@ -3,8 +3,8 @@ import { timerMs } from "@moldau/base";
 import { clientOf } from "./remote-address";
 
 /**
- * Accept the connection after a delay, during which those behind it on its port wait too; or hold it open unread and close it
- * then.
+ * The decision about a new connection. "accept" accepts it after `afterMs`, during which later connections to its port wait too.
+ * "close" holds it open without reading, and closes it after `afterMs`.
  */
 export type Admission =
   | { readonly kind: "accept"; readonly afterMs: number }
@@ -40,7 +40,7 @@ export interface PendingConnectionsOptions {
 
 /**
  * New connections of one port, in order of arrival, until they are accepted or closed. Nothing is read from them meanwhile. A
- * delay of the first one, or a full process, holds up those behind it, as in Kafka's acceptor.
+ * delay of the first one, or reaching max.connections, holds up the later ones, as in Kafka's acceptor.
  */
 export class PendingConnections {
   private waiting: Socket[] = [];

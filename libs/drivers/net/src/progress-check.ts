@@ -1,4 +1,4 @@
-/** How far a connection is with what it holds memory for. */
+/** The progress of the request and the responses for which a connection holds memory. */
 export interface Progress {
   /** Bytes of the arriving request that are missing; 0 if there is none, or if the connection is not being read. */
   readonly missingBytes: number;

@@ -40,7 +40,7 @@ export class SendQueue {
   private queue: Item[] = [];
   /** Bytes of the first piece that are sent. */
   private sent = 0;
-  /** A callback will continue sending. */
+  /** Whether sending is paused until a callback resumes it. */
   private waits = false;
   private isClosed = false;
   /** Bytes that wait to be sent. */
@@ -74,7 +74,7 @@ export class SendQueue {
         this.taken(this.sendAhead(piece) ?? this.write(piece));
         continue;
       }
-      // The callback of the write before it continues.
+      // The callback of the socket's pending write resumes sending.
       if (this.options.socket.writableLength > 0) {
         this.waits = true;
         return;

@@ -2,11 +2,11 @@
 const TURN_MS = 5;
 /** Requests that are read this far apart count as separate. */
 const PAUSE_MS = 1;
-/** After this many turns in a row with new connections, requests have one. */
+/** After this many turns in a row in which new connections had priority, one turn is left to requests. */
 const ARRIVAL_TURNS = 32;
 
 /**
- * The current turn of the event loop, shared by all connections of a server, so that many connections with many requests cannot
+ * The current turn (event-loop iteration), shared by all connections of a server, so that many connections with many requests cannot
  * occupy it for long.
  */
 export class SharedTurn {
@@ -52,8 +52,8 @@ export class SharedTurn {
   }
 
   /**
-   * Whether requests wait for new connections. Node accepts one in a turn: behind a hundred others a client would wait for a hundred
-   * turns full of requests.
+   * Whether requests wait for new connections. Node accepts one connection in each turn, so the hundredth client would wait for a
+   * hundred turns full of requests.
    */
   get isForArrivals(): boolean {
     return this.isForArrivalsIn(this.number);

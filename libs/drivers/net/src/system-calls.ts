@@ -32,6 +32,7 @@ export interface SystemCalls {
   isEmpty(pipe: KernelPipe): boolean;
 }
 
+/** Undefined until the first call, and null if the calls are not available. */
 let known: SystemCalls | null | undefined;
 
 /**

@@ -85,7 +85,10 @@ async function openWithOverlay(
   });
 }
 
-/** In lower case, because the file systems of macOS and Windows ignore the case. */
+/**
+ * Normalizes a location for the overlap check. The result is in lower case, because the file systems of macOS and Windows ignore
+ * the case.
+ */
 function prefixOf(location: string): string {
   const path = directoryOf(location);
   const parts = path === undefined ? location.split("/") : resolve(path).split(sep);

@@ -2,7 +2,7 @@ import type { Command } from "commander";
 
 /**
  * Parses the arguments of a command. Returns false if they asked for the help, which is printed then.
- * @throws what `refuse` makes of one line that says what is wrong
+ * @throws the error that `refuse` creates from a one-line description of the problem
  */
 export function parseCommand(command: Command, args: readonly string[], refuse: (message: string) => Error): boolean {
   command

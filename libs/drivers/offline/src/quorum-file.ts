@@ -22,5 +22,5 @@ export type QuorumFile =
       readonly payload: Uint8Array;
     };
 
-/** undefined for a `.checkpoint` of Kafka. */
+/** Reads a file of Moldau's metadata log. Returns undefined for a `.checkpoint` file of Kafka. */
 export type ReadQuorumFile = (path: string) => QuorumFile | undefined;

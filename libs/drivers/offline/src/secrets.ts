@@ -12,7 +12,7 @@ const REDACTED = "(redacted)";
 const NOTHING = new Uint8Array();
 const scramSecrets: ReadonlySet<string> = new Set(["salt", "storedKey", "serverKey"]);
 
-/** A metadata record without what would let its reader in: passwords of nodes, and the keys with which passwords of users are checked. */
+/** Removes the secrets from a metadata record: the secret settings of nodes, and the SCRAM keys of users. */
 export function withoutSecrets(record: MetadataRecord): MetadataRecord {
   if (record.name === "UserScramCredentialRecord") {
     const value = { ...record.value, salt: NOTHING, storedKey: NOTHING, serverKey: NOTHING };

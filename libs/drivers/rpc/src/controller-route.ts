@@ -76,7 +76,7 @@ export function followController(options: ControllerRouteOptions): Service<typeo
         hint = leaderId ?? NO_NODE;
       } catch (error) {
         if (!(error instanceof PeerUnavailable)) throw error;
-        // The last attempt may fail only because little time was left, so those before it are named too.
+        // The last attempt may fail only because little time was left, so the earlier reasons are named too.
         reasons = [error.message, ...reasons.filter((each) => each !== error.message)].slice(0, REASONS_MAX);
         failure = new PeerUnavailable(reasons.join("; before that: "), error.mayHaveBeenSent);
         if (error.mayHaveBeenSent && !repeatable.has(method.key)) throw failure;

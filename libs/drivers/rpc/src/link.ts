@@ -97,7 +97,7 @@ export class Link {
   private readonly laneDialer: Dialer;
   private readonly lanes: LaneOpener;
   private readonly replication: StreamConnections;
-  /** One for each gRPC stream that is being read; called every TICK_MS. */
+  /** One callback for each gRPC stream that is being read. It is called every TICK_MS. */
   private readonly streams = new Set<(arrived: Received) => void>();
   private readonly pipes = new Map<string, PipeCaller>();
   private readonly stubs = new Map<string, object>();

@@ -7,6 +7,7 @@ import type { PeerEvent, PeerState } from "./service";
  */
 export class PeerStates {
   private readonly connections = new Map<NodeId, Map<object, "connected" | "silent">>();
+  /** The last state of each node that the listeners were notified of. */
   private readonly told = new Map<NodeId, "connected" | "silent">();
   private readonly listeners = new Set<(event: PeerEvent) => void>();
 

@@ -90,7 +90,7 @@ export function addService(
         drain: () => pipe.drain(),
         async end() {
           const closed = new Promise((resolve) => call.once("close", resolve));
-          // The lane first: when the stream ends, the caller gives up the replies whose parcels it has not got.
+          // The lane ends first: when the stream ends, the caller gives up the replies whose parcels it has not received.
           await bulk?.lane?.end();
           close();
           return closed;

@@ -123,7 +123,7 @@ export async function startRpcServer(options: RpcServerOptions): Promise<RpcServ
       },
       onRefused,
     );
-  /** All connections but those of clients, also before they have said what they are. */
+  /** All connections except those of Kafka clients. It includes the ones that have not sent their first bytes yet. */
   const sockets = new Set<Socket>();
   const sorted: Sorted = {
     peer: inPlaintext(accept),
@@ -150,7 +150,7 @@ export async function startRpcServer(options: RpcServerOptions): Promise<RpcServ
   });
   const stopTicks = onTick((isPingDue) => {
     const pingTicks = isController ? CONTROLLER_PING_TICKS : usualPingTicks;
-    // A controller cannot skip a ping after traffic: too little of its second would be left for the next one.
+    // A controller probes a node after one second of silence, which leaves no time to skip a ping after traffic.
     const pinged = isController ? "all" : "quiet";
     connections.tick(isPingDue(pingTicks) ? pinged : "none");
     lanes.tick(isPingDue(usualPingTicks));

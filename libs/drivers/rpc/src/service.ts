@@ -32,7 +32,10 @@ export interface CallContext {
   readonly onData?: () => void;
   /** The caller only passes the reply's records on, and can send ranges of files. Applies only together with `lend`. */
   readonly acceptsFileRanges?: boolean;
-  /** For the implementation: it no longer reads the request's bytes, so their memory can be reused. Otherwise they are garbage collected. */
+  /**
+   * The implementation calls this when it no longer reads the request's bytes, so that their memory can be reused. Otherwise they
+   * are garbage collected.
+   */
   requestIsFree?(): void;
 }
 
@@ -151,7 +154,7 @@ export interface RpcAddress {
   readonly port: number;
 }
 
-/** Begins the error with which every release rejects a method of a later one. */
+/** The start of the error message with which every release rejects a method that it does not know. */
 export const NO_METHOD = "this node has no method";
 
 export function isUnknownMethod(error: unknown): boolean {

@@ -1,4 +1,4 @@
-// What a broker and its validating thread say to each other. Replies come in the order of the jobs.
+// The messages between a broker and its validation thread. Replies come in the order of the jobs.
 import type { KafkaErrorCode } from "@moldau/base";
 import type { SchemaRules } from "./schema-rules";
 

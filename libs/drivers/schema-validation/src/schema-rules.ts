@@ -11,7 +11,7 @@ export interface PartRule {
 /** What a topic demands of its records. */
 export interface SchemaRules {
   readonly parts: readonly PartRule[];
-  /** What stands before subjects: `:.name:`, or nothing in the default context. */
+  /** The prefix of subjects: `:.name:`, or empty in the default context. */
   readonly context: string;
   readonly hasDeadLetters: boolean;
 }
@@ -37,7 +37,7 @@ const partKeys = [
 ] as const;
 const contextKeys = ["moldau.schema.validation.context.name", "confluent.schema.validation.context.name"] as const;
 
-/** Returns undefined for a topic without validation. A key of Moldau goes before Confluent's. */
+/** Returns undefined for a topic without validation. Moldau's keys take precedence over Confluent's. */
 export function readSchemaRules(value: (key: TopicKey) => string | undefined): SchemaRules | undefined {
   const either = ([own, confluent]: readonly [TopicKey, TopicKey]) => value(own) || value(confluent) || "";
   const parts = partKeys.flatMap(({ isKey, level, naming }): PartRule[] => {

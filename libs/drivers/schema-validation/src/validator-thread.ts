@@ -37,7 +37,7 @@ export class ValidatorThread {
       if (isOfBatch) this.#giveUp("too much memory");
       else void this.end(error.message);
     });
-    // A first job without a limit, so that the thread's start does not count as the time of a batch.
+    // The first job has no time limit, so that the thread's start does not count as the time of a batch.
     this.forget("").catch(() => undefined);
   }
 
@@ -69,7 +69,7 @@ export class ValidatorThread {
   #run<T>(job: Job): Promise<T> {
     if (this.#ended) return Promise.reject(this.#ended);
     if (this.#pending.length === 0) this.#watchdog.refresh();
-    // A view would take the whole buffer of its request along.
+    // The bytes are copied, because sending a view would copy the whole buffer of its request.
     const bytes = new Uint8Array(job.bytes);
     this.#worker.postMessage({ ...job, bytes }, [bytes.buffer]);
     return new Promise((resolve, reject) => this.#pending.push({ kind: job.kind, resolve, reject }));

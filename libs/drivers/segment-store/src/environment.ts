@@ -37,7 +37,10 @@ export type StoreEvent =
       baseOffsets: number[];
       reason: "behindCorruption" | "behindGap" | "belowLogStart";
     }
-  /** While the store opens: logs, as `topic-partition`, that are missing or shorter than their checkpoints, and those of them without any record. */
+  /**
+   * While the store opens: logs, as `topic-partition`, that are missing or shorter than their checkpoints, and in `emptied` those
+   * that have no records left.
+   */
   | {
       type: "logsLost";
       directory: string;
@@ -47,6 +50,7 @@ export type StoreEvent =
     }
   /** A segment of the log at `path` needs `PartitionLog.repair`. Without `ranges`, it has lost no records. */
   | { type: "logDamaged"; path: string; file: string; ranges: OffsetRange[] }
+  /** Recovery has copied the intact batches that follow a lost write from `segment` to the file at `path`. */
   | { type: "keptBehindGap"; segment: string; path: string; from: number; to: number }
   /** A checkpoint, an inventory or a transaction index was missing or corrupt at the start, and is rebuilt. */
   | { type: "sideFileDamaged"; path: string }
@@ -86,7 +90,7 @@ export interface Environment {
   transactions: SizedCache<object, TransactionIndex>;
   buffers: BufferPool;
   tails: TailCache;
-  /** Limits the large segments that are checked at a time, which needs the processor. */
+  /** Limits how many large segments are checked at a time, because the check is CPU-bound. */
   recoveries: Semaphore;
   clock: TimeSource;
   random: Random;

@@ -2,11 +2,11 @@ import type { NodeId } from "@moldau/base";
 import type { Config } from "@moldau/config-keys";
 import { createLogger } from "./logging";
 
-/** What an audit log tells, a JSON line each. */
+/** The events of an audit log. Each is one line of JSON. */
 export type AuditEvent =
   /** A request was rejected, or a part of it. `leftOut`: how often the same was denied since the last line about it. */
   | { event: "denied"; principal: string; host: string; operation: string; resource: string; leftOut?: number }
-  /** A request has changed the cluster, or has read secrets. `names`: what it is about, the first ones of `count`. */
+  /** A request has changed the cluster, or has read secrets. It concerns `count` resources, of which `names` lists the first. */
   | {
       event: "change" | "read";
       principal: string;
@@ -19,7 +19,7 @@ export type AuditEvent =
       /** How many requests the line stands for, if several. */
       events?: number;
     }
-  /** Somebody has logged in, or has tried to. */
+  /** A client has authenticated, or has failed to. */
   | {
       event: "login";
       outcome: "accepted" | "refused";

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import type { Metrics } from "./telemetry";
 
-/** What the process has caused at the disks, below the page cache. Source: KIP-551, proc_pid_io(5). */
+/** Registers the bytes that the process has read from and written to disks, below the page cache. Source: KIP-551, proc_pid_io(5). */
 export function registerDiskBytes(metrics: Metrics): void {
   for (const [field, what] of Object.entries({ read_bytes: "read from", write_bytes: "written to" })) {
     metrics.gauge(

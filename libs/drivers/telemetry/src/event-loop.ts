@@ -1,16 +1,19 @@
 import { performance } from "node:perf_hooks";
 import type { Metrics } from "./telemetry";
 
-/** How long an event loop has had nothing to do, and something, since its process started. Unit: ms. */
+/** How long an event loop has been idle and active since its process started. Unit: ms. */
 export interface LoopTimes {
   readonly idle: number;
   readonly active: number;
 }
 
-/** Readings are over one to two of these, or since the last one if that is longer. So several scrapers do not disturb each other. */
+/**
+ * A reading covers one to two windows, or the time since the previous reading if that is longer, so that scrapers do not disturb
+ * each other.
+ */
 const WINDOW_MS = 10_000;
 
-/** Apache Kafka has a pool of threads for each. Here one event loop does the work of both. */
+/** Apache Kafka has one thread pool for each of these metrics. Here one event loop does the work of both. */
 const KAFKA_POOLS = [
   "kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent",
   "kafka_network_socketserver_networkprocessoravgidle_percent",
@@ -24,7 +27,7 @@ export function registerIdleShare(metrics: Metrics): void {
   metrics.gauge("moldau_event_loop_utilization", busy, [], () => [[[], 1 - share()]]);
 }
 
-/** Returns a function that reads the share of late, from 0 to 1. */
+/** Returns a function that reads the recent idle share, from 0 to 1. */
 export function idleShare(read: () => LoopTimes): () => number {
   let older = read();
   let newer = older;

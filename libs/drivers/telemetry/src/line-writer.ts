@@ -19,7 +19,7 @@ const RETRY_MS = 50;
 const EXIT_MS = 500;
 
 /** The writers with waiting lines; they are flushed when the process ends. */
-const behind = new Set<LineWriter>();
+const writersWithBacklog = new Set<LineWriter>();
 let watchesExit = false;
 
 /**
@@ -68,7 +68,7 @@ export class LineWriter {
   private drain(): boolean {
     clearTimeout(this.retry);
     this.retry = undefined;
-    behind.delete(this);
+    writersWithBacklog.delete(this);
     if (this.fd === undefined) return this.drop("there is no file");
     this.unblock();
     try {
@@ -99,12 +99,12 @@ export class LineWriter {
 
   private tryLater(): true {
     this.retry = setTimeout(() => this.drain(), RETRY_MS).unref();
-    behind.add(this);
+    writersWithBacklog.add(this);
     if (!watchesExit) {
       watchesExit = true;
       process.on("exit", () => {
         const until = performance.now() + EXIT_MS;
-        for (const writer of [...behind]) writer.flush(until);
+        for (const writer of [...writersWithBacklog]) writer.flush(until);
       });
     }
     return true;

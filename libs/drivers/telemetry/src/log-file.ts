@@ -22,7 +22,7 @@ export interface LogFileOptions {
 }
 
 /** How often to check before a line whether the path still refers to the open file. */
-const LOOK_MS = 1_000;
+const PATH_CHECK_MS = 1_000;
 
 /**
  * A log file with a limited size. It is created again after another program has renamed, removed or truncated it (logrotate).
@@ -34,7 +34,7 @@ export class LogFile {
   private rotateAt: number;
   /** Devices and pipes have no size, and are not renamed. */
   private isRegular = false;
-  private lookedMs = -Infinity;
+  private pathCheckedMs = -Infinity;
   private problem = "";
 
   constructor(
@@ -48,12 +48,12 @@ export class LogFile {
     } catch {
       // The error shows when the file is opened.
     }
-    this.look();
+    this.checkPath();
   }
 
   /** Returns false if the line is certainly lost. */
   write(line: string): boolean {
-    if (performance.now() - this.lookedMs >= LOOK_MS) this.look();
+    if (performance.now() - this.pathCheckedMs >= PATH_CHECK_MS) this.checkPath();
     const bytes = Buffer.byteLength(line);
     if (this.isRegular && this.size > 0 && this.size + bytes > this.rotateAt) this.rotate();
     if (this.writer.fd === undefined) {
@@ -80,8 +80,8 @@ export class LogFile {
     }
   }
 
-  private look(): void {
-    this.lookedMs = performance.now();
+  private checkPath(): void {
+    this.pathCheckedMs = performance.now();
     const named = found(this.options.path);
     const open = this.writer.fd === undefined ? undefined : fstatSync(this.writer.fd);
     if (named !== undefined && open !== undefined && named.ino === open.ino && named.dev === open.dev) {

@@ -1,3 +1,4 @@
+// A parent is a trace context in which a caller has already decided to sample.
 import { RecentUsage } from "./recent-usage";
 
 const RECORDS_PER_TRACE = 4_000;

@@ -4,13 +4,13 @@ import type { FinishedSpan, Tracing } from "./telemetry";
 
 /** Which of a process's last spans are wanted. */
 export interface SpanQuery {
-  /** Samples for so long and returns only the spans of that time; 0 for those that are there. */
+  /** Samples for this long, and returns only the spans of that time. With 0, the spans that are already stored are returned. */
   sampleMs: number;
   /** Only spans of this trace; empty for all. */
   traceId: string;
 }
 
-/** Spans of requests that began in time may end a little later. */
+/** The additional wait for requests that began during the sampling, and end after it. */
 const GRACE_MS = 250;
 /** A sample must be answered before the connection is closed. */
 const SAMPLE_MS_MAX = 25_000;

@@ -15,8 +15,8 @@ export interface SpanSink {
   ended(span: FinishedSpan): void;
 }
 
-/** The place of a span that is created within the same process. */
-interface Above {
+/** The ids of a span's parent in the same process. */
+interface ParentIds {
   readonly traceId: string;
   readonly spanId: string;
 }
@@ -37,7 +37,7 @@ export class RecordedSpan implements Span {
   constructor(
     private readonly sink: SpanSink,
     private readonly name: string,
-    parent: string | Above,
+    parent: string | ParentIds,
     options?: SpanOptions,
   ) {
     const above = typeof parent === "string" ? parseTraceparent(parent) : parent;

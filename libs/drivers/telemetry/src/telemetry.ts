@@ -22,7 +22,7 @@ export interface ClientMetricsReceiver {
 export type AttributeValue = string | number | boolean;
 export type Attributes = Record<string, AttributeValue>;
 
-/** Who has a part in the work: OpenTelemetry's kinds of span. */
+/** OpenTelemetry's span kinds. */
 export type SpanKind = "internal" | "server" | "client" | "producer" | "consumer";
 
 /** A span that has ended, as processes hand it to `moldau trace`. */
@@ -37,7 +37,7 @@ export interface FinishedSpan {
   startMs: number;
   durationMs: number;
   attributes: Attributes;
-  /** Spans of other traces that this one has to do with, as traceparents. */
+  /** The related spans of other traces, as traceparents. */
   links: readonly string[];
   /** Why it failed; undefined if it did not. */
   error: string | undefined;
@@ -59,9 +59,12 @@ export interface SpanOptions {
 export interface Span {
   readonly traceparent: string;
   setAttribute(key: string, value: AttributeValue): void;
-  /** Names a span of another trace that this one has to do with. */
+  /** Adds a link to a related span of another trace. */
   link(traceparent: string): void;
-  /** Moves this span into another trace, below `parent`. Once others know its place it stays, and becomes a link. */
+  /**
+   * Moves this span into another trace, below `parent`. If it already has a parent, or other spans refer to it, it gets a link to
+   * `parent` instead.
+   */
   moveBelow(parent: string): void;
   /** Starts a span below this one. */
   child(name: string, options?: SpanOptions): Span;

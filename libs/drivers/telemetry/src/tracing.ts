@@ -122,7 +122,10 @@ export function startTracing(options: TracingOptions): RunningTracing {
       collector?.add(span);
     },
   };
-  /** Evenly spread in time, so that a busy process is not slowed down by being watched. */
+  /**
+   * Whether to sample a trace for `moldau trace` now. These samples are spread evenly in time, so that a busy process is not
+   * slowed down by being watched.
+   */
   const isWatched = (): boolean => {
     const nowMs = performance.now();
     if (nowMs > watchUntilMs) watchUntilMs = 0;

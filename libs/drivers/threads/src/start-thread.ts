@@ -21,6 +21,7 @@ export function startThread(
   return new Worker(file, { argv, ...common });
 }
 
+/** The file that runs a program: its bundle in a built package, or `run-source.cjs` when Moldau runs from its sources. */
 export function scriptOf({ bundle, source }: Bundle): { file: string; argv: string[] } {
   if (!__filename.endsWith(".ts")) return { file: join(__dirname, `${bundle}.cjs`), argv: [] };
   return { file: join(__dirname, "../run-source.cjs"), argv: [bundle, source] };

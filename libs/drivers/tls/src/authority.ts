@@ -39,7 +39,7 @@ export interface CertificateRequest {
 const DAY_MS = 86_400_000;
 const HOUR_MS = 3_600_000;
 
-/** Makes a CA of its own, valid for ten years if nothing else is said. EC P-256, as all keys made here. */
+/** Creates a self-signed CA, which is valid for ten years by default. Like all keys of this file, its key is EC P-256. */
 export async function createAuthority(name: string, days = 3650): Promise<CertificateAndKey> {
   const { publicKey, key } = await newKey();
   const request = { subject: name, days, isAuthority: true };
@@ -58,7 +58,7 @@ export function renewAuthority({ certificate, key }: CertificateAndKey, days = 3
   };
 }
 
-/** Makes a key, and a certificate for it that serves for servers and clients. Rejects with a TlsError. */
+/** Creates a key, and a certificate for it that is valid for server and client authentication. Rejects with a TlsError. */
 export async function issueCertificate(
   authority: CertificateAndKey,
   request: CertificateRequest,
@@ -104,7 +104,7 @@ function signed(
   const untilMs = Math.min(latestMs, (request.validFromMs ?? Date.now()) + (request.days ?? 365) * DAY_MS);
   const algorithm = algorithmOf(signer.key);
   const serial = randomBytes(16);
-  // Positive, without a leading zero.
+  // The serial number must be positive, and have no leading zero byte.
   serial[0] = (serial[0]! & 0x7f) | 0x40;
   const toBeSigned = der(
     TAG.sequence,
@@ -135,7 +135,7 @@ function algorithmOf(key: KeyObject): { hash: string | null; der: Buffer } {
   }
 }
 
-/** Until 2049 with two digits for the year, as RFC 5280 demands. */
+/** Encodes a time. Until 2049 the year has two digits, as RFC 5280 demands. */
 function time(ms: number): Buffer {
   const digits = `${new Date(ms).toISOString().replace(/\.\d+|[-:T]/g, "")}`;
   const isShort = digits < "2050";

@@ -2,8 +2,8 @@ import { createSecureContext, getCiphers } from "node:tls";
 import { TlsError } from "./tls-error";
 
 /**
- * First AES with 128 bits, which takes a quarter of the CPU less than 256 bits and is as safe in practice; then what else Java and OpenSSL
- * offer by default. All have forward secrecy.
+ * The default suites. AES-128 comes first, because it takes a quarter less CPU than AES-256, and is as safe in practice. The other
+ * defaults of Java and OpenSSL follow. All have forward secrecy.
  */
 const usual = [
   "TLS_AES_128_GCM_SHA256",
@@ -28,7 +28,7 @@ const SIGNAL = "TLS_EMPTY_RENEGOTIATION_INFO_SCSV";
 export function cipherList(suites: readonly string[]): string {
   if (suites.length === 0) return usual.join(":");
   const unknown = unknownSuites(suites);
-  // A list for Java may name suites that are out of date. One that is left is enough.
+  // A list for Java may name suites that are out of date. One known suite is enough.
   const known = suites.filter((suite) => suite !== SIGNAL && !unknown.includes(suite));
   if (known.length === 0) {
     throw new TlsError(
@@ -57,8 +57,8 @@ function isAccepted(name: string): boolean {
 }
 
 /**
- * OpenSSL's name for one of IANA's, which Kafka uses. Node takes IANA's names without complaint and then fails every handshake. Those of
- * TLS 1.3 are the same.
+ * Translates a suite's IANA name, which Kafka uses, to OpenSSL's. Node accepts IANA's names, but then fails every handshake. The
+ * names of TLS 1.3 suites need no translation.
  */
 function openSslName(name: string): string {
   const [, exchange, rest] = /^(?:TLS|SSL)_(.+)_WITH_(.+)$/.exec(name) ?? [];

@@ -12,9 +12,12 @@ import { TrustedConnections } from "./trusted-connections";
 import { WatchedFiles } from "./watched-files";
 
 export interface CredentialsOptions {
-  /** New connections use other certificates from now on. */
+  /** Called when the certificates for new connections have changed. */
   onChange?: ((credentials: Credentials) => void) | undefined;
-  /** What people have to know: changed files that cannot be used, a certificate that has expired. Each is reported once. */
+  /**
+   * Called with problems for the operator: changed files that cannot be used, a certificate that has expired. Each is reported
+   * once.
+   */
   onProblem?: ((problem: TlsError) => void) | undefined;
 }
 
@@ -30,7 +33,7 @@ interface Loaded {
   readonly digest: string;
 }
 
-/** A file that cannot be used may be half written: it is read once more before anybody hears of it. */
+/** A file that cannot be used may be half written: it is read again after this delay, before it is reported. */
 const RETRY_MS = 1_000;
 
 /**
@@ -61,7 +64,7 @@ export class Credentials {
     return this.loaded.context;
   }
 
-  /** What `context` was made of, for Node's servers, which make their own. */
+  /** The options of `context`, for Node's servers, which create their own context. */
   get contextOptions(): SecureContextOptions {
     return contextOptionsOf(this.loaded.pem, this.loaded.settings);
   }

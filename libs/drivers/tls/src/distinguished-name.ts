@@ -19,7 +19,7 @@ const TEXT_TAGS: ReadonlySet<number> = new Set([0x0c, 0x13, 0x14, 0x16, 0x1b, 0x
 
 /**
  * The subject of a certificate (DER) as Java prints it in RFC 2253, since principals and `ssl.principal.mapping.rules` are written
- * for that form: most specific attribute first, no space behind a comma, unusual attributes as number and hex.
+ * for that form: most specific attribute first, no space after a comma, unusual attributes as number and hex.
  * Source: X500Principal.getName.
  */
 export function distinguishedName(certificate: Uint8Array): string {

@@ -1,7 +1,10 @@
 import type { X509Certificate } from "node:crypto";
 import { childrenOf, oidOf, readDer } from "./der";
 
-/** Names do not decide this: a CA may have the name of a certificate that it issued, or of its own predecessor. */
+/**
+ * Checks the signature as well as the name, because a CA may have the name of a certificate that it issued, or of its own
+ * predecessor.
+ */
 export function isIssuedBy(certificate: X509Certificate, issuer: X509Certificate): boolean {
   return comparable(certificate.issuer) === comparable(issuer.subject) && certificate.verify(issuer.publicKey);
 }

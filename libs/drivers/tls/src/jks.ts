@@ -22,12 +22,18 @@ export function readJks(bytes: Buffer, { store, key = store }: StorePasswords): 
     if (!digest.digest().equals(bytes.subarray(end))) throw new StoreError("wrong-password");
   }
   let position = 4;
-  const integer = (): number => bytes.readUInt32BE((position += 4) - 4);
+  const integer = (): number => {
+    position += 4;
+    return bytes.readUInt32BE(position - 4);
+  };
   const take = (length: number): Buffer => {
     if (position + length > end) throw new StoreError("damaged");
     return bytes.subarray(position, (position += length));
   };
-  const skipText = (): void => void take(bytes.readUInt16BE((position += 2) - 2));
+  const skipText = (): void => {
+    position += 2;
+    take(bytes.readUInt16BE(position - 2));
+  };
   const version = integer();
   const certificate = (): X509Certificate => {
     // The type: X.509.

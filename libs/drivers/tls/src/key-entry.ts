@@ -78,10 +78,13 @@ export function preferredEntry(
 }
 
 const DAY_MS = 86_400_000;
-/** When people hear that a certificate will expire, in days before. */
+/** How many days before a certificate's expiry it is reported. */
 const NOTICE_DAYS = [1, 7, 30];
 
-/** What is to say about a certificate's time: it has expired, will soon, or has not begun. The text stays the same for days. */
+/**
+ * A warning if the certificate has expired, expires soon, or is not valid yet. The text stays the same for days, so that it is
+ * logged rarely.
+ */
 export function validityNotice(certificate: CertificateSummary, nowMs: number): string | undefined {
   const { subject, validFromMs, expiresAtMs } = certificate;
   const date = (ms: number) => `${new Date(ms).toISOString().slice(0, 16).replace("T", " ")} UTC`;

@@ -150,7 +150,7 @@ async function privateKeyIn(bag: Bag, { store, key = store }: StorePasswords): P
   });
 }
 
-/** What cannot be decrypted was encrypted with another password, as far as one can know. */
+/** Reports a failed decryption as a wrong password, which is its most likely cause. */
 function wrongPassword(error: unknown): never {
   throw error instanceof StoreError ? error : new StoreError("wrong-password");
 }

@@ -48,8 +48,8 @@ export function contextOptionsOf(pem: PemCredentials, { protocols, cipherSuites 
 }
 
 /**
- * Older versions in a list are left out, as Java does by default since 2021. So is a version for which no suite is listed: Node would use its
- * default suites for it.
+ * The range of TLS versions. Versions before 1.2 are left out, as Java does by default since 2021. So is a version for which no
+ * suite is listed: Node would use its default suites for it.
  */
 function versions(
   protocols: readonly string[],

@@ -18,7 +18,7 @@ export interface StoreContent {
 }
 
 export interface StorePasswords {
-  /** Undefined leaves out what can be left out: the check whether the file is complete. */
+  /** The store's password. If it is undefined, the integrity check of the file is skipped. */
   readonly store: string | undefined;
   /** Default: the store's. */
   readonly key?: string | undefined;

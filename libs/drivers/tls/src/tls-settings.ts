@@ -67,7 +67,7 @@ export function tlsSettingsOf(read: (key: string) => string | undefined): TlsSet
   };
 }
 
-/** Brokers have these keys, clients have not: they may change their names. */
+/** An unset key allows the change, because only brokers have the `ssl.allow.*.changes` keys. */
 function isAllowed(value: string | undefined): boolean {
   return value?.toLowerCase() !== "false";
 }

@@ -4,7 +4,7 @@ import { timerMs } from "@moldau/base";
 
 /** Changes come in groups: several files, or one that is written in pieces. */
 const SETTLE_MS = 200;
-/** A directory may never come to rest, for example with a log in it. */
+/** The longest delay of a check. A directory may change continuously, for example if it contains a log file. */
 const SETTLE_MS_MAX = 800;
 /** Network file systems report no changes, and a link may lead to another directory. */
 const POLL_MS = 60_000;

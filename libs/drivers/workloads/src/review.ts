@@ -1,3 +1,4 @@
+// Reviews the workloads (queries and connectors) of a restored cluster: supplies the records that `reviewRestore` requests.
 import {
   type Findings,
   type RestoredContents,
@@ -14,7 +15,7 @@ export interface RestoredCluster extends RestoredContents {
 /** An app supplies the reader of SQL's command topic, so that no role depends on SQL. A string tells why it failed. */
 export type LoadSql = () => Promise<{ readRestoredQueries(records: readonly TextRecord[]): RestoredQueries | string }>;
 
-/** Only reads. The restore must write the findings' records and markers before any service can use the topics. */
+/** This function only reads. The restore must write the findings' records and markers before any service can use the topics. */
 export async function reviewWorkloads(cluster: RestoredCluster, loadSql?: LoadSql): Promise<Findings> {
   const review = reviewRestore(cluster);
   for (;;) {

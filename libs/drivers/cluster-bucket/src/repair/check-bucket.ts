@@ -86,13 +86,13 @@ export async function checkBucket(check: BucketCheck): Promise<CheckReport> {
 
 /**
  * Guesses from a topic's settings whether the bucket holds a copy of it, instead of tiered segments. The segments of earlier
- * releases do not show their mode. A wrong `true` would have a restore compact a history.
+ * releases do not show their mode. After a wrong `true`, a restore would compact the records of a tiered topic.
  */
 export function isCopied(topic: string, configs: ReadonlyMap<string, string>): boolean {
   return isInternalTopic(topic) || configs.get("cleanup.policy")?.includes("compact") === true;
 }
 
-/** Returns undefined if a controller has changed the objects meanwhile. */
+/** Checks the owner and both copies of the state. Returns undefined if a controller has changed them meanwhile. */
 async function checkCluster(check: BucketCheck): Promise<CheckedCluster | undefined> {
   const { store, action, signal } = check;
   const former = await findOwner(store, { signal });

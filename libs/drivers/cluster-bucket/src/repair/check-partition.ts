@@ -27,7 +27,7 @@ export interface PartitionCheck extends CheckOptions {
   readonly topic: string;
   readonly isCompacted: boolean;
   readonly generation: number;
-  /** Without it, only the manifest, its pages, the last index and the list of objects are read. */
+  /** If this is false, only the manifest, its pages, the last index and the list of objects are read. */
   readonly readsRecords: boolean;
   readonly lostEndOf?: LostEndFinder | undefined;
 }
@@ -96,7 +96,7 @@ async function checkOnce(check: PartitionCheck): Promise<CheckedPartition> {
   return { findings, losses, manifest, version, reader };
 }
 
-/** `replaced` has all entries of the manifest if one of them has changed. */
+/** Checks and repairs the segments. `replaced` is the manifest's new list of segments, or undefined if none has changed. */
 async function checkSegments(
   reader: PartitionReader,
   manifest: Manifest,
@@ -125,12 +125,15 @@ async function checkSegments(
     if (outcome === "lost") losses.push(loss);
     if (outcome !== "abandoned") continue;
     if (index === "undecided") await rebuildIndex(reader, { ...place, outcomesAt: assumeAborted });
-    else (replaced ??= [...segments])[at] = await abandonSegment(reader, place);
+    else {
+      replaced ??= [...segments];
+      replaced[at] = await abandonSegment(reader, place);
+    }
   }
   return { findings, losses, replaced };
 }
 
-/** A manifest that `isUnreadable` is intact, and must not be replaced. */
+/** `isUnreadable` means that the manifest is archived or has a later format. It is intact then, and must not be replaced. */
 async function readManifest({ store, partition, signal }: PartitionCheck): Promise<{
   version: string | null;
   manifest?: Manifest;

@@ -28,7 +28,7 @@ import {
 export interface ReaderOptions extends CallOptions {
   readonly store: Pick<ObjectStore, "location" | "get" | "put" | "list">;
   readonly partition: BucketPartition;
-  /** Without it, rebuilt objects stay in memory, where the later steps of a verification find them. */
+  /** If this is false, rebuilt objects stay in memory, where the later steps of a verification find them. */
   readonly writes: boolean;
 }
 
@@ -129,13 +129,13 @@ export class PartitionReader {
     try {
       const value = this.unwritten.get(key) ?? (await store.get(key, { range, signal }));
       const listedBytes = this.listing.get(key)?.sizeBytes ?? 0;
-      // A cut response must not cause the replacement of an intact object.
+      // A truncated response must not cause the replacement of an intact object.
       if (value && range && value.length < Math.min(range.length, listedBytes - range.offset)) {
         throw new ObjectStoreError("unavailable", `${store.location} returned only a part of ${key}`);
       }
       return value ? { ok: true, value } : { ok: false, defect: MISSING };
     } catch (error) {
-      // A broker's store is of another bundle, so `instanceof` would not recognize its errors.
+      // A broker's store comes from another JavaScript bundle, so `instanceof` would not recognize its errors.
       if ((error as Partial<ObjectStoreError>).reason === "archived") return { ok: false, defect: ARCHIVED };
       throw error;
     }

@@ -1,4 +1,5 @@
-// A tail has the records after an open transaction, which a clean stop cannot add to the manifest. See `latestTail`.
+// A tail is an object with the records that follow an open transaction. A clean stop uploads it, but cannot add it to the
+// manifest. See `latestTail`.
 import { batchesOf, lastOffset } from "@moldau/record-batch";
 import {
   asAborted,

@@ -1,4 +1,5 @@
-// Brings the partitions in the bucket into a state from which a new cluster can continue.
+// Closes the partitions in the bucket: brings them into a state from which a new cluster can continue. A position is the committed
+// offset or the share state of a group. A correction is a record that lowers ("cuts") a position to the restored end of its partition.
 import type { Uuid } from "@moldau/base";
 import {
   ConfigResourceType,
@@ -170,7 +171,7 @@ async function restorePartition(place: PartitionPlace, review: Review, options: 
   return outcome;
 }
 
-/** The steps that a preview shares with a restore, so that both report the same. They write only with a generation. */
+/** Runs the steps that a preview shares with a restore, so that both give the same report. They write only if `generation` is set. */
 async function examine(
   place: PartitionPlace,
   { lostEndOf, correct }: Review,
@@ -224,7 +225,10 @@ async function open(
   return discards ? undefined : StoredPartition.read(place);
 }
 
-/** The markers come first, because an offset that a transaction commits may need a correction too. */
+/**
+ * Appends the missing transaction markers and the corrections. The markers come first, because an offset that a transaction
+ * commits may need a correction too.
+ */
 async function appendCorrections(
   stored: StoredPartition,
   { index, correct }: { index: SegmentIndex; correct: Correct },

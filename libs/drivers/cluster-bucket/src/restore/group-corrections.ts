@@ -3,7 +3,7 @@ import { type EncodedRecord, type GroupRecord, groupRecords } from "@moldau/prot
 import type { Commit } from "@moldau/restore";
 import type { LoggedRecord } from "./committed-records";
 
-/** A position that was after the end of its partition. */
+/** A group's offset that was beyond the restored end of its partition, and was lowered to that end. */
 export interface CutOffset {
   readonly group: string;
   readonly topic: string;
@@ -13,7 +13,7 @@ export interface CutOffset {
 }
 
 export interface Corrections {
-  /** Share groups have none. */
+  /** The committed offsets in the log. Share groups have none. */
   readonly commits?: readonly Commit[];
   readonly records: readonly EncodedRecord[];
   readonly cutOffsets: readonly CutOffset[];
@@ -51,7 +51,7 @@ export async function groupCorrections(
         commits.push({ offset: Number(offset), metadata, commitTimestamp, ...decoded.key });
       if (end === undefined) records.push({ key, value: null });
       else if (offset > end) {
-        // Without the leader epoch, which would make the consumer detect a truncation.
+        // The new record omits the leader epoch, which would make the consumer detect a truncation.
         records.push(groupRecords.write("OffsetCommit", decoded.key, { offset: end, metadata, commitTimestamp }, 3));
         cutOffsets.push({ ...decoded.key, from: Number(offset), to: end });
       }

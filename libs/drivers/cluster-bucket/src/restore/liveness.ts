@@ -11,8 +11,11 @@ import { FORCE_KEY, OVERLAY_KEY } from "../settings";
 const HEARTBEAT_KEY = "cluster/heartbeat";
 const INTERVAL_MS_MIN = 2000;
 const INTERVAL_MS_MAX = 10_000;
-/** A restore looks twice in each interval, so the owner may miss one heartbeat. */
-const SILENT_LOOKS = 5;
+/**
+ * The number of polls without a change after which the owner counts as stopped. There are two in each interval, so it may miss
+ * one heartbeat.
+ */
+const SILENT_POLLS = 5;
 /** A controller of release 2e6674d7 sends no heartbeats, and reads the owner once a minute. */
 const PROBE_MS = 70_000;
 
@@ -67,11 +70,11 @@ async function isWritten(
 ): Promise<boolean> {
   let before = await fingerprintOf(store, { signal });
   // One change proves nothing, because the last request of a lost cluster can take effect late.
-  for (let silentLooks = 0, changes = 0; changes < 2;) {
+  for (let silentPolls = 0, changes = 0; changes < 2;) {
     await sleep(intervalMs / 2, { signal });
     const now = await fingerprintOf(store, { signal });
-    if (now !== before) [before, silentLooks, changes] = [now, 0, changes + 1];
-    else if (++silentLooks === SILENT_LOOKS) return false;
+    if (now !== before) [before, silentPolls, changes] = [now, 0, changes + 1];
+    else if (++silentPolls === SILENT_POLLS) return false;
   }
   return true;
 }
@@ -88,7 +91,7 @@ async function respondsToProbe(store: ObjectStore, { signal }: CallOptions): Pro
     });
   const former = await read();
   const state = former?.owner.state;
-  // That release never replaces a damaged owner.
+  // A release without heartbeats never replaces a damaged owner.
   if (!state) return false;
   const next = { ...former.owner, state: { ...state, offset: state.offset - 1 } };
   if (!(await swapOwner(store, { former, next, signal }))) return true;
@@ -100,7 +103,10 @@ async function respondsToProbe(store: ObjectStore, { signal }: CallOptions): Pro
   }
 }
 
-/** The manifests reveal brokers that run without a controller, and releases that send no heartbeats. */
+/**
+ * Returns a text that changes while a cluster writes to the bucket. The sizes of the manifests reveal brokers that run without a
+ * controller, and releases that send no heartbeats.
+ */
 async function fingerprintOf(store: ObjectStore, options: CallOptions): Promise<string> {
   let manifestBytes = 0;
   for await (const { sizeBytes } of store.list(MANIFESTS_PREFIX, options)) manifestBytes += sizeBytes;

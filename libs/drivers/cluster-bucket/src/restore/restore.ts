@@ -4,7 +4,7 @@
  *    that the former cluster has stopped.
  * 2. Raise the generation of the bucket's owner. The former controllers can no longer upload their state.
  * 3. Raise the generation of each manifest. The former leaders can no longer change the partition.
- * 4. Cut the positions of groups to the ends, by appending records to the coordinators' partitions in the bucket.
+ * 4. Lower the offsets of groups to the restored end offsets, by appending records to the coordinators' partitions in the bucket.
  * 5. Stop connectors and inconsistent queries, and skip schema ids, by appending records to the topics of their services.
  * 6. Write the metadata. The brokers then register, and continue from the bucket as every leader with an empty log does.
  *
@@ -48,7 +48,7 @@ const REHEARSAL_NOTE =
 /** @throws BucketError if it cannot succeed, and ObjectStoreError if the store fails */
 export async function restore(cluster: NewCluster, options: RestoreOptions): Promise<RestoreReport> {
   const { store, signal } = options;
-  // Each of the concurrent requests listens to it.
+  // Each of the many concurrent requests adds a listener to the signal.
   if (signal) setMaxListeners(0, signal);
   const { clusterId } = cluster;
   const isReadOnly = options.settings.hasOverlay;

@@ -1,4 +1,5 @@
-// Reviews the services' topics in the bucket, and writes what stops a workload or skips schema ids.
+// Reviews the topics of the SQL, Connect and registry services in the bucket, and appends the records that stop a workload (a query
+// or a connector) or skip schema ids.
 import { createHash } from "node:crypto";
 import type { NodeId, Uuid } from "@moldau/base";
 import { type MetadataImage, type MetadataRecord, record, workloadsOf } from "@moldau/metadata";
@@ -16,7 +17,7 @@ import type { ClosedPartitions, ClosingOptions } from "./close-partitions";
 import { committedRecords } from "./committed-records";
 import { StoredPartition } from "./stored-partition";
 
-/** The partitions must be closed. A repetition stops nothing less, and skips further ids. */
+/** Call this after `closePartitions`. A repeated call stops at least the same workloads, and skips further schema ids. */
 export async function settleWorkloads(
   image: MetadataImage,
   former: Pick<ClosedPartitions, "byTopic"> & { reports: readonly ProgressReport[] },
@@ -74,7 +75,10 @@ export async function settleWorkloads(
   return findings;
 }
 
-/** An empty topic. Its id is derived, so that a controller that continues the restore chooses the same one. */
+/**
+ * The metadata records of an empty topic that serves as a marker. Its id is a hash, so that a controller that continues the
+ * restore chooses the same one.
+ */
 export function markerRecords(
   name: string,
   { formerClusterId, brokers }: { formerClusterId: string; brokers: readonly NodeId[] },

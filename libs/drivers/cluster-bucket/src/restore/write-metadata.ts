@@ -44,7 +44,7 @@ export async function writeMetadata(
   await log.write([...entry, restoringRecord(false)]);
 }
 
-/** All other records replace what they find. */
+/** Whether an earlier attempt has written this topic or ACL. Other records can be repeated, because they replace the earlier value. */
 function isDuplicate(image: MetadataImage, { name, value }: MetadataRecord): boolean {
   if (name === "TopicRecord") return image.topicsById.has(value.topicId);
   return name === "AccessControlEntryRecord" && image.acls.has(value.id);

@@ -188,7 +188,10 @@ async function decodeRecords(name: string, entry: Uint8Array): Promise<MetadataR
   return records;
 }
 
-/** Nodes register again, and a restored cluster has its own claim. It does inherit the deleted topics. */
+/**
+ * Whether the record belongs in the uploaded state. Nodes register again, and a restored cluster has its own claim. It does
+ * inherit the deleted topics.
+ */
 function isState({ name, value }: MetadataRecord): boolean {
   const inBucket = name === "ConfigRecord" && recordPolicyOf(value)?.inBucket;
   if (inBucket === "nothing" || inBucket === "position") return false;
@@ -201,7 +204,7 @@ function hasCredentials({ name, value }: MetadataRecord): boolean {
   return name === "UserScramCredentialRecord" || name === "DelegationTokenRecord";
 }
 
-/** It uses the global timer, which the simulation replaces. */
+/** Yields to the event loop. It uses the global timer, which the simulation replaces. */
 function nextIteration(): Promise<void> {
   return new Promise((resolve) => setImmediate(resolve));
 }

@@ -1,3 +1,5 @@
+// Uploads the cluster's metadata (its "state") to the bucket. A lasting change is one that a restore must not miss; see
+// `isLasting`.
 import { type Clock, timerMs } from "@moldau/base";
 import type { BucketClaim, MetadataDelta, MetadataImage } from "@moldau/metadata";
 import type { ObjectStore } from "@moldau/object-store";

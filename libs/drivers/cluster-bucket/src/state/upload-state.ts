@@ -66,7 +66,7 @@ export function objectionOf(owner: Owner, { image, claim }: Claimant): UploadOut
   return owner.generation > claim.generation || isBucketAhead(owner.state, image) ? { kind: "behind" } : undefined;
 }
 
-/** Without an owner and a state, the ids of its topics show whether the bucket belongs to this cluster. */
+/** If the bucket has neither an owner nor a state, the topic ids in its manifests show whether it belongs to this cluster. */
 async function objectionOfManifests(
   store: ObjectStore,
   { image, claim, acceptsEmpty, signal }: Claimant,
@@ -90,7 +90,10 @@ async function objectionOfManifests(
   return undefined;
 }
 
-/** With a wrong URL or an unmounted folder, brokers would hide the history, and move new records to the wrong place. */
+/**
+ * Throws if the cluster has used a bucket before. With a wrong URL or an unmounted folder, brokers would hide the history, and
+ * move new records to the wrong place.
+ */
 function requireFirstBucket({ location }: ObjectStore, image: MetadataImage): void {
   const used = bucketLocationOf(image);
   if (used === undefined) return;

@@ -45,7 +45,7 @@ class BatchWorker {
     const worker = (this.#worker ??= this.#start());
     // Keeps the process alive until the response has arrived.
     worker.ref();
-    // Usually the batch lies in shared memory, so it has to be copied. That happens only now, so that waiting jobs take no
+    // The batch is usually a view of a larger buffer, so it has to be copied. That happens only now, so that waiting jobs take no
     // memory.
     const bytes = job.isOwned ? job.work.bytes : Uint8Array.from(job.work.bytes);
     worker.postMessage({ ...job.work, bytes }, [bytes.buffer as ArrayBuffer]);

@@ -22,12 +22,12 @@ import { inWorker } from "./batch-worker";
  * batches, and a small one may decompress to megabytes, so whatever exceeds this goes to the worker.
  */
 const LOOP_BYTES = 512 * 1024;
-/** The lower limit for codecs that search long for matches: some compress 1 MB per second. */
+/** Replaces `LOOP_BYTES` for codecs that search long for matches: some compress 1 MB per second. */
 const LOOP_BYTES_SLOW = 16 * 1024;
 /** Reading this many records takes about 5 ms. */
 const LOOP_RECORDS = 100_000;
 
-/** `prepareBatch`; synchronous for a small batch. */
+/** Runs `prepareBatch`: synchronously for a small batch, and otherwise in the worker. */
 export function prepareForAppend(work: AppendWork): PreparedBatch | Promise<PreparedBatch> {
   const { bytes, rules, codec, level } = work;
   // A batch that exceeds the topic's limit, or is too short to be one, is rejected without decompressing it.
@@ -54,7 +54,10 @@ async function prepareInWorker(work: AppendWork): Promise<PreparedBatch> {
   return prepared;
 }
 
-/** `findRecord`; synchronous for a small batch. Throws, or rejects with, a CompressionError or CorruptBatchError. */
+/**
+ * Runs `findRecord`: synchronously for a small batch, and otherwise in the worker. Throws, or rejects with, a CompressionError or
+ * CorruptBatchError.
+ */
 export function findInBatch(work: RecordSearch): FoundRecord | undefined | Promise<FoundRecord | undefined> {
   const { bytes, maxBytes = DEFAULT_MAX_DECOMPRESSED_BYTES } = work;
   const find = () => inWorker({ ...work, kind: "find" }) as Promise<FoundRecord | undefined>;
@@ -63,7 +66,7 @@ export function findInBatch(work: RecordSearch): FoundRecord | undefined | Promi
   return smallFirst(bytes, maxBytes, (most) => findRecord({ ...work, maxBytes: most }, decompress), find);
 }
 
-/** `decompress`; synchronous if the result is small. */
+/** Runs `decompress`: synchronously if the result is small, and otherwise in the worker. */
 export function unpack(codec: number, bytes: Uint8Array, maxBytes: number): Uint8Array | Promise<Uint8Array> {
   return smallFirst(
     bytes,
@@ -73,7 +76,7 @@ export function unpack(codec: number, bytes: Uint8Array, maxBytes: number): Uint
   );
 }
 
-/** `rewriteBatch`; synchronous for a small batch. The cursor must not be used afterwards. */
+/** Runs `rewriteBatch`: synchronously for a small batch, and otherwise in the worker. The cursor must not be used afterwards. */
 export function rewrite(
   records: RecordCursor,
   stays: Uint8Array,
@@ -87,6 +90,7 @@ export function rewrite(
   return inWorker({ kind: "rewrite", header, bytes, stays, deleteHorizonMs }, isOwned) as Promise<Uint8Array>;
 }
 
+/** Tries the work on the event loop with at most `LOOP_BYTES` of output, and repeats it `elsewhere` if that is too little. */
 function smallFirst<T>(
   bytes: Uint8Array,
   maxBytes: number,
@@ -107,7 +111,7 @@ function recordCount(bytes: Uint8Array): number {
   return readInt32(bytes, Layout.recordCount);
 }
 
-/** Levels above the codec's default. */
+/** Whether the level is slower than the codec's default. For LZ4, that is every level except 9. */
 function isSlow(codec: number, level: number | undefined): boolean {
   if (level === undefined) return false;
   if (codec === Codec.lz4) return level !== 9;

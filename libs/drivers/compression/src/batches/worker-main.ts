@@ -51,8 +51,8 @@ function movable(bytes: Uint8Array): Uint8Array<ArrayBuffer> {
   return isOwn ? new Uint8Array(buffer) : Uint8Array.from(bytes);
 }
 
-// Large batches of one client must not take the processor from others. Linux sets the priority of a thread; where it would be that of the
-// process, it stays.
+// Large batches of one client must not take the processor from others. Only Linux sets the priority of a single thread.
+// Elsewhere the call would lower that of the whole process.
 if (process.platform === "linux") setPriority(10);
 
 parentPort?.on("message", (work: Work) => {

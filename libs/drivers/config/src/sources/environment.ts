@@ -39,8 +39,9 @@ const KAFKA = "KAFKA_";
 const BITNAMI = "KAFKA_CFG_";
 /** What the images of Kafka say about themselves. These variables are no settings. */
 const aboutImages = /^KAFKA_(VERSION|HOME|(BASE|CONF|MOUNTED_CONF|VOLUME|DATA)_DIR|CONF_FILE|DAEMON_\w+|ENABLE_KRAFT)$/;
-/** For Java, its logging, and the images' start scripts. */
-const javas = /^KAFKA_((HEAP|JMX|LOG4J|JVM_PERFORMANCE|GC_LOG)_OPTS|OPTS|(LOG4J|TOOLS_LOG4J|JMX|DEBUG)_\w+|CLASSPATH)$/;
+/** The variables that configure Java, its logging, and the images' start scripts. */
+const javaVariables =
+  /^KAFKA_((HEAP|JMX|LOG4J|JVM_PERFORMANCE|GC_LOG)_OPTS|OPTS|(LOG4J|TOOLS_LOG4J|JMX|DEBUG)_\w+|CLASSPATH)$/;
 /** The system properties in KAFKA_OPTS that take effect. */
 const readProperties = [JAAS_FILE_PROPERTY, "org.apache.kafka.sasl.oauthbearer.allowed.urls"];
 const clusterIds = ["CLUSTER_ID", "KAFKA_CLUSTER_ID", "KAFKA_KRAFT_CLUSTER_ID", "KAFKA_CFG_CLUSTER_ID"];
@@ -57,7 +58,7 @@ export function settingsOfEnvironment(env: Environment, hasMountedFile = false):
   const notes: string[] = [];
   const settings: (Setting & { variable: string })[] = [];
   const forJava: string[] = [];
-  const strangers: string[] = [];
+  const unknownVariables: string[] = [];
   for (const [variable, value] of variables) {
     if (!variable.startsWith(KAFKA) || aboutImages.test(variable) || clusterIds.includes(variable)) continue;
     if (isSecretsVariable(variable) || isBitnamiVariable(variable) || variable === INITIAL_CONTROLLERS) continue;
@@ -66,12 +67,12 @@ export function settingsOfEnvironment(env: Environment, hasMountedFile = false):
     if (variable === "KAFKA_OPTS") {
       const options = javaOptions(value);
       const others = options.filter((option) => !readProperties.some((name) => option.startsWith(`-D${name}=`)));
-      // Without their values, which may be passwords.
+      // The note names the options without their values, which may be passwords.
       const names = others.map((option) => option.replace(/=.*/s, "")).join(" ");
       if (others.length > 0) forJava.push(others.length === options.length ? variable : `${names} in ${variable}`);
       continue;
     }
-    if (javas.test(variable)) {
+    if (javaVariables.test(variable)) {
       forJava.push(variable);
       continue;
     }
@@ -79,14 +80,14 @@ export function settingsOfEnvironment(env: Environment, hasMountedFile = false):
     if (variable.startsWith(BITNAMI) && value === "") continue;
     if (isKeyOfKafka(key) || nearestName(key, brokerConfigDefinitions.keys())) {
       settings.push({ key, value, variable, where: `environment ${variable}` });
-    } else strangers.push(variable);
+    } else unknownVariables.push(variable);
   }
   settings.sort((a, b) => Number(a.variable.startsWith(BITNAMI)) - Number(b.variable.startsWith(BITNAMI)));
   if (forJava.length > 0)
     notes.push(
       `${forJava.join(", ")}: no effect, Moldau does not run on Java; configure logging with moldau.log.level`,
     );
-  if (strangers.length > 0) notes.push(`${strangers.join(", ")}: no effect, Kafka has no such keys`);
+  if (unknownVariables.length > 0) notes.push(`${unknownVariables.join(", ")}: no effect, Kafka has no such keys`);
 
   const isImage = settings.length > 0 || hasMountedFile;
   const id = variables.find(([variable, value]) => isImage && clusterIds.includes(variable) && value.trim() !== "");

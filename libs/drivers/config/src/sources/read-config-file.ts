@@ -7,7 +7,7 @@ import { parseYaml } from "./parse-yaml";
 
 export interface ConfigFile {
   readonly entries: PropertiesEntry[];
-  /** What the file's writer may have meant otherwise. */
+  /** Warnings about lines that are probably not parsed as their author intended. */
   readonly hints: readonly { readonly text: string; readonly line: number }[];
 }
 
@@ -32,7 +32,7 @@ export function readConfigFile(path: string): ConfigFile {
   return { entries, hints: hintsAbout(text) };
 }
 
-/** Java reads a backslash as an escape sign, with which people reckon neither in paths of Windows nor before a blank. */
+/** Java reads a backslash as an escape character, which users do not expect in Windows paths or before a trailing space. */
 function hintsAbout(text: string): ConfigFile["hints"] {
   return text.split(/\r\n|\r|\n/).flatMap((content, i) => {
     const line = i + 1;

@@ -21,12 +21,12 @@ const heldHere = new Map<string, { users: Set<string>; taken: Promise<Release> }
  * Keeps other processes out of a directory. The kernel holds a lock on Kafka's lock file, `.lock`, of the kind that Kafka uses:
  * it ends with the process, applies to every container of the machine and every client of an NFS 4 server, and excludes Apache
  * Kafka. The file's text also names the process. That is for people, for earlier releases, and for systems without such locks
- * (macOS, Windows, no koffi). Without a lock of the kernel:
- * - The text's process had one: taken. On FUSE, virtiofs, 9p and NFS with `nolock` only if it was on this machine.
- * - The text's process runs here (pid and start time): rejected.
- * - It has ended, or another process has its pid: taken.
- * - It has another host name, on a local disk of macOS or Windows: judged by its pid, as above.
- * - It belongs to another host or container: rejected. An operator has to check, and to remove `.lock`.
+ * (macOS, Windows, no koffi). If no kernel lock is held, that text decides:
+ * - Its process had a kernel lock: the lock is taken. On FUSE, virtiofs, 9p and NFS with `nolock`, it must have run on this machine.
+ * - Its process runs here (same pid and start time): the call is rejected.
+ * - Its process has ended, or another process has its pid: the lock is taken.
+ * - It has another host name, on a local disk of macOS or Windows: the pid decides, as above.
+ * - Its process belongs to another host or container: the call is rejected. An operator has to check, and to remove `.lock`.
  *
  * Two machines with the same host name cannot be told apart by the text of releases before this lock.
  * @throws DirectoryInUseError if another process holds the lock, or may hold it
@@ -99,7 +99,7 @@ async function takeByKernel(directory: string, path: string, calls: Kernel): Pro
   throw new DirectoryInUseError(directory, "another process");
 }
 
-/** Processes that do not lock files may have replaced the file meanwhile. */
+/** Whether `path` still names this file. A process that takes no kernel lock may have replaced it meanwhile. */
 async function isAt(file: fs.FileHandle, path: string): Promise<boolean> {
   const [mine, there] = await Promise.all([
     file.stat(),
@@ -165,7 +165,10 @@ async function setAside(path: string, judged: string): Promise<void> {
   await fs.rm(aside, { force: true });
 }
 
-/** Checks a lock that the kernel has granted, or does not support, because the text may be from a process without a lock of the kernel. */
+/**
+ * Throws unless the process that the lock file names has ended. A kernel lock does not prove that, because that process may hold
+ * none.
+ */
 async function refuseUnlessEnded(found: Holder, me: Holder, directory: string): Promise<void> {
   const sharing = () => sharingOf(directory);
   // The kernel has granted the lock to this process, so the holder has ended, unless it is on another machine whose locks this

@@ -12,7 +12,7 @@ const queues = new WeakMap<Disk, DescriptorQueue>();
  * closed and calls wait in order.
  */
 export class DescriptorQueue {
-  /** Each closes some idle files. */
+  /** One function for each file cache, which closes some of its idle files. */
   readonly caches = new Set<() => Promise<unknown>>();
   readonly #openMax: number;
   #openCount = 0;

@@ -45,7 +45,7 @@ export class DiskReserve {
   #bytesUntilMeasurement = Infinity;
   #measuring: Promise<void> | undefined;
   #isFull = false;
-  /** Unknown at the start. */
+  /** Whether the reserve file exists; undefined at the start, and after a failed write of it. */
   #hasFile: boolean | undefined;
   #blockedWrites = 0;
 
@@ -137,7 +137,7 @@ export class DiskReserve {
       this.#reserveBytes = reserveBytes >= 0 ? reserveBytes : defaultBytes;
       this.#usableBytes = space.usableBytes;
     }
-    // An eighth, because several brokers may write to the same file system.
+    // The next measurement follows after an eighth of the spare space, because several brokers may write to the same file system.
     this.#bytesUntilMeasurement = Math.max(MEASURE_BYTES_MIN, (this.#usableBytes - this.#reserveBytes) / 8);
     this.#update();
   }

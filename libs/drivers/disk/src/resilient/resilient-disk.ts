@@ -30,7 +30,7 @@ export interface FileCache {
 }
 
 /**
- * A disk whose calls wait for conditions that pass, so that an error means that the disk has failed:
+ * A disk whose calls wait until temporary conditions end, so that an error means that the disk has failed:
  * - No file descriptor is free (EMFILE, ENFILE): idle files are closed.
  * - The file is open, on Windows and on its network shares (EPERM, EBUSY): it is closed, or another program is given time to close it.
  * - The file system is full (ENOSPC, EDQUOT): the reserve file is deleted, and the call waits for space. A failed `sync` is never
@@ -43,7 +43,7 @@ export class ResilientDisk implements Disk {
   readonly #disk: Disk;
   readonly #options: ResilientDiskOptions;
   readonly #descriptors: DescriptorQueue;
-  /** The longest path first, because one directory may be inside another. */
+  /** The reserves, with the longest path first, because one directory may be inside another. */
   readonly #reserves: readonly DiskReserve[];
   readonly #open = new Map<number, { path: string; reserve: DiskReserve | undefined }>();
   #cache: FileCache | undefined;
@@ -73,7 +73,7 @@ export class ResilientDisk implements Disk {
     return this.#reserves.find(({ directory }) => isWithin(absolute, directory));
   }
 
-  /** For a stop: from now on, a write fails if deleting the reserve file does not free enough space. */
+  /** Prepares a stop: from now on, a write fails if deleting the reserve file does not free enough space. */
   stopWaitingForSpace(): void {
     this.#waitsForSpace = false;
   }

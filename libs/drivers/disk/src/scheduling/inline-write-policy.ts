@@ -9,7 +9,7 @@ export const LARGEST_INLINE_WRITE_BYTES = 384 * 1024;
  * that returned its free memory to its host, or if the page cache must be cleared first.
  */
 const EXPENSIVE_MS = 0.35;
-/** How much is used of the room that the kernel leaves before it makes writers wait for the disk. */
+/** Synchronous writes stop at this share of the dirty pages at which the kernel begins to make writers wait for the disk. */
 const SAFE_SHARE = 0.6;
 
 /** The pages in the page cache that are not on the disk, in any unit. */

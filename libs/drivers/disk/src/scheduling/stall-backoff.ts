@@ -1,8 +1,8 @@
 /** An operation in memory takes microseconds; one that took this long has waited for the disk. */
 const SLOW_MS = 20;
 /**
- * A thread also stands still while another process, a container's CPU limit or a virtual machine's host has its processor. A delay below
- * this, after so many quick operations in a row, is taken for that: a disk that is behind delays the next operations too.
+ * A thread also stands still while another process, a container's CPU limit or a virtual machine's host has its processor. A shorter
+ * delay after `QUICK_IN_ROW` quick operations counts as such a preemption, because a slow disk would delay the next operations too.
  */
 const PREEMPTED_MS = 100;
 const QUICK_IN_ROW = 100;

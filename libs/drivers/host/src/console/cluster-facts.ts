@@ -1,5 +1,7 @@
-// Collects the facts of all processes. Gateways also deposit theirs with two other nodes, for two reasons: a gateway
-// needs no RPC listener at which it could be asked, and a lost service must still be missed after a gateway's restart.
+// Collects the facts of all processes: the inputs of the health checks and of the pipeline graph. A deposit is a copy of a process's
+// facts that another node, its keeper, holds.
+// Gateways also deposit theirs with two other nodes, for two reasons: a gateway needs no RPC listener at which it could be asked,
+// and a lost service must still be reported after a gateway's restart.
 import { randomUUID } from "node:crypto";
 import { BoundedMap, type Clock, type NodeId } from "@moldau/base";
 import { SERVICE_REPORT_INTERVAL_MS } from "@moldau/extensions";
@@ -17,7 +19,7 @@ export interface ProcessPart {
 }
 
 interface Deposit extends ProcessPart {
-  /** Differs for each start of a process. */
+  /** Identifies one run of the depositing process. */
   id: string;
   /** The load of a gateway that cannot be asked, for the console. */
   report?: ProcessReport | undefined;
@@ -35,7 +37,7 @@ interface Surroundings {
 /** A missing response makes the cluster's health unknown, so a busy process gets some time. */
 const RESPONSE_MS = 4_000;
 const KEEPERS = 2;
-/** Clients are deposited less often than services, and the more rarely the more there are, to bound the cost. */
+/** Facts about clients are deposited less often than services. The interval grows with their number, to bound the cost. */
 const CLIENTS_INTERVAL = { baseMs: 5_000, perFlowMs: 10 };
 const DEPOSITS_MAX = 64;
 const FRESH_MS = 4 * SERVICE_REPORT_INTERVAL_MS;

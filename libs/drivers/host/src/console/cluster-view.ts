@@ -35,9 +35,9 @@ export interface ClusterViewParts {
 /** `kept`: the reports that other processes have deposited. */
 type OwnReport = ProcessReport & { pipeline?: ProcessPart[]; kept?: ProcessReport[] };
 
-const ANSWER_MS = 2_000;
+const RESPONSE_MS = 2_000;
 const POLL_MS = 20;
-/** A shorter step would say little; a timer may also fire just before its time. */
+/** A shorter sampling step is joined with the next one. It would say little, and a timer may fire just before its time. */
 const STEP_MS_MIN = 1_000;
 // The ids of Kafka's SecurityProtocol.
 const SSL = 1;
@@ -82,7 +82,7 @@ export class ClusterView {
     if (controllers.length > 0) this.controllerIds = controllers.map(({ id }) => id).filter((id) => id >= 0);
   }
 
-  /** Steps end at multiples of their length by the wall clock, in all processes alike. */
+  /** Samples the load after each step of `STEP_MS`. Steps are aligned to the wall clock, so that all processes sample together. */
   startSampling(): void {
     const { clock } = this.parts;
     const startMs = clock.monotonicMs();
@@ -104,7 +104,7 @@ export class ClusterView {
     return part === "pipeline" ? { pipeline: await this.facts.parts(), ...report } : report;
   }
 
-  /** True also while the metadata are unknown. */
+  /** Whether the cluster enforces ACLs. It is also true while the metadata is unknown. */
   async mayEnforceAcls(): Promise<boolean> {
     const image = (await this.observer())?.image;
     return image === undefined || image.offset < 0 || clusterAclPolicy(image) !== undefined;
@@ -132,7 +132,7 @@ export class ClusterView {
       });
   }
 
-  /** A node that does not respond, or whose release has no reports, is left out. */
+  /** Collects the reports of all processes. A node that does not respond, or whose release has no reports, is left out. */
   async reports(part: ReportPart): Promise<ProcessReport[]> {
     const others = (await this.nodes()).filter(
       ({ nodeId, state }) => !this.ownIds.includes(nodeId) && state !== "fenced",
@@ -141,7 +141,7 @@ export class ClusterView {
       try {
         const { report } = await this.parts.peers
           .node(nodeId)
-          .report({ part }, { ...noContext, deadlineMs: ANSWER_MS });
+          .report({ part }, { ...noContext, deadlineMs: RESPONSE_MS });
         return [JSON.parse(report) as OwnReport];
       } catch {
         return [];
@@ -178,7 +178,7 @@ export class ClusterView {
       log: telemetry.log,
       onControllers: (controllers) => this.learnControllers(controllers),
     });
-    for (let waitedMs = 0; !this.ownObserver.caughtUp && waitedMs < ANSWER_MS; waitedMs += POLL_MS)
+    for (let waitedMs = 0; !this.ownObserver.caughtUp && waitedMs < RESPONSE_MS; waitedMs += POLL_MS)
       await delay(POLL_MS);
     return this.ownObserver;
   }

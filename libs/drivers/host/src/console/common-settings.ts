@@ -22,7 +22,7 @@ const OF_POLICY = [
   ["super.users", "superUsers"],
   ["allow.everyone.if.no.acl.found", "opensUncovered"],
 ] as const;
-/** Enough to notice a difference, and too few to confirm a guessed secret. */
+/** The hexadecimal digits of a digest: enough to notice a difference, and too few to confirm a guessed secret. */
 const DIGEST_DIGITS = 4;
 
 export function settingDigests(

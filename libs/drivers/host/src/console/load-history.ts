@@ -12,7 +12,7 @@ const topicCounter = (name: string) => `kafka_server_brokertopicmetrics_${name}_
 /** How fast counters grow, by key. Counters that are 0 take no memory. */
 class Rates {
   private totals = new Map<string, number>();
-  /** Per second, during the last step; only of counters that grew. */
+  /** The growth per second during the last step, for each counter that grew. */
   byKey = new Map<string, number>();
   sum = 0;
 
@@ -90,7 +90,7 @@ export class LoadHistory {
     return { recordsIn: of(this.recordsIn), bytesIn: of(this.bytesIn), bytesOut: of(this.bytesOut) };
   }
 
-  /** Per second, for the counter of requests to the object store that has these labels. */
+  /** The rate of object store requests with these labels, per second. */
   storeRateOf(labels: readonly string[]): number {
     return this.storeRequests.byKey.get(labels.join(" ")) ?? 0;
   }
@@ -111,7 +111,7 @@ export class LoadHistory {
     return { clients: { ...clients, cache: { hits, savedBytes } } };
   }
 
-  /** Only produce requests: fetches and joins wait on purpose. */
+  /** The 99th percentile of the Produce latency. Other requests are left out, because fetches and joins wait on purpose. */
   private produceP99Ms(): number | null {
     const buckets = [...this.requests.byKey].filter(([key]) => key.startsWith("Produce "));
     let left = 0.99 * buckets.reduce((sum, [, rate]) => sum + rate, 0);

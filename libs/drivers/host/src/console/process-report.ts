@@ -7,7 +7,7 @@ import { tieringReport } from "./tiering-report";
 
 const READINGS_A_TURN = 5_000;
 
-/** Computed only when a console asks. A part that this release does not know is left empty. */
+/** Builds the requested part of a process's report for the console. A part that this release does not know is left empty. */
 export async function processReport(
   part: string,
   { nodeIds, metrics, history }: { nodeIds: number[]; metrics: Metrics; history: LoadHistory },

@@ -9,7 +9,10 @@ const M_TRIM_THRESHOLD = -1;
 const M_MMAP_THRESHOLD = -3;
 /** What an arena may keep at its end. */
 const KEPT_BYTES = 4 * 1024 * 1024;
-/** Fixing one threshold fixes both. Smaller blocks, such as all of `BufferPool`, are to be reused instead of mapped each time. */
+/**
+ * Setting either threshold stops glibc from adjusting both. Smaller blocks, such as all of `BufferPool`, are to be reused instead
+ * of mapped each time.
+ */
 const MAPPED_BYTES = 8 * 1024 * 1024;
 const EVERY_MS = 10_000;
 /** A busy process would need the pages again at once, so it returns them only in every 30th round. */

@@ -4,8 +4,9 @@ import { type ClusterShape, planTopology } from "../topology";
 
 const attempts = 50;
 /**
- * Together with the cluster's ports above it, this lies below the range from which Linux takes the ports of outgoing connections
- * (32,768 on). A free port in that range could be taken by a connection before its process listens on it.
+ * The range for the first port. With the cluster's other ports above it, it stays below the range from which Linux takes the
+ * ports of outgoing connections (32,768 on). A free port in that range could be taken by a connection before its process listens on
+ * it.
  */
 const lowest = 10_000;
 const highest = 22_000;

@@ -17,7 +17,7 @@ export type FromParent =
   | { type: "reopenLog" };
 export type FromChild =
   | { type: "status"; id: number; notReady: string[]; addresses: string[]; warnings?: string[]; metrics: string }
-  /** A part of the metrics; the status answer contains the last part. */
+  /** A part of the metrics; the status response contains the last part. */
   | { type: "metrics"; id: number; text: string }
   | { type: "traces"; id: number; spans: FinishedSpan[] }
   | { type: "report"; id: number; report: ProcessReport }
@@ -50,7 +50,10 @@ export function linkToParent(handlers: {
     if (process.connected) process.send?.(message, undefined, undefined, sent);
     else sent?.();
   };
-  /** Returns the last part. Sending them in parts avoids blocking the process while everything is encoded. */
+  /**
+   * Sends all parts of the metrics except the last, which it returns. Sending parts avoids blocking the process while everything
+   * is encoded.
+   */
   const sendParts = async (id: number, metrics: string): Promise<string> => {
     let at = 0;
     for (; at + PART_LENGTH < metrics.length; at += PART_LENGTH) {

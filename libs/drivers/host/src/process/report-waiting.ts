@@ -6,7 +6,7 @@ const REASONS_MAX = 3;
 
 interface Waiting {
   notReady(): Promise<readonly string[]> | readonly string[];
-  /** Gets what a long start is waiting for. */
+  /** Receives a line that says what a long start is waiting for. */
   report(text: string): void;
 }
 

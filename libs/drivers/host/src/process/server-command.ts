@@ -69,7 +69,7 @@ export async function serverCommand(args: string[], options: ServerCommandOption
   const overrides = new Map([...(values.override ?? []), ...(values.option ?? [])].map((item) => splitOption(item)));
   if (values.roles) overrides.set("process.roles", values.roles);
   const loaded = loadConfig({ file, readsMountedFile: true, env: process.env, overrides, strict: values.strict });
-  // A program with some of the roles runs just what it is named after.
+  // Only the program with all four roles translates a Kafka configuration. The others run just the role that they are named after.
   const given = options.roles.length === 4 && isOfKafka(loaded) ? nodeOfKafka(loaded) : loaded;
   const names = given.isSet("process.roles") ? given.list("process.roles") : [...options.defaultRoles];
   const roles = names.map((name) => {
@@ -82,7 +82,7 @@ export async function serverCommand(args: string[], options: ServerCommandOption
     return role;
   });
   if (roles.length === 0) {
-    // A file of Kafka 3 with ZooKeeper has no roles, and other keys that say so.
+    // A configuration for Kafka 3 with ZooKeeper has no roles. The messages about its other keys explain that.
     const hints = given.mistakes().map((mistake) => `\n${mistake}`);
     throw new UsageError(
       `no role to run: give --roles or process.roles; see ${options.program} --help${hints.join("")}`,

@@ -7,7 +7,7 @@ const TLS_RECORD = 0x16;
 /** How long a connection may say nothing. Unit: ms. */
 const SILENCE_MS = 5_000;
 
-/** Who may read what the admin port says beyond being alive and ready. */
+/** Controls access to the admin port's metrics and traces. The liveness and readiness probes are open to everyone. */
 export interface AdminAccess {
   /** The server that accepts the connections of `http`, with or without TLS. */
   listener(http: Server): Server;

@@ -21,7 +21,7 @@ export interface ClusterSecurity {
   started(): void;
   /** Call it when the metadata name the cluster. From then on certificates for other clusters are rejected, whatever this node's own says. */
   joined(clusterId: string): void;
-  /** Logs it, once a minute at most. */
+  /** Logs a rejected connection or call, at most once a minute for each reason and address. */
   onRefused(refusal: Refusal): void;
   close(): void;
 }
@@ -40,7 +40,7 @@ const CHECK_MS = 2_000;
 
 /**
  * Decides how a node is protected, and reads its certificate. An open node is logged as a warning at each start. Rejects with a
- * ConfigError if the node may not start so.
+ * ConfigError if the node must not start with this configuration.
  */
 export async function openClusterSecurity(options: ClusterSecurityOptions): Promise<ClusterSecurity> {
   const { config, log } = options;
@@ -92,7 +92,7 @@ export async function openClusterSecurity(options: ClusterSecurityOptions): Prom
   return { protection, tls, starting, started, joined, onRefused, close: certificate.close };
 }
 
-/** The certificate in a folder as it is now. After a change that cannot be used, the former one stays. */
+/** Loads the certificate in a folder, and reloads it when its files change. If the new files are unusable, the previous one stays. */
 async function followedCertificate(
   folder: string,
   { nodeId, roles, config, log, metrics, checkMs = CHECK_MS }: ClusterSecurityOptions,
@@ -130,7 +130,8 @@ async function followedCertificate(
       const closed = connections.trust(now.credentials.trusted);
       if (closed > 0) log.info({ closed }, "a CA is no longer trusted, so the other nodes must authenticate again");
     } catch (error) {
-      // Files that are replaced one after the other do not fit together for a moment: it counts when it is still so at the next check.
+      // Files that are replaced one after the other mismatch for a moment. So an error is logged only if it recurs at the next
+      // check, and only once.
       const { message } = error as Error;
       if (complaint === message) log.warn(`the previous certificate stays in use: ${message}`);
       complaint = complaint === message || complaint === `${message} (logged)` ? `${message} (logged)` : message;

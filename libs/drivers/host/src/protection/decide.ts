@@ -13,7 +13,7 @@ export type Protection =
   | { readonly kind: "stores"; readonly listener: string; readonly hasPlaintextControllers: boolean }
   /** The node is a whole cluster. Its secured listener serves administrators, and no other nodes. */
   | { readonly kind: "single-node"; readonly listener: string }
-  /** Everybody who reaches the ports may do everything; `because` says who decided that. */
+  /** Anyone who reaches the ports has full access. `because` is the reason, and `where` names what is exposed. */
   | { readonly kind: "open"; readonly because: string; readonly where: string };
 
 interface NamedProtocol {
@@ -103,7 +103,7 @@ function isSingleNode(config: ConfigReader): boolean {
   return own.some(({ host }) => isLoopback(only.host) || only.host === host || only.host === hostname());
 }
 
-/** The ports of this node that others than clients use, and that other machines can reach. */
+/** Describes this node's RPC and admin ports, if other machines can reach them. */
 function exposedPorts(config: ConfigReader): string[] {
   const rpc = parseListeners("listeners", config.list("listeners")).find(({ name }) => name === "RPC");
   const admin = adminAddress(config);

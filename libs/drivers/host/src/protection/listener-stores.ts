@@ -13,7 +13,7 @@ const anyNode: NodeIdentity = {
 
 /**
  * Why the stores of these listeners cannot stand in for node certificates; undefined if they can. Every certificate that the truststore
- * accepts gets all internal calls. Kafka grants the same at an SSL listener, but only if there is no authorizer.
+ * accepts may make all internal calls. Kafka grants the same at an SSL listener, but only if there is no authorizer.
  */
 export function storesProblem(
   config: Pick<Config, "string" | "text" | "isSet">,

@@ -24,7 +24,10 @@ export function withNodeId(config: LoadedConfig, roles: readonly string[]): Load
   return withSettings(config, settings);
 }
 
-/** A move fails a request of a client that does not retry, so it is the default only for gateways that 0.4 could not run. */
+/**
+ * Enables gateway balancing by default for ephemeral and pooled gateways, which release 0.4 could not run. Other gateways keep it
+ * off, because moving a client that does not retry fails one of its requests.
+ */
 export function withBalancingDefault(config: LoadedConfig, roles: readonly string[]): LoadedConfig {
   const key = "moldau.gateway.balance.enable";
   if (!roles.includes("gateway") || config.isSet(key)) return config;

@@ -41,9 +41,9 @@ export interface NodeRegistrationOptions {
   clusterId?: string;
   /** The epoch in the clean-shutdown marker; -1 if the last stop was not clean (KIP-966). */
   previousNodeEpoch?: number;
-  /** Starts that ended before they had an epoch. They lost no data either. */
+  /** The earlier starts that ended before they were registered. Like a clean stop, they have lost no data. */
   previousIncarnationIds?: readonly Uuid[];
-  /** The logs that have lost records nevertheless. */
+  /** The logs that have lost records, even if the last stop was clean. */
   lostLogs?: RegisterNodeRequest["lostLogs"];
   hasCopiedDirs?: boolean | undefined;
   /** What the controller compares with its metadata log. `onRollback` is called if the log lacks it. */
@@ -154,7 +154,7 @@ export function advertisedAddress(config: Pick<Config, "given">, listener: Liste
   return { name, host: isEveryAddress(host) ? ownHostName() : host, port };
 }
 
-/** A marker repeats a real address, since consoles of earlier releases take it for a listener. */
+/** The node's fixed markers (see `node-markers.ts`). Each repeats a real address, because earlier consoles show it as a listener. */
 function markersOf(
   config: Pick<Config, "number" | "string" | "boolean">,
   roles: readonly string[],
@@ -326,7 +326,7 @@ class Registration implements NodeRegistration {
         this.#options.appliedMetadata?.onRollback();
         return false;
       }
-      // The other rejections pass without the operator.
+      // The other rejections are retried, because they can end without an operator's help.
       const level = reply.errorCode === KafkaError.INVALID_REGISTRATION ? "error" : "info";
       telemetry.log[level]({ error: kafkaErrorName(reply.errorCode) }, this.#trouble);
       return false;

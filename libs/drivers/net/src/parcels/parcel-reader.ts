@@ -1,3 +1,4 @@
+// A parcel is a length-prefixed run of bytes on a bulk lane; `parcel.ts` has the format. A pipe here is a kernel pipe, pipe(7).
 import type { BufferPool } from "@moldau/base";
 import type { StreamReader } from "../frame-reader";
 import { type KernelPipe, systemCalls } from "../system-calls";
@@ -24,7 +25,7 @@ type State = { at: "header"; filled: number } | InPipe | InMemory | { at: "close
  * - any -> closed
  *
  * Node tells that a socket is readable only by reading from it. So while a parcel goes into a pipe, Node gets room for a single byte;
- * that byte is written to the pipe, and all that has arrived behind it follows by `splice`.
+ * that byte is written to the pipe, and all that has arrived after it follows by `splice`.
  */
 export class ParcelReader implements StreamReader {
   private state: State = { at: "header", filled: 0 };

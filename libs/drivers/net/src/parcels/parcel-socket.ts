@@ -77,7 +77,7 @@ export class ParcelSocket {
     writeAtEndOfTurn(this.flush);
   }
 
-  /** Sends a sign of life, unless other bytes wait to be sent. */
+  /** Sends a keep-alive, unless other bytes wait to be sent. */
   ping(): void {
     if (this.unsent.size === 0) this.send([{ length: 0, isPassedOn: false, pieces: [] }]);
   }

@@ -1,8 +1,8 @@
 import { Lent, type Piece } from "@moldau/base";
 
 /**
- * A parcel is a run of bytes behind a header of four bytes, big-endian: its length, and in the highest bit whether the receiver only
- * passes it on to another socket. A header with the length 0 is a sign of life.
+ * A parcel is a run of bytes after a header of four bytes, big-endian: its length, and in the highest bit whether the receiver only
+ * passes it on to another socket. A header with the length 0 is a keep-alive.
  */
 export const HEADER_BYTES = 4;
 const PASSED_ON = 2 ** 31;
@@ -18,7 +18,10 @@ export interface OutgoingParcel extends ParcelHeader {
   readonly pieces: readonly Piece[];
 }
 
-/** A parcel that has arrived. `giveBack` frees what its pieces lie in; for a parcel that is passed on, that call is required. */
+/**
+ * A parcel that has arrived. `giveBack` frees the memory or the kernel pipes of its pieces; for a parcel that is passed on, that
+ * call is required.
+ */
 export class ReceivedParcel extends Lent {
   /** One piece of memory, unless the parcel is passed on. */
   readonly pieces: Piece[] = [];

@@ -1,4 +1,4 @@
-/** Handshakes that may begin at the same time, as a part of a second's. */
+/** The handshakes of this many seconds may begin at the same time. */
 const BURST_SECONDS = 0.05;
 
 /**

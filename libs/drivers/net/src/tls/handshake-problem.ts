@@ -2,7 +2,7 @@
 
 import { unexpectedProxyHeader } from "../proxy/proxy-header";
 
-/** What a client sent first on a port with TLS, if that is no TLS. */
+/** Describes the first bytes on a TLS port if they are not a TLS handshake; otherwise returns undefined. */
 export function notTls(first: Uint8Array): string | undefined {
   // A TLS record with a handshake message.
   if (first[0] === 0x16) return undefined;

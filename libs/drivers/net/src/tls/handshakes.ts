@@ -101,7 +101,7 @@ export class Handshakes {
     });
   }
 
-  /** Ends those that have taken too long. Without a deadline, a handshake counts as idle time. */
+  /** Ends the handshakes that have taken too long. Without a deadline, a handshake counts as idle time. */
   sweep(nowMs: number, { loginTimeoutMs, maxIdleMs }: Pick<Limits, "loginTimeoutMs" | "maxIdleMs">): void {
     const [timeoutMs, key] =
       loginTimeoutMs < Infinity ? [loginTimeoutMs, "moldau.login.timeout.ms"] : [maxIdleMs, "connections.max.idle.ms"];
@@ -111,7 +111,7 @@ export class Handshakes {
     }
   }
 
-  /** Ends those of one port, or all. */
+  /** Ends the handshakes of one port, or of all ports. */
   close(localPort?: number): void {
     for (const handshake of this.underWay) {
       if (localPort === undefined || handshake.localPort === localPort) handshake.fail("the port was closed");

@@ -6,7 +6,7 @@ import { AcceptedTlsSocket, type DirectReads, TLS_ERROR_EVENT } from "../node-in
 /** Up to this size pieces of a response are joined, so that they share TLS records and system calls. */
 const JOIN_BYTES = 16 * 1024;
 /**
- * Longer answers are encrypted this much at a time, each part when the system has taken the one before it: so only this much lies in
+ * Longer responses are encrypted this much at a time, each part when the system has taken the one before it: so only this much lies in
  * memory twice, and other connections get their turn.
  */
 const SLICE_BYTES = 512 * 1024;
@@ -27,7 +27,10 @@ interface Target {
   read?: (arrived: Arrived) => boolean;
 }
 
-/** For the first bytes after the handshake, since Node asks for memory before it. It is free again when the read is over. */
+/**
+ * Receives the first bytes after the handshake, because Node requests that memory before there is a reader. It is free after each
+ * read.
+ */
 const early = Buffer.allocUnsafeSlow(64 * 1024);
 
 /** The server's side of TLS over an accepted connection. Where it can, it decrypts straight into the memory of its requests. */
@@ -75,7 +78,7 @@ export class SecureSocket extends AcceptedTlsSocket {
   private writeAll(pieces: readonly Uint8Array[], done: Done): void {
     let next = 0;
     let position = 0;
-    // A write that the system takes at once calls back before it returns: a loop instead of a recursion.
+    // A write that the system takes at once calls back before it returns, so a loop avoids deep recursion.
     let isInLoop = false;
     let isTaken = true;
     const advance: Done = (error) => {
@@ -108,7 +111,7 @@ function arrived({ read }: Target, bytes: number, buffer: Uint8Array): boolean {
   return read !== undefined && read(buffer === early ? early.subarray(0, bytes) : bytes);
 }
 
-/** Joins neighbours that are small. */
+/** Joins adjacent small chunks. */
 function joined(chunks: readonly Chunk[]): Uint8Array[] {
   const pieces: Uint8Array[] = [];
   let small: Uint8Array[] = [];

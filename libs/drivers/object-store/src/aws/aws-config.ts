@@ -35,7 +35,7 @@ export class AwsConfig {
     return this.namedProfile ?? "default";
   }
 
-  /** Without the config file, whose roles and tokens then do not apply. */
+  /** Returns these settings without the config file, whose roles and tokens then do not apply. */
   withoutConfigFile(): AwsConfig {
     return new AwsConfig(this.env, new Map(), this.credentials);
   }

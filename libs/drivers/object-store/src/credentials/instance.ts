@@ -23,7 +23,7 @@ export function instanceUrlOf(config: AwsConfig): URL {
   return endpointUrlOf(endpoint, "AWS_EC2_METADATA_SERVICE_ENDPOINT");
 }
 
-/** The variable of the process covers the default address too, whichever environment the caller has passed. */
+/** For the default address, AWS_EC2_METADATA_DISABLED in `process.env` also counts, whichever environment the caller has passed. */
 export function isInstanceRoleDisabled(config: AwsConfig): boolean {
   const isSet = (value = "") => !["", "false"].includes(value.trim().toLowerCase());
   const isDefault = config.setting("ec2_metadata_service_endpoint") === undefined;

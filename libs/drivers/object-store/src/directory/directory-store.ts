@@ -200,7 +200,10 @@ export function directoryStore(location: string, disk: Disk = nodeDisk, { isShar
   };
 }
 
-/** Size and modification time would miss a change within one tick of the file system's clock. */
+/**
+ * An object's version is the hash of its content. Size and modification time would miss a change within one tick of the file
+ * system's clock.
+ */
 function versionOf(bytes: Uint8Array): string {
   return createHash("sha256").update(bytes).digest("hex");
 }

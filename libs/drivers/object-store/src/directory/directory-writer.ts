@@ -125,10 +125,16 @@ export class DirectoryWriter {
   private async syncNames(path: string): Promise<void> {
     await syncName(this.disk, path);
     let folder = dirname(path);
-    while (folder.length > this.root.length) await this.disk.syncDirectory((folder = dirname(folder)));
+    while (folder.length > this.root.length) {
+      folder = dirname(folder);
+      await this.disk.syncDirectory(folder);
+    }
     if (this.isRootDurable) return;
     // This user may not be allowed to open the folders above the root.
-    while (folder !== dirname(folder)) await this.disk.syncDirectory((folder = dirname(folder))).catch(() => undefined);
+    while (folder !== dirname(folder)) {
+      folder = dirname(folder);
+      await this.disk.syncDirectory(folder).catch(() => undefined);
+    }
     this.isRootDurable = true;
   }
 

@@ -19,7 +19,10 @@ export async function trustIncluding(bundlePath: string): Promise<tls.SecureCont
   return tls.createSecureContext({ ca: [...new Set([...(await defaultCertificates()), ...bundle])] });
 }
 
-/** The option `ca` replaces these, so they have to be listed again. Node can list them itself from version 22.15. */
+/**
+ * The CAs that Node trusts. The option `ca` replaces them, so they have to be listed again. Node can list them itself from
+ * version 22.15.
+ */
 async function defaultCertificates(): Promise<readonly string[]> {
   const listed = (tls as { getCACertificates?(): string[] }).getCACertificates?.();
   if (listed) return listed;

@@ -91,7 +91,10 @@ export class S3Client {
     let { checksum } = this;
     let headers = await this.headersOf(request, checksum);
     for (let attempt = 1, corrections = 0; ;) {
-      if (checksum !== this.checksum) headers = await this.headersOf(request, (checksum = this.checksum));
+      if (checksum !== this.checksum) {
+        checksum = this.checksum;
+        headers = await this.headersOf(request, checksum);
+      }
       const credentials = await this.settings.credentials.get(signal);
       const { endpoint } = this;
       const scope = {

@@ -8,7 +8,10 @@ type Message =
   | { type: "result"; id: number; value: unknown }
   | { type: "failure"; id: number; kind: FailureKind; reason: FailureReason | undefined; message: string };
 
-/** Handles a call from the other thread. It gives away the memory behind returned bytes, or a result's `memory`. */
+/**
+ * Handles a call from the other thread. The buffer of returned bytes, or the `memory` field of a result, is transferred to that
+ * thread.
+ */
 export type Handler = (method: string, args: unknown[], signal: AbortSignal) => unknown;
 
 /** Calls in both directions between two threads. An argument that is an `ArrayBuffer` moves to the other thread. */

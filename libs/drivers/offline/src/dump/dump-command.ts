@@ -100,7 +100,7 @@ function optionsOf(flags: Flags, name: string): DumpOptions {
   };
 }
 
-/** undefined if no decoder was requested. */
+/** Returns undefined if no decoder was requested. */
 function printerFor(flags: Flags): RecordPrinter | undefined {
   if (flags.offsetsDecoder === true) return asGroupRecord;
   if (flags.transactionLogDecoder === true) return asTransactionRecord;

@@ -34,7 +34,7 @@ export class Findings {
   /** An offset and the one that follows it. */
   readonly gaps = new PairsByFile();
 
-  /** Newest first where Kafka's tool prints them so. */
+  /** The report. As in Kafka's tool, index mismatches and gaps are printed in reverse order. */
   *lines(): Generator<DumpLine, void> {
     for (const [file, pairs] of this.indexMismatches.files()) {
       yield err(`Mismatches in :${file}`);

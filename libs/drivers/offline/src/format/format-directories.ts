@@ -11,7 +11,7 @@ export const BOOTSTRAP_FILE = "bootstrap.checkpoint";
 
 export interface FormatPlan {
   readonly directories: readonly string[];
-  /** One of them. */
+  /** The one of `directories` that holds the metadata log. */
   readonly metadataDirectory: string;
   readonly clusterId: Uuid;
   readonly nodeId: number;
@@ -40,12 +40,12 @@ export function formatDirectories(plan: FormatPlan): string[] {
       mkdirSync(directory, { recursive: true });
       if (directory === plan.metadataDirectory) {
         const facts = { epoch: 0, kraftVersion: 0, nowMs: plan.nowMs };
-        // Whoever can read the keys of accounts can try passwords.
+        // Only the owner may read the file, because its SCRAM keys allow passwords to be guessed offline.
         replace(join(directory, BOOTSTRAP_FILE), kafkaSnapshot(plan.records, facts), 0o400);
       }
       const { clusterId, nodeId, newUuid, nowMs } = plan;
       const meta = writeMetaProperties({ clusterId, nodeId, directoryId: newUuid() }, new Date(nowMs).toISOString());
-      // Last, because it is what makes a directory a formatted one.
+      // meta.properties is written last, because it marks the directory as formatted.
       replace(join(directory, META_PROPERTIES_FILE), Buffer.from(meta), 0o644);
     } catch (error) {
       throw new OfflineError(`${directory} cannot be formatted: ${(error as Error).message}`);

@@ -155,7 +155,7 @@ function startProblems(file: string): string[] {
   }
 }
 
-/** The levels that the cluster begins with. The quorum decides about its own, and Moldau's own feature is always on. */
+/** The levels that the cluster begins with. It omits kraft.version, which the quorum decides, and Moldau's own features. */
 function levelsOf(given: readonly string[]): ReadonlyMap<string, number> {
   const levels = new Map([...clusterFeatures].map(([name, { initial }]) => [name, initial]));
   for (const text of given) {

@@ -70,7 +70,7 @@ export function readMetadataLog(directory: string): KafkaMetadata {
   return { records: collected.finish(), endOffset: offset, epoch };
 }
 
-/** undefined for a snapshot without its footer: the node stopped while writing it. */
+/** Returns undefined for a snapshot without its footer: the node stopped while writing it. */
 function readSnapshot(path: string): MetadataRecord[] | undefined {
   const records: MetadataRecord[] = [];
   let whole = false;

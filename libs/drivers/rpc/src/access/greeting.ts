@@ -1,12 +1,13 @@
 import type { TLSSocket } from "node:tls";
 
 /**
- * What the roles speak inside TLS (ALPN). After the handshake the server sends one line, empty if the caller is welcome, otherwise the
- * reason, and then HTTP/2 begins. Without it, a rejected caller would see only that the connection was closed: with TLS 1.3 its own
+ * The ALPN protocol between roles. After the handshake the server sends a greeting: one line, which is empty if it accepts the
+ * caller, and otherwise has the reason. Then HTTP/2 begins.
+ * Without that line, a rejected caller would see only that the connection was closed: with TLS 1.3 its own
  * handshake is over before the server has seen its certificate.
  */
 export const ROLES_PROTOCOL = "moldau";
-/** A bulk lane: the same line, and then its preface instead of HTTP/2. */
+/** The ALPN protocol of a bulk lane. The greeting is followed by the lane's preface instead of HTTP/2. */
 export const BULK_PROTOCOL = "moldau-bulk";
 /** Plain gRPC, for tools. */
 const GRPC_PROTOCOL = "h2";
@@ -20,7 +21,7 @@ export function greet(socket: TLSSocket, refusal: string | undefined, done: () =
   socket.write(`${line}\n`, done);
 }
 
-/** Reads the line; what follows it is in the socket's buffer again. Rejects if the connection ends before. */
+/** Reads the greeting, and returns later bytes to the socket's buffer. Rejects if the connection ends first. */
 export function readGreeting(socket: TLSSocket): Promise<string> {
   return new Promise((resolve, reject) => {
     let read = Buffer.alloc(0);

@@ -11,9 +11,9 @@ export interface DialSecurity {
   readonly protocol: string;
   /** `host:port`, for messages. */
   readonly peer: string;
-  /** Who should be there, at the time of the call. */
+  /** Returns the node id and the roles that the peer's certificate must have. */
   expected(): Expected;
-  /** Who is there. */
+  /** Receives the peer's identity once both sides have accepted each other. */
   onIdentity(identity: NodeIdentity, certificate: CertificateFacts): void;
   onRefused(refusal: Refusal): void;
 }
@@ -48,7 +48,7 @@ function handshake(below: Socket, { tls, protocol }: DialSecurity): Promise<TLSS
       socket: below,
       secureContext: tls.context,
       ALPNProtocols: [protocol],
-      // Judged by the caller, by role and cluster instead of the host name.
+      // `secureDialled` checks the certificate, by role and cluster instead of the host name.
       rejectUnauthorized: false,
       checkServerIdentity: () => undefined,
     });

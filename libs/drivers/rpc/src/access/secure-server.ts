@@ -8,7 +8,7 @@ import type { Caller } from "../connections/served-connections";
 import { judge } from "./peer-certificate";
 import { HANDSHAKE_MS, tlsServer } from "./tls-server";
 
-/** Handshakes at the same time; one more ends the oldest of the address that has most. */
+/** The limit on concurrent handshakes. A further one ends the oldest handshake of the address that has the most. */
 const HANDSHAKES_MAX = 256;
 /** Time between two handshakes, each of which takes about a millisecond of CPU. Peers above the rate wait. Unit: ms. */
 const PACE_MS = 4;
@@ -44,7 +44,7 @@ export function secureConnections(
     socket.on("error", ignore);
     const peer = peerOf(socket);
     const below = done(peer);
-    // Something else than a process of a cluster or a tool for gRPC, or one that has gone already.
+    // The peer is neither a node nor a gRPC tool, or it has already disconnected.
     if (!socket.alpnProtocol || below === undefined) return void socket.destroy();
     const verdict = judge(socket, tls);
     if ("identity" in verdict) {
@@ -60,7 +60,7 @@ export function secureConnections(
     const { remoteAddress } = socket;
     const peer = peerOf(socket);
     done(peer);
-    // Who disconnects at once is a port check.
+    // A peer that disconnects at once is only checking the port.
     if (remoteAddress === undefined || (error as NodeJS.ErrnoException).code === "ECONNRESET") return;
     onRefused({ by: "us", peer, reason: `the TLS handshake failed: ${error.message}` });
   });
@@ -85,7 +85,7 @@ export function secureConnections(
   };
 }
 
-/** Whoever fills the places loses them, not the processes that come from elsewhere. */
+/** The oldest socket of the address that has the most, so that one address cannot displace the nodes at others. */
 function oldestOfMost(sockets: Iterable<Socket>): Socket {
   const byAddress = new Map<string | undefined, Socket[]>();
   for (const socket of sockets) {

@@ -10,16 +10,18 @@ export interface BulkLaneOptions {
   /** Counts the lanes of a pipe, from 1. Frames name it, so that none gets the parcels of another lane. */
   readonly number: number;
   readonly wire: WireOptions;
-  /** The caller's first bytes. The other end answers with a sign of life. */
+  /** The caller's first bytes. The other end responds with a keep-alive. */
   readonly preface?: Uint8Array;
   readonly pipes?: KernelPipes;
   closed?(reason: string): void;
 }
 
 /**
- * One end of a bulk lane: a second connection beside a pipe, for the bytes of records. HTTP/2 copies every byte twice at each end, and
- * cannot send from a file. The lane decides nothing. Each frame on the pipe lists its parcels, they are sent in the order of the frames,
- * and they count against the pipe's windows. A frame and its parcels may arrive in either order; this class brings them together.
+ * One end of a bulk lane: a second connection beside a pipe (`pipe/pipe.ts`). It carries the records of a message as parcels,
+ * which are length-prefixed runs of bytes.
+ * HTTP/2 copies every byte twice at each end, and cannot send from a file. The lane decides nothing. Each frame on the pipe lists
+ * its parcels, they are sent in the order of the frames, and they count against the pipe's windows. A frame and its parcels may
+ * arrive in either order; this class brings them together.
  *
  * The lane is always read, so a slow client of a gateway holds up no other one. The windows bound what can arrive, and a peer that
  * exceeds them loses the lane.
@@ -28,11 +30,12 @@ export class BulkLane implements Lane {
   readonly number: number;
   private readonly socket: ParcelSocket;
   private readonly arrived: ReceivedParcel[] = [];
+  /** The frames that wait for their parcels, in order. */
   private readonly claims: { listed: readonly Parcel[]; claimant: Claimant }[] = [];
-  /** How far the parcels are ahead of their frames; negative if they are behind. Unit: bytes. */
+  /** How far the parcels are ahead of their frames; negative if the frames are ahead. Unit: bytes. */
   private aheadBytes = 0;
   private readonly aheadBytesMax: number;
-  /** Whether the caller has received a sign of life. Other bytes may be a proxy's response to the preface. */
+  /** Whether the caller has received a keep-alive. Other bytes may be a proxy's response to the preface. */
   private isAccepted: boolean;
   private isClosed = false;
   private ended: (() => void) | undefined;
@@ -90,7 +93,7 @@ export class BulkLane implements Lane {
     if (listed.every(({ length }) => this.count(length, -1))) this.match();
   }
 
-  /** Call every TICK_MS: both ends send signs of life, and close a lane on which nothing arrives. */
+  /** Call every TICK_MS: both ends send keep-alives, and close a lane on which nothing arrives. */
   tick(isPingDue: boolean): void {
     const { reads } = this.socket;
     this.ticks++;

@@ -1,3 +1,4 @@
+// Moves the records of a message out of its frame into parcels, which travel on a bulk lane, and puts them back at the receiver.
 import { FileRange, type Piece } from "@moldau/base";
 import {
   type AppendPartition,
@@ -92,7 +93,7 @@ export function pack(head: FrameHead, codec: Codec<unknown>, message: unknown, l
   });
   const bulkBytes = lengthOf(parcels);
   const isWorthIt = lane.isOpen && bulkBytes >= BULK_BYTES_MIN;
-  // Ranges of files have no other way. If the lane has closed since the read, the caller misses them and fails the call.
+  // Ranges of files can travel only on the lane. If it has closed since the read, the caller never gets them, and fails the call.
   if (!isWorthIt && parcels.every(({ pieces }) => pieces.every(isInMemory))) {
     return alone(frameAround(head, codec, message));
   }

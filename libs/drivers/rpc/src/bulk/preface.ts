@@ -8,7 +8,7 @@ export const TICKET_KEY = "moldau-bulk-ticket";
 export const BULK_MARK = 0xb1;
 
 const TICKET_BYTES = 16;
-/** The mark, the lane's number and the ticket. */
+/** The preface consists of `BULK_MARK`, the lane's number and the ticket. */
 const PREFACE_BYTES = 1 + 4 + TICKET_BYTES;
 
 /** What the caller sends first on a bulk lane. It sends nothing more until the server has responded. */

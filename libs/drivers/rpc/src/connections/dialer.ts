@@ -17,7 +17,7 @@ export interface DialerOptions {
   silenceMs: number;
   /** Without it, connections are in plaintext. */
   security?: DialSecurity | undefined;
-  /** The peer has closed a connection in plaintext without a word, as one does that wants TLS. */
+  /** Called if the peer closes a connection without sending a byte, as a peer that requires TLS does with a plaintext one. */
   onUnheard?: () => void;
 }
 

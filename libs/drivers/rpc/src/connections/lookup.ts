@@ -3,7 +3,7 @@ import type { LookupFunction } from "node:net";
 import { BoundedMap } from "@moldau/base";
 import { within } from "@moldau/timers";
 
-/** How long a name server may take before an earlier answer is used. Unit: ms. */
+/** How long a name server may take before an earlier result is used. Unit: ms. */
 const LOOKUP_TIMEOUT_MS = 1000;
 /** The most names that are remembered. A cluster needs as many as it has nodes. */
 const NAMES_MAX = 10_000;
@@ -44,9 +44,9 @@ export function createLookup(
   }
 
   function askOnce(host: string): Promise<LookupAddress[]> {
-    let question = asking.get(host);
-    if (question === undefined) {
-      question = new Promise<LookupAddress[]>((resolve, reject) => {
+    let pendingLookup = asking.get(host);
+    if (pendingLookup === undefined) {
+      pendingLookup = new Promise<LookupAddress[]>((resolve, reject) => {
         ask(host, { all: true }, (error, addresses) => {
           asking.delete(host);
           if (error === null) {
@@ -60,20 +60,20 @@ export function createLookup(
           reject(error);
         });
       });
-      asking.set(host, question);
+      asking.set(host, pendingLookup);
     }
-    return question;
+    return pendingLookup;
   }
 
   async function addressesOf(host: string): Promise<LookupAddress[]> {
     // An election has no time to wait for a request that is already overdue.
     const timeoutMs = failing.has(host) && asking.has(host) ? 0 : LOOKUP_TIMEOUT_MS;
-    const question = askOnce(host);
+    const pendingLookup = askOnce(host);
     try {
-      const addresses = await within(timeoutMs, question, undefined);
+      const addresses = await within(timeoutMs, pendingLookup, undefined);
       if (addresses !== undefined) return addresses;
       fail(host, `no response within ${LOOKUP_TIMEOUT_MS} ms`);
-      return known.get(host) ?? (await question);
+      return known.get(host) ?? (await pendingLookup);
     } catch (error) {
       const addresses = known.get(host);
       if (addresses === undefined) throw error;

@@ -29,7 +29,7 @@ const nobody: Caller = { identity: { clusterId: undefined, roles: [], nodeId: un
 
 /** The connections to a server. It sends HTTP/2 pings on them, and closes those on which nothing arrives (`liveness.ts`). */
 export class ServedConnections {
-  /** By the peer's address and port, as grpc-js names the peer of a call. */
+  /** The connections, by the peer's address and port, as grpc-js names the peer of a call. */
   private readonly connections = new Map<string, Connection>();
 
   constructor(private readonly silenceMs: number) {}

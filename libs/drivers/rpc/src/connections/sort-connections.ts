@@ -7,18 +7,18 @@ import { protocolsOffered, TLS_RECORD } from "./client-hello";
 const PREFACE = 0x50;
 /** Version 1 of the PROXY protocol, with which a load balancer introduces a client, has the same first byte. */
 const PROXY = "PRO";
-/** A peer sends its preface at once; who says nothing for this long is a client. */
+/** A peer sends its preface at once; a connection that is silent for this long counts as a client. */
 const SILENCE_MS = 1_000;
-/** How long a connection may say nothing where there are no clients. */
+/** How long a connection may be silent on a port that serves no clients. */
 const NO_CLIENTS_MS = 5_000;
 
-/** Who can be at the other end of an accepted connection. */
+/** The handlers for each kind of process that can be at the other end of an accepted connection. */
 export interface Sorted {
   /** Another process of the cluster, in plaintext. */
   peer(socket: Socket): void;
   /** The bulk lane of such a process. */
   bulk?: ((socket: Socket) => void) | undefined;
-  /** Another process of the cluster, before its TLS handshake. Default: whoever begins with TLS is a client. */
+  /** Another process of the cluster, before its TLS handshake. Without this handler, every TLS connection is a client's. */
   securePeer?: ((socket: Socket) => void) | undefined;
   /** A client of Kafka, with or without TLS. Absent if the port is not shared; then nobody else is served. */
   client?: ((socket: Socket) => void) | undefined;
@@ -60,5 +60,5 @@ export function sortConnection(socket: Socket, { peer, bulk, securePeer, client 
 }
 
 function ignore(): void {
-  // It has disconnected; there is nothing to do.
+  // The peer has disconnected; there is nothing to do.
 }

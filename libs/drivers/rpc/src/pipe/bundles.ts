@@ -10,11 +10,11 @@ export const BUNDLES_KEY = "moldau-bundles";
 const FRAME_BYTES_MAX = 12 * 1024;
 /** Longer frames do not wait for later turns. Unit: bytes. */
 const LINGERING_BYTES_MAX = 4 * 1024;
-/** Below LARGE_BYTES: the frames of a bundle share its memory, so that must not come from the pool. Unit: bytes. */
+/** This is below LARGE_BYTES, because the frames of a bundle share its memory, which therefore must not be pooled. Unit: bytes. */
 const BUNDLE_BYTES_MAX = 24 * 1024;
 /** Tag and length of a frame in a bundle. */
 const AROUND_BYTES = 3;
-/** This many frames share a message's cost well enough, and wait no longer. */
+/** A bundle with this many frames is sent without lingering, because more would save little. */
 const LINGERING_MAX = 32;
 
 const clock = { monotonicMs: () => performance.now() };
@@ -25,7 +25,7 @@ const bundleHead = headOf(FrameKind.FRAME_KIND_BUNDLE, 0);
  * roles on a small request, and writes one message a turn. Frames that may linger also wait for later turns, until one comes that may not.
  */
 export class Bundler {
-  /** Zero until the peer has said that it understands bundles. */
+  /** The size limit of a bundle. It is 0 until the peer has said that it understands bundles. */
   private bytesMax = 0;
   private frames: Outgoing[] = [];
   private callbacks: (() => void)[] = [];

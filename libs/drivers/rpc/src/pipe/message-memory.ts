@@ -113,8 +113,8 @@ function clientDecoderOf(stream: ClientDuplexStream<Outgoing, Buffer>): DecoderI
 }
 
 /**
- * The exception: on a served pipe the peer sends requests. Their memory is left to the garbage collector, since an append that
- * timed out may still read it.
+ * Exempts a served pipe from `poolReceived`. Its messages are requests, whose memory is left to the garbage collector, since an
+ * append that timed out may still read it.
  */
 export function collectReceived(call: ServerDuplexStream<Buffer, Outgoing>): void {
   const { decoder } = internalsOf(call);

@@ -53,7 +53,7 @@ interface Call {
   id: number;
   flow: Flow;
   method: Method;
-  /** Undefined once it is sent. */
+  /** The request's frame while it is queued; undefined once it is sent. */
   frame: Packed | undefined;
   cost: number;
   resolve(reply: unknown): void;
@@ -102,6 +102,7 @@ export class PipeCaller {
   private nextId = 1;
   private peerWindowBytes = 0;
   private peerFrameBytesMax = FRAME_BYTES_MAX;
+  /** The bytes of replies that were received, and not yet returned to the peer as credit. */
   private takenBytes = 0;
   private retries = 0;
   /** Ticks since something arrived, and since something was sent. */
@@ -180,7 +181,7 @@ export class PipeCaller {
 
   /**
    * Call every TICK_MS: detects a silent peer. `arrived`: what the connection has received since the last call; part of a long
-   * answer is a sign of life too. The caller sends pings in two cases: the server's pings wait behind a long answer, so that the
+   * response is a sign of life too. The caller sends pings in two cases: the server's pings wait behind a long response, so that the
    * server hears no response to them; or they do not arrive, as behind an HTTP/2 proxy.
    */
   tick(arrived: Received = "nothing"): void {
@@ -328,7 +329,7 @@ export class PipeCaller {
     claimParcels(transport, frame, (parcels) => this.answered(transport, frame, bytes, parcels));
   }
 
-  /** `parcels`: undefined if they were lost. */
+  /** Completes the call that a reply belongs to. `parcels` is undefined if the bulk lane has lost them. */
   private answered(
     transport: PipeTransport,
     frame: Frame,

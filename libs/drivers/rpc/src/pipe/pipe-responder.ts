@@ -240,7 +240,7 @@ export class PipeResponder {
     });
   }
 
-  /** `isOverloaded`: they have waited because of the replies. */
+  /** Starts the held requests that are ready. `isOverloaded` means that they were held because too many replies were waiting. */
   private startHeld(isOverloaded: boolean): void {
     while (this.held[0]?.parcels !== undefined && this.mayStart) {
       const call = this.held.shift()!;

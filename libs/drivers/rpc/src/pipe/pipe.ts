@@ -45,7 +45,7 @@ export interface PipeTransport {
 
 /** Where an end of a pipe gets its bulk lane. */
 export interface BulkEnd {
-  /** The latest one; it may have closed. */
+  /** The latest bulk lane, which may have closed. */
   readonly lane: Lane | undefined;
   /** A large message has passed without a lane. */
   wanted?(): void;

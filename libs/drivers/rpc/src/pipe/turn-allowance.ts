@@ -1,8 +1,8 @@
-/** Unit: bytes. */
+/** The least allowance: how many bytes of requests a pipe may start before their replies are written. */
 export const TURN_BYTES = 256 * 1024;
 /** Smaller requests are not counted: a message costs more than they do, so they are best answered all together. Unit: bytes. */
 const COUNTED_BYTES_MIN = 8 * 1024;
-/** A pause up to this length is taken for the pipe's own writes and reads. */
+/** A pause up to this length is attributed to the pipe's own writes and reads. */
 const OWN_PAUSE_MS = 1;
 /** About what a broker can append. */
 const BYTES_PER_MS = 1024 * 1024;

@@ -6,7 +6,7 @@ import { DeadLetters } from "./dead-letters";
 import type { KnownSchemas } from "./known-schemas";
 import { PartChecker } from "./part-checker";
 
-/** A rejection names so many records (KIP-467); the rest of its batch is not examined. */
+/** A rejection names at most this many records (KIP-467); the rest of its batch is not examined. */
 const RECORD_ERRORS_MAX = 100;
 
 /** Returns undefined if all records are valid. Null keys and values always are. */

@@ -59,7 +59,10 @@ export class DeadLetters {
     this.#batches.at(-1)!.push({ key: records.key(), value: records.value(), timestamp: records.timestamp, headers });
   }
 
-  /** The rest keeps the batch's range of offsets and sequences, as after compaction, so that its producer's next batch follows it. */
+  /**
+   * Splits the batch into dead letters and the `rest`. The rest keeps the batch's range of offsets and sequences, as after
+   * compaction, so that its producer's next batch follows it.
+   */
   diversion(): Findings["diversion"] {
     if (this.areTooLarge) return undefined;
     const { header } = this.records;

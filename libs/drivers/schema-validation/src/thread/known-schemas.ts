@@ -13,7 +13,7 @@ const utf8 = new TextDecoder();
 export class KnownSchemas {
   readonly #registered = new RegisteredSchemas();
 
-  /** Returns the offset after the last complete batch. */
+  /** Applies batches of the registry's topic. Returns the offset after the last complete batch. */
   learn(bytes: Uint8Array, fromOffset: number): number {
     let nextOffset = fromOffset;
     for (let at = 0; at + (batchSizeAt(bytes, at) ?? Infinity) <= bytes.length;) {
@@ -39,7 +39,7 @@ export class KnownSchemas {
     return this.#registered.has(subject, { deleted: true });
   }
 
-  /** In all subjects, deleted ones too. */
+  /** The versions that have this schema id, in all subjects, including deleted versions. */
   versionsWith({ id, guid }: SchemaId, context: string): readonly RegisteredSchema[] {
     return guid === undefined ? this.#registered.holdersOf(id, context) : this.#registered.withGuid(guid);
   }

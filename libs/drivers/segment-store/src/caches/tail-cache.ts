@@ -43,7 +43,7 @@ export class TailCache {
   readonly #buffers: BufferPool;
   #block: Block | undefined;
   #bytes = 0;
-  /** Oldest first, from index `#first` on, so that removing one is cheap. */
+  /** The cached batches of all logs, oldest first, from index `#first` on, so that removing one is cheap. */
   #queue: Cached[] = [];
   #first = 0;
 
@@ -86,7 +86,7 @@ export class TailCache {
     return (this.#block = { bytes: this.#buffers.take(BLOCK_BYTES), used: 0, holders: 1 });
   }
 
-  /** Batches that their log dropped before count until they are the oldest. */
+  /** A batch that its log has already dropped still counts toward the limit until this method reaches it. */
   #dropOldest(): void {
     const oldest = this.#queue[this.#first]!;
     this.#first += 1;
@@ -105,7 +105,7 @@ export class TailOfLog {
   readonly #cache: TailCache;
   #entries: Cached[] = [];
   #first = 0;
-  #interest = 0;
+  #appendsToCache = 0;
 
   constructor(cache: TailCache) {
     this.#cache = cache;
@@ -113,12 +113,12 @@ export class TailOfLog {
 
   /** A reader reached the end of the log: caches the next appends. */
   noteTailRead(): void {
-    if (this.#cache.isEnabled) this.#interest = INTEREST_APPENDS;
+    if (this.#cache.isEnabled) this.#appendsToCache = INTEREST_APPENDS;
   }
 
   append(baseOffset: number, lastOffset: number, bytes: Uint8Array): void {
-    if (this.#interest === 0 || bytes.length > LARGEST_BATCH_BYTES) return this.clear();
-    this.#interest -= 1;
+    if (this.#appendsToCache === 0 || bytes.length > LARGEST_BATCH_BYTES) return this.clear();
+    this.#appendsToCache -= 1;
     // Call `keep` first: to make room it may drop this log's oldest batch, which replaces `#entries`.
     const cached = this.#cache.keep(this, baseOffset, lastOffset, bytes);
     this.#entries.push(cached);

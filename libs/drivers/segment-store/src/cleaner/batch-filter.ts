@@ -1,3 +1,4 @@
+// Decides what compaction keeps of each batch. A marker is the control record that commits or aborts a transaction.
 import {
   emptiedBatch,
   hasDeleteHorizon,
@@ -15,7 +16,7 @@ import type { KeyOffsets } from "./key-offsets";
 export interface ProducerLastRecord {
   producerId: number;
   producerEpoch: number;
-  /** -1 if it has no batch in this epoch. */
+  /** The offset is -1 if the producer has no batch in this epoch. */
   lastOffset: number;
 }
 
@@ -31,7 +32,7 @@ export interface FilterContext {
   transactions: CleanedTransactions;
   /** The producers, by producer id. */
   producers: ReadonlyMap<number, ProducerLastRecord>;
-  /** Exclusive: the end of the round. */
+  /** The end offset of the round (exclusive). */
   endOffset: number;
   nowMs: number;
   deleteRetentionMs: number;
@@ -83,16 +84,17 @@ export function filterBatch(
   const aborted = ended?.keep;
   const mayGo = ended ? ended.mayGo : transactions.onData(header);
   const isExpired = horizonMs !== undefined && horizonMs <= nowMs && mayPurge({ lastOffset, horizonMs }, context);
-  const recordsGo = mayGo && (!control || isExpired);
-  if (recordsGo && control) context.onPurged?.(lastOffset);
-  const staysEmpty = lastOffset + 1 === context.endOffset || isProducersLast(header, lastOffset, context.producers);
-  if (recordsGo) return staysEmpty ? emptied(header, aborted) : { ...NOTHING, aborted };
+  const dropsAllRecords = mayGo && (!control || isExpired);
+  if (dropsAllRecords && control) context.onPurged?.(lastOffset);
+  const keepsEmptyBatch =
+    lastOffset + 1 === context.endOffset || isProducersLast(header, lastOffset, context.producers);
+  if (dropsAllRecords) return keepsEmptyBatch ? emptied(header, aborted) : { ...NOTHING, aborted };
 
   return whenDone(context.opener.open(bytes, at, header), (records) => {
     const stays = new Uint8Array(header.recordCount);
     let recordsKept = 0;
     let hasTombstones = false;
-    const look = (): boolean => {
+    const filterRecord = (): boolean => {
       const { offset, keyLength, valueLength } = records;
       const isTombstone = valueLength < 0;
       if (!control && offset <= keys.latestOffset) {
@@ -108,8 +110,8 @@ export function filterBatch(
       recordsKept++;
       return true;
     };
-    return whenDone(context.opener.each(records, look), () => {
-      if (recordsKept === 0) return staysEmpty ? emptied(header, aborted) : { ...NOTHING, aborted };
+    return whenDone(context.opener.each(records, filterRecord), () => {
+      if (recordsKept === 0) return keepsEmptyBatch ? emptied(header, aborted) : { ...NOTHING, aborted };
       const needsHorizon = horizonMs === undefined && (hasTombstones || (control && mayGo));
       if (recordsKept === header.recordCount && !needsHorizon) return { kept: "asItIs", recordsKept, aborted };
       const horizon = needsHorizon ? nowMs + context.deleteRetentionMs : undefined;
@@ -120,8 +122,8 @@ export function filterBatch(
 }
 
 /**
- * Adds the keys of a batch to the table, from offset `from` on, except for aborted records. False: the table is full, and complete up to
- * its `latestOffset`. Throws CorruptBatchError, or what the codec throws. Source: Cleaner.buildOffsetMap.
+ * Adds the keys of a batch to the table, from offset `from` on, except for aborted records. Returns false if the table is full;
+ * it is then complete up to its `latestOffset`. Throws CorruptBatchError, or what the codec throws. Source: Cleaner.buildOffsetMap.
  */
 export function collectKeys(
   bytes: Uint8Array,
@@ -162,7 +164,7 @@ function emptied(header: BatchHeader, aborted: AbortedTransaction | undefined): 
   return { kept: emptiedBatch(header), recordsKept: 0, aborted };
 }
 
-/** Whether only this batch has a producer's last sequence, or its epoch if it wrote nothing after a marker. */
+/** Whether this batch holds an active producer's last sequence number, or is the marker that holds the epoch of one without data. */
 function isProducersLast(
   header: BatchHeader,
   lastOffset: number,

@@ -14,7 +14,7 @@ import type { CleaningPace } from "./cleaning-pace";
 /** How many records are processed before other work gets a chance to run. */
 const RECORDS_AT_ONCE = 1_000;
 
-/** Reads the records of batches for compaction. Pauses within large batches; small ones are done on return. */
+/** Reads the records of batches for compaction. It yields to other work within a large batch, and reads a small one synchronously. */
 export class BatchOpener {
   readonly batches: BatchCodecs;
   readonly #config: LogConfig;
@@ -37,18 +37,18 @@ export class BatchOpener {
     );
   }
 
-  /** Calls `look` for each record until it returns false. Returns whether it reached the end. */
-  each(records: RecordCursor, look: () => boolean): boolean | Promise<boolean> {
+  /** Calls `visit` for each record until it returns false. Returns whether it reached the end. */
+  each(records: RecordCursor, visit: () => boolean): boolean | Promise<boolean> {
     for (let count = 0; count < RECORDS_AT_ONCE; count++) {
       if (!records.next()) return true;
-      if (!look()) return false;
+      if (!visit()) return false;
     }
-    return this.#eachLater(records, look);
+    return this.#eachLater(records, visit);
   }
 
-  async #eachLater(records: RecordCursor, look: () => boolean): Promise<boolean> {
+  async #eachLater(records: RecordCursor, visit: () => boolean): Promise<boolean> {
     for (let count = 1; records.next(); count++) {
-      if (!look()) return false;
+      if (!visit()) return false;
       if (count % RECORDS_AT_ONCE === 0) await this.#pace.onBatch();
     }
     return true;

@@ -20,7 +20,7 @@ import { corruptAt, readChunks } from "./read-chunks";
 export interface CleaningRound {
   /** Keys are collected from here on. */
   firstDirtyOffset: number;
-  /** Exclusive: the base offset of a segment. */
+  /** The end of the round (exclusive), which is the base offset of a segment. */
   endOffset: number;
   nowMs: number;
   /** log.cleaner.dedupe.buffer.size of one cleaner thread, and log.cleaner.io.buffer.load.factor. */
@@ -37,7 +37,7 @@ export interface CleaningRound {
 
 /** The result of a round. Sizes in bytes. */
 export interface CleaningStats {
-  /** Exclusive: everything below is clean. Below the requested end if there was not enough memory for all keys. */
+  /** All lower offsets are clean. It is below the requested end if there was not enough memory for all keys. */
   endOffset: number;
   segmentsBefore: number;
   segmentsAfter: number;
@@ -136,7 +136,7 @@ class Cleaning {
     this.stats.endOffset = Math.max(firstDirtyOffset, keys.latestOffset + 1);
   }
 
-  /** Rewrites the segments up to there, in groups that become one segment each. */
+  /** Rewrites the segments below `stats.endOffset`, in groups that become one segment each. */
   async rewrite(): Promise<void> {
     const sources = this.#log.segments().filter(({ baseOffset }) => baseOffset < this.stats.endOffset);
     const described = await Promise.all(
@@ -220,7 +220,7 @@ class Cleaning {
       await pace.onBytes(chunk.length);
       for (let at = 0; chunk.length - at >= HEADER_BYTES;) {
         if (this.#log.isAborted()) throw new CleaningAborted(this.#log.path);
-        const header = soundBatch(segment, chunk, at, filePosition);
+        const header = readVerifiedHeader(segment, chunk, at, filePosition);
         let goOn: boolean;
         try {
           const visited = visit(chunk, at, header);
@@ -239,7 +239,7 @@ class Cleaning {
   }
 }
 
-function soundBatch(segment: Segment, bytes: Uint8Array, at: number, filePosition: number): BatchHeader {
+function readVerifiedHeader(segment: Segment, bytes: Uint8Array, at: number, filePosition: number): BatchHeader {
   try {
     const header = readBatchHeader(bytes, at);
     if (checkCrc(bytes, at, header)) return header;

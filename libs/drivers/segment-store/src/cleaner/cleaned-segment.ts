@@ -16,7 +16,7 @@ const KINDS = ["log", "index", "timeIndex", "txnIndex"] as const satisfies reado
 
 /**
  * A segment that compaction writes, with the suffix `.cleaned`. It is not part of the log until it replaces other segments. If the process
- * stops before, the next start deletes it.
+ * stops before that, the next start deletes it.
  */
 export class CleanedSegment {
   readonly baseOffset: number;
@@ -120,7 +120,7 @@ export class CleanedSegment {
     segment.sizeBytes = this.#writtenBytes;
     segment.writtenBytes = this.#writtenBytes;
     segment.syncedBytes = this.#writtenBytes;
-    // So the segment's age is that of its newest record. Without timestamps it is the file's age, which Kafka sets back.
+    // Retention takes a segment's age from its newest record. Without timestamps it uses `modifiedMs`, which the caller sets.
     segment.largest = found.largest;
     segment.firstBatchTimestamp = found.firstBatchTimestamp;
     if (hasAborted) segment.transactions.noteFile(this.#transactions);

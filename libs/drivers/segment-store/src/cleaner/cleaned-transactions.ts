@@ -2,12 +2,12 @@ import type { BatchHeader } from "@moldau/record-batch";
 import { isTransactional } from "@moldau/record-batch";
 import type { AbortedTransaction } from "../files/transaction-index";
 
-/** The kind of a control batch: the end of a transaction, without a record since an earlier round, or something else. */
+/** The kind of a control batch. It is "empty" if an earlier compaction round has removed its record. */
 export type ControlKind = "commit" | "abort" | "empty" | "other";
 
 interface Aborted {
   transaction: AbortedTransaction;
-  /** The log still has a batch of it. */
+  /** Whether the log still has a batch of this transaction. */
   seen: boolean;
 }
 

@@ -10,7 +10,7 @@ export class IoThrottle {
   /** The time at which everything so far is within the limit (ms). */
   #paidUntilMs = 0;
 
-  /** Returns Infinity for no limit. */
+  /** `bytesPerSecond` is Infinity if there is no limit. */
   constructor(bytesPerSecond: number) {
     this.bytesPerSecond = bytesPerSecond;
   }

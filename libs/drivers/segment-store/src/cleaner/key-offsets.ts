@@ -28,7 +28,7 @@ export class KeyOffsets {
   readonly #digest = new Int32Array(4);
   #size = 0;
 
-  /** The table holds as many keys as fit into `memoryBytes`, or for `keys` if that is less. */
+  /** The table is sized for `keys` keys, but takes at most `memoryBytes`. */
   constructor(limits: { memoryBytes: number; loadFactor: number; keys?: number }) {
     const most = Math.min(MAX_SLOTS, Math.floor(limits.memoryBytes / BYTES_PER_ENTRY));
     const wanted = Math.ceil(Math.max(1, limits.keys ?? Infinity) / limits.loadFactor) + 1;
@@ -71,7 +71,7 @@ export class KeyOffsets {
     return this.#offsets[this.#find(bytes, start, length)]! - 1;
   }
 
-  /** The slot of the key, or the free slot for it. There always is one, since the last slot is never used. */
+  /** The slot of the key, or the free slot for it. There always is one, since at least one slot stays free. */
   #find(bytes: Uint8Array, start: number, length: number): number {
     const digest = this.#digest;
     md5Into(digest, bytes, start, length);

@@ -5,7 +5,7 @@ import { type DamagedPart, type OffsetRange, overlap } from "./damaged-part";
 /** What is known about a segment without reading it. */
 export interface ExpectedSegment {
   baseOffset: number;
-  /** Exclusive; Infinity if the end of the log is not known yet. */
+  /** The end offset (exclusive). It is Infinity if the end of the log is not known yet. */
   endOffset: number;
   sizeBytes: number;
   /** A gap in the offsets is damage if it overlaps one of these. Other gaps come from compaction. */
@@ -25,7 +25,9 @@ interface Batch extends DamagedPart {
 export class BatchSequence {
   readonly #expected: ExpectedSegment;
   readonly #damage: DamagedPart[] = [];
+  /** The last batch that agrees with both of its neighbors. */
   #accepted: Batch | undefined;
+  /** The latest batch, which is judged when the next one arrives. */
   #pending: Batch | undefined;
 
   constructor(expected: ExpectedSegment) {
@@ -72,7 +74,7 @@ export class BatchSequence {
     this.#accepted = batch;
   }
 
-  /** If its neighbors contradict the epoch file too, that file is more likely to be wrong. */
+  /** Whether the batch's epoch is corrupt. If its neighbors contradict the epoch file too, the file is more likely to be wrong. */
   #hasWrongEpoch(batch: Batch, next: Batch | undefined): boolean {
     const { epochAt } = this.#expected;
     const known = epochAt(batch.from);

@@ -1,3 +1,4 @@
+// Finds and corrects wrong entries of the leader epoch file during the check of a segment.
 import { type BatchHeader, lastOffset } from "@moldau/record-batch";
 import type { LeaderEpochs } from "../files/leader-epochs";
 import type { OffsetRange } from "./damaged-part";

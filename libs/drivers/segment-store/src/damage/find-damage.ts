@@ -48,7 +48,8 @@ export async function findNextBatch(
       const header = headerAt(bytes, position - start);
       if (!header || position + header.sizeBytes > to || !admits(header)) continue;
       if (!(await crcMatchesInFile(environment, descriptor, position, header))) continue;
-      // A record's value may itself be a batch. One within the invalid batch counts only if nothing but the length of that was wrong.
+      // A record's value may itself be a batch. A match inside the invalid batch therefore counts only if the invalid batch
+      // passes its CRC when it ends there, which means that only its length field was wrong.
       if (!invalid || position >= from + invalid.sizeBytes) return position;
       if (await crcMatchesInFile(environment, descriptor, from, { crc: invalid.crc, sizeBytes: position - from }))
         return position;
@@ -58,7 +59,7 @@ export async function findNextBatch(
 }
 
 function headerAt(bytes: Uint8Array, at: number): BatchHeader | undefined {
-  // No offset is large enough to use this byte. The test spares the search most exceptions.
+  // The first byte of a base offset is always 0. This check saves the search most of the exceptions below.
   if (bytes[at] !== 0) return undefined;
   try {
     return readBatchHeader(bytes, at);

@@ -8,7 +8,7 @@ export class IndexWalk {
   #timeSlot = 0;
   #largestTimestamp = -1;
 
-  /** The time index of a closed segment ends with the largest timestamp. */
+  /** `isClosed` is needed because only the time index of a closed segment must end with the largest timestamp. */
   constructor(
     private readonly indexes: SegmentIndexes,
     private readonly segment: { isClosed: boolean },

@@ -16,8 +16,12 @@ export interface ListedSegment extends OffsetRange {
   abortedCrc?: number | undefined;
 }
 
+/** The facts in an inventory that concern the whole log, and not a single segment. */
 export interface InventoryMarks {
-  /** The transaction indexes from `from` on may be wrong about records below `to`, because they were built without these batches. */
+  /**
+   * The transaction indexes from `from` on may be wrong about records below `to`, because they were built while these offsets
+   * were damaged.
+   */
   unindexed?: OffsetRange | undefined;
   /** See PartitionLog.purgedOffset. */
   purgedOffset?: number | undefined;
@@ -47,7 +51,10 @@ export interface InventorySummary {
   sizeBytes: number | undefined;
 }
 
-/** The gaps of a compacted log and `purgedOffset` cannot be inferred, so there are two copies. During a write, both are true. */
+/**
+ * The gaps of a compacted log and `purgedOffset` cannot be inferred, so there are two copies. Between the two writes, either copy
+ * is valid.
+ */
 export const INVENTORY_COPIES: readonly string[] = [INVENTORY_FILE, `${INVENTORY_FILE}.copy`];
 
 export const NO_INVENTORY: Inventory = { segments: [], damaged: [] };

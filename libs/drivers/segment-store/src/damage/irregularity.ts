@@ -5,7 +5,7 @@ import type { ReadResult } from "../segment/read-result";
 /** A reason to check a segment before a read returns. Compaction explains a `gap`, and an unusual history may explain `disorder`. */
 export type Irregularity = "gap" | "disorder" | "corrupt";
 
-/** Looks at the headers of batches that were read from a file, and with `verify` at their CRCs. */
+/** Checks the headers of batches that were read from a file, and with `verify` their CRCs. Returns undefined if all are regular. */
 export function irregularityOf(
   { chunks: [bytes], baseOffset }: ReadResult,
   { fetchOffset, verify }: { fetchOffset: number; verify?: boolean | undefined },

@@ -41,7 +41,7 @@ export class LogChecks {
     this.#log = log;
   }
 
-  /** Another operation waits for the checks to end. */
+  /** Whether the checks must end, because an exclusive operation waits or the log can no longer be used. */
   get isAborted(): boolean {
     return this.#log.isBlocked() || this.#log.io.refusal() !== undefined;
   }
@@ -97,7 +97,7 @@ export class LogChecks {
     return epochFile.save();
   }
 
-  /** Replaces a missing file by an empty one, so that all other code meets only shortened segments. */
+  /** Replaces a missing file by an empty one, so that other code can treat it like a shortened segment. */
   async #restoreFile(segment: Segment): Promise<void> {
     const { disk, files } = this.#log.environment;
     await segment.swapping;

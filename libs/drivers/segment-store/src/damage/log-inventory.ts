@@ -28,14 +28,18 @@ interface ListedLog {
   readonly flusher: { readonly recoveryPoint: number };
 }
 
-/** Keeps a log's inventory true at every moment: a segment is listed after its sync, and withdrawn before its files change. */
+/**
+ * Keeps a log's inventory (see `inventory-file.ts`) valid at every moment: a segment is listed after its sync, and withdrawn
+ * before its files change.
+ */
 export class LogInventory implements InventoryMarks {
   unindexed: OffsetRange | undefined;
   purgedOffset: number | undefined;
   readonly #log: () => ListedLog;
   #save: Coalesced | undefined;
-  /** Undefined if the disk had no space for the last write. */
+  /** The content of the inventory file; undefined if the disk had no space for the last write. */
   #savedText: string | undefined;
+  /** The end offset of the last segment that the stored inventory lists; 0 if it lists none. */
   #listedEnd: number;
   #change: SegmentChange | undefined;
 
@@ -62,7 +66,10 @@ export class LogInventory implements InventoryMarks {
     return (this.#save ??= new Coalesced(() => this.#write())).run();
   }
 
-  /** Records the first segment before `next` gets its file. Its listing comes too late for that, because it waits for a sync. */
+  /**
+   * Records the first segment before `next` gets its file. The segment's ordinary entry would come too late, because that waits
+   * for a sync.
+   */
   async recordFirstBefore(next: Segment): Promise<void> {
     const { epochFile, segments } = this.#log();
     const first = segments.all[0]!;
@@ -76,7 +83,7 @@ export class LogInventory implements InventoryMarks {
     await this.#save?.idle();
   }
 
-  /** Runs `work`, during which the inventory is true of the files both before and after it. Only one change may run at a time. */
+  /** Runs `work`, during which the inventory is valid for the files both before and after it. Only one change may run at a time. */
   async during<T>(change: SegmentChange, work: () => Promise<T>): Promise<T> {
     this.#change = change;
     try {

@@ -1,3 +1,4 @@
+// Rewrites a damaged segment, and fills its lost offsets with batches from another copy of the log.
 import { batchesOf, checkCrc, CorruptBatchError, lastOffset } from "@moldau/record-batch";
 import { CleanedSegment } from "../cleaner/cleaned-segment";
 import { CleaningAborted } from "../cleaner/cleaning-aborted";
@@ -91,6 +92,7 @@ class RepairWriter {
   readonly #remaining: DamagedPart[] = [];
   #nextOffset: number;
   #position = 0;
+  /** Whether the source lacked a piece after the last written batch. */
   #isMissing = false;
 
   constructor(
@@ -108,7 +110,10 @@ class RepairWriter {
   }
 
   async insert(records: Uint8Array | undefined): Promise<void> {
-    if (records === undefined) return void (this.#isMissing = true);
+    if (records === undefined) {
+      this.#isMissing = true;
+      return;
+    }
     await this.#write(records);
     const { bounds, epochs } = this.log;
     for (const { header } of batchesOf(records)) {

@@ -1,3 +1,4 @@
+// A producer snapshot stores the state of a log's producers at one offset. `producer-snapshot.ts` has its format.
 import { join } from "node:path";
 import { segmentFileName } from "./file-names";
 import { replaceFile, type Disk } from "@moldau/disk";

@@ -1,3 +1,4 @@
+// Copies a log to a future log in another log directory (KIP-113). This file calls the future log "the copy".
 import { readBatchHeader } from "@moldau/record-batch";
 import { endOfTransaction } from "../segment/open-transactions";
 import type { PartitionLog } from "./partition-log";

@@ -48,7 +48,7 @@ export class LogAppends {
     // The batches of a compacted log arrive with gaps. Recovery would take a gap between two segments for a lost write.
     if (reason) active = this.roll(reason === "offsetOverflow" ? baseOffset : bounds.logEndOffset, reason);
     const latest = log.epochs.latest();
-    // An epoch without batches gives way: a mirror's batches have lower epochs than its leaders.
+    // The batch's epoch also replaces a higher one that has no batches, because a mirror's batches have lower epochs than its leaders.
     if (part.leaderEpoch > (latest?.epoch ?? -1) || latest?.startOffset === bounds.logEndOffset)
       log.epochFile.assign(part.leaderEpoch, baseOffset);
     const position = active.accept(part, config.indexIntervalBytes);

@@ -31,12 +31,12 @@ interface CompactionOptions {
 
 /** Compaction of one log: how much there is to do, and one round at a time, which other operations can abort. */
 export class LogCompaction {
-  /** Exclusive: the end of the last round; undefined if there was none. It is stored in `cleaner-offset-checkpoint`. */
+  /** The end offset (exclusive) of the last round; undefined if there was none. It is stored in `cleaner-offset-checkpoint`. */
   cleanOffset: number | undefined;
   readonly #log: CompactionOptions;
   /** Settles when the present round is over; undefined if there is none. */
   #running: Promise<void> | undefined;
-  /** Callers of `abort` that wait for the end of the round. */
+  /** The number of callers of `abort` that wait for the end of the round. */
   #aborting = 0;
 
   constructor(log: CompactionOptions) {
@@ -47,7 +47,7 @@ export class LogCompaction {
     return this.#running !== undefined;
   }
 
-  /** The present round has to end soon. */
+  /** Whether the current round has to end soon. */
   get isAborted(): boolean {
     return this.#log.isBlocked() || this.#aborting > 0 || this.#log.io.refusal() !== undefined;
   }
@@ -114,7 +114,7 @@ export class LogCompaction {
     return this.rewrite("Compacting", () => this.#clean(round));
   }
 
-  /** A round would turn the damage into an ordinary gap. */
+  /** A damaged log is not compacted, because its lost offsets would then look like an ordinary gap. */
   get #needsRepair(): boolean {
     return needsRepair(this.#log.segments.all, this.#log.inventory);
   }

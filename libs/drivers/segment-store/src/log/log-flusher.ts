@@ -31,7 +31,7 @@ export interface FlushedLog {
  * next one.
  */
 export class LogFlusher {
-  /** Exclusive: everything below is certainly on the disk. */
+  /** All lower offsets are synced to the disk. */
   recoveryPoint: number;
   lastFlushMs: number;
   /** Files were created since the last flush. */
@@ -90,7 +90,7 @@ export class LogFlusher {
     return this.#flush.idle();
   }
 
-  /** The log was truncated. */
+  /** Lowers the recovery point after a truncation. */
   onTruncated(endOffset: number): void {
     this.#truncations++;
     this.recoveryPoint = Math.min(this.recoveryPoint, endOffset);

@@ -14,7 +14,7 @@ export class LogIo {
     this.#path = path;
   }
 
-  /** The log was closed or deleted: all later calls fail. */
+  /** Makes all later calls fail. `what` completes their message, as in "the log … was deleted". */
   end(what: string): void {
     this.#ending = what;
   }
@@ -28,6 +28,7 @@ export class LogIo {
     return this.#ending !== undefined;
   }
 
+  /** The error with which calls to the log fail; undefined while the log is usable. */
   refusal(): StorageError | undefined {
     return this.#home.offline ?? this.#gone;
   }

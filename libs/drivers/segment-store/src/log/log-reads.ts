@@ -141,7 +141,7 @@ export class LogReads {
     return transactions.held && found;
   }
 
-  /** "again": the segment was removed, replaced or found damaged during the read. */
+  /** Returns "again" if the segment was removed, replaced or found damaged during the read. */
   async #readOnce(request: ReadRequest): Promise<ReadResult | "again"> {
     this.#io.throwIfRefused();
     const { fetchOffset, maxBytes, atLeastOne, acceptsFileRanges } = request;
@@ -177,6 +177,7 @@ export class LogReads {
         if (!isChecked || this.#epochs.entries !== entries)
           throw new StorageError(KafkaError.NOT_LEADER_OR_FOLLOWER, this.#path, `${this.#path} is busy`);
         if (irregularity === "corrupt") throw damageError(segment.logPath, { from: fetchOffset, to: fetchOffset + 1 });
+        // The check has found no damage, so the loop reads the same segment again.
         segment.tolerated = irregularity;
         i--;
         continue;
@@ -201,6 +202,7 @@ export class LogReads {
     return irregularityOf(found.result, request, this.#epochs);
   }
 
+  /** Whether a read needs no check for this irregularity: an earlier check found it harmless, or compaction explains the gap. */
   #tolerates({ tolerated }: Segment, irregularity: Irregularity): boolean {
     return irregularity === "gap" ? tolerated !== undefined || this.#config().compact : irregularity === tolerated;
   }
@@ -226,7 +228,7 @@ export class LogReads {
     const found: AbortedTransaction[] = [];
     for (const segment of segments) {
       if (segment.transactions.count === 0) continue;
-      // Its file does not have its final name before.
+      // The index file of a compacted segment has its final name only after the swap.
       if (segment.swapping) await segment.swapping;
       try {
         const index = await segment.transactions.index(this.#environment);

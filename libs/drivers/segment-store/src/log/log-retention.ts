@@ -50,6 +50,7 @@ export async function deleteExpired(
   return count;
 }
 
+/** Whether the segment's batches confirm the largest timestamp by which it has expired. */
 function hasRightAge({ environment, io }: OpenLog, segment: Segment): Promise<boolean> {
   return io.run("Reading", segment.logPath, () =>
     confirmLargestTimestamp(environment, segment).catch((error: unknown) => {
@@ -81,7 +82,7 @@ async function deleteFirst(log: OpenLog, appends: LogAppends, count: number, rea
   await log.io.run("Deleting producer snapshots", log.path, () => snapshots.deleteBelow(bounds.logStartOffset));
 }
 
-/** Truncation, closing and compaction change the segments too. */
+/** Whether retention must wait, because a truncation, the close or a compaction is changing the segments. */
 function isBusy(log: OpenLog): boolean {
   return log.isBlocked() || (log.compaction?.isRunning ?? false);
 }

@@ -43,7 +43,7 @@ export async function restartLog(
   await endAt(log, offset);
 }
 
-/** The segments end at `offset` now: brings everything else in line. */
+/** Updates the log's offsets, caches and other files after its segments were truncated to `offset`. */
 async function endAt(log: OpenLog, offset: number): Promise<void> {
   const { bounds } = log;
   bounds.logEndOffset = offset;

@@ -56,7 +56,7 @@ export class LogWriter {
     this.#writtenOffset = writtenOffset;
   }
 
-  /** Exclusive. */
+  /** The operating system has all batches below this offset. */
   get writtenOffset(): number {
     return this.#writtenOffset;
   }
@@ -123,7 +123,7 @@ export class LogWriter {
     return true;
   }
 
-  /** `failed`: the first write was attempted already. */
+  /** Writes the queue in the background. `failed` holds the error of a synchronous write, which this loop reports. */
   async #run(failed?: { error: unknown }): Promise<void> {
     // Appends of the same turn of the event loop share the first write.
     await Promise.resolve();

@@ -57,7 +57,7 @@ export class PartitionLog {
   readonly #log: OpenLog;
   readonly #appends: LogAppends;
   #topicId: Uuid | undefined;
-  /** Exclusive operations (truncation, closing) that are in progress or waiting. */
+  /** The number of exclusive operations (truncation, closing) that are in progress or waiting. */
   #exclusive = 0;
   #lastExclusive: Promise<void> = Promise.resolve();
   /** Settles when all producer snapshots in progress are written. */
@@ -100,12 +100,12 @@ export class PartitionLog {
     return this.#log.bounds.logEndOffset;
   }
 
-  /** Exclusive: the operating system has everything below. Readers get no more than that. */
+  /** The operating system has all batches below this offset. Readers get only those. */
   get writtenOffset(): number {
     return this.#log.writer.writtenOffset;
   }
 
-  /** Exclusive: everything below is certainly on the disk. */
+  /** All lower offsets are synced to the disk. */
   get recoveryPoint(): number {
     return this.#log.flusher.recoveryPoint;
   }
@@ -150,7 +150,7 @@ export class PartitionLog {
     return this.#log.writer.queuedBytes;
   }
 
-  /** Too much waits for the disk: await `whenWritable` before the next append. */
+  /** Whether too many bytes wait for the disk. If so, await `whenWritable` before the next append. */
   get isQueueFull(): boolean {
     return this.#log.writer.queuedBytes >= this.#log.environment.writeQueueBytes;
   }
@@ -357,7 +357,7 @@ export class PartitionLog {
 
   /**
    * Verifies every batch of the segments from offset `from` on, and updates `damagedRanges`. Returns false if a truncation or the end
-   * of the log interrupted it. `pace` must not rest while `isCheckAborted`.
+   * of the log interrupted it. `pace` must not delay the check while `isCheckAborted`.
    */
   async check({ from = 0, pace }: { from?: number; pace?: CleaningPace } = {}): Promise<boolean> {
     const { all } = this.#log.segments;
@@ -395,7 +395,7 @@ export class PartitionLog {
 
   // --- compaction --------------------------------------------------------------------------------------------------
 
-  /** Exclusive: the end of the last compaction round; undefined if there was none. */
+  /** The end offset (exclusive) of the last compaction round; undefined if there was none. */
   get cleanOffset(): number | undefined {
     return this.#log.compaction?.cleanOffset;
   }
@@ -404,7 +404,7 @@ export class PartitionLog {
     this.#compactor().cleanOffset = offset;
   }
 
-  /** Exclusive: compaction has removed tombstones or markers below it, in this log or in one from which it was copied. */
+  /** Compaction has removed tombstones or transaction markers below this offset, in this log or in one from which it was copied. */
   get purgedOffset(): number {
     return this.#log.inventory.purgedOffset ?? 0;
   }
@@ -442,7 +442,7 @@ export class PartitionLog {
     return this.#log.segments.replacements;
   }
 
-  /** Another operation waits for the end of the compaction round: it must not rest any more. */
+  /** Whether another operation waits for the end of the compaction round. The round must then no longer be throttled. */
   get isCleaningAborted(): boolean {
     return this.#compactor().isAborted;
   }
@@ -467,7 +467,7 @@ export class PartitionLog {
     this.#log.io.throwIfRefused();
     // The state is loaded again after the repair, from a snapshot that precedes the damage.
     if (this.hasIncompleteTransactions) return Promise.resolve();
-    // One after another: two with the same offset use the same file.
+    // Snapshots are written one after another, because two with the same offset use the same file.
     const written = this.#snapshotsWritten.then(() =>
       this.#log.io.run("Writing a producer snapshot", this.#log.path, () => this.#log.snapshots.write(offset, entries)),
     );

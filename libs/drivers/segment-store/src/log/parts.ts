@@ -1,7 +1,7 @@
 import { batchesOf, lastOffset } from "@moldau/record-batch";
 import type { AppendPart } from "../segment/segment";
 
-/** Splits the records of a fetch answer into parts for `append`. The parts are views of `bytes`. */
+/** Splits the records of a fetch response into parts for `append`. The parts are views of `bytes`. */
 export function partsOf(bytes: Uint8Array): AppendPart[] {
   const parts: AppendPart[] = [];
   for (const { header, position } of batchesOf(bytes)) {

@@ -15,6 +15,7 @@ export interface SetAsideFile {
   partition: number;
   from: number;
   to: number;
+  /** The records from `from` up to this offset (exclusive) were known to be committed. */
   committedTo: number;
   createdMs: number;
 }

@@ -16,7 +16,10 @@ interface FoundLog {
   epochs: LeaderEpochs;
 }
 
-/** Compares the last batch, and those around the start of the latest epoch. Elections and truncations depend on these. */
+/**
+ * Whether the epochs match the last batch, and the batches around the start of the latest epoch, on which elections and
+ * truncations depend.
+ */
 export async function endMatchesEpochs(environment: Environment, log: FoundLog): Promise<boolean> {
   const { segments, logStartOffset, logEndOffset, epochs } = log;
   const start = epochs.latest()?.startOffset ?? logStartOffset;
@@ -50,6 +53,7 @@ export async function readBatchEpochs(
   { segments, logStartOffset, logEndOffset, epochs }: FoundLog,
   { intactRanges, failsChecksum }: Pick<StoredEpochs, "intactRanges" | "failsChecksum">,
 ): Promise<{ found: LeaderEpochs; refutesKnown: boolean }> {
+  // A run is a sequence of consecutive batches with the same epoch.
   const runs: (EpochEntry & { batches: number })[] = [];
   let refutesKnown = false;
   let didContradict = false;
@@ -59,7 +63,9 @@ export async function readBatchEpochs(
       const last = lastOffset(header);
       if (epoch < 0 || last < logStartOffset || last >= logEndOffset) return true;
       if (runs.at(-1)?.epoch !== epoch) runs.push({ epoch, startOffset: baseOffset, batches: 0 });
-      const isRepeated = ++runs.at(-1)!.batches > 1;
+      const run = runs.at(-1)!;
+      run.batches++;
+      const isRepeated = run.batches > 1;
       const doesContradict = contradicts(header, epochs);
       refutesKnown ||= (isRepeated && didContradict && doesContradict) || epochs.epochForOffset(last) === undefined;
       refutesKnown ||= failsChecksum && (doesContradict || epoch !== (epochs.epochForOffset(baseOffset) ?? epoch));

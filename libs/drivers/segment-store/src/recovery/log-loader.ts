@@ -92,8 +92,8 @@ export async function loadLog(environment: Environment, home: LogHome, request: 
   } else {
     for (const segment of recovered.read.keys()) {
       // The active segment keeps its indexes in memory, and is read again after each crash.
-      const mayWait = segment === segments.at(-1) && !(await hasWrongIndexEntries(environment, segment, files));
-      if (!mayWait) await segment.writeIndexes(environment, { sync: true });
+      const maySkipWrite = segment === segments.at(-1) && !(await hasWrongIndexEntries(environment, segment, files));
+      if (!maySkipWrite) await segment.writeIndexes(environment, { sync: true });
     }
     const indexed = new Set(basesOf("txnIndex"));
     const found = { segments, logEndOffset, read: recovered.read, indexed, snapshots, listed, stored };
@@ -310,9 +310,9 @@ async function recover(
 }> {
   const read = new Map<Segment, RecoveredSegment>();
   const placed = (i: number) => ({ segment: segments[i]!, endOffset: segments[i + 1]?.baseOffset ?? Infinity });
-  const holdsRecoveryPoint = segments.findLastIndex((segment) => segment.baseOffset <= request.recoveryPoint);
+  const recoveryPointIndex = segments.findLastIndex((segment) => segment.baseOffset <= request.recoveryPoint);
   let wasClosed = true;
-  let firstUnflushed = request.cleanStop ? segments.length : Math.max(0, holdsRecoveryPoint);
+  let firstUnflushed = request.cleanStop ? segments.length : Math.max(0, recoveryPointIndex);
   await Promise.all(
     segments.slice(0, firstUnflushed).map(async (segment, i) => {
       segment.syncedBytes = segment.writtenBytes;
@@ -332,7 +332,9 @@ async function recover(
     const last = placed(segments.length - 1);
     const end =
       knownDamage(evidence, last).length > 0 ? undefined : await endOfIntactSegment(environment, last.segment);
-    if (end !== undefined && wasClosed && end === (request.recoveryPoint || end)) return { logEndOffset: end, read };
+    // A recovery point of 0 means that the checkpoint has no entry to compare with.
+    const matchesCheckpoint = end === (request.recoveryPoint || end);
+    if (end !== undefined && wasClosed && matchesCheckpoint) return { logEndOffset: end, read };
     // The file was damaged after a clean stop, or replaced by a copy of an open log, whose indexes and epochs may be incomplete.
     firstUnflushed--;
   }

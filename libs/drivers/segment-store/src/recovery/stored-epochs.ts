@@ -18,6 +18,7 @@ export interface StoredEpochs {
   found: LeaderEpochs;
   text: string | undefined;
   wasReadable: boolean;
+  /** Whether entries of the file were dropped, because their epochs or offsets do not increase. */
   isDisordered: boolean;
   /** The file is corrupt, or a broker that keeps no checksum has rewritten it. */
   failsChecksum: boolean;

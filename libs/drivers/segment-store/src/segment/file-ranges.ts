@@ -23,9 +23,9 @@ interface BatchHead {
 
 /**
  * Finds whole batches as a range of a segment's file, and reads only a few headers for it. The range begins with the wanted batch, at
- * `position` or just behind it, and ends before or with an indexed batch, within `maxBytes` and below `upToOffset`. Undefined if the batches
- * have to be read into memory instead: the range is short, the index has no entry for its end or is wrong, or the bytes may not be in the
- * page cache.
+ * `position` or just after it, and ends before or with an indexed batch, within `maxBytes` and below `upToOffset`. Undefined if
+ * the batches have to be read into memory instead: the range is short, the index has no entry for its end or is wrong, or the bytes
+ * may not be in the page cache.
  */
 export function findRange(
   environment: Environment,

@@ -45,7 +45,7 @@ export interface ScanEnd {
   position: number;
   /** Why the scan ended before `to`; undefined if it did not, or if the visitor ended it. */
   defect: string | undefined;
-  /** The visitor ended it. */
+  /** Whether the visitor ended the scan. */
   isStopped?: boolean;
 }
 
@@ -79,7 +79,7 @@ export async function scanSegment(
   return file ? scanIntact(environment, file, range, visit) : "removed";
 }
 
-/** Releases the file. */
+/** Scans the parts of the range that lie outside the known damage, and then releases the file. */
 async function scanIntact(
   environment: Environment,
   file: OpenFile,
@@ -187,7 +187,7 @@ export interface RecoveredSegment {
   firstBatchTimestamp: number | undefined;
   /** Leader epochs with the offsets where they first appear. */
   epochs: { epoch: number; startOffset: number }[];
-  /** It has markers that abort transactions. */
+  /** Whether the segment has markers that abort transactions. */
   hasAborts: boolean;
   /** An offset or a leader epoch is lower than that of the batch before. */
   isDisordered: boolean;
@@ -220,7 +220,7 @@ export class RecoveryCollector {
     };
   }
 
-  /** False: the batch does not fit the ones before it, so the segment ends before it. */
+  /** Returns false if the batch's offsets cannot follow those of the previous batch. The segment then ends before this batch. */
   add(header: BatchHeader, position = this.#segment.validBytes): boolean {
     const segment = this.#segment;
     const last = lastOffset(header);

@@ -112,7 +112,7 @@ export class SegmentList {
     await segment.createFiles(this.#environment);
   }
 
-  /** Gives a segment a durable file before all earlier ones are deleted. Only its name then tells where the log continues. */
+  /** Gives a segment a durable file before all earlier ones are deleted. Only the file's name then tells where the log continues. */
   anchor(segment: Segment): Promise<void> {
     return this.inTurn(() =>
       this.#io.run("Creating a segment", segment.logPath, async () => {

@@ -10,7 +10,7 @@ import { TransactionIndex, type AbortedTransaction } from "../files/transaction-
 export class SegmentTransactions {
   readonly #directory: string;
   readonly #baseOffset: number;
-  /** Undefined: the file has all entries. */
+  /** The entries, while this object keeps them in memory. If it is undefined, the file has all entries. */
   #held: TransactionIndex | undefined;
   #count = 0;
   /** The file has this many correct entries, possibly followed by outdated ones. */
@@ -72,7 +72,7 @@ export class SegmentTransactions {
     environment.transactions.delete(this);
   }
 
-  /** Call `hold` before. */
+  /** Removes the transactions that end at or above `offset`. Call `hold` first. */
   truncateTo(offset: number): void {
     if (this.#count === 0) return;
     this.#held!.truncateTo(offset);
@@ -90,7 +90,7 @@ export class SegmentTransactions {
     this.#isDurable = false;
   }
 
-  /** Recovery found a valid file. */
+  /** Records that a valid file with these entries exists. */
   noteFile(index: TransactionIndex): void {
     this.#hasFile = true;
     this.#count = index.count;

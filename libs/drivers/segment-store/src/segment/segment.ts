@@ -70,18 +70,18 @@ export class Segment {
   /** Largest timestamp, and the last offset of the first batch with it; undefined if not read from the index yet. */
   largest: TimestampOffset | undefined;
   modifiedMs: number;
-  /** Set only for the active segment; those of closed segments are in the index cache. */
+  /** The indexes of the active segment. The indexes of closed segments are in the index cache. */
   indexes: SegmentIndexes | undefined;
   /** Transactions whose abort markers are in this segment. */
   readonly transactions: SegmentTransactions;
   /** The number of index entries that are in the files already. */
   #indexWritten = { offset: 0, time: 0 };
   bytesSinceIndexEntry = 0;
-  /** It has no files yet. */
+  /** Whether the segment has no files yet. */
   isNew = false;
   /** See `SegmentList.createFiles`. */
   creation: Promise<void> | undefined;
-  /** It was removed from the log. Readers check this after opening the file. */
+  /** Whether the segment was removed from the log. Readers check this after opening the file. */
   removed = false;
   /** Set while its files, made by compaction, do not have their final names yet. */
   swapping: Promise<void> | undefined;

@@ -1,3 +1,4 @@
+// Finds offsets by timestamp, for ListOffsets.
 import type { RecordSearch } from "@moldau/record-batch";
 import type { Environment } from "../environment";
 import type { LogConfig } from "../log/log-config";

@@ -31,7 +31,7 @@ export class FutureLogs {
     return this.#byName.get(partitionDirectory(topic, partition));
   }
 
-  /** Exclusive: everything below is certainly compacted; undefined if unknown, as after a restart. */
+  /** The offset below which the copy is certainly compacted; undefined if unknown, as after a restart. */
   cleanOffsetOf(log: PartitionLog): number | undefined {
     return this.#cleanOffsets.get(log);
   }
@@ -45,7 +45,7 @@ export class FutureLogs {
     directory.logs.add(log);
   }
 
-  /** Removes it from the list, and keeps its files. */
+  /** Forgets the copy, but keeps its files. */
   remove(directory: LogDirectory, log: PartitionLog): void {
     this.#byName.delete(partitionDirectory(log.topic, log.partition));
     directory.logs.delete(log);

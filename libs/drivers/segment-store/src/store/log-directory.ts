@@ -268,8 +268,8 @@ export class LogDirectory implements LogHome {
     const writeStarts = this.#logStarts.capture(logs);
     const { disk } = this.#environment;
     try {
-      // One after another: a busy file system may take half a second to create a file, and in parallel three threads of the pool would
-      // wait for it.
+      // The writes are sequential: a busy file system may take half a second to create a file, and in parallel three threads of
+      // the pool would wait for it.
       for (const write of writes) await write(disk);
       // This file is always written, so that an idle broker notices a failed disk.
       await writeStarts(disk);

@@ -9,8 +9,11 @@ import { LOG_START_FILE, partitionDirectory } from "../files/file-names";
 import type { PartitionLog } from "../log/partition-log";
 import { isMissing } from "../storage-error";
 
-/** The last entry, with the CRC of the others. A program that drops it also deletes segments without updating the inventories. */
-const MARK = "+segment-inventory";
+/**
+ * The topic name of the last entry, whose offset is the CRC of the other entries. A program that drops it also deletes segments
+ * without updating the inventories.
+ */
+const CHECKSUM_ENTRY = "+segment-inventory";
 const FIRST_OFFSET = "+first:";
 const SIZE = "+bytes:";
 
@@ -65,7 +68,7 @@ function summaryOf({ topic, partition, firstSegmentOffset, needsRepair, sizeByte
 }
 
 function format(entries: readonly PartitionOffset[]): string {
-  return writeOffsets([...entries, { topic: MARK, partition: 0, offset: checksumOf(writeOffsets(entries)) }]);
+  return writeOffsets([...entries, { topic: CHECKSUM_ENTRY, partition: 0, offset: checksumOf(writeOffsets(entries)) }]);
 }
 
 /** Returns undefined if the file is missing or corrupt. */

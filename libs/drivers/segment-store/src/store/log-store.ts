@@ -291,7 +291,10 @@ export class LogStore {
     await this.#environment.files.closeAll();
   }
 
-  /** A write waits for space. Writes whose end frees space do not wait: those of a compaction, and those to a log that is deleted. */
+  /**
+   * Called before a write waits for space. It throws for writes whose failure lets space be freed: those of a compaction, of an
+   * inventory, and to a log that is being deleted.
+   */
   #onNoSpace(path: string): void {
     if (path.endsWith(FileSuffix.cleaned)) throw new CleaningAborted(path);
     if (basename(path).startsWith(INVENTORY_FILE)) throw new NoSpaceForInventory();
@@ -346,7 +349,7 @@ export class LogStore {
       const directory = this.#directoryOf(log);
       this.#logs.delete(keyOf(topicId, partition));
       const future = this.futureLog(topicId, partition);
-      // Delete the copy first: if it were left alone, the next start would use it as the log.
+      // The copy is deleted first: if a crash left only the copy, the next start would use it as the log.
       if (future) await this.#futures.drop(this.#directoryOf(future), future);
       const path = await this.#retire(directory, log, state);
       await this.#ignoringFailures(() => directory.checkpoint());
@@ -469,6 +472,7 @@ export class LogStore {
   }
 }
 
+/** Throws if two log directories have the same directory.id. */
 function refuseCopies(directories: readonly LogDirectory[]): void {
   const seen = new Map<Uuid, string>();
   for (const { path, directoryId } of directories) {
