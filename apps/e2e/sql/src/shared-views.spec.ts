@@ -73,24 +73,24 @@ it("publishes views and their dependents at commits, and holds back only those o
 it("follows the new type of a column when the same statement is run again, or warns that it cannot", async () => {
   const { sql, database } = await open("typed", ["meters"]);
   const statements = {
-    summed: "SELECT CAST(SUM(n) AS DECIMAL(20, 0)) AS n FROM meters",
+    metered: "SELECT CAST(SUM(n) AS DECIMAL(20, 0)) AS n FROM meters",
     listed: "SELECT id, n FROM meters",
     counted: "SELECT COUNT(*) AS n FROM meters",
   };
   const replace = async (name: keyof typeof statements) =>
     JSON.stringify(await sql.run(`CREATE OR REPLACE VIEW ${name} AS ${statements[name]};`));
-  for (const name of ["summed", "listed", "counted"] as const) await replace(name);
+  for (const name of ["metered", "listed", "counted"] as const) await replace(name);
   await database.write("meters", [1, 5], [2, 5_000_000_000]);
   await database.commit();
-  await returns(sql, "SELECT * FROM summed;", [[5]]);
+  await returns(sql, "SELECT * FROM metered;", [[5]]);
   await sql.run(
     "CREATE OR REPLACE TABLE meters (id INT PRIMARY KEY, n BIGINT) WITH (kafka_topic='typed.meters', change_format='debezium');",
   );
 
-  expect(await replace("summed")).not.toContain("is unchanged");
-  await returns(sql, "SELECT * FROM summed;", [[5_000_000_005]]);
+  expect(await replace("metered")).not.toContain("is unchanged");
+  await returns(sql, "SELECT * FROM metered;", [[5_000_000_005]]);
   expect(await replace("listed")).toContain("still reads METERS.N with its former type");
-  for (const name of ["summed", "counted"] as const) {
+  for (const name of ["metered", "counted"] as const) {
     const response = await replace(name);
     expect([response.includes("is unchanged"), response.includes("former type")]).toEqual([true, false]);
   }
