@@ -111,7 +111,7 @@ export const CONFLICTING_DEFAULTS = {
   laterStatements: {
     release: "0.5",
     subject: "A SQL statement that a server of 0.5 could not read, before `moldau cluster finalize`",
-    current: "It is stored with a warning, and ends the rollback of the SQL servers to 0.5.",
+    current: "It is stored with a warning, and prevents a rollback of the SQL servers to 0.5.",
     former: "It is rejected. With Apache Kafka, that lasts while the variable is set.",
     readers: "SQL servers",
   },

@@ -122,7 +122,7 @@ export const logicalTypesKey = {
     values: ["auto", "convert", "keep"],
     default: "auto",
     documentation:
-      "Whether dates, times and decimals get [the target's types](types.md) (`convert`), or stay encoded as in the topic (`keep`). `auto` converts them in new Avro and Parquet folders, and otherwise warns.",
+      "Whether dates, times and decimals get [the target's types](types.md) (`convert`), or stay encoded as in the topic (`keep`). `auto` converts them in new Avro and Parquet folders, and otherwise keeps them, with a warning.",
   },
 } as const;
 

@@ -50,7 +50,10 @@ export function startAutoJoin(options: AutoJoinOptions): { stop(): void } {
       },
       { traceparent: "", deadlineMs: CALL_MS, callerNodeId: quorum.nodeId },
     );
-    return reply.errorCode === undefined || reply.errorCode === KafkaError.NONE ? reply.body : undefined;
+    const { errorCode = KafkaError.NONE } = reply;
+    if (errorCode === KafkaError.NONE) return reply.body;
+    log.info({ errorCode }, "the leader rejected a change of the voters; the request will be repeated");
+    return undefined;
   };
 
   const remove = async (voterId: NodeId, voterDirectoryId: string, voterDescription: string): Promise<void> => {
