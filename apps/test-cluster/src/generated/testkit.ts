@@ -371,7 +371,7 @@ export const testkit: Definition = {
                         "type": [ "integer", "string" ]
                       },
                       "deduplicationMs": {
-                        "description": "Shortens the queue's deduplication period for this job. With 0, the job is written in any case, and keeps no other out.",
+                        "description": "Shortens the queue's deduplication period for this job. With 0, the job is written in any case, and does not make a later job a duplicate.",
                         "type": "integer"
                       }
                     },

@@ -32,8 +32,8 @@ export interface CallOptions {
   /** The trace that the request belongs to. */
   traceparent?: string | undefined;
   /**
-   * The request is for the leader of these partitions, which may take `waitMs` to answer. If it is silent for longer and none of them is its
-   * own any more, the call rejects without waiting for the time limit.
+   * Marks a request for the leader of these partitions, which may take `waitMs` to respond. If the node is silent for longer
+   * and no longer leads any of them, the call rejects without waiting for the timeout.
    */
   asLeader?: { partitions: readonly TopicPartition[]; waitMs: number };
 }
@@ -46,7 +46,7 @@ const FIRST_CONTACT_ROUNDS = 5;
 const DEFAULT_TIMEOUT_MS = 30_000;
 /** A node that has been silent for so long may have lost its partitions or groups. */
 const SILENT_MS = 2_000;
-/** Added to the time that a request says it may wait at the broker. */
+/** A request's timeout is the time that it may wait at the broker, plus this margin. */
 export const ANSWER_SLACK_MS = 5_000;
 
 /** Errors after which the coordinator is looked up again. */
@@ -124,7 +124,7 @@ export class Cluster {
     return this.topics.get(name);
   }
 
-  /** Takes over the leader and its address from a response that rejects a request, if they are news (KIP-951). */
+  /** Caches the leader and its address from an error response, if they are newer than the cached metadata (KIP-951). */
   followHint({ topic, partition }: TopicPartition, hint: LeaderHint, endpoints: readonly NodeInfo[]): void {
     const known = this.topics.get(topic);
     const hinted = known && withLeader(known, partition, hint);
@@ -241,7 +241,7 @@ export class Cluster {
     return connection.requestWithoutAnswer(call, request, traceparent);
   }
 
-  /** Asks any node, the next one too if one is silent: for requests without an effect that may not happen twice. */
+  /** Sends a request to any node, and also to the next node if the first is silent. The request must be safe to execute twice. */
   askAny<Q, S>(call: Call<Q, S>, request: RequestFor<Q>): Promise<S> {
     const traceparent = this.traceparent();
     return this.pool.askAny((connection) => connection.request(call, request, this.timeoutMs, traceparent));
@@ -259,7 +259,7 @@ export class Cluster {
 
   /**
    * Runs `work` with a function that sends requests to the coordinator of a group or transactional id. Looks the coordinator up
-   * again if it has moved, and retries retriable errors. `work` throws errors that the coordinator answers.
+   * again if it has moved, and retries retriable errors. `work` must throw the errors that it finds in the coordinator's responses.
    */
   withCoordinator<T>(
     id: string,

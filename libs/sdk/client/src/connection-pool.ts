@@ -15,14 +15,14 @@ import { TlsConnector } from "./security/tls-connector";
 import type { Traffic } from "./traffic";
 
 /**
- * The purpose of a connection. Answers arrive in the order of requests, so requests that wait at the broker (fetch, join) have a
- * connection of their own and do not delay others. Numbers are the connections of a `ProtocolClient`.
+ * A lane is the purpose of a connection. Responses arrive in the order of requests, so requests that wait at the broker (fetch,
+ * join) have a connection of their own and do not delay others. Numbers are the connections of a `ProtocolClient`.
  */
 export type Lane = "main" | "fetch" | "group" | number;
 
-/** A node that has not answered a simple question for so long may be frozen: another one is asked too. */
+/** A node that has not responded to a quick request within this time may be frozen, so the request also goes to another node. */
 const HEDGE_DELAY_MS = 1_000;
-/** What an address that cannot answer now rejects with. */
+/** The errors which mean that an address is currently unreachable. */
 const unreachable: readonly number[] = [KafkaError.NETWORK_EXCEPTION, KafkaError.REQUEST_TIMED_OUT];
 
 interface PoolOwner {
@@ -56,7 +56,7 @@ export class ConnectionPool {
   private readonly backoff: ReconnectBackoff;
   /** The time since which each address has owed the response to a simple request. */
   private readonly silentSinceMs = new Map<string, number>();
-  private answeredLast: string | undefined;
+  private lastResponderKey: string | undefined;
   private readonly examined = new Map<string, Promise<Error | undefined>>();
 
   constructor(
@@ -107,7 +107,7 @@ export class ConnectionPool {
       if (!this.silentSinceMs.has(key)) this.silentSinceMs.set(key, performance.now());
       try {
         const answer = await ask(await this.get(key, address));
-        this.answeredLast = key;
+        this.lastResponderKey = key;
         return answer;
       } finally {
         this.silentSinceMs.delete(key);
@@ -135,7 +135,7 @@ export class ConnectionPool {
     );
     return firstResponse(attempts, {
       hedgeDelayMs: HEDGE_DELAY_MS,
-      // The other nodes know the same accounts: asking them too would only count as more failed logins.
+      // All nodes have the same credentials, so trying the other nodes would only add failed authentications.
       isFinal: isAuthenticationError,
       failed: (errors) => {
         const other = errors.find((error) => !isClientError(error, ...unreachable));
@@ -170,7 +170,10 @@ export class ConnectionPool {
     return connection;
   }
 
-  /** Looked into once for each address: an overloaded node closes connections too, and needs no further ones. */
+  /**
+   * Examines why a node has closed a new connection. The result is cached for each address and stage, because the examination
+   * opens more connections, and the node may be overloaded.
+   */
   private whyClosed(address: Address, stage: EarlyStage): Promise<Error | undefined> {
     const key = `${stage} of ${address.host}:${address.port}`;
     const known = this.examined.get(key) ?? settingsThatDoNotFit(address, stage);
@@ -179,8 +182,8 @@ export class ConnectionPool {
   }
 
   /**
-   * Addresses for requests that any node can answer, each once: who answered last, the other known nodes, connected ones first, then the
-   * bootstrap addresses; and behind them those that are silent or refuse connections.
+   * Returns the addresses for a request that any node can serve, in order of preference: the node that responded last, connected
+   * addresses, the other known nodes, and the bootstrap addresses. Silent addresses follow, and then those that are backing off.
    */
   private candidates(): [key: string, address: Address][] {
     const all = new Map<string, Address>();
@@ -192,7 +195,7 @@ export class ConnectionPool {
     const rank = (key: string, { host, port }: Address): number => {
       if (this.backoff.isBackingOff(`${host}:${port}`)) return 4;
       if (nowMs - (this.silentSinceMs.get(key) ?? nowMs) > HEDGE_DELAY_MS / 2) return 3;
-      if (key === this.answeredLast) return 0;
+      if (key === this.lastResponderKey) return 0;
       return this.connections.has(key) ? 1 : 2;
     };
     return [...all]

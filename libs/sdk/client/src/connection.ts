@@ -1,5 +1,5 @@
-// One socket to one node. When it opens, the node's certificate is checked, versions are negotiated, and the client logs in; requests
-// are answered in the order they were sent.
+// One socket to one node. When it opens, the node's certificate is checked, versions are negotiated, and the client
+// authenticates; requests are answered in the order they were sent.
 // States: opening → open → closed. Any failure closes the connection and rejects all pending requests with the reason.
 // While the node throttles the client (throttle_time_ms), nothing is sent.
 import { connect, type OnReadOpts, type Socket } from "node:net";
@@ -27,15 +27,17 @@ import { refusedHandshake } from "./security/tls-failure";
 import { ThrottleQueue } from "./throttle-queue";
 import { Traffic } from "./traffic";
 
-/** Maximum size of a response. A fetch answers with its byte limit or one batch, whichever is larger. */
+/** Maximum size of a response. A Fetch response holds up to its byte limit or one batch, whichever is larger. */
 const ANSWER_BYTES_MAX = 128 * 1024 * 1024;
 const CONNECT_MS = 10_000;
-/** Load balancers forget a connection that is idle for a minute or more, and tell neither side. */
+/** Load balancers silently drop a connection that is idle for a minute or more. */
 const KEEP_ALIVE_MS = 30_000;
-/** A connection that was not used for so long has to answer a probe in time before it is trusted with a request. */
+/** A connection that has been idle for this long must respond to a probe before it is used for a request. */
 const RESTED_MS = 10_000;
 const PROBE_MS = 3_000;
+/** A timer that fires at least this late shows that the event loop was blocked. */
 const BLOCKED_MS = 100;
+/** These requests wait at the broker by design, so the hook `requestMsMax` does not limit them. */
 const WAITING_API_KEYS = [calls.fetch.key, calls.joinGroup.key, calls.syncGroup.key];
 const SOFTWARE_NAME = "moldau-client";
 
@@ -45,19 +47,19 @@ export interface ConnectionOptions {
   host: string;
   port: number;
   clientId: string;
-  /** Time limit for connecting, negotiating versions and logging in. Milliseconds; 10 s. */
+  /** Time limit for connecting, negotiating versions and authenticating. Default: 10 s. */
   connectMs?: number;
   /** Encrypts the connection. */
   tls?: TlsConnector | undefined;
   sasl?: SaslOptions | undefined;
-  /** Asked when the node closes a new connection without a word; returns the reason if it lies in the client's settings. */
+  /** Called when the node closes a new connection without a response. Returns an error if the client's settings are the cause. */
   whyClosed?(stage: EarlyStage): Promise<Error | undefined>;
   /** Counts this connection's traffic. */
   traffic?: Traffic;
   hooks?: ConnectionHooks;
 }
 
-interface Waiting {
+interface PendingRequest {
   correlationId: number;
   apiKey: number;
   apiName: string;
@@ -72,14 +74,14 @@ interface Waiting {
 export class Connection {
   /** The node's response to ApiVersions. */
   apiVersions: ApiVersionsResponse | undefined;
-  /** With TLS: what the node has shown, and was accepted. */
+  /** The node's verified certificate; undefined without TLS. */
   certificate: NodeCertificate | undefined;
   /** With TLS, undefined until the certificates are loaded. */
   private socket: Socket | undefined;
   private readonly login: SaslSession | undefined;
   private stage: "connecting" | EarlyStage | "in use" | "lost" = "connecting";
   private readonly ranges = new Map<number, { min: number; max: number }>();
-  private readonly waiting: Waiting[] = [];
+  private readonly waiting: PendingRequest[] = [];
   private failHandshake: ((reason: Error) => void) | undefined;
   private nextCorrelationId = 0;
   private usedMs = performance.now();
@@ -96,7 +98,7 @@ export class Connection {
     if ((options.hooks?.sasl ?? options.sasl) !== undefined) {
       this.login = new SaslSession(
         () => this.authenticate(),
-        (error) => this.close(this.notRenewed(error)),
+        (error) => this.close(this.reauthenticationError(error)),
       );
     }
     if (options.tls === undefined && options.hooks?.openSocket === undefined) this.use(connect(this.socketOptions()));
@@ -163,7 +165,7 @@ export class Connection {
     onClosed: (reason: Error) => void = () => undefined,
   ): { connection: Connection; ready: Promise<Connection> } {
     const connection = new Connection(options, onClosed);
-    return { connection, ready: connection.become(options.connectMs ?? CONNECT_MS) };
+    return { connection, ready: connection.establish(options.connectMs ?? CONNECT_MS) };
   }
 
   get closed(): boolean {
@@ -179,13 +181,16 @@ export class Connection {
     return this.waiting.length;
   }
 
-  /** Nothing was sent or received for a while, so the way to the node may be gone. */
+  /** Whether nothing was sent or received for a while, so that the connection may have been dropped unnoticed. */
   get hasRested(): boolean {
     const isIdle = this.stage === "in use" && this.waiting.length === 0 && !this.throttleQueue.isThrottled;
     return isIdle && performance.now() - this.usedMs > RESTED_MS;
   }
 
-  /** Asks what a node answers at once. Without a response the connection is closed, and this rejects like a request. */
+  /**
+   * Sends ApiVersions, to which a node responds immediately. Without a response the connection is closed, and this rejects like
+   * a request.
+   */
   async probe(): Promise<Connection> {
     this.usedMs = performance.now();
     await this.request(calls.apiVersions, versionsRequest, PROBE_MS).catch((error: unknown) => {
@@ -268,7 +273,7 @@ export class Connection {
     else this.throttleQueue.add({ ...request, send });
   }
 
-  private async become(connectMs: number): Promise<Connection> {
+  private async establish(connectMs: number): Promise<Connection> {
     const timer = setTimeout(
       () => this.close(this.connectionError(`no response within ${connectMs} ms`)),
       timerMs(connectMs),
@@ -314,8 +319,8 @@ export class Connection {
     this.stage = "in use";
   }
 
-  /** A new connection helps, unless it is the account that is rejected. */
-  private notRenewed(error: unknown): Error {
+  /** Converts a failed reauthentication to a retriable error, unless the node has rejected the credentials. */
+  private reauthenticationError(error: unknown): Error {
     if (isClientError(error, KafkaError.SASL_AUTHENTICATION_FAILED)) return error;
     return this.connectionError(`reauthentication failed: ${messageOf(error)}`, error);
   }
@@ -410,7 +415,7 @@ export class Connection {
       else waiting.timer = setTimeout(expire, BLOCKED_MS);
     }, timerMs(timeoutMs));
     const { key: apiKey, name: apiName, memoryFor } = call;
-    const waiting: Waiting = { correlationId, apiKey, apiName, sentMs, version, timer, memoryFor, take, fail };
+    const waiting: PendingRequest = { correlationId, apiKey, apiName, sentMs, version, timer, memoryFor, take, fail };
     this.waiting.push(waiting);
     this.write(chunks);
   }
@@ -470,7 +475,7 @@ export class Connection {
   }
 
   private completed(
-    { apiKey, apiName, version, correlationId, sentMs }: Waiting,
+    { apiKey, apiName, version, correlationId, sentMs }: PendingRequest,
     responseBytes: number | undefined,
   ): void {
     this.options.hooks?.onRequest?.({

@@ -1,6 +1,6 @@
 import type { ClientEvent, ClientOptions } from "./api";
 
-/** Tells the program what its client notices. A listener that throws or rejects does not disturb the client: that is a warning, once. */
+/** Passes client events to the program's `onEvent`. If that listener throws or rejects, the client warns once and continues. */
 export class Events {
   private isWarned = false;
 

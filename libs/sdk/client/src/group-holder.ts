@@ -8,11 +8,15 @@ import { ANSWER_SLACK_MS, Cluster } from "./cluster";
 import { consumerProtocol } from "./consumer/consumer-protocol";
 import { readOptions } from "./options";
 
-/** A join of an empty group blocks its connection for `group.initial.rebalance.delay.ms`, so each has its own. */
+/**
+ * A join of an empty group blocks its connection for `group.initial.rebalance.delay.ms`, so each join has its own connection.
+ * This is the maximum number of concurrent joins.
+ */
 const JOINS_MAX = 32;
 const HEARTBEATS_PER_SESSION = 6;
 const LEAVE_MS = 1_000;
 
+/** The membership that protects one group. */
 interface Hold {
   topics: readonly string[];
   /** Undefined until the first join has ended. */

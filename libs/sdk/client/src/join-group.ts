@@ -103,12 +103,12 @@ export class Member implements GroupMember {
     const { groupId, ...member } = this.identity();
     const deadlineMs = performance.now() + LEAVE_MS;
     // The group's own connection may be blocked by a waiting join.
-    const farewell = this.cluster.withCoordinator(
+    const leaveResponse = this.cluster.withCoordinator(
       groupId,
       (ask) => ask(calls.leaveGroup, { groupId, members: [member] }, { lane: "main" }),
       { deadlineMs: performance.now() },
     );
-    await within(deadlineMs - performance.now(), farewell, undefined).catch(() => undefined);
+    await within(deadlineMs - performance.now(), leaveResponse, undefined).catch(() => undefined);
     await this.cluster.close();
   }
 
@@ -163,7 +163,7 @@ export class Member implements GroupMember {
     }
   }
 
-  /** Rejects with errors other than those that ask for a new join. */
+  /** Sends a request to the coordinator. Errors that require a new join are returned in the response; other errors reject. */
   private ask<Q, S extends { errorCode: number }>(
     call: Call<Q, S>,
     request: NoInfer<Q>,

@@ -2,7 +2,10 @@ import { isClientError, type KafkaClientError, refused } from "./client-error";
 import type { Cluster } from "./cluster";
 import { pause } from "./retry";
 
-/** Metadata usually come within milliseconds. If they do not, the known leader may still be the right one. */
+/**
+ * How much longer a partition with an unreachable leader waits for metadata. The response usually takes milliseconds; if it is
+ * late, the known leader may still be the right one.
+ */
 const HOLD_MS = 200;
 
 /** A partition that pauses after a failure. */
@@ -11,7 +14,7 @@ interface Pausing {
   notBeforeMs: number;
 }
 
-/** Asks for the leaders of topics, one request at a time. Topics that are wanted meanwhile share the next one. */
+/** Looks up the leaders of topics, one Metadata request at a time. Topics that are added meanwhile share the next request. */
 export class LeaderRefresh {
   private topics = new Set<string>();
   /** Partitions that wait for the next response, and when their own back-off ends. */
@@ -31,7 +34,7 @@ export class LeaderRefresh {
 
   /**
    * Requests the metadata of partitions without a leader, unless a request is in progress, and not again within
-   * `pauseMs`. Returns whether it asks.
+   * `pauseMs`. Returns whether a request was started.
    */
   ofLeaderless(topics: Iterable<string>, pauseMs: number): boolean {
     if (this.isRunning || this.cluster.signal.aborted) return false;
@@ -42,8 +45,8 @@ export class LeaderRefresh {
   }
 
   /**
-   * Call this for a partition whose request failed. If its node is `unreachable`, the pause lasts until the response: a
-   * second rejection costs more.
+   * Call this for a partition whose request failed. If its node is `unreachable`, the backoff is extended until the metadata
+   * arrives, because a second failure would cost more time.
    */
   afterFailure(partition: Pausing, unreachable: boolean): void {
     this.topics.add(partition.topic);
@@ -56,7 +59,7 @@ export class LeaderRefresh {
 
   private async run(): Promise<void> {
     this.isRunning = true;
-    // The partitions of one request fail in the same turn.
+    // The partitions of one request fail in the same event-loop iteration, and should share one lookup.
     await Promise.resolve();
     while (this.topics.size > 0 && !this.cluster.signal.aborted) {
       const { topics, held, pauseMs } = this;

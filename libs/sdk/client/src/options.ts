@@ -4,12 +4,12 @@ import { checkProtocol } from "./parse-address";
 import { readSasl, readTls } from "./security/read-options";
 import { warnOnce } from "./warn-once";
 
-/** Returns the value that is meant, or undefined if it cannot be told. */
+/** Converts an option's value to its type; returns undefined if the value is invalid. */
 type Reading = (given: unknown) => unknown;
 export interface Rule {
   readonly read: Reading;
   readonly expected: string;
-  /** An error must not show what was given. */
+  /** Whether error messages must omit the value. */
   readonly isSecret?: boolean;
 }
 
@@ -184,7 +184,7 @@ const otherFlags: Readonly<Record<string, readonly [name: string, ifTrue: string
 };
 
 /** Options of other clients that decide where records go or what is committed: the program must learn that they have no effect. */
-const absent: Readonly<Record<string, string>> = {
+const unsupportedOptions: Readonly<Record<string, string>> = {
   createPartitioner: "set the partition of a record instead",
   partitioner: "set the partition of a record instead",
   serializers: "use typedProducer",
@@ -196,12 +196,13 @@ const absent: Readonly<Record<string, string>> = {
 /** Settings of a share group. The two exceptions are settings of Java's share consumer. */
 const shareGroupKey = /^((moldau\.)?share\.(?!acknowledgement\.|acquire\.)|errors\.deadletterqueue\.)/;
 
-const knownNames = [rules, otherNames, otherFlags, absent].flatMap((table) => Object.keys(table));
+const knownNames = [rules, otherNames, otherFlags, unsupportedOptions].flatMap((table) => Object.keys(table));
 
 /**
- * Reads the options of a client, which may come from plain JavaScript or from a configuration file. Kafka's own words and digits in text are
- * taken for what they mean; a value that means nothing is rejected when the client is created, not after its first records. Options with
- * the value undefined count as absent; getters, methods and inherited fields count like own properties. @throws KafkaClientError
+ * Reads the options of a client, which may come from plain JavaScript or from a configuration file. Kafka's own spellings and
+ * numeric strings are converted. An invalid value is rejected when the client is created, not after its first records. Options
+ * with the value undefined count as absent; getters, methods and inherited fields count like own properties. @throws
+ * KafkaClientError
  */
 export function readOptions<O extends object>(options: O): O {
   const read: Record<string, unknown> = {};
@@ -234,8 +235,9 @@ function reportUnknown(read: Readonly<Record<string, unknown>>): void {
     else if (/^(ssl|sasl)\./.test(name)) {
       const what = `${name}: this client has no such option; optionsFromProperties converts it to tls and sasl`;
       throw new KafkaClientError(what, KafkaError.INVALID_REQUEST);
-    } else if (Object.hasOwn(absent, name) || (name.includes(".") && otherNames[name] === undefined)) {
-      const remedy = absent[name] ?? (shareGroupKey.test(name) ? "set it with moldau config set group" : "remove it");
+    } else if (Object.hasOwn(unsupportedOptions, name) || (name.includes(".") && otherNames[name] === undefined)) {
+      const remedy =
+        unsupportedOptions[name] ?? (shareGroupKey.test(name) ? "set it with moldau config set group" : "remove it");
       warnOnce(`${name}: this client has no such option, so it has no effect; ${remedy}`);
     }
   }

@@ -9,7 +9,10 @@ export interface Address {
 
 type Security = Pick<ClientOptions, "tls" | "sasl">;
 
-/** Reads `host:port`, with or without a listener's name before it. @throws KafkaClientError, also if the name asks for more than `security` has */
+/**
+ * Reads `host:port`, with or without a listener's name before it. @throws KafkaClientError, also if that name requires TLS or
+ * SASL and `security` lacks it
+ */
 export function parseAddress(text: string, security: Security): Address {
   const match = /^(?:(\w+):\/\/)?\[?([^\]/]+?)\]?:(\d{1,5})$/.exec(text.trim());
   if (match === null) {
@@ -19,7 +22,10 @@ export function parseAddress(text: string, security: Security): Address {
   return { host: match[2]!, port: Number(match[3]) };
 }
 
-/** Who names a secured protocol must not be served in plaintext, or without a login. `where` begins the message. @throws KafkaClientError */
+/**
+ * Rejects a secured protocol whose `tls` or `sasl` option is missing, so that the client never connects less securely than
+ * intended. `where` begins the message. @throws KafkaClientError
+ */
 export function checkProtocol(where: string, protocol: string, { tls, sasl }: Security): void {
   const name = protocol.trim().toUpperCase();
   const missing = [

@@ -3,7 +3,10 @@ import type { OffsetToCommit } from "./api";
 import { KafkaClientError } from "./client-error";
 import type { TopicPartition } from "./topic-partition";
 
-/** A whole number from 0 on, also as digits or a bigint, as other clients have offsets; else undefined. */
+/**
+ * Reads a non-negative integer, also from a string or a bigint, which other clients use for offsets. Returns undefined
+ * otherwise.
+ */
 export function wholeNumberOf(given: unknown): number | undefined {
   const isDigits = typeof given === "bigint" || (typeof given === "string" && /^\d+$/.test(given));
   const number = isDigits ? Number(given) : given;
@@ -18,7 +21,7 @@ export function readPartition(call: string, given: TopicPartition): TopicPartiti
   throw refusal(`${call}: expected { topic, partition } with a name and a whole number, not ${shown}`);
 }
 
-/** Offsets that the program wants committed. One that means nothing would move its group to another place. @throws KafkaClientError */
+/** Validates offsets to commit, because an invalid one would move the group to a wrong position. @throws KafkaClientError */
 export function readOffsets(call: string, given: readonly OffsetToCommit[]): OffsetToCommit[] {
   if (!Array.isArray(given)) throw refusal(`${call}: expected a list of { topic, partition, offset }`);
   return given.map((each: OffsetToCommit) => {

@@ -10,7 +10,7 @@ export function retryPauseMs(attempt: number): number {
 }
 
 /** Errors of a leader, a coordinator or an address that has moved. */
-const ofMoves: readonly number[] = [
+const moveErrors: readonly number[] = [
   KafkaError.NOT_LEADER_OR_FOLLOWER,
   KafkaError.FENCED_LEADER_EPOCH,
   KafkaError.UNKNOWN_LEADER_EPOCH,
@@ -18,9 +18,9 @@ const ofMoves: readonly number[] = [
   KafkaError.NETWORK_EXCEPTION,
 ];
 
-/** The delay after this error. A move is known within milliseconds, so those delays begin at a quarter. */
+/** The delay after this error. A move is known within milliseconds, so its backoff begins at a quarter of the usual delay. */
 export function backoffAfter(errorCode: number, attempt: number): number {
-  return retryPauseMs(ofMoves.includes(errorCode) ? attempt - 2 : attempt);
+  return retryPauseMs(moveErrors.includes(errorCode) ? attempt - 2 : attempt);
 }
 
 /** Attempts for a topic that a node does not know: it may just have been created. */
@@ -38,7 +38,7 @@ export interface RetryOptions {
   signal?: AbortSignal;
   /** Whether to retry after this error; by default the error's own `retriable`. */
   again?(error: KafkaClientError, attempt: number): boolean;
-  /** Told before each wait. */
+  /** Called before each wait. */
   onRetry?(error: KafkaClientError, attempt: number, pauseMs: number): void;
   /** Delay before the next attempt, ms; `backoffMs` by default. */
   pauseMs?(error: KafkaClientError, attempt: number): number | undefined;

@@ -99,7 +99,7 @@ export function tracePoll(records: readonly IncomingRecord[], startedMs: number)
   startSpan(api, topic === undefined ? "poll" : `poll ${topic}`, options, api.context.active()).end();
 }
 
-/** The record's trace wins over another one that is active, which becomes a link. */
+/** Chooses a span's parent. If the record's trace is not the active one, the record's wins, and the active span becomes a link. */
 function parentFor(api: OpenTelemetry, ofRecord: SpanContext | undefined): { parent: Context; links?: Link[] } {
   const current = api.context.active();
   if (ofRecord === undefined) return { parent: current };

@@ -16,7 +16,10 @@ const DECLARATION = Symbol("declaration");
 /** The reporters with the same client options, such as those of one runtime's topologies, share a connection. */
 const connections = new WeakMap<ClientOptions, { readonly cluster: Cluster; users: number }>();
 
-/** It connects with the first change, apart from the program's other clients, because a change waits for the controller. */
+/**
+ * Creates a reporter, which connects with the first change. It does not share the connections of other clients, because a
+ * change waits for the controller.
+ */
 export function createWorkloadReporter(options: WorkloadReporterOptions): WorkloadReporter {
   return new Reporter(options);
 }
@@ -49,9 +52,9 @@ class Reporter implements WorkloadReporter {
   }
 
   openIncident(...[given, options]: Parameters<WorkloadReporter["openIncident"]>): void {
-    const key = cut(given.key);
-    const message = cut(given.message);
-    const repair = cut(given.repair);
+    const key = truncate(given.key);
+    const message = truncate(given.message);
+    const repair = truncate(given.repair);
     const slot = options?.ifChanged ? JSON.stringify([key, message]) : key;
     if (this.unsent.get(key)?.action === "resolve") this.unsent.delete(key);
     const waiting = [...this.unsent.values()].flatMap((each) =>
@@ -72,8 +75,8 @@ class Reporter implements WorkloadReporter {
 
   resolveIncident(key: string): void {
     for (const [slot, change] of this.unsent)
-      if (change.action === "open-incident" && change.incident.key === cut(key)) this.unsent.delete(slot);
-    this.add(cut(key), { action: "resolve", workload: this.options.workload, key: cut(key) });
+      if (change.action === "open-incident" && change.incident.key === truncate(key)) this.unsent.delete(slot);
+    this.add(truncate(key), { action: "resolve", workload: this.options.workload, key: truncate(key) });
   }
 
   async flush(): Promise<void> {
@@ -145,10 +148,12 @@ class Reporter implements WorkloadReporter {
       return !this.isRejected;
     } catch (error) {
       const { message } = error as Error;
-      const mayPass = this.closing !== undefined || (error instanceof KafkaClientError && error.retriable);
-      this.isRejected = !mayPass;
-      if (!mayPass && message !== this.lastProblem)
-        onProblem?.(`health checks do not cover this workload: ${(this.lastProblem = message)}`);
+      const isTemporary = this.closing !== undefined || (error instanceof KafkaClientError && error.retriable);
+      this.isRejected = !isTemporary;
+      if (!isTemporary && message !== this.lastProblem) {
+        this.lastProblem = message;
+        onProblem?.(`health checks do not cover this workload: ${message}`);
+      }
       return false;
     }
   }
@@ -172,6 +177,6 @@ async function disconnect(client: ClientOptions): Promise<void> {
   await shared.cluster.close();
 }
 
-function cut(text: string): string {
+function truncate(text: string): string {
   return text.slice(0, WORKLOAD_LIMITS.textLength);
 }

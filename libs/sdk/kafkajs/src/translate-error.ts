@@ -68,7 +68,7 @@ export function retriesExceeded(cause: Error, policy: RetryPolicy): Error {
   });
 }
 
-/** Any object passes, because NestJS throws plain objects, and errors of another realm are no instances of `Error`. */
+/** Treats any object as an error, because NestJS throws plain objects, and errors of another realm are no instances of `Error`. */
 export function asError(thrown: unknown): Error {
   return typeof thrown === "object" && thrown !== null ? (thrown as Error) : new Error(String(thrown));
 }

@@ -30,7 +30,8 @@ export function compiledById(
   return registry.cached<Compiled>(`id ${schemaId.guid ?? schemaId.id} ${subject}`, {
     async ask() {
       const schema = await registry.schema(schemaId, subject).catch((error: unknown) => {
-        // The subject is a guess where the writer had another strategy. One with a context is not.
+        // The subject may be wrong if the writer used another subject name strategy, so the lookup is repeated without it. A
+        // subject that names a context is always kept.
         const isGuess = schemaId.guid === undefined && subject?.startsWith(":.") === false;
         if (isGuess && [403, 404].includes((error as SchemaRegistryError).status)) return registry.schema(schemaId);
         throw error;

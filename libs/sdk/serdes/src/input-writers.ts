@@ -13,10 +13,14 @@ export class InputWriters {
   private readonly origins = new WeakMap<object, Writer>();
 
   add(id: number | string, writer: Writer): void {
-    if (this.writers.set(id, writer).size > WRITERS_MAX) this.writers.delete(this.writers.keys().next().value!);
+    this.writers.set(id, writer);
+    if (this.writers.size > WRITERS_MAX) this.writers.delete(this.writers.keys().next().value!);
   }
 
-  /** The value was read with a schema that is newer than the start. The older one might accept it, but round or omit a field. */
+  /**
+   * Notes that a value was read with a schema that was unknown at the start, so that it is written with that schema too. The
+   * older schema might accept the value, but round or omit a field.
+   */
   noteOrigin(value: unknown, id: number | string): void {
     const writer = this.writers.get(id);
     if (writer && typeof value === "object" && value !== null) this.origins.set(value, writer);

@@ -2,7 +2,7 @@ import { SizedCache } from "@moldau/base";
 import { CodecError } from "@moldau/schema-codecs";
 import { SchemaRegistryError } from "./registry-error";
 
-/** A topic full of records with an unknown id must not become as many requests. */
+/** How long a failure is cached, so that a topic full of records with an unknown id does not cause a request for each. */
 const FAILURE_TTL_MS = 1000;
 const ENTRY_BYTES = 1024;
 const SCHEMA_NOT_FOUND = 40403;
@@ -19,7 +19,10 @@ export interface Lookup<T> {
   ttlMs?: number;
 }
 
-/** Remembers answers. Callers with the same question share one request, and an expired answer serves while the registry is away. */
+/**
+ * Caches the results of registry lookups. Callers with the same key share one request, and an expired result is still used
+ * while the registry is unavailable.
+ */
 export class LookupCache {
   private readonly entries: SizedCache<string, Entry>;
 

@@ -35,7 +35,7 @@ export interface PreparedOptions {
   readonly form: Form | undefined;
   readonly messageIndexes: MessageIndexes | undefined;
   readonly reader: Codec | undefined;
-  /** These two are shared by all uses of the serde. */
+  /** `schemas` and `inputWriters` are shared by all uses of the serde. */
   readonly schemas: KnownSchemas;
   readonly inputWriters: InputWriters;
 }

@@ -14,7 +14,7 @@ export interface ReadOptions extends RecordPart {
   readonly topic: string;
   /** `value` by default. */
   readonly form?: Form;
-  /** Tells the context in which ids count; the topic's own subject by default. */
+  /** Selects the registry context in which ids are looked up. Default: the topic's own subject. */
   readonly subject?: string;
   /** The schema whose shape the value gets. */
   readonly reader?: Codec;

@@ -124,7 +124,8 @@ export class RegistryClient {
     const follow = async (from: Schema, fromSubject: string): Promise<void> => {
       for (const { name, subject: named, version, schema: carried } of from.references ?? []) {
         if (seen.has(name)) continue;
-        if (seen.add(name).size > REFERENCES_MAX) {
+        seen.add(name);
+        if (seen.size > REFERENCES_MAX) {
           throw new CodecError("schema", `the schema has more than ${REFERENCES_MAX} references`);
         }
         const qualified = inContextOf(fromSubject, named);
@@ -211,7 +212,7 @@ function query(parameters: Record<string, string | boolean | undefined>): string
   return given.length === 0 ? "" : `?${given.join("&")}`;
 }
 
-/** Without id and version, which would request an import. */
+/** Returns a schema's request body. It omits the id and the version, which would request an import. */
 function contentOf({ schemaType, schema, references, metadata, ruleSet }: Schema): Schema {
   return {
     schemaType,

@@ -13,7 +13,7 @@ const PAUSES_MS = [50, 250, 1000];
 const ROUND_MIN_MS = 50;
 
 interface Node {
-  /** Without a password, so it can be shown. */
+  /** The node's URL without its password, so that errors can show it. */
   readonly base: string;
   readonly auth: RegistryAuth | undefined;
 }
@@ -25,7 +25,7 @@ interface Request {
   readonly traceparent: string | undefined;
 }
 
-/** Requests to the node that answered last; the others take over when it fails. Redirects are not followed. */
+/** Sends requests to the node that responded last, and tries the other nodes when it fails. Redirects are not followed. */
 export class RegistryHttp {
   private readonly nodes: Node[];
   private readonly http: HttpClient;

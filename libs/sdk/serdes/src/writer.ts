@@ -20,7 +20,7 @@ export interface SchemaChoice {
   readonly schema?: Schema;
   readonly id?: number;
   readonly version?: number | "latest";
-  /** Instead of the one that `strategy` gives. */
+  /** Overrides the subject that `strategy` gives. */
   readonly subject?: string;
   /** `topic` by default. */
   readonly strategy?: SubjectStrategy;
@@ -58,7 +58,7 @@ function digestOf(choice: SchemaChoice): string {
   return createHash("sha256").update(text).digest("base64");
 }
 
-/** Cached, so it can be called for each record. */
+/** Returns the writer for a choice of schema. The result is cached, so this can be called for each record. */
 export function writerFor(registry: RegistryClient, choice: SchemaChoice, context: SerdeContext): Promise<Writer> {
   if (!digests.has(choice)) digests.set(choice, digestOf(choice));
   const version = versionOf(choice);
@@ -108,7 +108,7 @@ export function writerOf(
   { isKey }: SerdeContext,
 ): Writer {
   const { id, guid, subject, version, schemaType = "AVRO" } = schema;
-  refuseEncryption(schema);
+  rejectEncryption(schema);
   const codec = compiled.codec(message);
   const encode = (value: unknown, form?: Form) => withConversions(!exact, () => codec.encode(value, form));
   const prefix = writeSchemaId({ id }, codec);
@@ -123,8 +123,11 @@ export function writerOf(
   };
 }
 
-/** Rules are not run here. Skipping one that encrypts would write secrets in the clear. */
-function refuseEncryption({ ruleSet }: Schema): void {
+/**
+ * Throws if the schema has an encryption rule. This serializer runs no rules, and skipping that one would write secrets in the
+ * clear.
+ */
+function rejectEncryption({ ruleSet }: Schema): void {
   const rules = Object.values(ruleSet ?? {}).flat() as ({ name?: string; type?: string; disabled?: boolean } | null)[];
   const rule = rules.find((each) => each?.type?.startsWith("ENCRYPT") && !each.disabled);
   if (rule)

@@ -41,7 +41,7 @@ export class ClusterReports {
     return this.source.traces({ sampleMs, traceId });
   }
 
-  /** Summed over the brokers. */
+  /** Returns the load of each topic, summed over the brokers. */
   async topicLoads(): Promise<Map<string, TopicLoad>> {
     const loads = new Map<string, TopicLoad>();
     for (const [name, load] of (await this.reports("topics")).flatMap(({ topics }) => topics)) {
@@ -52,7 +52,7 @@ export class ClusterReports {
     return loads;
   }
 
-  /** Summed over the leaders. */
+  /** Returns each topic's figures of tiered storage, combined over its leaders. */
   async remoteLogs(): Promise<Map<string, RemoteLog>> {
     const logs = new Map<string, RemoteLog>();
     for (const [name, log] of (await this.reports("topics")).flatMap(({ tiering }) => tiering?.topics ?? []))
@@ -77,7 +77,7 @@ export class ClusterReports {
     };
   }
 
-  /** The coordinators estimate the lag without reading records. */
+  /** Returns the lag of each group, which the coordinators estimate without reading records. */
   async lagSeconds(): Promise<Map<string, number>> {
     return new Map((await this.reports("groups")).flatMap(({ groups }) => groups));
   }

@@ -11,7 +11,7 @@ const denials = [
   KafkaError.TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
 ];
 
-/** Undefined for what is a fault of the console itself. */
+/** Converts an expected error to its HTTP response. Returns undefined for a fault of the console itself. */
 export function httpErrorOf(error: unknown): HttpError | undefined {
   if (error instanceof NothingToShift || error instanceof CodecError) return new HttpError(400, error.message);
   if (error instanceof RedriveError) return new HttpError(hasCode(error.cause, ...denials) ? 403 : 400, error.message);

@@ -4,7 +4,7 @@ import { Attempts } from "./attempts";
 import { ANONYMOUS, principals } from "./authenticator";
 import type { Log } from "./log";
 
-/** In a minute for each user, who could otherwise rotate earlier lines out of the log. */
+/** The maximum number of recorded denials per minute and user. A user could otherwise rotate earlier lines out of the log. */
 const DENIALS_MAX = 60;
 const PATH_LENGTH_MAX = 250;
 

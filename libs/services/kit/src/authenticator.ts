@@ -34,7 +34,7 @@ export interface AuthenticatorOptions {
    * `User:ANONYMOUS` and uses `client` unchanged.
    */
   readonly required?: boolean | undefined;
-  /** The cluster's `sasl.oauthbearer.sub.claim.name`; `sub`. */
+  /** The cluster's `sasl.oauthbearer.sub.claim.name`. Default: `sub`. */
   readonly subjectClaim?: string | undefined;
   /** How long accepted credentials are cached. Default: 60 s. */
   readonly validMs?: number | undefined;
@@ -58,7 +58,7 @@ export const ANONYMOUS = "User:ANONYMOUS";
 export const principals = new WeakMap<IncomingMessage, string>();
 const CALLERS_MAX = 1_000;
 const PENDING_MAX = 128;
-/** Failures in a minute from one address: for one user, and in all. */
+/** The maximum number of failures per minute from one address: for one user, and for all users together. */
 const USER_FAILURES_MAX = 10;
 const ADDRESS_FAILURES_MAX = 100;
 

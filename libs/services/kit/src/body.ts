@@ -20,7 +20,8 @@ export function readBody(
     let total = 0;
     const take = (chunk: Buffer): void => {
       try {
-        check((total += chunk.length));
+        total += chunk.length;
+        check(total);
         onBytes?.(chunk.length);
         chunks.push(chunk);
       } catch (error) {
@@ -57,7 +58,10 @@ export async function readJson(request: IncomingMessage, bytesMax: number): Prom
   return parseJson(await readBody(request, bytesMax));
 }
 
-/** Always accepted, so that large requests cannot keep small ones out. The number of connections bounds these. */
+/**
+ * Bodies up to this size are always accepted, so that large requests cannot keep small ones out. The connection limit bounds
+ * their memory.
+ */
 const SMALL_BODY_BYTES = 16 * 1024;
 
 /** Limits the memory of the bodies of all requests in progress. */

@@ -11,7 +11,7 @@ export interface ForwardOptions {
   /** The request's body, as `readBody` gave it. */
   readonly body?: Uint8Array | undefined;
   readonly headers?: OutgoingHttpHeaders;
-  /** How long the other node may be silent; 60 s. */
+  /** How long the other node may be silent. Default: 60 s. */
   readonly timeoutMs?: number;
 }
 
@@ -35,7 +35,7 @@ export interface Forwarder {
   close(): void;
 }
 
-/** The mark that Confluent's registry uses, too. */
+/** The header that marks a forwarded request, as in Confluent's registry. */
 const FORWARDED = "x-forward";
 const requestHeaders = ["content-type", "accept", "authorization", "x-request-id", "traceparent"];
 const responseHeaders = [

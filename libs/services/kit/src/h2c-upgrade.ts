@@ -33,6 +33,7 @@ export function framesOfUpgrade(bytes: Buffer): Buffer | undefined {
   return Buffer.concat([frame(HEADERS, END_HEADERS, block), frame(DATA, END_STREAM, body)]);
 }
 
+/** Encodes an HPACK string without Huffman coding. Its length is an integer with a 7-bit prefix (RFC 7541, section 5). */
 function literal(text: string): Buffer {
   const length = [Math.min(127, text.length)];
   for (let rest = text.length - 127; rest >= 0; rest = rest < 128 ? -1 : rest >> 7) {

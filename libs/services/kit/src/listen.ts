@@ -9,7 +9,7 @@ import type { Handler } from "./routes";
 
 export interface ServerOptions {
   readonly handle: Handler;
-  /** Makes it HTTPS. Changed certificate files are used for new connections. */
+  /** Enables HTTPS. Changed certificate files are used for new connections. */
   readonly tls?: TlsSettings | undefined;
   /** Whether the server also serves HTTP/2 on the same port. */
   readonly http2?: boolean | undefined;
@@ -30,7 +30,7 @@ export interface HttpServer {
 
 export interface ListenOptions extends ServerOptions {
   readonly host: string;
-  /** 0 for a free one. */
+  /** 0 selects a free port. */
   readonly port: number;
 }
 
@@ -89,7 +89,10 @@ export async function createHttpServer(options: ServerOptions): Promise<HttpServ
   const serve = options.tls === undefined ? connect : rejectingPlainHttp(connect, HANDSHAKE_MS);
   let running = 0;
   let onIdle: (() => void) | undefined;
-  const onEnded = (): void => void (--running === 0 && onIdle?.());
+  const onEnded = (): void => {
+    running--;
+    if (running === 0) onIdle?.();
+  };
   server.on("request", (request, response) => {
     running++;
     options.handle(request, response.once("close", onEnded));
@@ -100,7 +103,12 @@ export async function createHttpServer(options: ServerOptions): Promise<HttpServ
   const close = async (graceMs: number): Promise<void> => {
     server.close();
     let timer: NodeJS.Timeout | undefined;
-    if (running > 0) await new Promise<void>((resolve) => (timer = setTimeout((onIdle = resolve), timerMs(graceMs))));
+    if (running > 0) {
+      await new Promise<void>((resolve) => {
+        onIdle = resolve;
+        timer = setTimeout(resolve, timerMs(graceMs));
+      });
+    }
     clearTimeout(timer);
     for (const socket of sockets) socket.destroy();
   };

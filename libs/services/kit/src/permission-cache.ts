@@ -79,7 +79,7 @@ export class CallerPermissions {
     if (topics.length === 0) return;
     await this.withAdmin(async (admin) => {
       const reported = await admin.authorizedOperations(topics.filter((topic) => topic !== CLUSTER));
-      // A user who has just joined a tenant has reported its permissions for that tenant's topics.
+      // If the user has just joined a tenant, the reported permissions are for that tenant's topics, and must not be cached.
       await this.requireExpectedTenant(admin);
       for (const topic of topics) {
         this.known.set(topic, reported.topics.get(topic) ?? []);

@@ -15,7 +15,7 @@ interface ReportOptions extends Pick<
   client: ClientOptions;
   log: Log | undefined;
   standalone: StandaloneHost | undefined;
-  /** A stop after its rejection is not a clean one. */
+  /** Rejects when the service has failed. A later stop is not reported as clean. */
   failed?: Promise<never>;
   state?: () => ServiceState;
 }
@@ -23,11 +23,14 @@ interface ReportOptions extends Pick<
 const REQUEST_MS = 5_000;
 /** A cluster that is down must not delay the service's stop. */
 const LAST_REPORT_MS = 1_000;
-/** After a rejection, and for a cluster that has never accepted a report: ACLs and releases change. */
+/**
+ * The interval after a rejection, or if the cluster has never accepted a report. New ACLs or an upgrade may let a later one
+ * succeed.
+ */
 const SLOW_INTERVAL_MS = 60_000;
-/** Elections and rebalances end sooner. */
+/** A problem is reported only after it has lasted this long, so that elections and rebalances are not reported. */
 const PROBLEM_MS_MIN = 15_000;
-/** Between two failures, a workload that is restarted runs for a moment. */
+/** A failed workload counts as running again only after this time, because it runs for a moment between two failures. */
 const RECOVERY_MS = 8_000;
 const ERROR_LENGTH_MAX = 300;
 
@@ -73,7 +76,10 @@ export function reportToCluster({
     } catch (error) {
       if (stopped || (error instanceof KafkaClientError && error.retriable)) return SERVICE_REPORT_INTERVAL_MS;
       const { message } = error as Error;
-      if (message !== logged) log?.("warn", `health checks do not cover this service: ${(logged = message)}`);
+      if (message !== logged) {
+        logged = message;
+        log?.("warn", `health checks do not cover this service: ${message}`);
+      }
       return SLOW_INTERVAL_MS;
     }
   }

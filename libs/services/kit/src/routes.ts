@@ -43,7 +43,7 @@ export class Reply {
 }
 
 export interface CompletedRequest {
-  /** Undefined if the request reached none. */
+  /** Undefined if the request matched no route. */
   readonly route: Route | undefined;
   readonly status: number;
   readonly seconds: number;

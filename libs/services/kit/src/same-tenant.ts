@@ -1,4 +1,5 @@
-// A service keeps one set of names, and applies the ACLs of topics to them. Those of another tenant mean other topics.
+// A service keeps one set of names, and applies the ACLs of topics to them. For a user of another tenant, the same names mean
+// other topics, so such users are rejected.
 import { type Admin, type ClientOptions, createAdmin } from "@moldau/client";
 import { HttpError } from "./http-error";
 

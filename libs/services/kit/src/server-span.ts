@@ -32,7 +32,7 @@ export function traceRequest(
   if (span) request.headers.traceparent = span.traceparent;
   return {
     span,
-    // A diagnostic command must not change records.
+    // A span that only a diagnostic command has sampled ("watch") is not passed on, because that command must not change records.
     traceparent: span && reason !== "watch" ? span.traceparent : parent,
     end(status) {
       const ended = span ?? (status >= 500 ? recorder?.openLate(`${method} ${route}`, options) : undefined);

@@ -52,7 +52,7 @@ interface StartOptions extends Pick<ServerOptions, "http2" | "requestMs"> {
   readonly log: Log | undefined;
   /** Responds until the service is open, except to `/livez`. */
   readonly starting: Handler;
-  /** How long endless responses, which only the service's stop completes, get for that. */
+  /** For a service with endless responses, which only its stop completes: how long the listeners wait for them to end. */
   readonly streamsEndMs?: number;
   /** Gets the endpoints with the ports that they have bound. */
   open(bound: readonly Endpoint[], standalone: StandaloneHost): Promise<OpenService>;

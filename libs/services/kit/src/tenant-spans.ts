@@ -3,10 +3,10 @@ import type { FinishedSpan } from "@moldau/telemetry";
 
 /** Set by a gateway on the spans of the requests of a tenant's user, and of the deliveries to it. */
 const TENANT = "moldau.tenant";
-/** The spans of requests and of deliveries have it. */
+/** The spans of requests and of deliveries have this attribute. */
 const CLIENT_ID = "messaging.client.id";
 const NAMES = ["messaging.destination.name", "messaging.consumer.group.name", "messaging.kafka.transactional.id"];
-/** The full name of an offered topic has the prefix of its owner. */
+/** Replaces the name of an offered topic, whose full name would reveal the prefix of its owner. */
 const OFFERED_TOPIC = "an offered topic";
 
 type Span = Pick<FinishedSpan, "spanId" | "parentSpanId" | "name" | "attributes" | "nodeId"> & {

@@ -16,7 +16,7 @@ type Span = Pick<FinishedSpan, "traceId" | "name" | "attributes"> & { error?: st
 type User = Pick<Admin, "authorizedOperations" | "describeGroups">;
 
 interface Permissions {
-  /** May alter the cluster, and therefore its ACLs. */
+  /** Whether the user may alter the cluster, and therefore its ACLs. */
   readonly isAdministrator: boolean;
   topic(name: string): boolean;
   group(id: string): boolean;

@@ -20,7 +20,7 @@ import {
   type Writer,
 } from "@moldau/protocol";
 
-/** `versions` narrows those that the codecs support. */
+/** Describes an API of Kafka's protocol. `versions` narrows the range of versions that its codecs support. */
 export function callOf<Q, S>(
   key: number,
   write: (writer: Writer, message: Q, version: number) => void,

@@ -50,7 +50,7 @@ export class RunningMirror {
   #sessionUntil(signal: AbortSignal): Session {
     const { local, source } = this.parts;
     const { name } = this.#mirror;
-    // The work that is in progress when the mirror is deleted still needs one.
+    // After the mirror's deletion, its last known state is returned, because work that is in progress still needs it.
     const current = () => (this.#mirror = mirrorsOf(local.image).get(name) ?? this.#mirror);
     return {
       name,

@@ -22,7 +22,7 @@ export type Limits = Readonly<typeof defaultLimits>;
 export interface PeerOptions {
   /** Where other proxies reach this one. */
   readonly url: string;
-  /** The group in which proxies find each other; `moldau-rest-proxy`. */
+  /** The group in which proxies find each other. Default: `moldau-rest-proxy`. */
   readonly groupId?: string | undefined;
   /** The secret with which proxies authenticate each other. Default: their SASL password. */
   readonly secret?: string | undefined;
@@ -43,7 +43,7 @@ export interface RestProxyOptions extends ServiceTelemetry {
   readonly peers?: PeerOptions | undefined;
   /** Names by which a reverse proxy on this machine calls this one. */
   readonly names?: readonly string[] | undefined;
-  /** Whether requests of programs for other names are rejected beyond loopback too; false. */
+  /** Whether requests of programs for other names are rejected beyond loopback too. Default: false. */
   readonly checksAllHosts?: boolean | undefined;
   readonly producer?: Pick<ProducerOptions, "compression" | "lingerMs">;
   readonly consumer?: Pick<ConsumerOptions, "isolation" | "offsetReset" | "sessionTimeoutMs">;

@@ -31,13 +31,13 @@ export interface NodeOptions extends ServiceTelemetry, Partial<typeof defaultSet
   nodeName?: string | undefined;
   /** Names by which a proxy on this machine calls the registry. */
   names?: readonly string[] | undefined;
-  /** Whether requests of programs for other names are rejected beyond loopback too; false. */
+  /** Whether requests of programs for other names are rejected beyond loopback too. Default: false. */
   checksAllHosts?: boolean | undefined;
   /** The node's certificate and trusted CAs, for HTTPS. */
   tls?: TlsSettings | undefined;
   /** Whether callers must authenticate as users of the cluster. Default: true if `client` authenticates. */
   requiresAuthentication?: boolean | undefined;
-  /** The claim of a token that names its user; `sub`. */
+  /** The claim of a token that names its user. Default: `sub`. */
   subjectClaim?: string | undefined;
   /** URLs of Confluent's or Karapace's nodes to which credentials may be forwarded. */
   trustedLeaders?: readonly string[] | undefined;

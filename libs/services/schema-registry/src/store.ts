@@ -71,7 +71,7 @@ export interface OnDemand {
 
 /** A node's copy of the schemas and encryption keys, and the only way to change them. */
 export class RegistryStore implements Store {
-  /** Another object when a mirror has replaced the topic. */
+  /** This object is replaced when a mirror has replaced the topic. */
   schemas: RegisteredSchemas;
   readonly keys = new RegisteredKeys();
   private topics!: TopicStore<TopicKind>;
@@ -151,7 +151,10 @@ export class RegistryStore implements Store {
       });
   }
 
-  /** For a node that cannot write, and so cannot find out by trying. It needs Describe on the cluster. */
+  /**
+   * Rejects if a mirror copies the topic. This is for a node that cannot find that out by writing. It needs Describe on the
+   * cluster.
+   */
   async rejectIfMirrored(): Promise<void> {
     const { mirrors } = await this.admin.mirror({ action: "describe" }).catch(() => ({ mirrors: [] }));
     const topics = mirrors.flatMap((mirror) => mirror.topics);

@@ -13,9 +13,9 @@ import {
 } from "@moldau/telemetry";
 import { startWhenClusterIsUp } from "./wait-for-cluster";
 
-/** A start may wait for the cluster without end, and has no work to hand over. */
+/** How long a stop waits for an unfinished start, which may wait for the cluster forever, and has no work to hand over. */
 const UNFINISHED_START_MS = 2_000;
-/** After a failure, no supervisor is waiting to kill a process whose stop hangs. */
+/** The time limit for a stop after a failure, because then no supervisor is waiting to kill a process whose stop hangs. */
 const FAILED_STOP_MS = 30_000;
 
 /**

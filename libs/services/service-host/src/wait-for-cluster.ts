@@ -21,7 +21,7 @@ export async function startWhenClusterIsUp<T>(steps: Start<T>): Promise<T> {
       isReachable = true;
       return await steps.start();
     } catch (error) {
-      // Each bundle has its own class for the client's errors.
+      // `instanceof` would not work here, because each bundle has its own class for the client's errors.
       if (isReachable && (error as { retriable?: boolean }).retriable !== true) throw error;
       if (performance.now() - reportedMs < NOTICE_MS) continue;
       reportedMs = performance.now();

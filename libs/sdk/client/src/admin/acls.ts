@@ -48,15 +48,15 @@ export function describeAcls(
   });
 }
 
-/** The versions of Metadata that tell both kinds of permissions. */
-const metadataWithRights = { ...calls.metadata, min: 8, max: 10 };
+/** Only these versions of Metadata report the authorized operations of both the cluster and its topics. */
+const metadataWithOperations = { ...calls.metadata, min: 8, max: 10 };
 
 export async function authorizedOperations(
   cluster: Cluster,
   topics: readonly string[],
 ): ReturnType<SecurityAdmin["authorizedOperations"]> {
   const answer = await cluster.retry(() =>
-    cluster.callAny(metadataWithRights, {
+    cluster.callAny(metadataWithOperations, {
       topics: topics.map((name) => ({ name })),
       allowAutoTopicCreation: false,
       includeClusterAuthorizedOperations: true,
@@ -113,7 +113,7 @@ interface Result {
   errorMessage: string | null;
 }
 
-/** A cluster that cannot change anything now answers each entry with the same error; that is worth another attempt. */
+/** Throws if all entries have the same retriable error, which a cluster returns while it cannot apply any change. */
 function retryIfAll(what: string, results: readonly Result[]): void {
   const [first] = results;
   if (first === undefined || !results.every(({ errorCode }) => errorCode === first.errorCode)) return;

@@ -15,14 +15,15 @@ const UNKNOWN_TOPIC_ATTEMPTS = 2;
 const NO_LEADER_ATTEMPTS = 5;
 
 /**
- * Asks the leader of every partition, all leaders at once, and returns one result per partition, in the order of `items`.
- * Partitions that failed with a retriable error are asked for again. Rejects only if no node answers at all.
+ * Sends a request to the leader of every partition, to all leaders at once, and returns one result per partition, in the order
+ * of `items`.
+ * Partitions that failed with a retriable error are requested again. Rejects only if no node responds at all.
  */
 export async function atLeaders<T extends TopicPartition, R extends object>(
   cluster: Cluster,
   items: readonly T[],
   work: {
-    /** "delete records of": precedes the partition's name in its error. */
+    /** The text before the partition's name in its error, such as "delete records of". */
     what: string;
     /** The result's other fields where the partition has an error. */
     failed: R;
@@ -35,12 +36,12 @@ export async function atLeaders<T extends TopicPartition, R extends object>(
   };
   let left = [...items];
   const attempt = async (number: number): Promise<void> => {
-    let again: KafkaClientError | undefined;
+    let retriableError: KafkaClientError | undefined;
     const topics = [...new Set(left.map(({ topic }) => topic))];
     if (number > 0 || topics.some((topic) => cluster.topic(topic) === undefined)) await cluster.metadata(topics);
     const settle = (at: TopicPartition, error: KafkaClientError): void => {
       fail(at, error);
-      if (isRetriable(error, number)) again = error;
+      if (isRetriable(error, number)) retriableError = error;
     };
     const led = left.filter((at) => {
       const info = cluster.topic(at.topic)?.partitions[at.partition];
@@ -69,11 +70,11 @@ export async function atLeaders<T extends TopicPartition, R extends object>(
       const error = outcomes.get(partitionName(at))?.error;
       return error && isRetriable(error as KafkaClientError, number);
     });
-    if (again !== undefined && left.length > 0) throw again;
+    if (retriableError !== undefined && left.length > 0) throw retriableError;
   };
   if (items.length > 0) {
     await cluster.retry(attempt).catch((error: unknown) => {
-      // Partitions that already have a result are not asked for again.
+      // If every partition has a result, the errors are reported in those results.
       if (items.some((at) => !outcomes.has(partitionName(at)))) throw error;
     });
   }

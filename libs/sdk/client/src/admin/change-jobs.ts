@@ -15,7 +15,10 @@ interface Change {
   readonly action: JobAction;
 }
 
-/** Of several jobs with one id, a running one matters most to the caller. */
+/**
+ * Changes one job. If several jobs have its id, the result is "running" if any of them runs, and otherwise "done" if any was
+ * changed.
+ */
 export async function changeJob(cluster: Cluster, change: Change, job: JobReference): Promise<JobChange> {
   const { done, running } = await changeJobs(cluster, change, [job]);
   if (running > 0) return "running";
@@ -57,7 +60,7 @@ function readStates(selection: unknown): JobState[] {
   throw invalid('expected a list of jobs, or { state } with "waiting", "delayed" or "all"');
 }
 
-/** Ends at the offsets that the partitions had at the start, however fast producers add jobs. */
+/** Changes all jobs in these states. It stops at the end offsets from before the first change, however fast producers add jobs. */
 async function* changeInStates(cluster: Cluster, change: Change, states: JobState[]): AsyncGenerator<JobOutcome[]> {
   await ensureGroup(cluster, change.groupId);
   const partitions = await unfinishedPartitions(cluster, change.groupId);

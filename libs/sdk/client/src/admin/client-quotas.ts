@@ -8,7 +8,7 @@ import { onController } from "./on-controller";
 /** Wire names of entity types. Source: ClientQuotaEntity. */
 const entityTypes = { user: "user", clientId: "client-id", ip: "ip" } as const;
 type EntityType = keyof typeof entityTypes;
-/** How a component matches. */
+/** The match types of a filter component. */
 const EXACT = 0;
 const DEFAULT = 1;
 const ANY = 2;

@@ -4,7 +4,7 @@ import { calls } from "../calls";
 import { check } from "../client-error";
 import type { Cluster } from "../cluster";
 
-/** The cluster decides. */
+/** This value selects the cluster's default period. */
 const DEFAULT_PERIOD = -1;
 const AT_ONCE = -1;
 
@@ -30,7 +30,7 @@ export function createDelegationToken(
     return {
       tokenId,
       hmac: Buffer.from(hmac).toString("base64"),
-      ...peopleOf(answer),
+      ...principalsOf(answer),
       renewers: [...renewers],
       issuedAtMs: issueTimestampMs,
       expiresAtMs: expiryTimestampMs,
@@ -73,7 +73,7 @@ export function describeDelegationTokens(cluster: Cluster, owners?: readonly str
     return answer.tokens.map((token) => ({
       tokenId: token.tokenId,
       hmac: Buffer.from(token.hmac).toString("base64"),
-      ...peopleOf(token),
+      ...principalsOf(token),
       renewers: token.renewers.map(({ principalType, principalName }) => `${principalType}:${principalName}`),
       issuedAtMs: token.issueTimestamp,
       expiresAtMs: token.expiryTimestamp,
@@ -82,16 +82,16 @@ export function describeDelegationTokens(cluster: Cluster, owners?: readonly str
   });
 }
 
-function peopleOf(
+function principalsOf(
   token: Principal & { tokenRequesterPrincipalType: string; tokenRequesterPrincipalName: string },
 ): Pick<DelegationToken, "owner" | "requester"> {
   const owner = `${token.principalType}:${token.principalName}`;
   const { tokenRequesterPrincipalType: type, tokenRequesterPrincipalName: name } = token;
-  // Clusters before Kafka 3.3 do not tell who asked.
+  // Clusters before Kafka 3.3 do not report the requester.
   return { owner, requester: type === "" ? owner : `${type}:${name}` };
 }
 
-/** `User:alice`, or just `alice`. */
+/** Parses `User:alice`. A name without a type, such as `alice`, is a user. */
 function principalOf(text: string): Principal {
   const at = text.indexOf(":");
   return at < 0

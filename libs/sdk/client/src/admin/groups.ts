@@ -123,7 +123,7 @@ async function describeConsumerGroup(
       assignment: partitionsOf(assignment),
       memberEpoch: member.memberEpoch,
       targetAssignment: partitionsOf(member.targetAssignment),
-      // -1: the coordinator is too old to say; 0: the member still speaks the classic protocol.
+      // `memberType` is -1 if the coordinator is too old to report it, and 0 if the member still uses the classic protocol.
       ...(member.memberType < 0 ? {} : { upgraded: member.memberType === 1 }),
     })),
     rebalances: readResponseTag("rebalances", group.unknownTags) ?? [],
@@ -192,7 +192,7 @@ export function deleteGroup(cluster: Cluster, id: string): Promise<void> {
 export async function committedOffsets(
   cluster: Cluster,
   groupId: string,
-  // Not `requireStable`: a hanging transaction must not hide the group's position.
+  // `requireStable` is off by default, because a hanging transaction must not hide the group's position.
   { requireStable = false, partitions }: NonNullable<Parameters<Admin["committedOffsets"]>[1]> = {},
 ): Promise<CommittedOffset[]> {
   const byTopic = [...groupBy(partitions ?? [], ({ topic }) => topic)];
@@ -241,7 +241,7 @@ export function fetchCommitted(
   });
 }
 
-/** Commits for a group without members; one with members answers UNKNOWN_MEMBER_ID. */
+/** Commits offsets for a group without members. For a group with members, it fails with UNKNOWN_MEMBER_ID. */
 export function commitOffsets(
   cluster: Cluster,
   groupId: string,

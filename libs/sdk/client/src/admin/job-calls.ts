@@ -46,7 +46,7 @@ export async function changeOffsets(
       const job = { action, ...(await addressOf(cluster, at)) };
       const send = async (tag: TaggedField) => {
         const response = await ask(shareCalls.alterOffsets, { groupId, topics: [], unknownTags: [tag] });
-        // That is the response of a coordinator that does not know the tag.
+        // A coordinator that does not know the tag treats the request as a change of offsets, and returns this error.
         if (response.errorCode === KafkaError.NON_EMPTY_GROUP) return [];
         const jobs = furtherOffsets.length === 0 ? `job ${offset}` : "jobs";
         check(

@@ -99,7 +99,7 @@ async function listWithHashes(
   return { ranges, nextOffset: endOffset === Infinity ? -1 : endOffset };
 }
 
-/** Ranges are ascending. An offset whose record was deleted meanwhile is left out. */
+/** Reads the records of these ascending ranges from the log. An offset whose record was deleted meanwhile is left out. */
 async function* jobsOf(
   cluster: Cluster,
   { topic, partition }: JobPosition,

@@ -36,7 +36,7 @@ export async function findOffsets(
 ): Promise<Map<string, FoundOffset>> {
   const found = new Map<string, FoundOffset>();
   const time = wireTimestampOf(timestamp);
-  // Brokers refuse a partition that a request names twice.
+  // Brokers reject a partition that a request names twice.
   const distinct = [...new Map(partitions.map((at) => [partitionName(at), at])).values()];
   await cluster.retry(
     async (number) => {

@@ -87,7 +87,7 @@ export async function alterReplicaLogDirs(
   cluster: Cluster,
   moves: Parameters<Admin["alterReplicaLogDirs"]>[0],
 ): ReturnType<Admin["alterReplicaLogDirs"]> {
-  const told = await Promise.all(
+  const resultsByBroker = await Promise.all(
     [...groupBy(moves, ({ brokerId }) => brokerId)].map(async ([brokerId, mine]) => {
       const what = (topic: string, partition: number): string =>
         `move ${partitionName({ topic, partition })} on broker ${brokerId}`;
@@ -118,5 +118,5 @@ export async function alterReplicaLogDirs(
       }
     }),
   );
-  return told.flat();
+  return resultsByBroker.flat();
 }

@@ -90,7 +90,7 @@ export async function createQueue(cluster: Cluster, given: QueueOptions): Promis
   await startGroup(cluster, name);
   const queue = { groupId: name, topics: [name] };
   const declaration = declarationOfQueue(queue);
-  // The queue works without a record, which its first worker declares again.
+  // A failure is ignored, because the queue works without a workload record, and its first worker declares one again.
   await changeWorkload(cluster, {
     action: "declare",
     workload: { kind: "queue", name },
@@ -150,6 +150,7 @@ function groupChanges({ name, attempts, backoffMs, orderByKey }: QueueOptions, e
   const changes = new Map(Object.entries(defaults).filter(([key]) => !own.has(key)));
   const chosen = {
     "share.delivery.count.limit": attempts === 1 ? undefined : attempts,
+    // True for one attempt. A larger number turns off a setting that the group has, and otherwise the key stays unset.
     [SINGLE_KEY]: attempts === 1 || (attempts !== undefined && own.has(SINGLE_KEY) ? false : undefined),
     [BACKOFF_KEY]: backoffMs,
     [BACKOFF_MAX_KEY]: (backoffMs ?? 0) > Number(known.get(BACKOFF_MAX_KEY)) ? backoffMs : undefined,

@@ -44,7 +44,7 @@ export async function reassignPartitions(
   });
 }
 
-/** All topics. Source: KIP-455. */
+/** Lists the reassignments of all topics. Source: KIP-455. */
 export async function listReassignments(cluster: Cluster): Promise<Reassignment[]> {
   let ongoing: Reassignment[] = [];
   await onController(cluster, async (ask) => {

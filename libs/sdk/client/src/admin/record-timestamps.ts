@@ -54,7 +54,7 @@ async function fetchTimes(
   }
 }
 
-/** Returns undefined if there is nothing to read, or the partition has an error: the caller then only shows less. */
+/** Returns undefined if there is nothing to read, or the partition has an error: the result then omits the partition. */
 function recordsFor(cluster: Cluster, { responses }: FetchResponse, at: TopicPartition): Uint8Array | undefined {
   const topicId = cluster.topic(at.topic)?.topicId;
   const topic = responses.find(({ topic: name, topicId: id }) => (name === "" ? id === topicId : name === at.topic));

@@ -89,7 +89,10 @@ export function describeTransactions(cluster: Cluster, ids: readonly string[]): 
   );
 }
 
-/** Leaders have this state; partitions that failed with a retriable error are asked for again. */
+/**
+ * Requests the producer state from the leaders, or from `brokerId`. Partitions that failed with a retriable error are requested
+ * again.
+ */
 export async function describeProducers(
   cluster: Cluster,
   partitions: readonly TopicPartition[],
@@ -170,7 +173,7 @@ export function fenceProducer(
       });
       for (const { name, resultsByPartition } of results) {
         for (const { partitionErrorCode: code } of resultsByPartition) {
-          // Another partition has the cause.
+          // OPERATION_NOT_ATTEMPTED only means that another partition has an error.
           if (code !== KafkaError.OPERATION_NOT_ATTEMPTED)
             check(`fence the producer of ${transactionalId} in ${name}`, code);
         }

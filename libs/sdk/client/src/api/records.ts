@@ -36,7 +36,10 @@ export interface RecordToSend extends Omit<OutgoingRecord, "headers"> {
    * partition of a record without a key.
    */
   jobId?: string | number | undefined;
-  /** Shortens the queue's deduplication period for this job. With 0, the job is written in any case, and keeps no other out. */
+  /**
+   * Shortens the queue's deduplication period for this job. With 0, the job is written in any case, and does not make a later
+   * job a duplicate.
+   */
   deduplicationMs?: number | undefined;
   headers?:
     | readonly { name: string; value: HeaderValue }[]

@@ -74,7 +74,7 @@ export interface ScheduleAdmin {
   listSchedules(of?: string | Queue): Promise<ScheduleDescription[]>;
   /** Stops the jobs of a schedule in all instances, including those that start later. */
   pauseSchedule(schedule: ScheduleName): Promise<void>;
-  /** Continues with the next occurrence. Those of the pause get no job. */
+  /** Continues with the next occurrence. Occurrences during the pause get no job. */
   resumeSchedule(schedule: ScheduleName): Promise<void>;
   /** Sends an additional job now, also if the schedule is paused or has no running instance. */
   triggerSchedule(schedule: ScheduleName): Promise<ScheduledJob>;

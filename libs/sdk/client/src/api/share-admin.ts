@@ -157,7 +157,7 @@ export interface ShareGroupAdmin {
   /**
    * Sets the start offsets of a share group, and discards the state and delivery counts of its records. Rejects with
    * NON_EMPTY_GROUP if the group has members. With `keepFinished`, a move forward only skips records, and the later
-   * records keep their state. A move just past the oldest unfinished record always does. Apache Kafka keeps no state.
+   * records keep their state. A move just past the oldest unfinished record always keeps that state. Apache Kafka keeps no state.
    */
   alterShareGroupOffsets(
     groupId: string,

@@ -19,7 +19,7 @@ export interface WorkloadReporterOptions {
 
 /**
  * Keeps the record of one workload up to date, in the background. It repeats a change until the cluster has stored it,
- * and never throws. Apache Kafka stores no records, so report an incident in the program's log too.
+ * and never throws. Apache Kafka stores no workload records, so report an incident in the program's log too.
  */
 export interface WorkloadReporter {
   /** Declares that the workload should be running. With `ifAbsent`, it keeps the topics of an existing record. */

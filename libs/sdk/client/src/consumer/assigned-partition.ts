@@ -4,24 +4,27 @@ import { ReadEpochs } from "./read-epochs";
 /** Where to start reading until the offset is known. "reset": according to the reset policy. */
 export type Start = "earliest" | "latest" | "committed" | "reset";
 
-/** The id of a topic before anything was read of it. */
+/** The value of `topicId` until the fetcher has learned the topic's id. */
 export const UNREAD = "";
 
 /** A partition that this consumer reads: its position, and what was fetched ahead. */
 export interface AssignedPartition {
   readonly topic: string;
   readonly partition: number;
-  /** The topic that the position belongs to. A topic of the same name with another id is another one. */
+  /** The id of the topic that the position belongs to. A recreated topic has the same name, but another id. */
   topicId: string;
-  /** It did not exist when the consumer subscribed. */
+  /** Whether the partition did not exist when the consumer subscribed. */
   isNew: boolean;
-  /** `poll` returns none of its records, and no more are fetched. */
+  /** While a partition is paused, `poll` returns none of its records, and no more are fetched. */
   isPaused: boolean;
   /** Set until the starting offset has been looked up. */
   start: Start | undefined;
   /** Next offset that `poll` returns; -1 until it is known. */
   position: number;
-  /** Where reading began, or was set to last: without a committed offset, the consumer goes back there; -1 until it is known. */
+  /**
+   * The offset at which reading began, or of the last seek; -1 until it is known. `seekToCommitted` returns to it if the group
+   * has no committed offset.
+   */
   from: number;
   /** Next offset to fetch; ahead of `position` by the records buffered here. */
   fetchOffset: number;
@@ -43,7 +46,7 @@ export interface AssignedPartition {
   servedAt: number;
   /** How large its next batch is expected to be; a smaller limit in a request would return nothing. */
   batchBytes: number;
-  /** Part of a request in flight. */
+  /** Whether a request for this partition is in flight. */
   fetching: boolean;
   /** Earliest time (ms) of the next fetch, after a failure or while its records are not due. */
   notBeforeMs: number;

@@ -1,12 +1,12 @@
-// A member of a KIP-848 consumer group as a state machine, without clock and network. Its driver sends `heartbeat`, passes on the
-// answer, and carries out the steps that `next` returns.
+// A member of a KIP-848 consumer group as a state machine, without clock and network. Its driver sends `heartbeat`, passes on
+// the response, and carries out the steps that `next` returns.
 //
 // States and transitions:
 //   out       → joining                            the application subscribes
 //   joining   → member                             the coordinator has assigned an epoch
 //   member    → fenced                             FENCED_MEMBER_EPOCH, UNKNOWN_MEMBER_ID: its partitions may have new owners
 //   fenced    → joining                            it has given up its partitions
-//   member, joining → failed                       a permanent error (see `hopeless`)
+//   member, joining → failed                       a permanent error
 //   any       → left                               final
 //
 // A `member` reconciles its target assignment with the partitions it owns: it revokes what is no longer assigned, then adds what is
@@ -60,7 +60,7 @@ const PATTERN_VERSION = 1;
 
 const fencing: readonly number[] = [KafkaError.FENCED_MEMBER_EPOCH, KafkaError.UNKNOWN_MEMBER_ID];
 /** Errors after which the heartbeat is sent again, to the current coordinator. */
-const passing: readonly number[] = [
+const retriableErrors: readonly number[] = [
   KafkaError.NOT_COORDINATOR,
   KafkaError.COORDINATOR_NOT_AVAILABLE,
   KafkaError.COORDINATOR_LOAD_IN_PROGRESS,
@@ -76,7 +76,7 @@ export class ConsumerMember {
   #state: State = "out";
   #subscription: GroupSubscription = { topics: [] };
   /** Whether the coordinator may know a regular expression of this member. */
-  #toldPattern = false;
+  #hasSentPattern = false;
   #owned = new Map<string, MemberPartition>();
   #target: ReadonlyMap<string, MemberPartition> | undefined;
   /**
@@ -85,7 +85,7 @@ export class ConsumerMember {
    */
   #isSettled = false;
   /** Contents of the last heartbeat; undefined if it may not have arrived: then everything is sent again. */
-  #told: { subscription: string; owned: string } | undefined;
+  #lastSent: { subscription: string; owned: string } | undefined;
 
   constructor(options: ConsumerMemberOptions) {
     this.options = options;
@@ -119,7 +119,11 @@ export class ConsumerMember {
   get isUrgent(): boolean {
     if (this.#state === "joining") return true;
     if (this.#state !== "member") return false;
-    return this.#told === undefined || this.#told.owned !== this.#ownedText || this.#told.subscription !== this.#wanted;
+    return (
+      this.#lastSent === undefined ||
+      this.#lastSent.owned !== this.#ownedText ||
+      this.#lastSent.subscription !== this.#subscriptionText
+    );
   }
 
   /** Whether heartbeats are sent at all. A fenced member gives up its partitions first. */
@@ -131,30 +135,30 @@ export class ConsumerMember {
   heartbeat(version: number): Draft<ConsumerGroupHeartbeatRequest> {
     const { groupId, instanceId = null, serverAssignor = null, rebalanceTimeoutMs } = this.options;
     // The coordinator knows nothing about a joining member.
-    const told = this.#state === "joining" ? undefined : this.#told;
-    const subscription = this.#wanted;
+    const lastSent = this.#state === "joining" ? undefined : this.#lastSent;
+    const subscription = this.#subscriptionText;
     const owned = this.#ownedText;
-    this.#told = { subscription, owned };
-    const tellsTopics = told?.subscription !== subscription;
+    this.#lastSent = { subscription, owned };
+    const sendsTopics = lastSent?.subscription !== subscription;
     return {
       groupId,
       memberId: this.memberId,
       memberEpoch: this.epoch,
       instanceId,
-      rebalanceTimeoutMs: told === undefined ? rebalanceTimeoutMs : UNCHANGED_TIMEOUT,
-      subscribedTopicNames: tellsTopics ? [...this.#subscription.topics] : null,
-      ...(version >= PATTERN_VERSION && tellsTopics ? { subscribedTopicRegex: this.#patternToTell() } : {}),
-      serverAssignor: told === undefined ? serverAssignor : null,
-      topicPartitions: told?.owned === owned ? null : this.#ownedByTopic(),
+      rebalanceTimeoutMs: lastSent === undefined ? rebalanceTimeoutMs : UNCHANGED_TIMEOUT,
+      subscribedTopicNames: sendsTopics ? [...this.#subscription.topics] : null,
+      ...(version >= PATTERN_VERSION && sendsTopics ? { subscribedTopicRegex: this.#patternToSend() } : {}),
+      serverAssignor: lastSent === undefined ? serverAssignor : null,
+      topicPartitions: lastSent?.owned === owned ? null : this.#ownedByTopic(),
     };
   }
 
-  /** The last heartbeat; undefined if the coordinator does not know this member. */
+  /** Returns the heartbeat that leaves the group; undefined if the coordinator does not know this member. */
   leave(): Draft<ConsumerGroupHeartbeatRequest> | undefined {
-    const hasSpoken = this.#told !== undefined || this.epoch > JOIN_EPOCH;
+    const hasSentHeartbeat = this.#lastSent !== undefined || this.epoch > JOIN_EPOCH;
     const isKnown = this.#state === "member" || this.#state === "joining" || this.#state === "fenced";
     this.#state = "left";
-    if (!isKnown || !hasSpoken) return undefined;
+    if (!isKnown || !hasSentHeartbeat) return undefined;
     const { groupId, instanceId = null } = this.options;
     const memberEpoch = instanceId === null ? LEAVE_EPOCH : LEAVE_FOR_NOW_EPOCH;
     return { groupId, memberId: this.memberId, instanceId, memberEpoch, rebalanceTimeoutMs: UNCHANGED_TIMEOUT };
@@ -162,7 +166,7 @@ export class ConsumerMember {
 
   /** No response arrived, so it is not certain what the coordinator knows. */
   heartbeatFailed(): void {
-    this.#told = undefined;
+    this.#lastSent = undefined;
   }
 
   /**
@@ -174,7 +178,7 @@ export class ConsumerMember {
     const { errorCode, memberId, memberEpoch, heartbeatIntervalMs, assignment } = response;
     if (errorCode !== KafkaError.NONE) {
       this.heartbeatFailed();
-      if (passing.includes(errorCode)) return "again";
+      if (retriableErrors.includes(errorCode)) return "again";
       if (!fencing.includes(errorCode)) {
         this.giveUp();
         return "failed";
@@ -234,7 +238,7 @@ export class ConsumerMember {
     this.epoch = JOIN_EPOCH;
   }
 
-  get #wanted(): string {
+  get #subscriptionText(): string {
     return JSON.stringify([this.#subscription.topics, this.#subscription.pattern ?? ""]);
   }
 
@@ -242,11 +246,11 @@ export class ConsumerMember {
     return [...this.#owned.keys()].sort().join(" ");
   }
 
-  #patternToTell(): string | null {
+  #patternToSend(): string | null {
     const { pattern } = this.#subscription;
-    if (pattern !== undefined) this.#toldPattern = true;
+    if (pattern !== undefined) this.#hasSentPattern = true;
     // An empty string removes the expression.
-    return pattern ?? (this.#toldPattern ? "" : null);
+    return pattern ?? (this.#hasSentPattern ? "" : null);
   }
 
   #ownedByTopic(): { topicId: Uuid; partitions: number[] }[] {

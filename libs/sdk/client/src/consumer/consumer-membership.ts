@@ -31,9 +31,9 @@ export class ConsumerMembership implements GroupMembership {
   private stepping: Promise<void> | undefined;
   private timer: NodeJS.Timeout | undefined;
   private usesPattern = false;
-  /** Names of the topics that partitions are or were owned of; a re-created topic has a new id. */
+  /** The names, by id, of the topics whose partitions this member owns or has owned. A recreated topic has a new id. */
   private readonly names = new Map<Uuid, string>();
-  private gone = false;
+  private hasLeft = false;
   private hurriedUntilMs = 0;
 
   constructor(
@@ -77,28 +77,28 @@ export class ConsumerMembership implements GroupMembership {
   }
 
   async leave(): Promise<void> {
-    this.gone = true;
+    this.hasLeft = true;
     clearTimeout(this.timer);
-    const farewell = this.member.leave();
-    if (farewell === undefined) return;
+    const leaveRequest = this.member.leave();
+    if (leaveRequest === undefined) return;
     const { groupId } = this.member.options;
-    const told = this.cluster.withCoordinator(
+    const leaving = this.cluster.withCoordinator(
       groupId,
-      (ask) => ask(calls.consumerGroupHeartbeat, farewell, { timeoutMs: LEAVE_MS }),
+      (ask) => ask(calls.consumerGroupHeartbeat, leaveRequest, { timeoutMs: LEAVE_MS }),
       { deadlineMs: performance.now() },
     );
-    await within(LEAVE_MS, told, undefined).catch(() => undefined);
+    await within(LEAVE_MS, leaving, undefined).catch(() => undefined);
   }
 
   /** Sends a heartbeat unless one is in flight. */
   private beat(): void {
-    if (this.gone || this.beating !== undefined || !this.member.speaks) return;
+    if (this.hasLeft || this.beating !== undefined || !this.member.speaks) return;
     clearTimeout(this.timer);
     let pauseMs = 0;
     this.beating = this.sendHeartbeat()
       .catch((error: unknown) => {
         pauseMs = RETRY_MS;
-        if (!this.gone) this.events.onError(error instanceof Error ? error : new Error(String(error)));
+        if (!this.hasLeft) this.events.onError(error instanceof Error ? error : new Error(String(error)));
       })
       .finally(() => {
         this.beating = undefined;
@@ -110,7 +110,7 @@ export class ConsumerMembership implements GroupMembership {
 
   private beatLater(pauseMs: number): void {
     clearTimeout(this.timer);
-    if (this.gone || !this.member.speaks) return;
+    if (this.hasLeft || !this.member.speaks) return;
     if (pauseMs === 0 && this.member.isUrgent) return this.beat();
     const longestMs = performance.now() < this.hurriedUntilMs ? FAST_HEARTBEAT_MS : Infinity;
     const intervalMs = Math.min(this.member.heartbeatIntervalMs, longestMs);
@@ -140,14 +140,14 @@ export class ConsumerMembership implements GroupMembership {
           );
         });
         const { errorCode, errorMessage } = response;
-        const joined = member.state === "joining";
+        const wasJoining = member.state === "joining";
         const verdict = member.answered(response);
-        // Fenced before it had joined: joining again at once would never end.
-        if (verdict === "again" || verdict === "failed" || (verdict === "fenced" && joined)) {
+        // If the member was fenced while joining, an immediate new join could loop forever.
+        if (verdict === "again" || verdict === "failed" || (verdict === "fenced" && wasJoining)) {
           throw refused(`group ${groupId}`, errorCode, errorMessage);
         }
       },
-      { deadlineMs: Infinity, again: (error) => error.retriable && !this.gone && member.speaks },
+      { deadlineMs: Infinity, again: (error) => error.retriable && !this.hasLeft && member.speaks },
     );
     const unknown = member.targetTopicIds.filter((id) => this.nameOf(id) === undefined);
     // A deleted topic stays without a name until the coordinator learns of the deletion as well.
@@ -156,7 +156,7 @@ export class ConsumerMembership implements GroupMembership {
 
   /** Carries out pending steps in order; revokes partitions only if `polled`. */
   private step(polled: boolean): void {
-    if (this.gone || this.stepping !== undefined) return;
+    if (this.hasLeft || this.stepping !== undefined) return;
     const step = this.member.next((id) => this.nameOf(id) !== undefined);
     if (step === undefined || (step.kind !== "assign" && !polled)) return;
     if (step.kind === "assign") {
@@ -168,7 +168,7 @@ export class ConsumerMembership implements GroupMembership {
     const done =
       step.kind === "revoke" ? this.events.onRevoked(this.named(step)) : this.events.onLost(this.named(step));
     this.stepping = done
-      // Not committed: these records are delivered again. The partitions are given up all the same.
+      // If the callback fails, uncommitted records are delivered again. The partitions are still given up.
       .catch((error: unknown) => this.events.onError(error instanceof Error ? error : new Error(String(error))))
       .finally(() => {
         this.stepping = undefined;

@@ -19,7 +19,7 @@ const NEWEST = 3;
  * rebalance.
  */
 const WRITTEN = 0;
-/** With what a member owns, and since which generation. */
+/** The version in which a subscription includes the member's partitions and their generation. */
 const WITH_OWNED = 2;
 
 export interface TopicPartitions {
@@ -55,7 +55,7 @@ export const consumerProtocol = {
     return {
       topics,
       ownedPartitions: partitionsOf(ownedPartitions),
-      generationId: generationId >= 0 ? generationId : inUserData(userData),
+      generationId: generationId >= 0 ? generationId : generationInUserData(userData),
       userData,
     };
   },
@@ -74,8 +74,8 @@ export const consumerProtocol = {
   },
 };
 
-/** Where Java's cooperative assignor had the generation before the subscription did. */
-function inUserData(userData: Uint8Array | null): number {
+/** Reads the generation from the user data, where Java's cooperative assignor put it before subscriptions had that field. */
+function generationInUserData(userData: Uint8Array | null): number {
   return userData?.length === 4 ? new DataView(userData.buffer, userData.byteOffset).getInt32(0) : -1;
 }
 

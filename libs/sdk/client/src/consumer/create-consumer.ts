@@ -1,3 +1,5 @@
+// The consumer. It combines a group membership, which decides the partitions, with a `Fetcher`, which buffers their records.
+// The program reads them with `poll`, or with a "loop" (`each` or `for await`), which a `Delivery` serves and commits for.
 import { fieldsOf, KafkaError } from "@moldau/base";
 import { withinOrThrow } from "@moldau/timers";
 import type {
@@ -63,7 +65,7 @@ class PollingConsumer implements Consumer {
   private watch: TopicWatch | undefined;
   private partitions: AssignedPartition[] = [];
   private readonly known: KnownPartitions;
-  private finding: Promise<void> | undefined;
+  private positionLookup: Promise<void> | undefined;
   private readonly errors: Error[] = [];
   private readonly waker = new Waker();
   private polling = false;
@@ -71,11 +73,11 @@ class PollingConsumer implements Consumer {
   private closed: Promise<void> | undefined;
   private isClosed = false;
   private lagReportedMs = performance.now();
-  /** A loop is ending: `take` waits for no records. */
-  private isHurried = false;
+  /** Whether a loop is ending, so that `take` must not wait for records. */
+  private isLoopEnding = false;
   private delivery: Delivery | undefined;
   private stopCommitRequests: (() => void) | undefined;
-  /** Functions of the program that run because partitions are given up. */
+  /** The number of running `onRevoked` and `onLost` callbacks. `poll` returns no records while there are any. */
   private revoking = 0;
 
   constructor(private readonly options: ConsumerOptions) {
@@ -159,7 +161,7 @@ class PollingConsumer implements Consumer {
     const partitions = given.map((each) => readPartition("assign", each));
     const starts = given.map(({ offset }) => readAssignedStart(offset));
     await checkPartitions(this.cluster, partitions);
-    await this.finding?.catch(() => undefined);
+    await this.positionLookup?.catch(() => undefined);
     for (const each of this.partitions) this.delivery?.moved(each);
     this.partitions = partitions.map(({ topic, partition }, i) => assignedPartition(topic, partition, starts[i]!));
     this.fetcher.assign(this.partitions);
@@ -179,7 +181,7 @@ class PollingConsumer implements Consumer {
   private async take(timeoutMs: number, demand: () => Demand): Promise<IncomingRecord[]> {
     if (this.polling) return refusal("another poll is running; call one at a time");
     this.polling = true;
-    this.tellLag();
+    this.reportLag();
     try {
       const deadlineMs = performance.now() + readPollTime(timeoutMs);
       for (;;) {
@@ -192,7 +194,7 @@ class PollingConsumer implements Consumer {
         const error = this.errors.shift();
         if (error !== undefined) throw error;
         const leftMs = deadlineMs - performance.now();
-        if (leftMs <= 0 || this.isHurried) return [];
+        if (leftMs <= 0 || this.isLoopEnding) return [];
         await this.waker.sleep(leftMs);
       }
     } finally {
@@ -200,7 +202,7 @@ class PollingConsumer implements Consumer {
     }
   }
 
-  private tellLag(): void {
+  private reportLag(): void {
     const nowMs = performance.now();
     if (this.options.onEvent === undefined || nowMs - this.lagReportedMs < LAG_EVERY_MS) return;
     this.lagReportedMs = nowMs;
@@ -211,7 +213,7 @@ class PollingConsumer implements Consumer {
   async commit(offsets?: readonly OffsetToCommit[]): Promise<void> {
     if (this.closed !== undefined) throw closedError();
     if (offsets !== undefined) await this.commitOffsets(readOffsets("commit", offsets));
-    // Records that a loop has taken ahead are not handled.
+    // In a loop, the positions include prefetched records that are not handled yet, so the delivery chooses the offsets.
     else await (this.delivery?.commit() ?? this.commitPositions());
   }
 
@@ -323,7 +325,7 @@ class PollingConsumer implements Consumer {
       const { delivery } = this;
       try {
         if (delivery !== undefined) {
-          // Its failure is told by `each`, or by the loop.
+          // `each` or `for await` reports a failure of the delivery.
           const ended = delivery.end().catch(() => undefined);
           await withinOrThrow(this.cluster.timeoutMs, ended, () => timedOut("the last handler has not finished"));
         } else if (commit) await this.commitPositions();
@@ -339,7 +341,7 @@ class PollingConsumer implements Consumer {
     return this.closed;
   }
 
-  /** Hands out the records from now on, in place of `poll`. */
+  /** Starts the `Delivery` of a loop. Until it ends, `poll` is rejected. */
   private deliver(options: DeliveryOptions): Delivery {
     if (this.closed !== undefined) throw closedError();
     if (this.delivery !== undefined || this.polling) {
@@ -357,7 +359,7 @@ class PollingConsumer implements Consumer {
         poll: (timeoutMs, demand) => this.takeThroughOutages(timeoutMs, demand),
         demandChanged: () => this.wake(),
         endPoll: () => {
-          this.isHurried = true;
+          this.isLoopEnding = true;
           this.wake();
         },
         rewind: (offsets, restMs) => this.rewind(offsets, restMs),
@@ -368,7 +370,7 @@ class PollingConsumer implements Consumer {
     ));
   }
 
-  /** A loop outlasts an outage, however long it is: the errors that `poll` would tell are events. */
+  /** Works like `take`, but reports retriable errors as events, so that a loop survives an outage of any length. */
   private async takeThroughOutages(timeoutMs: number, demand: () => Demand): Promise<IncomingRecord[]> {
     try {
       return await this.take(timeoutMs, demand);
@@ -381,7 +383,7 @@ class PollingConsumer implements Consumer {
 
   private deliveryEnded(): void {
     this.delivery = undefined;
-    this.isHurried = false;
+    this.isLoopEnding = false;
     looping.delete(this);
     this.stopCommitRequests?.();
   }
@@ -431,7 +433,7 @@ class PollingConsumer implements Consumer {
     return membershipOf(this.cluster, { ...this.options, groupId }, events);
   }
 
-  /** Runs a function of the program whose failure is its own: `poll` reports it, and the member keeps its partitions. */
+  /** Runs a callback of the program. If the callback fails, `poll` reports the error, and the member keeps its partitions. */
   private callBack(run: () => unknown): void {
     void (async () => run())().catch((error: unknown) => {
       this.report(error instanceof Error ? error : new Error(String(error)));
@@ -440,7 +442,7 @@ class PollingConsumer implements Consumer {
 
   /**
    * Calls `onRevoked` or `onLost`. No more records of these partitions are returned, but until the callback has finished they can
-   * still be committed. `poll` returns nothing at all meanwhile: the callback's `commit` must not include what nobody has handled.
+   * still be committed. `poll` returns nothing at all meanwhile: the callback's `commit` must not include unhandled records.
    */
   private async giveUp(
     partitions: readonly TopicPartition[] | "all",
@@ -499,23 +501,23 @@ class PollingConsumer implements Consumer {
   private find(): Promise<void> {
     const open = this.partitions.filter(({ start }) => start !== undefined);
     const search = findPositions(this.cluster, open, this.rules).finally(() => {
-      this.finding = undefined;
+      this.positionLookup = undefined;
       this.fetcher.pump();
       this.wake();
     });
-    this.finding = search;
+    this.positionLookup = search;
     return search;
   }
 
   private findInBackground(): void {
-    if (this.finding !== undefined || this.closed !== undefined) return;
+    if (this.positionLookup !== undefined || this.closed !== undefined) return;
     if (this.partitions.every(({ start }) => start === undefined)) return;
     this.find().catch((error: Error) => this.report(error));
   }
 
   private report(error: Error): void {
     if (this.closed !== undefined) return;
-    // Limited, for an application that does not poll.
+    // The list is limited, because the application may never poll.
     if (this.errors.length < 8) this.errors.push(error);
     this.wake();
   }

@@ -18,7 +18,10 @@ const CALL = { ...calls.offsetForLeaderEpoch, min: 3 };
 const CONSUMER_REPLICA_ID = -1;
 const NO_END = { leaderEpoch: -1, endOffset: -1 };
 
-/** One attempt. The results are in the order of `wanted`. A cluster without this request knows no ends. */
+/**
+ * Requests the end offsets of leader epochs, without retries. The results are in the order of `wanted`. If the cluster does not
+ * support the request, their epochs and offsets are -1.
+ */
 export async function findEpochEnds(
   cluster: Pick<Cluster, "call">,
   nodeId: number,

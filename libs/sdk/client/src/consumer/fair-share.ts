@@ -28,7 +28,7 @@ export function bytesShare(
   return Math.min(partitionBytesMax, Math.ceil(fetchBytesMax / (2 * Math.max(1, behind))));
 }
 
-/** Thrown by `RoundRobin.take` for data that cannot be read. */
+/** Creates the error that `RoundRobin.take` throws for data that cannot be read. */
 export type Unreadable = (partition: AssignedPartition, cause: unknown) => Error;
 
 /** Takes fetched records from the partitions in equal parts, and continues where the last call stopped. */

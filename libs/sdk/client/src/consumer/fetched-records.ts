@@ -35,14 +35,14 @@ export interface FetchedOptions {
 
 /**
  * The records of one partition from one response. Batches are decompressed when their first record is read; keys and values are
- * views of the response (or of the decompressed batch). Markers and aborted records are skipped. Throws CorruptBatchError, or
- * CompressionError from the codec.
+ * views of the response (or of the decompressed batch). Transaction markers and aborted records are skipped. Throws
+ * CorruptBatchError, or CompressionError from the codec.
  */
 export class FetchedRecords {
   readonly bytes: number;
-  /** Next offset to fetch: behind the last complete batch, or `fromOffset` if there is none. */
+  /** Next offset to fetch: after the last complete batch, or `fromOffset` if there is none. */
   readonly endOffset: number;
-  /** Offset behind the last record that was returned or skipped. */
+  /** The offset after the last record that was returned or skipped. */
   position: number;
   /** Leader epoch of the last batch, -1 at the start. */
   private leaderEpoch = -1;
@@ -132,7 +132,7 @@ export class FetchedRecords {
       }
       this.next++;
       this.leaderEpoch = header.partitionLeaderEpoch;
-      if (this.passes(header, position)) continue;
+      if (this.shouldSkip(header, position)) continue;
       try {
         const { bytes, decompressedBytesMax: maxBytes } = this.options;
         this.cursor = cursorOf(bytes, position, { decompress: decompressToBuffer, maxBytes }, header);
@@ -148,7 +148,7 @@ export class FetchedRecords {
   }
 
   /** Whether to skip a batch: a marker, an aborted one, or one that was already read. */
-  private passes(header: BatchAt["header"], position: number): boolean {
+  private shouldSkip(header: BatchAt["header"], position: number): boolean {
     while (this.aborted.length > 0 && this.aborted[0]!.firstOffset <= lastOffset(header)) {
       this.abortedProducers.add(this.aborted.shift()!.producerId);
     }

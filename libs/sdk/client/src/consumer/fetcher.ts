@@ -27,9 +27,9 @@ export interface FetcherOptions extends FetchHooks, Pick<ConsumerOptions, "onTru
   readCommitted: boolean;
   /** Maximum decompressed size of a batch. */
   decompressedBytesMax?: number;
-  /** Empty: the leaders are read. */
+  /** The consumer's rack. Without one, the consumer fetches from the leaders. */
   rack?: string;
-  /** Empty if there is none, and undefined if it is unknown. */
+  /** The group's id, for traces. It is empty if the consumer has no group, and undefined if the group is unknown. */
   groupId?: string;
 }
 
@@ -91,7 +91,7 @@ export class Fetcher {
       onError(error: Error, partitions: readonly AssignedPartition[]): void;
       /** The offset is out of range. */
       onOutOfRange(partition: AssignedPartition): void;
-      /** The offset belongs to a deleted topic whose name another one has. */
+      /** The topic was deleted and recreated, and the offset belongs to the deleted topic. */
       onOtherTopic(partition: AssignedPartition): void;
       /** Whether the program expects an error for a position beyond the log's end. */
       rejectsOutOfRange(): boolean;
@@ -106,7 +106,7 @@ export class Fetcher {
     );
   }
 
-  /** Replaces the set of partitions; answers for others are dropped. */
+  /** Replaces the set of partitions; responses for other partitions are dropped. */
   assign(partitions: readonly AssignedPartition[]): void {
     this.partitions = [...partitions];
     this.pump();
@@ -129,14 +129,14 @@ export class Fetcher {
     clearTimeout(this.timer);
     if (this.cluster.signal.aborted) return;
     const nowMs = performance.now();
-    let laterMs = Infinity;
+    let nextDueMs = Infinity;
     if (!this.makeRoom()) return;
     const share = bytesShare(this.partitions, this.options.fetchBytesMax, this.options.partitionBytesMax);
     const leaderless = new Set<string>();
     const wanted = this.partitions.filter((partition) => {
       if (partition.start !== undefined || partition.fetching || partition.isPaused) return false;
       if (partition.notBeforeMs > nowMs) {
-        laterMs = Math.min(laterMs, partition.notBeforeMs);
+        nextDueMs = Math.min(nextDueMs, partition.notBeforeMs);
         return false;
       }
       if (this.isAnotherTopic(partition)) {
@@ -151,17 +151,17 @@ export class Fetcher {
     });
     for (const [nodeId, list] of groupBy(wanted, (partition) => this.sourceOf(partition))) {
       if (this.busy.has(nodeId)) continue;
-      const doubtful = list.filter((partition) => this.epochToValidate(partition) !== undefined);
-      if (doubtful.length > 0) {
-        void this.occupy(nodeId, doubtful, () => this.validate(nodeId, doubtful));
+      const unvalidated = list.filter((partition) => this.epochToValidate(partition) !== undefined);
+      if (unvalidated.length > 0) {
+        void this.occupy(nodeId, unvalidated, () => this.validate(nodeId, unvalidated));
         continue;
       }
       const room = list.filter(({ bufferedBytes }) => bufferedBytes < share);
-      const some = room.length < list.length;
-      if (room.length > 0) void this.occupy(nodeId, room, () => this.fetch(nodeId, room, { share, some }));
+      const omitsFull = room.length < list.length;
+      if (room.length > 0) void this.occupy(nodeId, room, () => this.fetch(nodeId, room, { share, omitsFull }));
     }
     if (leaderless.size > 0) this.refresh.ofLeaderless(leaderless, retryPauseMs(1));
-    if (laterMs < Infinity) this.timer = setTimeout(() => this.pump(), timerMs(laterMs - nowMs + 1));
+    if (nextDueMs < Infinity) this.timer = setTimeout(() => this.pump(), timerMs(nextDueMs - nowMs + 1));
   }
 
   /** A partition without a leader sends no fetch request, whose response would report the error. */
@@ -201,7 +201,7 @@ export class Fetcher {
     return this.cluster.topic(topic)?.partitions[partition]?.leader ?? -1;
   }
 
-  /** Runs the only request to a node. Never rejects. */
+  /** Runs a request, and marks the node and the partitions as busy meanwhile. Never rejects. */
   private async occupy(
     nodeId: number,
     partitions: readonly AssignedPartition[],
@@ -230,11 +230,11 @@ export class Fetcher {
   private async fetch(
     nodeId: number,
     partitions: readonly AssignedPartition[],
-    { share, some }: { share: number; some: boolean },
+    { share, omitsFull }: { share: number; omitsFull: boolean },
   ): Promise<void> {
     const { maxWaitMs, fetchBytesMax, readCommitted } = this.options;
     const { fetchBytesMin = 1, partitionBytesMax = PARTITION_BYTES_MAX } = this.options;
-    const waitMs = some ? Math.min(SHORT_WAIT_MS, maxWaitMs) : maxWaitMs;
+    const waitMs = omitsFull ? Math.min(SHORT_WAIT_MS, maxWaitMs) : maxWaitMs;
     // A broker fills its response in this order, and only the first partition may exceed the limits (KIP-74).
     const inTurn = partitions.toSorted((a, b) => a.servedAt - b.servedAt);
     const asked = partitions.map((partition) => this.requested(partition));
@@ -307,7 +307,7 @@ export class Fetcher {
     const { topic, partition: index, position: offset, from, epochs } = partition;
     const divergingOffset = epochs.divergingOffset(end);
     if (divergingOffset === undefined || divergingOffset >= offset) {
-      // Records that the program has not seen are replaced without its notice.
+      // The program has not seen any lost record, so a truncation only requires fetching again.
       if (epochs.validate(leaderEpoch, end) !== undefined) dropFetched(partition);
       return;
     }
@@ -346,7 +346,7 @@ export class Fetcher {
     return { partition, offset: partition.fetchOffset, leaderEpoch: this.leaderEpochOf(partition) };
   }
 
-  /** Whether the partition was revoked or repositioned since the request was sent: records from elsewhere would hide those in between. */
+  /** Whether the partition was revoked or repositioned since the request was sent, so that the response must be dropped. */
   private isOutdated({ partition, offset }: RequestedPartition): boolean {
     return !this.partitions.includes(partition) || partition.start !== undefined || partition.fetchOffset !== offset;
   }
@@ -410,7 +410,7 @@ export class Fetcher {
   private settleError(partition: AssignedPartition, errorCode: number, hasNewLeader: boolean): void {
     const wasNear = partition.nearReplica >= 0;
     this.pauseAfter(partition, errorCode);
-    // It is asked at once (KIP-951).
+    // A new leader is tried without a backoff (KIP-951).
     if (hasNewLeader) partition.notBeforeMs = 0;
     const isDamage = errorCode === KafkaError.CORRUPT_MESSAGE;
     const detail = isDamage ? "the stored records are missing or corrupt; the broker's log names the file" : undefined;
@@ -429,12 +429,12 @@ export class Fetcher {
   }
 
   private pauseAfter(partition: AssignedPartition, errorCode: number = KafkaError.UNKNOWN_SERVER_ERROR): void {
-    // A follower may be behind, or gone: the leader knows more.
+    // The follower may be lagging or offline, so the next fetch goes to the leader.
     partition.nearReplica = -1;
     partition.notBeforeMs = performance.now() + backoffAfter(errorCode, partition.failures++);
   }
 
-  /** Tells the program, once for these partitions, and looks for their leaders while they pause. */
+  /** Emits one retry event for these partitions, and looks up their leaders during their backoff. */
   private retry(partitions: readonly AssignedPartition[], error: KafkaClientError): void {
     const { failures, notBeforeMs } = partitions[0]!;
     const pauseMs = Math.max(0, notBeforeMs - performance.now());

@@ -14,7 +14,7 @@ export interface GroupMembership {
   advance(): void;
   /** Handles the error code of a commit that was made in this generation. */
   notice(errorCode: number, generationId: number): void;
-  /** A subscribed topic has changed: the group is about to assign anew, and this member should hear of it soon. */
+  /** Sends heartbeats more often for a while, because a subscribed topic has changed and a rebalance is likely. */
   hurry(): void;
   /** Leaves the group, so that it need not wait for the session to expire. Never rejects. */
   leave(): Promise<void>;

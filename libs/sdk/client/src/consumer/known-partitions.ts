@@ -2,12 +2,12 @@ import { KafkaError } from "@moldau/base";
 import { refused } from "../client-error";
 import type { Cluster } from "../cluster";
 
-/** A group assigns nothing of such a topic and reports no error, so its members would wait forever. */
+/** A group assigns no partitions of a topic with one of these errors and reports no error, so its members would wait forever. */
 const unreadable: readonly number[] = [KafkaError.TOPIC_AUTHORIZATION_FAILED, KafkaError.INVALID_TOPIC_EXCEPTION];
 
 /**
- * The partitions that existed when a consumer subscribed. All records of a later one are news to it, so it is read from its start although the
- * reset policy is "latest": otherwise what was written before the consumer heard of the partition would be lost.
+ * The partitions that existed when a consumer subscribed. A partition that is created later is read from its start even if the
+ * reset policy is "latest". Otherwise the consumer would miss the records that were written before it learned of the partition.
  */
 export class KnownPartitions {
   private readonly counts = new Map<string, number>();
@@ -34,7 +34,7 @@ export class KnownPartitions {
     );
   }
 
-  /** For a regular expression, which topics match later on. */
+  /** Looks up all topics, for a subscription with a regular expression. */
   rememberAll(): void {
     if (this.isComplete) return;
     this.cluster.metadata(null).then(

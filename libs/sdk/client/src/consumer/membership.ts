@@ -34,12 +34,12 @@ const PROTOCOL_TYPE = "consumer";
 const TOPICS_AGE_MS = 2_000;
 const LEAVE_MS = 3_000;
 /** After these errors, the member joins again without an id. (FENCED_INSTANCE_ID is final: another member has taken the name.) */
-const forgotten: readonly number[] = [KafkaError.UNKNOWN_MEMBER_ID];
+const unknownMemberErrors: readonly number[] = [KafkaError.UNKNOWN_MEMBER_ID];
 /** From these versions on, members may be static. */
 const STATIC_JOIN_VERSION = 5;
 const STATIC_VERSION = 3;
 /** Errors after which the member joins again. */
-const moved: readonly number[] = [KafkaError.REBALANCE_IN_PROGRESS, KafkaError.ILLEGAL_GENERATION];
+const rebalanceErrors: readonly number[] = [KafkaError.REBALANCE_IN_PROGRESS, KafkaError.ILLEGAL_GENERATION];
 
 export class Membership implements GroupMembership {
   memberId = "";
@@ -48,20 +48,20 @@ export class Membership implements GroupMembership {
   /** Set if the topics are those that match a regular expression. */
   private pattern: TopicPattern | undefined;
   private owned: readonly TopicPartition[] = [];
-  /** The group has gone on without this member: what it owned may have another owner. */
+  /** Whether the group has continued without this member, so that its partitions may have other owners. */
   private isExpelled = false;
   private rejoin = false;
   /** This promise lasts from the revocation before the rebalance to the one after it. */
   private joining: Promise<void> | undefined;
-  /** A request to join is on its way: the coordinator expects no heartbeats. */
-  private isAsking = false;
+  /** Whether JoinGroup or SyncGroup is in progress. The coordinator expects no heartbeats meanwhile. */
+  private isJoinInFlight = false;
   /** Called with the next `poll`. */
   private polled: () => void = () => undefined;
-  private holding = false;
+  private hasAssignment = false;
   private left = false;
   private timer: NodeJS.Timeout | undefined;
   /** If this member is the leader: the number of partitions it has assigned, by topic. */
-  private spread: ReadonlyMap<string, number> | undefined;
+  private assignedCounts: ReadonlyMap<string, number> | undefined;
   private topicsCheckedMs = 0;
   private isChecking = false;
   private hurriedUntilMs = 0;
@@ -80,7 +80,7 @@ export class Membership implements GroupMembership {
   }
 
   get active(): boolean {
-    return this.holding && !this.isExpelled;
+    return this.hasAssignment && !this.isExpelled;
   }
 
   advance(): void {
@@ -100,17 +100,17 @@ export class Membership implements GroupMembership {
       })
       .finally(() => {
         this.joining = undefined;
-        this.isAsking = false;
+        this.isJoinInFlight = false;
         this.events.onNews();
       });
   }
 
   notice(errorCode: number, generationId = this.generationId): void {
-    // The group has a new generation, and this member is part of it.
+    // An error from an earlier generation is obsolete, because this member has joined again since.
     if (generationId !== this.generationId) return;
     if (errorCode === KafkaError.FENCED_INSTANCE_ID) this.expel();
     this.forgetIf(errorCode);
-    if (!forgotten.includes(errorCode) && !moved.includes(errorCode)) return;
+    if (!unknownMemberErrors.includes(errorCode) && !rebalanceErrors.includes(errorCode)) return;
     this.rejoin = true;
     this.events.onNews();
   }
@@ -118,7 +118,7 @@ export class Membership implements GroupMembership {
   hurry(): void {
     this.hurriedUntilMs = performance.now() + FAST_HEARTBEAT_PERIOD_MS;
     this.topicsCheckedMs = -Infinity;
-    if (this.active && !this.left && !this.isAsking) this.beatLater(0);
+    if (this.active && !this.left && !this.isJoinInFlight) this.beatLater(0);
   }
 
   async leave(): Promise<void> {
@@ -127,7 +127,7 @@ export class Membership implements GroupMembership {
     const { memberId } = this;
     // A static member returns, and keeps its partitions unless its session expires before that.
     if (memberId === "" || this.options.groupInstanceId !== undefined) return;
-    const farewell = this.cluster.withCoordinator(
+    const leaving = this.cluster.withCoordinator(
       this.options.groupId,
       (ask) =>
         ask(
@@ -141,16 +141,16 @@ export class Membership implements GroupMembership {
         ),
       { deadlineMs: performance.now() },
     );
-    await within(LEAVE_MS, farewell, undefined).catch(() => undefined);
+    await within(LEAVE_MS, leaving, undefined).catch(() => undefined);
     this.memberId = "";
-    this.holding = false;
+    this.hasAssignment = false;
   }
 
   /** Ends the membership when another member has taken this static member's name. Joining again would fence that member. */
   private expel(): void {
     if (this.left) return;
     this.left = true;
-    this.holding = false;
+    this.hasAssignment = false;
     clearTimeout(this.timer);
     this.events.onLost("all").catch((error: Error) => this.events.onError(error));
   }
@@ -160,8 +160,8 @@ export class Membership implements GroupMembership {
   }
 
   private forgetIf(errorCode: number): void {
-    if (forgotten.includes(errorCode)) this.memberId = "";
-    if (forgotten.includes(errorCode) || errorCode === KafkaError.ILLEGAL_GENERATION) this.isExpelled = true;
+    if (unknownMemberErrors.includes(errorCode)) this.memberId = "";
+    if (unknownMemberErrors.includes(errorCode) || errorCode === KafkaError.ILLEGAL_GENERATION) this.isExpelled = true;
   }
 
   private instanceIn(isKnown: boolean): { groupInstanceId?: string } {
@@ -170,9 +170,9 @@ export class Membership implements GroupMembership {
   }
 
   private async giveBack(): Promise<void> {
-    if (!this.holding) return;
+    if (!this.hasAssignment) return;
     await this.release("all");
-    this.holding = false;
+    this.hasAssignment = false;
     this.owned = [];
   }
 
@@ -188,7 +188,7 @@ export class Membership implements GroupMembership {
     }
   }
 
-  /** What a cooperative member kept has another owner by now. */
+  /** Reports the partitions that a cooperative member kept during the rebalance as lost, after the member was expelled. */
   private async lose(): Promise<void> {
     this.isExpelled = false;
     if (this.owned.length === 0) return;
@@ -197,9 +197,9 @@ export class Membership implements GroupMembership {
   }
 
   private async join(): Promise<void> {
-    // A heartbeat may have told once more why this member joins.
+    // A heartbeat during the revocation may have set the flag again, for this same rebalance.
     this.rejoin = false;
-    this.isAsking = true;
+    this.isJoinInFlight = true;
     clearTimeout(this.timer);
     while (!this.left) {
       if (this.isExpelled) await this.lose();
@@ -209,8 +209,8 @@ export class Membership implements GroupMembership {
       const assignment = await this.syncGroup(joined);
       if (assignment === undefined) continue;
       if (this.left) return;
-      this.holding = true;
-      this.isAsking = false;
+      this.hasAssignment = true;
+      this.isJoinInFlight = false;
       this.beatLater(this.options.heartbeatIntervalMs);
       this.options.assignor.onAssignment?.(assignment, this.generationId);
       await this.take(assignment.partitions);
@@ -228,10 +228,10 @@ export class Membership implements GroupMembership {
     this.owned = assigned;
     const gone = without(owned, assigned);
     if (gone.length > 0) {
-      // The next generation gives them to somebody else.
+      // A second rebalance assigns the revoked partitions to other members.
       this.rejoin = true;
       await new Promise<void>((resolve) => {
-        // At once, so that this `poll` returns no more of their records.
+        // The revocation starts synchronously, so that this `poll` returns no more records of these partitions.
         this.polled = () => {
           this.polled = () => undefined;
           resolve(this.release(gone));
@@ -248,7 +248,7 @@ export class Membership implements GroupMembership {
     return consumerProtocol.writeSubscription({ topics: this.topics, userData, ...owned });
   }
 
-  /** Undefined: start over. */
+  /** Sends JoinGroup. Returns undefined if the member must join again. */
   private joinGroup(): Promise<JoinGroupResponse | undefined> {
     const { groupId, sessionTimeoutMs, rebalanceTimeoutMs } = this.options;
     return this.cluster.withCoordinator(groupId, async (ask) => {
@@ -268,7 +268,7 @@ export class Membership implements GroupMembership {
       const { errorCode, memberId, generationId } = response;
       this.forgetIf(errorCode);
       if (errorCode === KafkaError.MEMBER_ID_REQUIRED) this.memberId = memberId;
-      else if (!forgotten.includes(errorCode) && !moved.includes(errorCode)) {
+      else if (!unknownMemberErrors.includes(errorCode) && !rebalanceErrors.includes(errorCode)) {
         check(`join group ${groupId}`, errorCode);
         this.memberId = memberId;
         this.generationId = generationId;
@@ -278,13 +278,13 @@ export class Membership implements GroupMembership {
     });
   }
 
-  /** Undefined: join again. */
+  /** Sends SyncGroup, and returns the assignment; undefined if the member must join again. */
   private async syncGroup(joined: JoinGroupResponse): Promise<MemberAssignment | undefined> {
     const { groupId, rebalanceTimeoutMs } = this.options;
     const { memberId, generationId } = this;
     const leads = joined.leader === memberId && !joined.skipAssignment;
-    this.spread = undefined;
-    const assignments = leads ? await this.spreadPartitions(joined) : [];
+    this.assignedCounts = undefined;
+    const assignments = leads ? await this.computeAssignments(joined) : [];
     return this.cluster.withCoordinator(groupId, async (ask) => {
       const response = await ask(
         calls.syncGroup,
@@ -300,21 +300,21 @@ export class Membership implements GroupMembership {
       );
       const { errorCode } = response;
       this.forgetIf(errorCode);
-      if (forgotten.includes(errorCode) || moved.includes(errorCode)) return undefined;
+      if (unknownMemberErrors.includes(errorCode) || rebalanceErrors.includes(errorCode)) return undefined;
       check(`sync group ${groupId}`, errorCode);
       return consumerProtocol.readAssignment(response.assignment);
     });
   }
 
   /** Computes the assignment, as the group's leader. */
-  private async spreadPartitions(joined: JoinGroupResponse): Promise<{ memberId: string; assignment: Uint8Array }[]> {
+  private async computeAssignments(joined: JoinGroupResponse): Promise<{ memberId: string; assignment: Uint8Array }[]> {
     const members = joined.members.map(({ memberId, metadata }) => ({
       memberId,
       ...consumerProtocol.readSubscription(metadata),
     }));
     const topics = [...new Set(members.flatMap((member) => member.topics))];
     const counts = await this.countPartitions(topics);
-    this.spread = counts;
+    this.assignedCounts = counts;
     this.topicsCheckedMs = performance.now();
     const assignments = await this.options.assignor.assign(members, counts);
     return members.map(({ memberId }) => ({
@@ -346,13 +346,14 @@ export class Membership implements GroupMembership {
             (version) => ({ groupId, generationId, memberId, ...this.instanceIn(version >= STATIC_VERSION) }),
             { timeoutMs: sessionTimeoutMs },
           );
-          const expected = forgotten.includes(response.errorCode) || moved.includes(response.errorCode);
+          const expected =
+            unknownMemberErrors.includes(response.errorCode) || rebalanceErrors.includes(response.errorCode);
           if (!expected) check(`heartbeat of group ${groupId}`, response.errorCode);
           return response;
         },
         { deadlineMs: performance.now() + sessionTimeoutMs },
       );
-      if (this.left || this.isAsking || generationId !== this.generationId) return;
+      if (this.left || this.isJoinInFlight || generationId !== this.generationId) return;
       this.notice(errorCode);
       void this.checkTopics();
     } catch (error) {
@@ -363,10 +364,10 @@ export class Membership implements GroupMembership {
       if (isClientError(error, KafkaError.FENCED_INSTANCE_ID)) this.expel();
     }
     // Continues after REBALANCE_IN_PROGRESS: the session must not expire before the next `poll`.
-    if (!this.left && !this.isAsking && !this.isExpelled) this.beatLater(heartbeatIntervalMs);
+    if (!this.left && !this.isJoinInFlight && !this.isExpelled) this.beatLater(heartbeatIntervalMs);
   }
 
-  /** Never rejects, and no heartbeat waits for it. */
+  /** Requests a rebalance if the topics have changed. It never rejects, and heartbeats do not wait for it. */
   private async checkTopics(): Promise<void> {
     if (this.isChecking) return;
     this.isChecking = true;
@@ -381,11 +382,11 @@ export class Membership implements GroupMembership {
 
   private async compareTopics(): Promise<void> {
     if (await this.pattern?.hasChanged(this.topics)) this.notice(KafkaError.REBALANCE_IN_PROGRESS);
-    const { spread } = this;
-    if (spread === undefined || performance.now() - this.topicsCheckedMs < TOPICS_AGE_MS) return;
+    const { assignedCounts } = this;
+    if (assignedCounts === undefined || performance.now() - this.topicsCheckedMs < TOPICS_AGE_MS) return;
     this.topicsCheckedMs = performance.now();
-    const counts = await this.countPartitions([...spread.keys()]);
-    if ([...counts].some(([topic, count]) => count !== spread.get(topic)))
+    const counts = await this.countPartitions([...assignedCounts.keys()]);
+    if ([...counts].some(([topic, count]) => count !== assignedCounts.get(topic)))
       this.notice(KafkaError.REBALANCE_IN_PROGRESS);
   }
 }

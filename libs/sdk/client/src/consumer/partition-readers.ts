@@ -158,7 +158,10 @@ class Reader implements BatchReader {
     const { buffered } = this.partition;
     if (!this.isWithinBatch) {
       let room = this.shared.hooks.partitionBytesMax ?? PARTITION_BYTES_MAX;
-      const fitting = buffered.filter(({ bytes }, index) => (room -= bytes) >= 0 || index === 0);
+      const fitting = buffered.filter(({ bytes }, index) => {
+        room -= bytes;
+        return room >= 0 || index === 0;
+      });
       this.batchEndOffset = fitting.at(-1)?.endOffset ?? -1;
     }
     const later = buffered.filter(({ endOffset }) => endOffset > this.batchEndOffset);

@@ -14,9 +14,9 @@ export interface PositionRules {
 }
 
 /**
- * Looks up missing starting offsets: the group's committed offset, else by the reset policy. Where the program seeks meanwhile, for example in
- * `onAssigned`, that counts. Rejects if the policy is "none", or
- * if the cluster cannot be reached.
+ * Looks up missing starting offsets: the group's committed offset, else by the reset policy. A seek during the lookup, for
+ * example in `onAssigned`, takes precedence. Rejects if a reset is needed and the policy is "none", or if the cluster cannot be
+ * reached.
  */
 export async function findPositions(
   cluster: Cluster,

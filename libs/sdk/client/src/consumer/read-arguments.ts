@@ -8,7 +8,10 @@ import type { GroupSubscription } from "./consumer-member";
 const DEFAULT_POLL_MS = 1_000;
 const DEFAULT_POLL_RECORDS = 500;
 
-/** What `subscribe` was given: a list, one name, an object as other clients take it, or a regular expression. @throws KafkaClientError */
+/**
+ * Reads the argument of `subscribe`: a list, one name, an object as other clients take it, or a regular expression. @throws
+ * KafkaClientError
+ */
 export function readSubscription(given: Parameters<Consumer["subscribe"]>[0]): GroupSubscription {
   const any = given as unknown;
   if (any instanceof RegExp) {
@@ -69,7 +72,7 @@ export function readStart(given: unknown, call = "assign"): Start {
   throw refusal(`${call}: an offset is a whole number, "earliest", "latest" or "committed", not ${String(given)}`);
 }
 
-/** How long `poll` waits; a second if it was not told. */
+/** Reads the timeout of `poll`. Default: one second. */
 export function readPollTime(given: unknown): number {
   const ms = Number(given ?? DEFAULT_POLL_MS);
   if (Number.isNaN(ms)) throw refusal(`poll: expected a number of milliseconds, not ${String(given)}`);
@@ -86,14 +89,14 @@ export function readPollRecords(given: unknown): number {
 /** The commit interval of a loop that sets none. */
 export const COMMIT_EVERY_MS = 5_000;
 
-/** What `each` was given, with its defaults. @throws KafkaClientError */
+/** Validates the arguments of `each`, and applies the defaults. @throws KafkaClientError */
 export function readEachOptions(
   handle: unknown,
   { concurrency = 1, orderBy = "partition", commitEveryMs = COMMIT_EVERY_MS }: EachOptions,
 ): Required<Pick<EachOptions, "concurrency" | "orderBy" | "commitEveryMs">> {
   if (typeof handle !== "function")
     throw refusal(`each: expected a function that handles a record, not ${typeof handle}`);
-  // Text from the environment is fine.
+  // A numeric string is accepted, because the value may come from an environment variable.
   const count = Number(concurrency);
   if (!Number.isInteger(count) || count < 1) {
     throw refusal(`each: concurrency must be a whole number of at least 1, not ${String(concurrency)}`);

@@ -13,6 +13,7 @@ export interface StickyMember {
   generationId: number;
 }
 
+/** A member with the partitions that are planned for it. */
 interface Share {
   readonly member: StickyMember;
   readonly topics: ReadonlySet<string>;
@@ -22,8 +23,8 @@ interface Share {
 
 /**
  * Spreads the partitions evenly over the members that subscribe to their topics, and leaves them where they are as far as that allows. A
- * partition that has to move is given to nobody yet: its owner gives it up first, and joins again, so that all others are read on without a
- * pause. Source: KIP-429, CooperativeStickyAssignor.
+ * partition that has to move stays unassigned in this generation: its owner revokes it and joins again, while all other
+ * partitions are read without a pause. Source: KIP-429, CooperativeStickyAssignor.
  */
 export function assignCooperatively(
   members: readonly StickyMember[],
@@ -42,7 +43,7 @@ export function assignCooperatively(
       else owner.partitions.set(partitionName(at), at);
     }
   }
-  // Last, so that they fill what the owned ones leave uneven, and none of those has to move for them.
+  // Unowned partitions are placed last, so that they even out the counts and fewer owned partitions have to move.
   for (const at of free) {
     const wanting = shares.filter(({ topics }) => topics.has(at.topic));
     if (wanting.length > 0) leastOf(wanting).partitions.set(partitionName(at), at);
@@ -56,7 +57,7 @@ export function assignCooperatively(
   );
 }
 
-/** Who owns each partition that still exists. If two members claim one, that of the newer generation counts. */
+/** Returns the owner of each partition that still exists. If two members claim one, the member with the newer generation wins. */
 function ownersOf(shares: readonly Share[], partitionCounts: ReadonlyMap<string, number>): Map<string, Share> {
   const owners = new Map<string, Share>();
   for (const share of shares) {
@@ -74,7 +75,7 @@ function leastOf(shares: readonly Share[]): Share {
   return shares.reduce((least, each) => (each.partitions.size < least.partitions.size ? each : least));
 }
 
-/** Moves partitions from members that have more to members that have at least two fewer, until there are none. */
+/** Moves partitions from members that have more to members that have at least two fewer, until no such move is possible. */
 function level(shares: readonly Share[]): void {
   for (let hasMoved = true; hasMoved;) {
     hasMoved = false;

@@ -2,13 +2,16 @@ import { timerMs } from "@moldau/base";
 import type { Cluster } from "../cluster";
 
 const EVERY_MS = 1_500;
-/** After a change a member's heartbeats follow each other so closely, and for so long: by then the whole group has seen it. */
+/**
+ * The heartbeat interval after a topic has changed. It applies for `FAST_HEARTBEAT_PERIOD_MS`, within which all members see the
+ * change.
+ */
 export const FAST_HEARTBEAT_MS = 250;
 export const FAST_HEARTBEAT_PERIOD_MS = 2 * EVERY_MS;
 
 /**
- * Notices that a topic was created, made anew, or has more partitions. A member would otherwise hear of it with its next heartbeats, which are
- * three to five seconds apart.
+ * Notices that a topic was created or recreated, or has more partitions. A member would otherwise learn of it with its next
+ * heartbeats, which are three to five seconds apart.
  */
 export class TopicWatch {
   /** Id and number of partitions, by name. */
@@ -26,7 +29,7 @@ export class TopicWatch {
 
   private async look(): Promise<void> {
     const topics = this.topics();
-    // Without a response the next look tells.
+    // A failure is ignored, because the next check finds the same change.
     const answer = topics.length === 0 ? undefined : await this.cluster.metadata(topics).catch(() => undefined);
     if (this.cluster.signal.aborted) return;
     this.timer = setTimeout(() => void this.look(), timerMs(EVERY_MS)).unref();

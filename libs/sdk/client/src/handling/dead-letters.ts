@@ -34,7 +34,7 @@ export const OriginHeader = {
   TOPIC: "retry.original-topic",
   PARTITION: "retry.original-partition",
   OFFSET: "retry.original-offset",
-  /** The retry topic that they were written for. In any other topic they are a copy, and say nothing about the record. */
+  /** The retry topic for which these headers were written. In any other topic they were merely copied, and are ignored. */
   VALID_IN: "retry.topic",
 } as const;
 

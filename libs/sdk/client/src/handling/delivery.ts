@@ -1,4 +1,5 @@
-// Hands the records of a consumer to whoever asks for the next one, and commits what was handled.
+// Serves `each` and `for await`: prefetches a consumer's records, hands them to the handlers in the order that `WorkOrder`
+// allows, and commits the offsets of the handled records.
 import { setMaxListeners } from "node:events";
 import { timerMs } from "@moldau/base";
 import type { IncomingRecord } from "../api";
@@ -10,36 +11,39 @@ import { type HandledOffset, type OffsetAt, type Order, type Work, WorkOrder } f
 export interface RecordSource {
   /** Works like the consumer's own `poll`. While `demand` allows no records, it only keeps the group membership going. */
   poll(timeoutMs: number, demand: () => Demand): Promise<IncomingRecord[]>;
-  /** Has a waiting `poll` call its `demand` again. */
+  /** Makes a waiting `poll` call its `demand` again. */
   demandChanged(): void;
   /** Ends a `poll` that waits for records. */
   endPoll(): void;
   commit(offsets: readonly HandledOffset[]): Promise<void>;
-  /** Has these partitions read again from here, not before `restMs` are over. Partitions that are not assigned any more are left out. */
+  /** Seeks back to these offsets, and delays the next fetch by `restMs`. Partitions that are no longer assigned are ignored. */
   rewind(offsets: readonly OffsetAt[], restMs?: number): void;
-  /** A commit has failed; what it was for is committed next time, or delivered again. */
+  /** Called when a commit has failed. The next commit covers its records, or they are delivered again. */
   onCommitFailed(error: Error): void;
 }
 
 export interface DeliveryOptions {
   order: Order;
   commitEveryMs: number;
-  /** Records that are handed out at a time, at most. */
+  /** The maximum number of records that are handled concurrently. */
   concurrency: number;
-  /** How long a record has to wait before it may be handled; those behind it in its partition wait, too. */
+  /** How long a record has to wait before it may be handled; the later records of its partition wait, too. */
   restMs?(record: IncomingRecord): number;
 }
 
-/** Taken ahead for each record that is being handled, so that there are enough keys or partitions to choose from. */
+/**
+ * The number of records that are prefetched for each concurrent handler, so that there are enough keys or partitions to choose
+ * from.
+ */
 const AHEAD = 16;
 const AHEAD_MIN = 100;
-/** No more is taken while so many bytes wait: a slow program must not fill its memory. */
+/** Prefetching stops at this many unhandled bytes, so that a slow program does not fill its memory. */
 const AHEAD_BYTES = 16 * 1024 * 1024;
 const POLL_MS = 1_000;
 
 export class Delivery {
   private readonly work: WorkOrder;
-  private readonly asking: ((work: Work | undefined) => void)[] = [];
+  private readonly idleHandlers: ((work: Work | undefined) => void)[] = [];
   private readonly committed = new Map<string, number>();
   private waitingBytes = 0;
   /** Records that one partition may have waiting, as of the last poll. */
@@ -51,7 +55,7 @@ export class Delivery {
   private readonly timer: NodeJS.Timeout;
   private committing: Promise<void> = Promise.resolve();
   private earlyCommit: Promise<void> | undefined;
-  /** Resolve when something was done. */
+  /** Callbacks that wait for the next record to be finished or dropped; see `change`. */
   private watchers: (() => void)[] = [];
 
   constructor(
@@ -79,37 +83,37 @@ export class Delivery {
   /** The next record to handle; undefined after the end. */
   next(): Promise<Work | undefined> {
     return new Promise((resolve) => {
-      this.asking.push(resolve);
+      this.idleHandlers.push(resolve);
       this.handOut();
-      if (this.asking.length > 0) this.source.demandChanged();
+      if (this.idleHandlers.length > 0) this.source.demandChanged();
     });
   }
 
-  /** If it was not handled, nothing behind it in its partition is committed by this delivery. */
+  /** Finishes a record. If it was not handled, this delivery commits no later offset of its partition. */
   done(work: Work, isHandled = true): void {
     this.waitingBytes -= bytesOf(work.record);
     this.work.done(work, isHandled);
     this.handOut();
     if (work.progress.left <= this.share / 2) this.source.demandChanged();
-    for (const tell of this.watchers.splice(0)) tell();
+    for (const notify of this.watchers.splice(0)) notify();
   }
 
-  /** These partitions are to have another owner: finishes what was begun, and commits it. */
+  /** Prepares the revocation of these partitions: waits for their started records, and commits them. */
   async giveUp(partitions: readonly TopicPartition[]): Promise<void> {
     this.free(this.work.trim(partitions));
     while (this.work.isBusy(partitions)) await this.change();
-    // What could not be committed is delivered again.
+    // Records that could not be committed are delivered again.
     await this.commit().catch(() => undefined);
     this.forget(partitions);
   }
 
-  /** These partitions have another owner already: nothing of them may be committed. */
+  /** Drops partitions that may already have another owner, without committing their offsets. */
   lose(partitions: readonly TopicPartition[]): void {
     this.free(this.work.drop(partitions));
     this.forget(partitions);
   }
 
-  /** These partitions rest: what was taken ahead of them is given back. */
+  /** Drops the prefetched records of paused partitions, and rewinds the consumer to the first of them. */
   pause(partitions: readonly TopicPartition[]): void {
     const dropped = this.work.putBack(partitions);
     this.free(dropped);
@@ -134,8 +138,9 @@ export class Delivery {
   }
 
   /**
-   * Takes no further records, waits for what was begun and what lies before it, and commits. What was not handled is the next that the consumer
-   * reads. `isFailed`: something cannot be handled, so nothing more is begun. Rejects with what `poll` rejected with.
+   * Stops prefetching, waits for the started records and for earlier records of their partitions, and commits. The consumer is
+   * rewound to the first unhandled record of each partition. With `isFailed`, no further record is started. Rejects if `poll`
+   * has failed.
    */
   end({ isFailed = false } = {}): Promise<void> {
     if (isFailed) this.free(this.work.drop());
@@ -159,7 +164,7 @@ export class Delivery {
     this.source.endPoll();
     this.free(this.work.trim());
     this.handOut();
-    for (const tell of this.watchers.splice(0)) tell();
+    for (const notify of this.watchers.splice(0)) notify();
   }
 
   private change(): Promise<void> {
@@ -167,12 +172,12 @@ export class Delivery {
   }
 
   private handOut(): void {
-    while (this.asking.length > 0) {
+    while (this.idleHandlers.length > 0) {
       const work = this.work.take();
       if (work === undefined) break;
-      this.asking.shift()!(work);
+      this.idleHandlers.shift()!(work);
     }
-    if (this.isEnding && this.work.size === 0) for (const tell of this.asking.splice(0)) tell(undefined);
+    if (this.isEnding && this.work.size === 0) for (const notify of this.idleHandlers.splice(0)) notify(undefined);
   }
 
   /**
@@ -181,7 +186,8 @@ export class Delivery {
    */
   private demand(): Demand {
     // Handlers that are idle get a record in any case, if a partition has none waiting.
-    if (this.waitingBytes >= AHEAD_BYTES) return { total: this.asking.length, of: (at) => 1 - this.work.sizeOf(at) };
+    if (this.waitingBytes >= AHEAD_BYTES)
+      return { total: this.idleHandlers.length, of: (at) => 1 - this.work.sizeOf(at) };
     const most = Math.max(AHEAD_MIN, AHEAD * this.options.concurrency);
     return {
       total: most,
@@ -195,7 +201,7 @@ export class Delivery {
   private async poll(): Promise<void> {
     try {
       while (!this.isEnding) {
-        const records = this.withoutResting(await this.source.poll(POLL_MS, () => this.demand()));
+        const records = this.withoutDelayed(await this.source.poll(POLL_MS, () => this.demand()));
         for (const record of records) this.waitingBytes += bytesOf(record);
         this.work.add(records);
         if (this.isEnding) this.free(this.work.trim());
@@ -207,17 +213,17 @@ export class Delivery {
     }
   }
 
-  /** Gives back what is not due, with all that lies behind it in its partition. */
-  private withoutResting(records: readonly IncomingRecord[]): readonly IncomingRecord[] {
+  /** Removes each record that is not due and the later records of its partition, and rewinds the consumer to it. */
+  private withoutDelayed(records: readonly IncomingRecord[]): readonly IncomingRecord[] {
     const { restMs } = this.options;
     if (restMs === undefined) return records;
-    const resting = new Set<string>();
+    const delayedPartitions = new Set<string>();
     return records.filter((record) => {
       const name = partitionName(record);
-      if (resting.has(name)) return false;
+      if (delayedPartitions.has(name)) return false;
       const ms = restMs(record);
       if (!(ms > 0)) return true;
-      resting.add(name);
+      delayedPartitions.add(name);
       this.source.rewind([record], ms);
       return false;
     });
@@ -225,7 +231,7 @@ export class Delivery {
 
   private free(dropped: readonly IncomingRecord[]): void {
     for (const record of dropped) this.waitingBytes -= bytesOf(record);
-    for (const tell of this.watchers.splice(0)) tell();
+    for (const notify of this.watchers.splice(0)) notify();
   }
 
   private forget(partitions: readonly TopicPartition[]): void {
@@ -243,10 +249,10 @@ export class Delivery {
   /** Commits what was handled since the last time, one commit after the other. */
   commit(): Promise<void> {
     const next = this.committing.then(async () => {
-      const news = this.work.handled().filter((at) => this.committed.get(partitionName(at)) !== at.offset);
-      if (news.length === 0) return;
-      await this.source.commit(news);
-      for (const at of news) this.committed.set(partitionName(at), at.offset);
+      const changed = this.work.handled().filter((at) => this.committed.get(partitionName(at)) !== at.offset);
+      if (changed.length === 0) return;
+      await this.source.commit(changed);
+      for (const at of changed) this.committed.set(partitionName(at), at.offset);
     });
     this.committing = next.catch((error: Error) => this.source.onCommitFailed(error));
     return next;

@@ -2,13 +2,16 @@ import type { EachOptions, Handler } from "../api";
 import { inTraceOf } from "../spans";
 import type { Delivery } from "./delivery";
 
-/** Handles records until the delivery ends: by `close`, the signal, or a failure that nobody takes care of. Then rejects with the first one. */
+/**
+ * Handles records until the delivery ends: by `close`, the signal, or a failure that `onFailure` does not absorb. Rejects with
+ * the first such failure.
+ */
 export async function handleEach(delivery: Delivery, handle: Handler, options: EachOptions): Promise<void> {
   const { concurrency = 1, signal: asked, onFailure } = options;
   const { signal } = delivery;
   const failures: unknown[] = [];
   const end = (isFailed = false): void => {
-    // Its own failure is collected below.
+    // The second call of `delivery.end` below collects this error.
     delivery.end({ isFailed }).catch(() => undefined);
   };
   const endAsAsked = (): void => end();

@@ -1,4 +1,4 @@
 import type { Consumer } from "../api";
 
-/** Consumers whose records a loop takes ahead: their positions do not tell what was handled. */
+/** The consumers that `each` or `for await` is reading. Their positions include prefetched records that are not handled yet. */
 export const looping = new WeakSet<Consumer>();

@@ -61,7 +61,8 @@ export function retryTopics({ producer, topic, delaysMs, deadLetterTopic }: Retr
     whenDue(handle) {
       const restMs = (record: IncomingRecord): number => (numberIn(record, DUE) ?? 0) - Date.now();
       const whenDue: Handler = async (record, context) => {
-        // `each` only hands out what is due; a function around this one hides that from it.
+        // `each` delays records by `restMs`, but cannot see that property if the program wraps this handler. The handler then
+        // waits.
         const leftMs = restMs(record);
         if (leftMs > 0) await delay(timerMs(leftMs), undefined, { signal: context.signal });
         await handle(record, context);

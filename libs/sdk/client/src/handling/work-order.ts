@@ -1,11 +1,11 @@
-// Which record may be handled next, and up to where everything is handled. No clock and no I/O.
+// Decides which record may be handled next, and which offsets may be committed. No clock and no I/O.
 import type { IncomingRecord } from "../api";
 import { partitionName, type TopicPartition } from "../topic-partition";
 
 /** Records of one partition, or of one key, are handled one after the other. */
 export type Order = "partition" | "key";
 
-/** A record whose turn has come. */
+/** A record to handle, with its tracking state. */
 export interface Work {
   readonly record: IncomingRecord;
   readonly lane: Lane | undefined;
@@ -14,13 +14,13 @@ export interface Work {
   readonly progress: Progress;
 }
 
-/** Records that wait for each other; the first one is being handled, or may be. */
+/** Records that must be handled in order. One is ready or being handled, and `waiting` holds the later ones. */
 interface Lane {
   readonly id: string;
   readonly waiting: Work[];
 }
 
-/** A record among those of its partition. */
+/** A record's entry in the progress of its partition. */
 interface Place {
   readonly offset: number;
   readonly leaderEpoch: number;
@@ -34,7 +34,7 @@ interface Progress extends TopicPartition {
   left: number;
   /** The highest offset that was given out; -1 before the first. */
   lastBegun: number;
-  /** Behind the last record before which all are handled; undefined before there is one. */
+  /** The offset to commit, below which all records are handled; undefined until there is one. */
   next: { offset: number; leaderEpoch: number } | undefined;
 }
 
@@ -49,8 +49,9 @@ export interface HandledOffset extends TopicPartition {
 }
 
 /**
- * The records that a program works on, some at a time. `take` gives those whose predecessors are done. `handled` tells the offsets that may be
- * committed: a record that took longer than later ones holds them back, so that it is not lost if the program ends.
+ * The records that a program works on, some at a time. `take` returns a record whose predecessors are done. `handled` returns
+ * the offsets that may be committed: a record that took longer than later ones holds them back, so that it is not lost if the
+ * program ends.
  */
 export class WorkOrder {
   private readonly lanes = new Map<string, Lane>();
@@ -91,7 +92,7 @@ export class WorkOrder {
     return work;
   }
 
-  /** The record was handled, or given up for good if not `isHandled`: then nothing behind it will be committed. */
+  /** Finishes a record. If `isHandled` is false, no later offset of its partition will be committed. */
   done({ lane, place, progress }: Work, isHandled = true): void {
     place.isHandled = isHandled;
     this.size--;
@@ -103,8 +104,8 @@ export class WorkOrder {
   }
 
   /**
-   * Drops the records behind the last one that was begun in each of these partitions (all if absent), and returns them. Those before it stay: if
-   * they were dropped, what was handled behind them would be delivered again.
+   * Drops and returns the records after the last started one in each of these partitions (default: all). Earlier records stay,
+   * because without them the started records could not be committed, and would be delivered again.
    */
   trim(partitions?: readonly TopicPartition[]): IncomingRecord[] {
     const names = partitions === undefined ? undefined : new Set(partitions.map(partitionName));
@@ -179,7 +180,7 @@ export class WorkOrder {
       return false;
     };
     for (const lane of this.lanes.values()) lane.waiting.splice(0, Infinity, ...lane.waiting.filter(keep));
-    // A lane waits in the order of offsets: if its first record is dropped, so are those behind it.
+    // A lane waits in the order of offsets: if its first record is dropped, so are the later ones.
     for (const work of this.ready.splice(0)) {
       if (keep(work)) this.ready.push(work);
       else if (work.lane !== undefined) this.lanes.delete(work.lane.id);

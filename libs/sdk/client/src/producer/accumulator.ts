@@ -1,4 +1,4 @@
-// Records by partition, in batches, in the order they were sent. No clock and no I/O.
+// Collects records in batches for each partition, in the order in which they were sent. No clock and no I/O.
 import { PackedRecords } from "./packed-records";
 import { mayShareBatch, type PendingRecord } from "./pending-record";
 
@@ -25,7 +25,10 @@ export interface Batch {
   bytes: number;
   /** The time of its creation by the sender's clock, in ms, like all times here. */
   createdMs: number;
-  /** When it was created no other record was on its way: its sender waits for responses, so that nothing would join the batch. */
+  /**
+   * Whether no other record was pending when the batch was created. The program then probably awaits each record, so that no
+   * record would join the batch while it lingers.
+   */
   isAlone: boolean;
   /** The deadline of the batch's oldest record. */
   deadlineMs: number;
@@ -57,7 +60,7 @@ export interface PartitionQueue {
 
 export interface AccumulatorOptions {
   lingerMs: number;
-  /** Whether a batch lingers although no other record is on its way, or it is worth a request. */
+  /** Whether a batch lingers even if no other record is pending, or if it has reached `WORTH_BYTES`. */
   lingersAlone: boolean;
   batchBytesMax: number;
   /** Batches of large records may be this large instead: a request costs the same for few records as for many. */
@@ -66,11 +69,11 @@ export interface AccumulatorOptions {
 
 const LARGE_RECORD_BYTES = 4 * 1024;
 
-/** A batch of this size is worth a request, so it does not linger unless it has to. */
+/** A batch of this size is worth a request, so it lingers only with `lingersAlone`. */
 const WORTH_BYTES = 8 * 1024;
 
 export class Accumulator {
-  /** Buffered and in-flight records. */
+  /** The size of the buffered and in-flight records. */
   bytes = 0;
   private readonly queues = new Map<string, Map<number, PartitionQueue>>();
   private readonly active = new Set<PartitionQueue>();
@@ -110,10 +113,11 @@ export class Accumulator {
     return last?.sealed ? undefined : last;
   }
 
-  /** A record was added to the batch's packed records. The result is as for `append`. */
+  /** Accounts for a record that was added to the batch's `PackedRecords`. Returns true if the sender should check for work. */
   grow(batch: Batch, bytes: number): boolean {
     this.bytes += bytes;
-    return (batch.bytes += bytes) >= this.lingerBytesMax;
+    batch.bytes += bytes;
+    return batch.bytes >= this.lingerBytesMax;
   }
 
   /** How large a batch may become with a record of this size. */
@@ -139,7 +143,8 @@ export class Accumulator {
       const flushed = batch.createdMs <= this.flushedMs;
       // If no record has joined it during a whole request, lingering would only delay it.
       const isLeftAlone = !this.options.lingersAlone && batch.bytes === this.bytes && countOf(batch) === 1;
-      const lingeredMs = full || flushed || batch.isAlone || isLeftAlone ? 0 : batch.createdMs + this.options.lingerMs;
+      const skipsLinger = full || flushed || batch.isAlone || isLeftAlone;
+      const lingeredMs = skipsLinger ? 0 : batch.createdMs + this.options.lingerMs;
       const dueMs = Math.max(lingeredMs, queue.notBeforeMs);
       if (dueMs <= nowMs) queues.push(queue);
       else nextMs = Math.min(nextMs, dueMs);

@@ -1,3 +1,6 @@
+// The producer. A record waits for its topic's metadata (`accept`), then for room in the buffer (`admit`), and is then added to
+// a batch of its partition (`place`), which `Sender` sends. Small records from `enqueue` take a shortcut, and are encoded
+// directly into their batch (`pack`).
 import { KafkaError, partitionOfKey, timerMs } from "@moldau/base";
 import { compressionId } from "@moldau/compression";
 import { withinOrThrow } from "@moldau/timers";
@@ -31,14 +34,14 @@ import { StickyPartition } from "./sticky-partition";
 
 const LINGER_MS = 5;
 const BATCH_BYTES_MAX = 128 * 1024;
-/** Half of what a topic takes by default. */
+/** About half of the default `max.message.bytes`. */
 const LARGE_BATCH_BYTES_MAX = 512 * 1024;
 const BUFFER_BYTES_MAX = 32 * 1024 * 1024;
 /** The heap that the objects of a pending record occupy, which for small records is far more than their bytes. */
 const RECORD_OBJECTS_BYTES = 400;
 /** The heap of a packed record that shares its listener with the one before it. */
 const PACKED_RECORD_BYTES = 32;
-/** How often the numbers of partitions are refreshed, of the topics that records are sent to. */
+/** How often the partition counts of the topics in use are refreshed. */
 const METADATA_AGE_MS = 2_000;
 
 interface TopicState {
@@ -59,7 +62,7 @@ export class BufferedProducer implements Producer, ProducerQueue {
   private refreshedMs = performance.now();
   /** Records that wait for room in the buffer, in order. */
   private readonly queued: ProducerRecord[] = [];
-  /** Ends the first of them when its time is over. */
+  /** Fires at the deadline of the first record in `queued`. */
   private queueTimer: NodeJS.Timeout | undefined;
   private readonly traceparent: () => string | undefined;
   private readonly forwarded = new ForwardedTraces();
@@ -240,7 +243,10 @@ export class BufferedProducer implements Producer, ProducerQueue {
     return (this.closed ??= this.flush().finally(() => this.sender.stop(closedError())));
   }
 
-  /** Returns false if the record must wait for anything, or can join a batch that is not packed. */
+  /**
+   * Encodes a record directly into its batch. Returns false instead if the record must wait for anything, or can join a batch
+   * that is not packed.
+   */
   private pack(record: PlainRecord, listener: DeliveryListener): boolean {
     const { accumulator, batchBytesMax } = this;
     const { topic, key, value } = record;
@@ -298,7 +304,7 @@ export class BufferedProducer implements Producer, ProducerQueue {
     if (this.queued.length === 1) this.expireQueued();
   }
 
-  /** Rejects the records that have waited for room for too long, and looks again when the next one will have. */
+  /** Rejects the records that have waited for room for too long, and sets a timer for the next deadline. */
   private expireQueued(): void {
     clearTimeout(this.queueTimer);
     const nowMs = performance.now();
@@ -360,7 +366,7 @@ export class BufferedProducer implements Producer, ProducerQueue {
     }
   }
 
-  /** One request for all topics. Without a response records go on to the partitions that are known. */
+  /** Refreshes the metadata of all topics in use with one request. If it fails, records continue to go to the known partitions. */
   private refresh(nowMs: number): void {
     this.refreshedMs = nowMs;
     this.cluster.metadata([...this.used]).catch(() => undefined);
@@ -419,6 +425,7 @@ export class BufferedProducer implements Producer, ProducerQueue {
   }
 }
 
+/** Whether the record needs more partitions or a longer deduplication period than the cached metadata shows. */
 function expectsMore({ partition = 0, job }: ProducerRecord, { partitions, deduplicationMs = 0 }: TopicInfo): boolean {
   return partition >= partitions.length || (job?.deduplicationMs ?? 0) > deduplicationMs;
 }

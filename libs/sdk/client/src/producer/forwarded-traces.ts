@@ -23,7 +23,8 @@ export class ForwardedTraces {
 
   private admit(value: Uint8Array | string): string | undefined {
     const digit = typeof value === "string" ? value.charCodeAt(value.length - 1) : value[value.length - 1]!;
-    // The lowest bit of a hexadecimal digit.
+    // The sampled flag is the lowest bit of the last hexadecimal digit. `digit >> 6` is 1 for letters, whose codes have it
+    // inverted.
     if (((digit + (digit >> 6)) & 1) === 0) return undefined;
     const second = Math.floor(performance.now() / 1_000);
     if (second !== this.second) [this.second, this.count] = [second, 0];

@@ -52,7 +52,7 @@ export function isDeduplicated({ deduplicationMs }: JobIdentity, topic: TopicInf
   return (deduplicationMs ?? topic.deduplicationMs ?? 0) > 0;
 }
 
-/** Why the job cannot be deduplicated as it expects. Warns of an id that may be meant for that, and is not. */
+/** Returns an error if the job cannot be deduplicated as requested. Warns if a job has an id but its topic does not deduplicate. */
 export function deduplicationProblem(
   job: JobIdentity,
   topic: TopicInfo,

@@ -1,4 +1,7 @@
-/** Counts unacknowledged records per flush: a flush waits for the records sent before it, not for later ones. */
+/**
+ * Counts unacknowledged records, so that a flush waits for the records that were sent before it, and not for later ones. An
+ * epoch here is the period between two flushes, not a producer epoch. `begin` returns the epoch to pass to `end`.
+ */
 export class Outstanding {
   private epoch = 0;
   private readonly counts = new Map<number, { records: number; failure: Error | undefined }>();
@@ -11,7 +14,7 @@ export class Outstanding {
     return this.epoch;
   }
 
-  /** What has begun as one record ends as `records`. */
+  /** Makes one call of `begin` count as `records` calls. A packed batch counts as one record until it is unpacked. */
   split(epoch: number, records: number): void {
     this.counts.get(epoch)!.records += records - 1;
   }

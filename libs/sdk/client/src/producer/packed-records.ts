@@ -1,6 +1,7 @@
 // Records of `enqueue` are written into their batch at once. As objects, they would live until their acknowledgment, and the garbage
 // collector would spend more time on copying them than the producer spends on sending them.
-// The global is a getter, which would be called for each record.
+
+// `Buffer` is imported because the global is a getter, which would be called for each record.
 import { Buffer } from "node:buffer";
 import { partitionOfKey } from "@moldau/base";
 import {
@@ -30,11 +31,11 @@ export interface PlainRecord {
 
 export interface PackedLedger {
   acknowledged(packed: PackedRecords): void;
-  /** Replaces the account of `packed` by one for each record. */
+  /** Creates an object for each record of `packed`, and counts these objects instead of `packed`. */
   unpacked(packed: PackedRecords, drafts: readonly RecordDraft[]): PendingRecord[];
 }
 
-/** For larger records, the objects do not matter. */
+/** Records with longer fields are not packed, because the cost of their objects is negligible. */
 const DATA_LENGTH_MAX = 1024;
 const FIRST_BYTES = 512;
 /** Up to this size, an allocation costs more than unused memory. */

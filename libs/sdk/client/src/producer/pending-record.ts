@@ -15,12 +15,12 @@ export interface PendingRecord {
   draft: RecordDraft;
   /** Bytes counted against the limits. */
   bytes: number;
-  /** When `send` has to have ended, by the sender's clock. */
+  /** The deadline of `send`, by the sender's clock. */
   deadlineMs: number;
   /** The trace that it was sent in. */
   traceparent?: string | undefined;
   call?: SendCall | undefined;
-  /** Either is called at least once; only the first call counts. */
+  /** `resolve` or `reject` is called at least once; only the first call counts. */
   resolve(at: RecordPlace): void;
   reject(error: Error): void;
 }

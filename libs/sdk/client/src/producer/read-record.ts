@@ -7,10 +7,10 @@ import { warnOnce } from "../warn-once";
 import { type BatchMemory, isRecycled } from "./batch-memory";
 import { headersOf, type JobIdentity, readJobIdentity } from "./job-id";
 
-/** A record as it is sent, read from what the program handed over. */
+/** A record from the program, after validation and conversion. */
 export interface ReadRecord {
   readonly topic: string;
-  /** Undefined: to be chosen. */
+  /** Undefined if the producer chooses the partition. */
   readonly partition: number | undefined;
   readonly draft: RecordDraft;
   /** The record has `delayMs`, which not every cluster supports. */
@@ -23,17 +23,19 @@ export const JOB_ID_REMEDY = "set it in the records that a producer sends";
 type Headers = NonNullable<RecordDraft["headers"]>;
 
 /**
- * Reads a record that may come from plain JavaScript. Where only one thing can be meant, that is sent: text in headers, headers as an object,
- * `timestamp` and the `key` of a header as other clients call them, digits for a number. Anything else is rejected here, before it can spoil
- * the batch of others. All bytes are copied, so the caller may reuse its buffers. A large value is copied into `memory`.
+ * Reads a record that may come from plain JavaScript. Unambiguous variants are accepted: text in headers, headers as an object,
+ * `timestamp` and the `key` of a header as other clients call them, digits for a number. Anything else is rejected here, before
+ * it can fail a batch with other records. All bytes are copied, so the caller may reuse its buffers. A large value is copied
+ * into `memory`.
  * @throws KafkaClientError
  */
 export function readRecord(record: RecordToSend, memory?: BatchMemory): ReadRecord {
   const given = record as unknown;
   if (typeof given !== "object" || given === null)
-    throw wrong("a record must be an object with topic and value", given);
+    throw invalidRecord("a record must be an object with topic and value", given);
   const { topic, partition, key, value, headers, timestampMs, delayMs } = record;
-  if (typeof topic !== "string" || topic === "") throw wrong("topic: a record needs the name of its topic", topic);
+  if (typeof topic !== "string" || topic === "")
+    throw invalidRecord("topic: a record needs the name of its topic", topic);
   const { delay, DelaySeconds } = given as { delay?: unknown; DelaySeconds?: unknown };
   const job = readJobIdentity(record);
   if ((delay ?? DelaySeconds) !== undefined) warnOnce("delay and DelaySeconds of a record have no effect; set delayMs");
@@ -54,13 +56,16 @@ export function readRecord(record: RecordToSend, memory?: BatchMemory): ReadReco
 
 function withDelay(read: ReadRecord, given: unknown): ReadRecord {
   const delayMs = Math.ceil(numberOf(given));
-  if (!(delayMs < 1e15)) throw wrong("delayMs: not a number of milliseconds", given);
-  // The difference to a time that has just passed is negative.
+  if (!(delayMs < 1e15)) throw invalidRecord("delayMs: not a number of milliseconds", given);
+  // A delay that was computed from a time in the past is negative, and counts as 0.
   const header = { key: JOB_DELAY_HEADER, value: bytesOfText(String(Math.max(0, delayMs))) };
   return { ...read, isDelayed: true, draft: { ...read.draft, headers: [...(read.draft.headers ?? []), header] } };
 }
 
-/** The records, if several were handed over: as a list, or as `messages`, as kafkajs and @platformatic/kafka take them. */
+/**
+ * Returns undefined for a single record, and otherwise the records, which may be given as a list, or as `messages`, as kafkajs
+ * and @platformatic/kafka take them.
+ */
 export function severalOf(given: RecordToSend | readonly RecordToSend[]): readonly RecordToSend[] | undefined {
   if (Array.isArray(given)) return given as readonly RecordToSend[];
   const { topic, value, messages } = (given ?? {}) as { topic: string; value?: unknown; messages?: unknown };
@@ -88,7 +93,7 @@ export function plainRecord<R extends object>(record: R): R {
 function readPartition(given: unknown): number | undefined {
   if (given === null) return undefined;
   const number = numberOf(given);
-  if (!Number.isInteger(number)) throw wrong("partition: not a whole number", given);
+  if (!Number.isInteger(number)) throw invalidRecord("partition: not a whole number", given);
   return number;
 }
 
@@ -110,7 +115,7 @@ function readOtherTimestamp(record: object): number {
 function readTimestamp(given: unknown): number {
   const ms = millisecondsOf(given);
   if (ms !== undefined) return ms;
-  throw wrong("timestampMs: not a time in milliseconds; a Date that could not be read gives NaN", given);
+  throw invalidRecord("timestampMs: not a time in milliseconds; a Date that could not be read gives NaN", given);
 }
 
 function millisecondsOf(given: unknown): number | undefined {
@@ -158,12 +163,12 @@ function bytesOf(given: unknown, what: string, memory?: BatchMemory): Uint8Array
   if (typeof given === "object") remedy = "; use JSON.stringify to convert an object to a string";
   else if (given !== undefined) remedy = "; use String to convert it to a string";
   else if (what === "value") remedy = "; to delete the key in a compacted topic, send null";
-  throw wrong(`${what}: neither text nor bytes${remedy}`, given);
+  throw invalidRecord(`${what}: neither text nor bytes${remedy}`, given);
 }
 
 export function readHeaders(given: unknown): Headers {
   if (given === null) return [];
-  if (typeof given !== "object") throw wrong("headers: neither a list nor an object", given);
+  if (typeof given !== "object") throw invalidRecord("headers: neither a list nor an object", given);
   if (Array.isArray(given)) return given.map(readHeader);
   return entriesOf(given).flatMap(([name, value]) => {
     const key = readName(name);
@@ -173,14 +178,15 @@ export function readHeaders(given: unknown): Headers {
 }
 
 function readHeader(given: unknown): Headers[number] {
-  if (typeof given !== "object" || given === null) throw wrong("headers: not an object with name and value", given);
+  if (typeof given !== "object" || given === null)
+    throw invalidRecord("headers: not an object with name and value", given);
   const { name, key, value } = given as { name?: unknown; key?: unknown; value?: unknown };
   const read = readName(name ?? key);
   return { key: read, value: headerValue(read, value) };
 }
 
 function readName(given: unknown): string {
-  if (typeof given !== "string") throw wrong("headers: a header needs a name", given);
+  if (typeof given !== "string") throw invalidRecord("headers: a header needs a name", given);
   return given;
 }
 
@@ -188,7 +194,7 @@ function headerValue(name: string, given: unknown): Uint8Array | null {
   return given === null ? null : bytesOf(given, `header ${name}`);
 }
 
-function wrong(what: string, given: unknown): KafkaClientError {
+function invalidRecord(what: string, given: unknown): KafkaClientError {
   const shown = given === null || typeof given === "object" ? "" : ` (${typeof given})`;
   return new KafkaClientError(
     `record rejected: ${what}${given === undefined ? " (undefined)" : shown}`,

@@ -64,7 +64,7 @@ function withoutDuplicates(records: readonly PendingRecord[], { recordErrors }: 
   return isProgress ? { failed: [], duplicates, parts: [first, [...repeating]] } : undefined;
 }
 
-/** What fails as a whole: a call, or else a record. */
+/** Returns the unit that fails as a whole: the record's `SendCall` if it has one, and otherwise the record. */
 function callOf(record: PendingRecord): object {
   return record.call ?? record;
 }

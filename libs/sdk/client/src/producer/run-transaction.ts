@@ -3,12 +3,12 @@ import type { Consumer, RecordToSend, Transaction, TransactionalProducer } from 
 import { isClientError, KafkaClientError } from "../client-error";
 import { looping } from "../handling/looping";
 
-/** How often a commit whose outcome is not known is asked for again; each time waits for the client's time limit. */
+/** The maximum number of attempts of a commit whose outcome is unknown. Each attempt may last until the client's timeout. */
 const COMMITS_MAX = 3;
 
 /**
- * The function of `TransactionalProducer.transaction`. `sources`: the consumers of this producer's last transaction, which go back too if this
- * one fails before it names them.
+ * Implements `TransactionalProducer.transaction`. `sources` holds the consumers whose positions this producer last committed.
+ * They are also rewound if this transaction fails before it calls `commitPositionsOf`.
  */
 export async function runTransaction<T>(
   producer: TransactionalProducer,

@@ -88,7 +88,7 @@ const produceV2 = { ...calls.produce, min: TRANSACTIONS_V2_SINCE };
 export const CONCURRENT_MS = 20;
 
 /** After these errors, the batch may be in the log. */
-const doubtful: readonly number[] = [
+const inDoubtErrors: readonly number[] = [
   KafkaError.NETWORK_EXCEPTION,
   KafkaError.REQUEST_TIMED_OUT,
   KafkaError.NOT_ENOUGH_REPLICAS_AFTER_APPEND,
@@ -124,7 +124,7 @@ export class Sender {
     );
   }
 
-  /** Checks for batches to send, after the current turn of the event loop has added its records. */
+  /** Checks for batches to send, after the current event-loop iteration has added its records. */
   wake(): void {
     if (this.scheduled) return;
     this.scheduled = true;
@@ -250,7 +250,7 @@ export class Sender {
       }
     } catch (error) {
       const failure = error instanceof Error ? error : new Error(String(error));
-      for (const queue of open) this.broken(queue, failure);
+      for (const queue of open) this.handleFailedAttempt(queue, failure);
     }
   }
 
@@ -272,12 +272,13 @@ export class Sender {
   /** `sentInEpoch`: the leader epoch that was known when the batch was sent. */
   private settle(queue: PartitionQueue, answer: ProduceResponsePartitionProduceResponse, sentInEpoch: number): void {
     const { errorCode, baseOffset, errorMessage } = answer;
-    // The broker recognised a repeated batch but no longer knows its offset: the batch is in the log.
     if (errorCode === 0) return this.acknowledge(queue, baseOffset);
+    // The broker recognized a repeated batch but no longer knows its offset: the batch is in the log.
     if (errorCode === KafkaError.DUPLICATE_SEQUENCE_NUMBER) return this.acknowledge(queue, -1);
     const errorOf = (why: string | null) => refused(`produce to ${partitionName(queue)}`, errorCode, why);
     const blame = blameRecords(queue.batches[0]!, answer);
-    if (blame === undefined) return this.broken(queue, errorOf(errorMessage), this.leaderEpochOf(queue) > sentInEpoch);
+    if (blame === undefined)
+      return this.handleFailedAttempt(queue, errorOf(errorMessage), this.leaderEpochOf(queue) > sentInEpoch);
     for (const [record, why] of blame.failed) {
       const error = errorOf(why);
       this.options.transaction?.recordFailed(error);
@@ -289,17 +290,18 @@ export class Sender {
   }
 
   /** Handles a failed attempt: retry, or fail the batch. A new leader is tried at once (KIP-951). */
-  private broken(queue: PartitionQueue, error: Error, hasNewLeader = false): void {
+  private handleFailedAttempt(queue: PartitionQueue, error: Error, hasNewLeader = false): void {
     const batch = queue.batches[0]!;
     const code = isClientError(error) ? error.code : KafkaError.UNKNOWN_SERVER_ERROR;
-    if (doubtful.includes(code)) batch.inDoubt = true;
+    if (inDoubtErrors.includes(code)) batch.inDoubt = true;
     const { idempotent, transaction } = this.options;
     // Within a transaction the producer id cannot be replaced: the transaction is aborted, and its coordinator issues a new one.
     const lost = idempotent && transaction === undefined && identityLost.includes(code);
     if (lost) this.forgetIdentity(batch);
     const nowMs = performance.now();
     const mayRetry = this.options.mayRetry?.({ retries: batch.attempts, elapsedMs: nowMs - batch.createdMs }) ?? true;
-    const again = (lost || (isClientError(error) && error.retriable && mayRetry)) && nowMs < batch.deadlineMs;
+    const isRetriable = lost || (isClientError(error) && error.retriable && mayRetry);
+    const again = isRetriable && nowMs < batch.deadlineMs;
     if (!again || transaction?.over !== undefined) return this.fail(queue, error);
     if (code === KafkaError.CONCURRENT_TRANSACTIONS) {
       queue.notBeforeMs = nowMs + Math.min(CONCURRENT_MS, retryPauseMs(batch.attempts++));
@@ -314,7 +316,8 @@ export class Sender {
 
   private acknowledge(queue: PartitionQueue, baseOffset: number): void {
     const batch = this.accumulator.remove(queue);
-    // No socket reads it any more: each attempt was answered, or has lost its connection. Not so for one that fails (CVE-2026-35554).
+    // The memory can be recycled, because each attempt has got a response or lost its connection. The memory of a failed batch
+    // is not recycled, because a socket may still be sending it (CVE-2026-35554).
     if (batch.encoded!.codec === Codec.none && !packedOf(batch)) this.memory.giveBack(batch.encoded!.bytes);
     queue.nextSequence = sequenceAfter(queue.nextSequence, countOf(batch));
     batch.records.forEach((record, index) =>
@@ -348,7 +351,10 @@ export class Sender {
     if (any) this.onRoom();
   }
 
-  /** Ends the records whose time is over. A batch in flight stays until its response, since the next one needs its sequence number. */
+  /**
+   * Rejects the records whose deadline has passed. A batch in flight stays until its response, since the next one needs its
+   * sequence number.
+   */
   private expire(nowMs: number): void {
     const error = (queue: PartitionQueue): KafkaClientError => {
       const what = `produce to ${partitionName(queue)}: not acknowledged within ${this.cluster.timeoutMs} ms`;
@@ -415,7 +421,7 @@ export class Sender {
     });
   }
 
-  /** Requests a producer id; waiting batches fail if there is none to be had. */
+  /** Requests a producer id; waiting batches fail if the request fails. */
   private identify(): void {
     if (this.identifying) return;
     this.identifying = true;

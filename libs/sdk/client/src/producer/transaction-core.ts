@@ -47,7 +47,7 @@ interface Offsets {
   operation: Operation;
   group: ConsumerGroupMetadata;
   offsets: readonly OffsetToCommit[];
-  /** The group has been added to the transaction at the coordinator (v1). */
+  /** Whether the group has been added to the transaction at the coordinator (v1). */
   announced: boolean;
 }
 
@@ -74,6 +74,7 @@ export class TransactionCore {
   /** EndTxn is done, and the epoch is being raised. */
   private bumping = false;
   private flushed = false;
+  /** Whether an outcome is unknown, so that no request is sent until the application repeats its call. */
   private paused = false;
 
   constructor(private readonly transactionalId: string) {}
@@ -175,7 +176,7 @@ export class TransactionCore {
   recordFailed(error: Error, inDoubt = false): void {
     const code = codeOf(error);
     // Its sequence number may or may not be used up, so the next batch needs a new epoch.
-    const verdict = inDoubt || lostTrack.includes(code) ? "bump" : verdictOfRecord(code);
+    const verdict = inDoubt || sequenceErrors.includes(code) ? "bump" : verdictOfRecord(code);
     const { name } = this.state;
     if (name === "open" || name === "committing") {
       if (verdict === "fatal") this.failProducer(error, code);
@@ -209,13 +210,13 @@ export class TransactionCore {
   }
 
   /** Whether a failed request should still be retried. */
-  wants(ask: TransactionRequest): boolean {
-    return this.state.name !== "aborting" || ask.kind === "endTxn" || ask.kind === "initProducerId";
+  wants(request: TransactionRequest): boolean {
+    return this.state.name !== "aborting" || request.kind === "endTxn" || request.kind === "initProducerId";
   }
 
   /** The responses to InitProducerId and to EndTxn of transactions v2 carry the producer's next id and epoch. */
-  answered(ask: TransactionRequest, producer?: ProducerIdentity): void {
-    switch (ask.kind) {
+  answered(request: TransactionRequest, producer?: ProducerIdentity): void {
+    switch (request.kind) {
       case "initProducerId":
         this.producer = producer;
         this.bumpNeeded = false;
@@ -226,7 +227,7 @@ export class TransactionCore {
         return;
       case "addPartitions":
         this.started = true;
-        for (const at of ask.partitions) {
+        for (const at of request.partitions) {
           this.added.add(partitionName(at));
           this.toAdd.delete(partitionName(at));
         }
@@ -239,7 +240,7 @@ export class TransactionCore {
         this.started = true;
         const [done] = this.offsets;
         // An abort may have removed the entry meanwhile.
-        if (done?.offsets !== ask.offsets) return;
+        if (done?.offsets !== request.offsets) return;
         this.offsets.shift();
         done.operation.outcome = {};
         return;
@@ -250,13 +251,13 @@ export class TransactionCore {
     }
   }
 
-  /** The coordinator rejected the request, after all retries. */
-  refused(ask: TransactionRequest, error: KafkaClientError): void {
+  /** Handles a request that the coordinator has rejected, after all retries. */
+  refused(request: TransactionRequest, error: KafkaClientError): void {
     const { state } = this;
     const { code } = error;
-    let verdict = verdictOfAnswer(ask.kind, code, ask.kind === "endTxn" && ask.commit);
-    if (verdict === "retry") return this.gaveUp(ask, error);
-    if (state.name === "aborting" && !this.wants(ask)) return;
+    let verdict = verdictOfAnswer(request.kind, code, request.kind === "endTxn" && request.commit);
+    if (verdict === "retry") return this.gaveUp(request, error);
+    if (state.name === "aborting" && !this.wants(request)) return;
     if (verdict === "refuse" && state.name !== "initializing") verdict = "fatal";
     if (verdict === "refuse" && state.name === "initializing") {
       state.operation.outcome = { error };
@@ -267,10 +268,10 @@ export class TransactionCore {
     this.failTransaction(error, code, verdict);
   }
 
-  /** No response within the time limit. */
-  gaveUp(ask: TransactionRequest, error: KafkaClientError): void {
+  /** Handles a request that has not succeeded within the time limit. */
+  gaveUp(request: TransactionRequest, error: KafkaClientError): void {
     const { state } = this;
-    if (ask.kind !== "initProducerId" && ask.kind !== "endTxn") {
+    if (request.kind !== "initProducerId" && request.kind !== "endTxn") {
       if (state.name !== "aborting") this.failTransaction(error, error.code, "abort");
       return;
     }
@@ -306,7 +307,7 @@ export class TransactionCore {
     return operation;
   }
 
-  /** EndTxn was answered, or there was nothing to end. */
+  /** Continues after the response to EndTxn, or when there was nothing to end. */
   private ended(operation: Operation): void {
     // The response carried a new epoch.
     if (this.v2) this.bumpNeeded = false;
@@ -376,7 +377,7 @@ export class TransactionCore {
 }
 
 /** After these errors the broker rejects further batches of this epoch, or takes them for duplicates. */
-const lostTrack: readonly number[] = [
+const sequenceErrors: readonly number[] = [
   KafkaError.OUT_OF_ORDER_SEQUENCE_NUMBER,
   KafkaError.UNKNOWN_PRODUCER_ID,
   KafkaError.INVALID_PRODUCER_EPOCH,

@@ -55,7 +55,7 @@ export class TransactionDriver implements SenderTransaction {
 
   mayProduce(at: TopicPartition): boolean {
     const may = this.core.mayProduce(at);
-    // The sender names all its partitions in this turn of the event loop; they are added in one request.
+    // The sender names all its partitions in this event-loop iteration; they are added in one request.
     if (!may) queueMicrotask(() => void this.pump());
     return may;
   }
@@ -78,7 +78,7 @@ export class TransactionDriver implements SenderTransaction {
 
   /** Sends all pending requests. Never rejects. */
   private pump(): Promise<void> {
-    this.pumping ??= this.askAll().finally(() => {
+    this.pumping ??= this.sendPendingRequests().finally(() => {
       this.pumping = undefined;
       // A new request may have been added since the last check.
       if (this.core.next() !== undefined) void this.pump();
@@ -86,7 +86,7 @@ export class TransactionDriver implements SenderTransaction {
     return this.pumping;
   }
 
-  private async askAll(): Promise<void> {
+  private async sendPendingRequests(): Promise<void> {
     for (let ask = this.core.next(); ask !== undefined; ask = this.core.next()) {
       try {
         const producer = await this.ask(ask);
@@ -231,11 +231,11 @@ export class TransactionDriver implements SenderTransaction {
   }
 }
 
-/** Throws the most telling error if the response has one for any partition. */
+/** Throws if any partition has an error. A non-retriable error takes precedence, and OPERATION_NOT_ATTEMPTED comes last. */
 function throwWorst(results: readonly { what: string; code: number }[]): void {
   const failures = results.filter(({ code }) => code !== KafkaError.NONE);
-  const said = failures.filter(({ code }) => code !== KafkaError.OPERATION_NOT_ATTEMPTED);
-  const worst = said.find(({ code }) => !isRetriable(code)) ?? said[0] ?? failures[0];
+  const attempted = failures.filter(({ code }) => code !== KafkaError.OPERATION_NOT_ATTEMPTED);
+  const worst = attempted.find(({ code }) => !isRetriable(code)) ?? attempted[0] ?? failures[0];
   if (worst !== undefined) throw refused(worst.what, worst.code);
 }
 

@@ -9,7 +9,7 @@ interface TokenSource {
 }
 
 const REQUEST_MS = 10_000;
-/** A token is used for further logins until this part of its time is over. */
+/** A token is used again until this fraction of its lifetime has passed. */
 const USED_PART = 0.8;
 const EXTENSION = "extension_";
 
@@ -102,7 +102,7 @@ function fieldsOf(json: string): { access_token?: unknown; expires_in?: unknown 
   }
 }
 
-/** Clusters for tests accept tokens that nobody signed. Source: OAuthBearerUnsecuredLoginCallbackHandler. */
+/** Clusters for tests accept unsigned tokens. Source: OAuthBearerUnsecuredLoginCallbackHandler. */
 function unsignedToken(subject: string): string {
   const nowSeconds = Math.floor(Date.now() / 1000);
   const part = (value: object): string => Buffer.from(JSON.stringify(value)).toString("base64url");

@@ -1,12 +1,13 @@
-// Which time applies to a schedule if a process's clock is ahead of the cluster's. Either clock may be the wrong one, and a test may have
-// set the time, so the process follows its own unless another process has confirmed the cluster's. While it does, it records what it
-// sends, and the first process that confirms the cluster's clock moves the position back without repeating a job. No clock and no I/O.
+// Decides which time applies to a schedule if a process's clock is ahead of the cluster's. Either clock may be the wrong one,
+// and a test may have set the time, so the process follows its own unless another process has confirmed the cluster's. While it
+// does, it records what it sends, and the first process that confirms the cluster's clock moves the position back without
+// repeating a job. No clock and no I/O.
 import { MISSED_AFTER_MS, type Span } from "./occurrences";
 import type { Reading } from "./schedule-clock";
 import type { StoredSchedule } from "./stored-schedule";
 import type { Change } from "./transitions";
 
-/** Further spans are joined, which omits the occurrences between them. */
+/** The limit for `sentEarly`. Further spans are merged into the last one, which omits the occurrences between them. */
 const SPANS_MAX = 16;
 
 /**
@@ -34,7 +35,7 @@ export function timeOf(role: ClockRole, { nowMs, aheadMs }: Reading): number {
   return role === "ahead" ? nowMs + aheadMs : nowMs;
 }
 
-/** Takes back the part of the position that only a fast clock has reached. Returns the argument if there is none. */
+/** Moves the position (`untilMs`) back if a fast clock has advanced it. Otherwise it returns `stored` itself. */
 export function movedBack(stored: StoredSchedule, nowMs: number): StoredSchedule {
   if (stored.returnToMs === undefined) return stored;
   const untilMs = Math.min(stored.untilMs, Math.max(stored.returnToMs, nowMs - MISSED_AFTER_MS));

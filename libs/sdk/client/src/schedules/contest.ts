@@ -26,7 +26,10 @@ export interface Contest {
   readonly lastSignMs: number;
 }
 
-/** Whose declaration is stored. "Attended" is another one for which there is evidence of a running instance, apart from claims. */
+/**
+ * Whose declaration is stored: this instance's ("own") or a different one ("other"). "attended" is a different one whose
+ * instance publishes no claims, but appears to be running.
+ */
 export type Standing = "own" | "other" | "attended";
 
 const NEW_CONTEST: Contest = { replyRounds: 0, silentRounds: 0, lastSignMs: -Infinity };

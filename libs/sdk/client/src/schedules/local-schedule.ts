@@ -21,7 +21,10 @@ import {
 /** A position that is further in the future was not written by a correct clock. */
 const AHEAD_MS_MAX = 60_000;
 
-/** A client of 0.6 notices a change within 30 s. This time and the rounds of a contest together exceed that. */
+/**
+ * How long an occurrence must stay unsent before its client of 0.6 counts as stopped. Such a client notices a change within 30
+ * s, and this time and the rounds of a contest together exceed that.
+ */
 const UNSENT_MS = 25_000;
 
 /** An outvoted process leaves an occurrence to the others for this much longer. If it is still unsent then, the witness has stopped. */
@@ -68,13 +71,13 @@ interface StoredView {
 }
 
 export class LocalSchedule {
-  /** The transaction that has passed its decision, if any. It never rejects. */
+  /** The running transaction, once it has decided to write. It never rejects. */
   writing: Promise<unknown> | undefined;
   /** The running instances, in the order of their starts. The last one applies. */
   private running: Running[] = [];
   private contest: Contest | undefined;
   private cached: View | undefined;
-  /** The offset of this process's last record, until which the log is behind `cached`. */
+  /** The offset of this process's last record. Until the log has been read up to it, `cached` is newer than the log. */
   private writtenOffset = -1;
   /** The generation of the log in which the schedule was last stored. */
   private generation = 0;
@@ -85,7 +88,7 @@ export class LocalSchedule {
 
   constructor(
     readonly name: string,
-    private readonly around: Surroundings,
+    private readonly surroundings: Surroundings,
   ) {}
 
   get instance(): Instance | undefined {
@@ -125,14 +128,15 @@ export class LocalSchedule {
 
   /** Returns the time of the occurrence if the record shows that another process has just sent one. */
   onRecord(offset: number): number | undefined {
-    if (!this.around.log.has(this.name)) {
+    if (!this.surroundings.log.has(this.name)) {
       for (const each of this.running) if (each.offset < offset) each.instance.onRemoved();
     }
     if (offset < this.writtenOffset) return undefined;
     const before = this.cached;
     this.cached = undefined;
     const after = this.view();
-    if (before?.kind !== "stored" || after.kind !== "stored" || after.stored.writer === this.around.writer) return;
+    if (before?.kind !== "stored" || after.kind !== "stored" || after.stored.writer === this.surroundings.writer)
+      return;
     const { lastRunMs, untilMs } = after.stored;
     return lastRunMs === untilMs && untilMs > before.stored.untilMs ? untilMs : undefined;
   }
@@ -155,8 +159,8 @@ export class LocalSchedule {
   onRound(reading: Reading): Claim | undefined {
     const view = this.view();
     if (this.own === undefined || view.kind !== "stored") return undefined;
-    this.generation = this.around.log.generation;
-    const nowMs = timeOf(roleOf(view.stored, reading, this.around.processId), reading);
+    this.generation = this.surroundings.log.generation;
+    const nowMs = timeOf(roleOf(view.stored, reading, this.surroundings.processId), reading);
     const standing = standingOf(view, this.own.digest, nowMs);
     this.report(view.stored, standing, nowMs);
     this.contest = afterRound(this.contest, standing);
@@ -170,7 +174,7 @@ export class LocalSchedule {
 
   /** Sends the due jobs, or restores the declaration. Returns whether it has succeeded; otherwise it has planned a retry. */
   async step(queuedMs: number): Promise<boolean> {
-    const { log, clock } = this.around;
+    const { log, clock } = this.surroundings;
     try {
       if (this.own === undefined) return true;
       // Taking the transactional id would abort the transaction of a process that has been faster.
@@ -191,7 +195,7 @@ export class LocalSchedule {
 
   private view(): View {
     try {
-      return (this.cached ??= viewOf(this.around.log.get(this.name)));
+      return (this.cached ??= viewOf(this.surroundings.log.get(this.name)));
     } catch {
       // The next step reports the error.
       return (this.cached = { kind: "unreadable" });
@@ -199,28 +203,28 @@ export class LocalSchedule {
   }
 
   private stepInMs(reading: Reading): number {
-    const { own, around } = this;
+    const { own, surroundings } = this;
     if (own === undefined) return Infinity;
     const view = this.view();
     if (view.kind !== "stored") return 0;
-    const role = roleOf(view.stored, reading, around.processId);
+    const role = roleOf(view.stored, reading, surroundings.processId);
     if (role === "witness" && view.stored.returnToMs !== undefined) return 0;
     if (view.digest !== own.digest) return isWon(this.contest) ? 0 : Infinity;
     const nowMs = timeOf(role, reading);
-    if (role === "outvoted") return around.takeoverMs(view.nextMs) + WITNESS_WAIT_MS - nowMs;
-    return (view.stored.writer === around.writer ? view.nextMs : around.takeoverMs(view.nextMs)) - nowMs;
+    if (role === "outvoted") return surroundings.takeoverMs(view.nextMs) + WITNESS_WAIT_MS - nowMs;
+    return (view.stored.writer === surroundings.writer ? view.nextMs : surroundings.takeoverMs(view.nextMs)) - nowMs;
   }
 
   private async advance(queuedMs: number): Promise<void> {
     const own = this.own!;
-    const { clock } = this.around;
+    const { clock } = this.surroundings;
     const contested = this.view();
     let outcome: "removed" | "reclaimed" | undefined;
     await this.transact(own.instance, (stored, moment, role) => {
       outcome = undefined;
       if (own !== this.own) return undefined;
       if (stored === undefined) {
-        if (this.generation !== this.around.log.generation) return create(own, moment);
+        if (this.generation !== this.surroundings.log.generation) return create(own, moment);
         // Compaction has deleted the tombstone while this process was disconnected.
         outcome = "removed";
         return undefined;
@@ -252,7 +256,7 @@ export class LocalSchedule {
     decide: (stored: StoredSchedule | undefined, moment: Moment, role: ClockRole) => Change | undefined,
   ): Promise<Committed | undefined> {
     const { name } = this;
-    const { log, clock, writer, processId, producerOptions: client } = this.around;
+    const { log, clock, writer, processId, producerOptions: client } = this.surroundings;
     const warn = (message: string) => instance.warn(message);
     const result: Promise<Committed | undefined> = transact({ log, name, clock, client, warn }, (reading) => {
       this.cached = undefined;
@@ -280,13 +284,13 @@ export class LocalSchedule {
 
   /** Warns once of each state in which the schedule stays silent because of a fast clock or a client of 0.6. */
   private report(stored: StoredView["stored"], standing: Standing, nowMs: number): void {
-    const isAhead = stored.untilMs > nowMs + AHEAD_MS_MAX && stored.writer !== "" && !this.around.clock.isBehind;
+    const isAhead = stored.untilMs > nowMs + AHEAD_MS_MAX && stored.writer !== "" && !this.surroundings.clock.isBehind;
     let problem: string | undefined;
     if (standing === "attended" && !stored.isPaused) {
       problem = `an instance of an earlier release has declared other options; they apply until one of their occurrences is not sent, or another instance starts`;
     } else if (stored.returnToMs === undefined && stored.sentEarly !== undefined) {
       problem = `an instance with a fast clock has sent jobs early, up to that of ${isoOf(stored.sentEarly.at(-1)!.untilMs)}; they are not repeated`;
-    } else if (isAhead && stored.returnToMs === undefined && stored.writer !== this.around.writer) {
+    } else if (isAhead && stored.returnToMs === undefined && stored.writer !== this.surroundings.writer) {
       problem = `an instance with a fast clock has already sent or omitted future occurrences; to repeat them, remove the schedule and start it again`;
     }
     if (problem !== undefined && problem !== this.reported) this.instance?.warn(problem);
@@ -294,7 +298,10 @@ export class LocalSchedule {
   }
 }
 
-/** The error of a failed transaction advises calls that only the schedule can make. */
+/**
+ * Returns an error's message. For a failed transaction it returns the cause, because the advice to abort is not for the
+ * program.
+ */
 export function reasonOf(error: Error): string {
   const isOfTransaction = isClientError(error) && error.remedy === "abort";
   return (isOfTransaction && error.cause instanceof Error ? error.cause : error).message;

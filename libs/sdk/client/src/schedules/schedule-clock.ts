@@ -87,7 +87,7 @@ function instant(): Instant {
   return { wallMs: Date.now(), monotonicMs: performance.now() };
 }
 
-/** A suspension of the machine looks the same. */
+/** Whether the wall clock has jumped between two instants, because it was set or the machine was suspended. */
 function wasSetBetween(before: Instant, after: Instant): boolean {
   return Math.abs(after.wallMs - before.wallMs - (after.monotonicMs - before.monotonicMs)) > TOLERANCE_MS;
 }

@@ -16,7 +16,7 @@ export class Scheduler {
   private readonly reference = new WeakRef(this);
   private readonly shared: Shared;
   private readonly topics = new Map<string, TopicScheduler>();
-  /** Instances, until their last transaction has ended. */
+  /** The number of instances. An instance counts until its last transaction has ended. */
   private members = 0;
 
   private constructor(

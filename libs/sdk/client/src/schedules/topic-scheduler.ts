@@ -22,14 +22,17 @@ export interface Shared {
   readonly producerOptions: ProducerOptions;
   readonly clock: ScheduleClock;
   readonly writer: string;
-  /** Outlasts the schedules, so that a process that sets its clock and starts them again is not its own witness. */
+  /**
+   * Unlike `writer`, this id outlasts the schedules, so that a process that sets its clock and starts them again is not its own
+   * witness.
+   */
   readonly processId: string;
   readonly transactions: TransactionSlots;
 }
 
 interface Entry {
   readonly schedule: LocalSchedule;
-  /** Instances, including those that are starting. */
+  /** The number of instances, including those that are starting. */
   users: number;
   /** The instances that have yet to store their declaration. */
   starts: readonly Start[];
@@ -52,7 +55,10 @@ export class TopicScheduler implements Surroundings {
   readonly writer: string;
   readonly processId: string;
   private readonly entries = new Map<string, Entry>();
-  /** Has the time at which each entry was queued, on the monotonic clock. A pending call for each would need far more memory. */
+  /**
+   * The waiting entries, with the time at which each was queued, on the monotonic clock. A pending call for each would need far
+   * more memory.
+   */
   private readonly queue = new Map<Entry, number>();
   private workers = 0;
   private readonly closing = new AbortController();
@@ -135,7 +141,7 @@ export class TopicScheduler implements Surroundings {
     if (this.workers < TRANSACTIONS_MAX) void this.work();
   }
 
-  /** The iteration includes the entries that are queued later. */
+  /** Serves the queue until it is empty. The iteration of a Map includes the entries that are added meanwhile. */
   private async work(): Promise<void> {
     this.workers++;
     for (const [entry, queuedAtMs] of this.queue) {
@@ -148,7 +154,7 @@ export class TopicScheduler implements Surroundings {
     this.workers--;
   }
 
-  /** Never rejects. */
+  /** Stores the declaration of the next starting instance, or else runs a step of the schedule. Never rejects. */
   private async serve(entry: Entry, queuedAtMs: number): Promise<void> {
     const [start, ...later] = entry.starts;
     if (start === undefined) return this.step(entry.schedule, queuedAtMs);

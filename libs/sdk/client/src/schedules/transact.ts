@@ -84,7 +84,7 @@ export async function transact(
   }
 }
 
-/** Clients that start together overtake each other. */
+/** Repeats `attempt` while another client takes the transactional id from it, which happens when clients start together. */
 export async function untilNotOvertaken<T>(attempt: () => Promise<T>): Promise<T> {
   for (let failures = 0; ; failures++) {
     try {

@@ -39,8 +39,9 @@ export function create({ declaration, declaredMs }: Declared, { nowMs, writer }:
 }
 
 /**
- * An instance starts. Its declaration also applies to the occurrences that are still due by the stored expression. Otherwise, a value
- * that the topic rejects could never be corrected, and a changed `missed` would come too late.
+ * Stores the declaration of a starting instance. The declaration also applies to the occurrences that are still due by the
+ * stored expression. Otherwise, a value that the topic rejects could never be corrected, and a changed `missed` would come too
+ * late.
  */
 export function declare(before: StoredSchedule | undefined, declaration: Declaration, moment: Moment): Change {
   const { nowMs, clusterMs = nowMs } = moment;
@@ -89,7 +90,7 @@ export function pause(before: StoredSchedule): Change | undefined {
   return before.isPaused ? undefined : { stored: { ...before, isPaused: true }, timesMs: [] };
 }
 
-/** The occurrences of the pause were not missed. */
+/** Ends a pause. The occurrences during the pause get no job, and do not count as missed. */
 export function resume(before: StoredSchedule, { nowMs }: Moment): Change | undefined {
   if (!before.isPaused) return undefined;
   const untilMs = Math.max(before.untilMs, nowMs);
@@ -107,7 +108,7 @@ export function isDeclaredAs(stored: StoredSchedule, digest: string): boolean {
   return digestOf(stored.declaration) === digest;
 }
 
-/** The occurrences of a new expression before `fromMs` were not missed. */
+/** Replaces the declaration. A new expression applies from `fromMs` on, and its earlier occurrences do not count as missed. */
 function withDeclaration(before: StoredSchedule, declaration: Declaration, fromMs: number): StoredSchedule {
   const isSame = before.declaration.cron === declaration.cron && before.declaration.timeZone === declaration.timeZone;
   return { ...before, declaration, untilMs: isSame ? before.untilMs : Math.max(fromMs, before.untilMs) };

@@ -3,14 +3,14 @@ import type { CustomSasl, SaslOptions } from "../api";
 import { type Call, calls, type RequestFor } from "../calls";
 import { check, isClientError, KafkaClientError, refused } from "../client-error";
 
-/** A connection on which nothing else happens meanwhile. */
+/** Sends the requests of an authentication. The connection carries no other requests meanwhile. */
 export interface Exchange {
   readonly address: string;
   readonly encrypted: boolean;
   ask<Q, S>(call: Call<Q, S>, request: RequestFor<Q>): Promise<S>;
 }
 
-/** From version 1 on, the login's messages are requests, whose responses say why it failed (KIP-152). */
+/** From version 1 on, SASL messages are Kafka requests, whose responses give the reason of a failure (KIP-152). */
 export const saslHandshake = { ...calls.saslHandshake, min: 1 };
 const NONCE_BYTES = 24;
 /** What Moldau and Apache Kafka respond to wrong credentials with PLAIN. */
@@ -22,8 +22,8 @@ const FIXED_REASONS: ReadonlySet<string> = new Set([
 const QUOTED_LENGTH_MIN = 4;
 
 /**
- * Logs in. Resolves to the time after which the node expects another login, in ms, 0 for never (KIP-368). A rejection rejects with an
- * error that is not retriable; no error contains a secret.
+ * Authenticates. Resolves with the session's lifetime in ms, or 0 if it has no limit (KIP-368). If the node rejects the
+ * credentials, the error is not retriable. No error contains a secret.
  */
 export async function authenticate(sasl: SaslOptions, { address, encrypted, ask }: Exchange): Promise<number> {
   const { mechanism } = sasl;
@@ -93,7 +93,7 @@ async function loginOf(sasl: SaslOptions) {
   try {
     return { mechanism, extensions, token: await sasl.token() };
   } catch (error) {
-    // Retried: whoever issues the tokens may be back in a moment.
+    // The error is retriable, because the token issuer may be unavailable only briefly.
     const why = error instanceof Error ? error.message : String(error);
     throw new KafkaClientError(`cannot get a token for authentication: ${why}`, KafkaError.NETWORK_EXCEPTION, {
       cause: error,

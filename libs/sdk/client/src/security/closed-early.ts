@@ -4,8 +4,9 @@ import type { EarlyStage } from "./early-stage";
 import { examineListener } from "./examine-listener";
 
 /**
- * Finds out whether the client's settings do not fit the port: Kafka's protocol has no words for that. Undefined if they do, or if
- * it cannot be told; then another attempt may help.
+ * Examines a listener that has closed a new connection, because Kafka's protocol has no error for wrong TLS or SASL settings.
+ * Returns an error if the client's settings do not fit the listener. Otherwise it returns undefined, and another attempt may
+ * help.
  */
 export async function settingsThatDoNotFit(
   node: { host: string; port: number },

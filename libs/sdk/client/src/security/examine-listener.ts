@@ -5,11 +5,11 @@ import { saslHandshake } from "./authenticate";
 import { TlsConnector } from "./tls-connector";
 import { isResponseNotTls } from "./tls-failure";
 
-/** What a port expects of its clients, as far as it tells without a login. */
+/** What a port expects of its clients, as far as that can be found out without authentication. */
 export interface ListenerFacts {
   /** Undefined if nothing answered as a Kafka node does. */
   encrypted: boolean | undefined;
-  /** The ways to log in; undefined if it knows no logins, or did not say. */
+  /** The SASL mechanisms; undefined if the listener has no SASL, or did not report them. */
   mechanisms: readonly string[] | undefined;
   /** The port responds, but neither with Kafka's protocol nor with TLS. */
   isOtherProtocol?: true;
@@ -17,7 +17,7 @@ export interface ListenerFacts {
 
 const EXAMINE_MS = 3_000;
 
-/** Asks in plaintext first, then with TLS, trusting any certificate. Sends nothing that belongs to the client. */
+/** Connects in plaintext first, then with TLS, trusting any certificate. Sends nothing that belongs to the client. */
 export async function examineListener(address: { host: string; port: number }): Promise<ListenerFacts> {
   for (const tls of [undefined, new TlsConnector({ rejectUnauthorized: false })]) {
     const encrypted = tls !== undefined;
@@ -30,7 +30,7 @@ export async function examineListener(address: { host: string; port: number }): 
       if (isClientError(error) && isResponseNotTls(error)) {
         return { encrypted: undefined, mechanisms: undefined, isOtherProtocol: true };
       }
-      // It talks TLS, and rejects clients without a certificate.
+      // The listener uses TLS, and rejects clients without a certificate.
       if (encrypted && isClientError(error) && !error.retriable) return { encrypted, mechanisms: undefined };
     } finally {
       connection.close();

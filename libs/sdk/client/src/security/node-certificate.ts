@@ -1,7 +1,7 @@
 import type { TLSSocket } from "node:tls";
 
 export interface NodeCertificate {
-  /** `TLSv1.3` */
+  /** The negotiated TLS version, such as `TLSv1.3`. */
   protocol: string;
   subject: string;
   issuer: string;

@@ -36,7 +36,7 @@ export function readTls(given: unknown): boolean | TlsOptions | undefined {
   return read as TlsOptions;
 }
 
-/** Mechanisms in any spelling. Undefined if something is missing. */
+/** Reads the `sasl` option, whose mechanism may have any spelling. Returns undefined if the option is invalid or incomplete. */
 export function readSasl(given: unknown): SaslOptions | undefined {
   if (!isFields(given) || typeof given.mechanism !== "string") return undefined;
   const mechanism = given.mechanism.toUpperCase().replaceAll("_", "-");

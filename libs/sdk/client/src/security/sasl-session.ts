@@ -3,12 +3,12 @@ interface HeldRequest {
   fail(error: Error): void;
 }
 
-/** Another login within a second of the last one is rejected. Source: SaslServerAuthenticator. */
+/** Brokers reject a reauthentication within a second of the previous one. Source: SaslServerAuthenticator. */
 const RENEWAL_MS_MIN = 1_100;
 
 /**
- * A connection's login, which is repeated before the session ends (KIP-368). It is repeated when a request is to be sent, so that an
- * idle connection stays silent. Requests on their way are answered first, new ones wait.
+ * A connection's authentication, which is repeated before the session ends (KIP-368). It is repeated when a request is to be
+ * sent, so that an idle connection stays silent. The responses to requests in flight are awaited first, and new requests wait.
  *
  *     valid --request after 85-95% of the lifetime--> due --all answered--> renewing --logged in--> valid
  */
@@ -18,7 +18,7 @@ export class SaslSession {
   private held: HeldRequest[] = [];
 
   constructor(
-    /** Logs in, and resolves to the session's lifetime in ms, 0 for no limit. */
+    /** Authenticates, and resolves with the session's lifetime in ms, 0 for no limit. */
     private readonly authenticate: () => Promise<number>,
     /** The session could not be renewed: the connection is of no use any more. */
     private readonly onLost: (error: unknown) => void,
@@ -26,12 +26,12 @@ export class SaslSession {
 
   async begin(): Promise<void> {
     const lifetimeMs = await this.authenticate();
-    // Not all of a client's connections at the same time.
+    // The random factor keeps a client's connections from reauthenticating at the same time.
     const renewalMs = Math.max(RENEWAL_MS_MIN, lifetimeMs * (0.85 + 0.1 * Math.random()));
     this.renewAtMs = lifetimeMs > 0 ? performance.now() + renewalMs : Infinity;
   }
 
-  /** Sends a request now, or after the next login. `pending`: requests that are not answered yet. */
+  /** Sends a request now, or after the reauthentication. `pending` is the number of requests in flight. */
   pass(request: HeldRequest, pending: number): void {
     if (this.state === "valid" && performance.now() < this.renewAtMs) return request.send();
     this.held.push(request);

@@ -11,7 +11,10 @@ import { untrusted } from "./tls-failure";
 /** Opens TLS connections. Certificates are loaded with the first one, and again when their files have changed. */
 export class TlsConnector {
   private loaded: { context: Promise<SecureContext>; state: string } | undefined;
-  /** Checks a certificate that OpenSSL took for self-signed. Set when the certificates are loaded. */
+  /**
+   * Checks a "namesake": a certificate that has the same name as its CA, and that OpenSSL therefore takes for self-signed. Set
+   * when the certificates are loaded.
+   */
   private trustsNamesake: ((socket: TLSSocket, host: string) => boolean) | undefined;
 
   constructor(private readonly options: TlsOptions) {}
@@ -101,7 +104,7 @@ export class TlsConnector {
 type KeyStore = NonNullable<TlsSettings["keystore"]>;
 type TrustStore = NonNullable<TlsSettings["truststore"]>;
 
-/** One file may be of any kind; several are PEM. */
+/** A single file may have any store format. Several files must be PEM. */
 async function trustStoreOf(ca: readonly string[], password: string | undefined): Promise<TrustStore> {
   const [only] = ca;
   if (ca.length === 1 && !isPem(only!)) {
@@ -113,7 +116,7 @@ async function trustStoreOf(ca: readonly string[], password: string | undefined)
   return { certificates: (await Promise.all(ca.map(pemOf))).join("\n") };
 }
 
-/** Certificate and key in one file or text, or each in its own. */
+/** The certificate and the key may share one file or text, or be given separately. */
 async function keyStoreOf(
   cert: string | undefined,
   key: string | undefined,
@@ -151,7 +154,7 @@ async function stateOf(files: readonly string[]): Promise<string> {
   return stats.map((file) => `${file?.ino}/${file?.size}/${file?.mtimeMs}`).join();
 }
 
-/** Java sends no name without a dot, and no address; servers that choose their certificate by it expect that. */
+/** As in Java, SNI is omitted for IP addresses and names without a dot. Servers that choose a certificate by SNI expect that. */
 function sniOf(host: string): string | undefined {
   return isIP(host) === 0 && host.includes(".") ? host.replace(/\.$/, "") : undefined;
 }

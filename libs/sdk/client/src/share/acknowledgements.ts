@@ -38,7 +38,7 @@ export interface AcknowledgedRange {
 export interface PartitionAcknowledgements {
   at: SharePartition;
   ranges: AcknowledgedRange[];
-  /** Only in a fetch. */
+  /** Only a ShareFetch request can carry a reclaim. */
   reclaim?: Reclaim;
 }
 

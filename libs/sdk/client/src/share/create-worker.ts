@@ -26,7 +26,7 @@ const PREFETCH_ROUND_TRIPS = 4;
 /** Prefetched jobs go back to the queue when all slots have been busy for `STALL_MS`, or after `PREFETCHED_MS`. */
 const STALL_MS = 10;
 const PREFETCHED_MS = 500;
-/** In Apache Kafka that uses up an attempt, so it happens only after this time. */
+/** In Apache Kafka, returning a prefetched job uses up an attempt, so surplus jobs are returned only after this time. */
 const SURPLUS_MS = 5_000;
 /** For the same reason, jobs of Apache Kafka that are already acquired may start for this long after a stop. */
 const DRAIN_MS = 1_000;
@@ -239,7 +239,7 @@ class ShareWorker<K, V> implements Worker<K, V> {
     const { lease, record, interruptions } = taken;
     if (lease.lostBy !== undefined || this.lostJobs.holdsBack(taken)) return;
     if (this.lostJobs.takeSuccess(taken)) return lease.acknowledge(record.offset, "accept");
-    // The handler may compute, and its lock may be old.
+    // The lock may be old, and the handler may block the event loop, so a requested renewal is sent first.
     if (lease.renewal === "requested") this.member.renewAtOnce(nowMs);
     this.lastStartMs = nowMs;
     if (interruptions >= JobInterruptions.suspect) this.quarantine.admit(taken, nowMs);
@@ -263,7 +263,10 @@ class ShareWorker<K, V> implements Worker<K, V> {
     this.startJobs(nowMs);
   }
 
-  /** Call it whenever a handler has had the event loop. */
+  /**
+   * If handlers have blocked the event loop for long, renews the locks and pauses the start of jobs. Call it after a handler
+   * has run.
+   */
   private keepLocks({ lockMs }: Lease, nowMs: number): void {
     if (this.loop.blockedMs(nowMs) < lockMs * BLOCKING_SHARE) return;
     this.member.returnUnread();

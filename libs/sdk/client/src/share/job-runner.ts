@@ -14,9 +14,12 @@ import { HandlerContext, RunningJob } from "./running-job";
 import type { ShareMember, TakenRecord } from "./share-member";
 
 const WARNING_INTERVAL_MS = 60_000;
-/** A job gets back the time of blocks that no other job explains only this often, since it may be the cause itself. */
+/** How often a job's timeout is extended because the event loop was blocked by an unknown cause, which may be the job itself. */
 const EXTENSIONS_MAX = 3;
-/** It gets back the time for which other jobs have computed, until it has taken this many times its limit. */
+/**
+ * A timeout is also extended by the time for which other jobs have blocked the event loop, up to this multiple of
+ * `jobTimeoutMs`.
+ */
 const STRETCH_MAX = 100;
 const NEEDS_MOLDAU = "requires a current release of Moldau, and this broker is Apache Kafka or an earlier release";
 
@@ -48,7 +51,7 @@ export class JobRunner {
     const { jobTimeoutMs } = this.options;
     // The time limit starts with the handler, because a deserializer may wait for the schema registry.
     this.handle = withDeserializers(serdes, (job, context) => {
-      if (jobTimeoutMs !== undefined) this.limit(HandlerContext.jobOf(context), jobTimeoutMs, EXTENSIONS_MAX);
+      if (jobTimeoutMs !== undefined) this.armTimeout(HandlerContext.jobOf(context), jobTimeoutMs, EXTENSIONS_MAX);
       return handle(job, context);
     });
   }
@@ -90,7 +93,7 @@ export class JobRunner {
     );
   }
 
-  private limit(job: RunningJob, leftMs: number, extensions: number): void {
+  private armTimeout(job: RunningJob, leftMs: number, extensions: number): void {
     const { loop } = this.host;
     const { jobTimeoutMs, concurrency = 1 } = this.options;
     const blockedBeforeMs = loop.totalMs(performance.now());
@@ -99,10 +102,10 @@ export class JobRunner {
     job.timer = setTimeout(() => {
       const ownMs = performance.now() - armedAtMs - (loop.ofEndedJobsMs - ofOthersBeforeMs);
       const mayStretch = performance.now() - job.startedMs < STRETCH_MAX * jobTimeoutMs!;
-      if (ownMs < leftMs && mayStretch) return this.limit(job, Math.ceil(leftMs - Math.max(0, ownMs)), extensions);
+      if (ownMs < leftMs && mayStretch) return this.armTimeout(job, Math.ceil(leftMs - Math.max(0, ownMs)), extensions);
       const blockedMs = loop.totalMs(performance.now()) - blockedBeforeMs;
       const mayBeVictim = concurrency > 1 && blockedMs >= Math.max(TICK_MS, leftMs / 10) && extensions > 0;
-      if (mayBeVictim) return this.limit(job, Math.min(leftMs, blockedMs + TICK_MS), extensions - 1);
+      if (mayBeVictim) return this.armTimeout(job, Math.min(leftMs, blockedMs + TICK_MS), extensions - 1);
       const error = new JobTimeoutError(`the handler has not finished within jobTimeoutMs (${jobTimeoutMs})`);
       job.abort(error);
       this.fail(job, "release", error);

@@ -46,6 +46,7 @@ export class Lease implements SkipListener {
   readonly extensions: LeaseExtensions | undefined;
   /** How often a worker has crashed or frozen while it held the record that was taken last. */
   interruptions = 0;
+  /** The offset of the job that the next renewal announces as running alone; -1 if there is none. */
   private aloneOffset = -1;
   private unread: AcquiredRecords | undefined;
   private readonly taken = new Set<number>();

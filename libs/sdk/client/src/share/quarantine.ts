@@ -1,5 +1,6 @@
 // Finds out which job crashes or freezes workers, so that only its attempts are used up (see `JobInterruptions`).
-// Suspects start gradually, so that a crash hits few of them. States for a suspect that has to run alone:
+// A suspect is a job that a worker held when it crashed or froze. Suspects start gradually, so that a crash hits few of them.
+// States for a suspect that has to run alone:
 //   empty -> draining -> announcing -> alone -> empty          the suspect runs after the other jobs have ended
 //   draining -> empty                                          they take too long, so another worker gets the suspect
 // A crash ends all jobs of a process, so its workers for all queues make room for such a suspect.
@@ -20,7 +21,7 @@ export interface QuarantineHost {
   /** Resolves when the brokers have the acknowledgements so far. */
   settle(): Promise<void>;
   start(taken: TakenRecord): void;
-  /** Whether other jobs may start has changed. */
+  /** Called when `isExclusive` may have changed. */
   onChanged(): void;
 }
 
@@ -55,7 +56,7 @@ export class Quarantine {
     return this.#state.name !== "empty";
   }
 
-  /** No other job may start. */
+  /** Whether a suspect of this process is to run alone, so that no other job may start. */
   get isExclusive(): boolean {
     for (const each of this.#all) if (each.hasSuspect) return true;
     return false;
@@ -73,7 +74,8 @@ export class Quarantine {
   admit(taken: TakenRecord, nowMs: number): void {
     if (!this.hasRoom(nowMs)) return giveBack(taken);
     if (taken.interruptions < JobInterruptions.alone) {
-      if (this.#beside.add(taken).size === 1) this.#besideSinceMs = nowMs;
+      this.#beside.add(taken);
+      if (this.#beside.size === 1) this.#besideSinceMs = nowMs;
       return this.host.start(taken);
     }
     this.#state = { name: "draining", taken, untilMs: nowMs + this.#patienceMs };

@@ -291,11 +291,9 @@ export class ShareMember implements SessionHost {
         if (topic === undefined) continue;
         const at = { topic, partition, topicId, key: partitionKey(topicId, partition) };
         known.push(at);
-        if (leader >= 0)
-          byLeader
-            .set(leader, byLeader.get(leader) ?? [])
-            .get(leader)!
-            .push(at);
+        if (leader < 0) continue;
+        if (!byLeader.has(leader)) byLeader.set(leader, []);
+        byLeader.get(leader)!.push(at);
       }
     }
     for (const [nodeId, partitions] of byLeader) this.sessionOf(nodeId).assign(partitions);

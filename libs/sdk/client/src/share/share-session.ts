@@ -501,6 +501,7 @@ export class ShareSession implements LeaseOwner, Supplier, LockHolder {
   }
 }
 
+/** Indexes the partitions of a response by `partitionKey`. */
 function byPartition<P extends { partitionIndex: number }>(
   topics: readonly { topicId: Uuid; partitions: readonly P[] }[],
 ): Map<string, P> {

@@ -1,4 +1,4 @@
-// kafkajs writes the layout of version 0 with the version that an assigner gives it; NestJS, for one, gives 1.
+// kafkajs writes the layout of version 0 with the version that an assigner gives it; NestJS, for example, passes 1.
 import { consumerProtocol } from "@moldau/client";
 import type { ISerializer, MemberAssignment, MemberMetadata } from "../api";
 import { assignmentOf, partitionsOf } from "../partitions";

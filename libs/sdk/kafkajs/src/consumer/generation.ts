@@ -23,7 +23,7 @@ import type { Pauses } from "./pauses";
 import { findEnds, findPositions, type Position, resetOffsetOf } from "./positions";
 import type { RunContext } from "./run-context";
 
-/** What a generation takes over from its member. */
+/** The state and callbacks of the `Membership`, which outlast a generation. */
 export interface GenerationHost {
   readonly pauses: Pauses;
   /** The seeks that have not been applied, by `nameOf`. */

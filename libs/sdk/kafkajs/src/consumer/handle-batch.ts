@@ -14,7 +14,7 @@ import { messageOf } from "./messages";
 import type { OwnedPartition } from "./owned-partition";
 import type { RunContext } from "./run-context";
 
-/** What a handler can learn of its generation, and do to it. */
+/** The part of `Generation` that a handler's callbacks need. */
 export interface HandlerHost {
   readonly context: RunContext;
   readonly commits: Commits;
@@ -26,7 +26,7 @@ export interface HandlerHost {
 /** Handlers that never wait for I/O would otherwise block heartbeats for a whole batch. */
 const BLOCKING_MS_MAX = 25;
 
-/** Records that are decoded shortly before their handler runs are collected without being copied. */
+/** A batch is decoded in parts of this size, so that the garbage collector frees the short-lived records without copying them. */
 const RECORDS_PER_PART = 128;
 
 /** How many records of a batch to decode at once. `eachBatch` and the events of a batch need all of them. */

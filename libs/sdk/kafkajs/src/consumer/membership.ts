@@ -155,7 +155,7 @@ export class Membership implements GenerationHost {
       await cluster.refreshMetadata();
       if (this.topicCheck === timer && counts() !== assignedCounts) this.member?.rejoin();
     };
-    // Heartbeats report an outage.
+    // A failed check is ignored, because the heartbeats report an outage.
     const timer = setInterval(
       () => void check().catch(() => undefined),
       Math.max(IDLE_WAIT_MS_MAX, Math.min(config.metadataMaxAge ?? Infinity, TOPIC_CHECK_MS_MAX)),

@@ -7,7 +7,7 @@ export class OwnedPartition {
   readonly topic: string;
   readonly partition: number;
   readonly name: string;
-  /** The offset of the first message that is not processed. */
+  /** The offset of the first message that is not processed. kafkajs calls a processed offset "resolved". */
   resolved: number;
   /** The committed offset, or the one at which reading began. */
   committed: number;

@@ -53,8 +53,9 @@ export async function findPositions(
 }
 
 /**
- * Going to the end again would skip a first message that has failed, and the first messages of a new partition. A consumer without
- * `autoCommit` may never commit, and would then repeat everything after each rebalance.
+ * Returns where to read a partition without a committed offset. With `autoCommit`, it is where this consumer first started,
+ * because going to the end again would skip a first message that has failed. A new partition is read from its start. A consumer
+ * without `autoCommit` may never commit, and would then repeat everything after each rebalance.
  */
 function uncommittedStartOf(context: RunContext, at: TopicPartition): number {
   if (!context.options.autoCommit) return resetOffsetOf(context, at);

@@ -117,7 +117,10 @@ export class Dispatcher {
     if (topic === undefined)
       throw new KafkaJSTopicMetadataNotLoaded(`The topic ${name} no longer exists`, { topic: name });
     let metadata = this.metadata.get(topic);
-    if (metadata === undefined) this.metadata.set(topic, (metadata = partitionMetadataOf(topic)));
+    if (metadata === undefined) {
+      metadata = partitionMetadataOf(topic);
+      this.metadata.set(topic, metadata);
+    }
     return metadata;
   }
 

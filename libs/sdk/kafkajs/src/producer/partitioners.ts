@@ -53,7 +53,10 @@ export const Partitioners: Record<
 
 let isDefaultReported = false;
 
-/** An override gives this module also to libraries that were written for kafkajs 1. Like kafkajs 2, it warns once in a process. */
+/**
+ * Warns once per process about the default partitioner, as kafkajs 2 does. A package override may also give this module to
+ * libraries that were written for kafkajs 1.
+ */
 export function reportDefaultPartitioner(logger: Logger): void {
   if (isDefaultReported || process.env.KAFKAJS_NO_PARTITIONER_WARNING !== undefined) return;
   isDefaultReported = true;

@@ -13,14 +13,16 @@ export async function beginTransaction(
   onEnd: () => void,
 ): Promise<Transaction> {
   const producer = dispatcher.transactional(transactionalId);
-  // A commit is not completed in this way: the program would repeat the work of a transaction that it takes to have failed.
+  // An unconfirmed abort is retried first. An unconfirmed commit is not, because the program takes that transaction to have
+  // failed, and repeats its work.
   if (dispatcher.isAbortPending) await producer.abortTransaction();
   dispatcher.isAbortPending = false;
   await producer.beginTransaction();
   let isActive = true;
   let isEnding = false;
-  /** The client runs one operation at a time, and does not know the sends that still wait for metadata. */
+  /** Queues `sendOffsets`, `commit` and `abort`, because the client runs one operation at a time. */
   let operations: Promise<unknown> = Promise.resolve();
+  /** The sends that `commit` and `abort` wait for. The client does not know those that still wait for metadata. */
   const sends = new Set<Promise<unknown>>();
 
   const ensureActive = () => ensure(isActive, "Cannot continue to use transaction once ended");
@@ -41,6 +43,7 @@ export async function beginTransaction(
       ensureActive();
       ensure(!isEnding, "The transaction takes no messages after commit or abort was called");
       const send = readSend(batch, { isIdempotent: true });
+      // The async wrapper turns a synchronous throw into a rejection, which then also fails the commit.
       const sent = (async () => dispatcher.send(send, producer))();
       sends.add(sent);
       const results = await sent.catch(session.rethrow);

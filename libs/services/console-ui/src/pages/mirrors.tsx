@@ -50,7 +50,7 @@ function Finding({ findings, stoppedPartitions }: MirrorRow) {
   return failure && stoppedPartitions === 0 ? <Badge tone="bad">degraded</Badge> : null;
 }
 
-/** Rounded down, so that 100 % means that nothing is missing. */
+/** The percentage is rounded down, so that 100 % means that nothing is missing. */
 function Progress({ copiedShare, hasCaughtUp }: MirroredTopicRow) {
   if (copiedShare === null) return <>{hasCaughtUp ? "caught up" : UNKNOWN}</>;
   return (

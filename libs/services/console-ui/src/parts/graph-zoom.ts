@@ -35,7 +35,7 @@ export function useRoom(frame: Frame): Room {
     setWidth(frame.current!.offsetWidth);
     setFrameHeight(rest < HEIGHT_MIN ? Math.max(rest, innerHeight - BELOW) : rest);
   };
-  // After every render, since the parts above the frame change their height.
+  // The frame is measured after every render, because the parts above the frame change their height.
   useLayoutEffect(measure);
   useEvent(window, "resize", measure);
   return { width: width - BORDERS, height: frameHeight - BORDERS, frameHeight };

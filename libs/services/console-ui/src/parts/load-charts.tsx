@@ -40,7 +40,7 @@ const connections: Kind = {
   top: 10,
 };
 
-/** Up to an hour, of the cluster or of one node's process. */
+/** Charts of up to an hour of load, for the cluster or for one node's process. */
 export function LoadCharts({ node }: { node?: number }) {
   const loaded = useRead("load", { node });
   return (

@@ -93,7 +93,7 @@ export interface ListProps<Name extends ListName> extends TableProps<RowOf<Name>
   summary?: (rows: readonly RowOf<Name>[]) => ComponentChildren;
 }
 
-/** One page of a list that the server filters, sorts and cuts. Children are further controls. */
+/** One page of a list that the server filters, sorts and paginates. Children are further controls. */
 export function List<Name extends ListName>({
   name,
   params,

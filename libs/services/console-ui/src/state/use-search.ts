@@ -5,7 +5,7 @@ import { type ApiError, search } from "./api";
 const ROWS_A_STEP = 50;
 
 export interface Search {
-  /** paused: a step's rows were found. stopped: by the user, or by an error. */
+  /** "paused": a step has found its rows, and `more` continues. "stopped": the user or an error has ended the search. */
   phase: "running" | "paused" | "stopped" | "done";
   rows: RecordRow[];
   found: number;

@@ -1,4 +1,4 @@
-// Lays out what others have written. The results are plain strings.
+// Formats untrusted text, such as keys and values, for display. The results are plain strings.
 
 /** Shows control characters and bidirectional overrides as escapes, because they could disguise a text. */
 export function visible(text: string): string {

@@ -4,7 +4,7 @@ import { TLSSocket } from "node:tls";
 import type { ConsoleSettings } from "@moldau/console-api";
 import { HttpError, isLoopback, rejectCrossSiteRequests } from "@moldau/services-kit";
 
-/** No inline code, no other origin, no frames; and with Trusted Types no string can become markup. */
+/** The Content Security Policy forbids inline code, other origins and frames. With Trusted Types, no string can become markup. */
 const policy = [
   "default-src 'none'",
   "script-src 'self'",
@@ -34,7 +34,8 @@ export function guard(
 ): void {
   response.setHeaders(headers);
   const { socket, method } = request;
-  // Checked at every address, not only on loopback: a container's port is published on the loopback of its machine.
+  // The Host header is checked on every address, not only on loopback, because a container's port is published on the loopback
+  // of its machine.
   const name = (request.headers.host ?? "").toLowerCase().replace(/:\d+$/, "");
   const isKnown =
     name === "localhost" ||

@@ -14,7 +14,7 @@ interface Session {
 
 /** Sessions by random id, in memory only. The browser stores the id, never the password. */
 export class Sessions {
-  /** Oldest first. */
+  /** The sessions, oldest first. */
   private readonly byId = new Map<string, Session>();
 
   open(login: Pick<Session, "principal" | "authorization">, nowMs: number): string {

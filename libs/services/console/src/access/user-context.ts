@@ -19,7 +19,7 @@ export class UserContext {
   /** The options for a client that one request creates and closes, such as a producer. */
   readonly client: ClientOptions;
   readonly admin: Admin;
-  /** It has its own connection, because a request that waits for a lost process delays those after it. */
+  /** This client has its own connection, because a request that waits for a lost process delays those after it. */
   readonly pipelineAdmin: Pick<Admin, "describePipeline" | "close">;
   readonly registry: RegistryClient | undefined;
   readonly sql: ServiceClient;
@@ -36,7 +36,7 @@ export class UserContext {
       authorization: string | undefined;
       settings: ConsoleSettings;
       clusterReports: ClusterReports;
-      /** They replace the cluster's services. */
+      /** The services of the user's tenant, which replace those of the cluster. */
       ofTenant?: TenantServices | undefined;
     },
   ) {
@@ -127,7 +127,7 @@ export class UserContext {
     if (!(await this.isSecured())) return clusterReports;
     return this.cache.get("reports", async () => {
       const mayDescribe = await this.mayDescribeCluster();
-      // Requested last, so that a permission within a tenant is never taken for one on the whole cluster.
+      // The tenant is requested last, so that a permission within a tenant is never taken for one on the whole cluster.
       const tenant = await this.admin.ownTenant();
       if (tenant === undefined) return mayDescribe ? clusterReports : undefined;
       return mayDescribe || tenant.admin ? tenantReports(clusterReports, tenant) : undefined;
@@ -150,7 +150,7 @@ export class UserContext {
     return (["gateway", "broker"] as const).filter((role) => !running.some(({ roles }) => roles.includes(role)));
   }
 
-  /** Sends a small request that needs this permission, and that a gateway serves without the controllers. */
+  /** Sends a small request that needs Describe on the cluster, and that a gateway serves without the controllers. */
   private async mayDescribeCluster(): Promise<boolean> {
     try {
       await this.admin.describeAcls({ resourceType: "cluster", principal: this.principal });

@@ -25,7 +25,7 @@ const IDLE_MS = 60_000;
 const tokenInput = Type.Object({ token: Type.Optional(text) });
 const passwordInput = Type.Object({ user: text, password: text });
 
-/** Finds out who sends a request, and keeps a client for each user who is looking. */
+/** Identifies the user of a request, and keeps a `UserContext` for each active user. */
 export class UserContexts {
   private readonly sessions = new Sessions();
   private readonly cache = new TtlCache();
@@ -98,12 +98,12 @@ export class UserContexts {
     } catch (error) {
       if (!isUnauthorized(error)) throw error;
       this.logOut(request);
-      // Without WWW-Authenticate, which would open the browser's own dialog.
+      // The response omits WWW-Authenticate, which would open the browser's own dialog.
       throw new HttpError(401, authorization === undefined ? "log in first" : error.message);
     }
   }
 
-  /** Follows the gateways as they come and go. */
+  /** Returns the authenticator for the current gateways. It is replaced when their addresses or listeners change. */
   private authenticator(): Promise<Authenticator> {
     return this.cache.get("logins", async () => {
       const { client, hasLogins, subjectClaim } = await chooseConnection(
@@ -140,7 +140,7 @@ function authorizationOf(input: unknown): string {
   return basicAuthorization(user, password);
 }
 
-/** A header and no cookie: browsers send cookies to all ports of a host. */
+/** The session id is in a header instead of a cookie, because browsers send cookies to all ports of a host. */
 function sessionIdOf({ headers }: IncomingMessage): string {
   return String(headers["moldau-session"] ?? "");
 }

@@ -34,7 +34,7 @@ export interface Figures {
 export interface Overview {
   status: Status;
   info: { config: ConnectorConfig };
-  /** Kafka's workers have none. */
+  /** Undefined for Apache Kafka's workers, which report no statistics. */
   statistics?: (Figures & { last_error: RecordError | null; tasks: (Figures & { id: number })[] }) | undefined;
 }
 

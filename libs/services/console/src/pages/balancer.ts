@@ -1,4 +1,4 @@
-// The status of `moldau balancer status`, for the visitor.
+// The content of `moldau balancer status`, read with the user's permissions.
 import { type BalancerMove, obstacleText } from "@moldau/extensions";
 import type { BalancerMoveRow } from "@moldau/console-api";
 import type { UserContext } from "../access/user-context";

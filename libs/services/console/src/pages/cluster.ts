@@ -5,7 +5,10 @@ import { nonNegative } from "../input";
 import type { ClusterReports } from "../cluster-reports";
 import { pageOf, type Readers } from "./page";
 
-/** Until all processes have ended a step, its sum would be too low. Reports may be three seconds old. */
+/**
+ * Newer load samples are omitted, because their sum is too low until all processes have reported. Reports may be three seconds
+ * old.
+ */
 const SETTLE_MS = 4_000;
 
 const loadInput = Type.Object({ node: Type.Optional(nonNegative) });
@@ -39,7 +42,7 @@ export const clusterReads: Readers<"load" | "object-store" | "nodes"> = {
     ),
 };
 
-/** Rates add up; of times and shares the worst counts. */
+/** Combines the samples of two processes: it adds their rates, and takes the higher latency and utilization. */
 function combined(a: LoadSample, b: LoadSample): LoadSample {
   return {
     atMs: a.atMs,

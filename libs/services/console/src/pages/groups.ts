@@ -38,7 +38,7 @@ const resetInput = Type.Object({
 });
 
 export const groupReads: Readers<"groups" | "group" | "offsets" | "members" | "reset-preview"> = {
-  /** The coordinators' estimates choose the page; only its groups are examined. */
+  /** Sorts by the coordinators' estimates of the lag, and reads the exact lag only for the groups of the requested page. */
   async groups(input, ctx) {
     const { sort, internal } = validateInput(groupsInput, input);
     const byLag = sort !== "name";

@@ -1,4 +1,4 @@
-// The verdict of `moldau cluster health`, for the visitor.
+// The result of `moldau cluster health`, checked with the user's permissions.
 import { KafkaClientError } from "@moldau/client";
 import type { Health } from "@moldau/console-api";
 import { checksOfSilentCluster, examineHealth } from "@moldau/inspect";

@@ -1,4 +1,4 @@
-// The content of `moldau mirror status`, for the visitor.
+// The content of `moldau mirror status`, read with the user's permissions.
 import type { MirroredTopicStatus, MirrorStatus } from "@moldau/extensions";
 import type { MirrorFailureRow, MirrorRow } from "@moldau/console-api";
 import {
@@ -41,7 +41,7 @@ export const mirrorReads: Readers<Route> = {
   async "mirror-topics"(input, ctx) {
     const mirror = await mirrorOf(input, ctx);
     const page = pageOf(input, mirror.topics.toSorted(worstFirst), ({ name, state }) => `${name} ${state}`);
-    // Shares cost requests for offsets, so only those of the page are read.
+    // The copied fraction of a topic costs requests for offsets, so it is read only for the topics of this page.
     const shares = await readCopiedShares(ctx.admin, Object.assign({}, mirror, { topics: page.rows }));
     const rows = page.rows.map((topic) => ({
       name: topic.name,
@@ -112,7 +112,7 @@ function stoppedCountOf(topic: MirroredTopicStatus): number {
   return isMirrored(topic) ? topic.partitions.filter(({ stop }) => stop).length : 0;
 }
 
-/** Small lags change with every refresh, and would shuffle the rows. */
+/** Sorts stopped topics first, then lagging ones. It ignores the size of a lag, which changes with every refresh. */
 function worstFirst(a: MirroredTopicStatus, b: MirroredTopicStatus): number {
   const rank = (topic: MirroredTopicStatus) => {
     if (stoppedCountOf(topic) > 0) return 0;

@@ -22,7 +22,7 @@ const pageInput = Type.Object({
   page: Type.Optional(integerLike({ minimum: 1 })),
 });
 
-/** Filters a sorted list and cuts one page out of it. A page beyond the end is the last one, since lists shrink. */
+/** Filters a sorted list and returns one page of it. A page beyond the end is the last one, since lists shrink. */
 export function pageOf<Row>(input: unknown, all: readonly Row[], textOf: (row: Row) => string): Page<Row> {
   const { q = "", size = 25, page: requested = 1 } = validateInput(pageInput, input);
   const wanted = q.trim().toLowerCase();
@@ -31,7 +31,7 @@ export function pageOf<Row>(input: unknown, all: readonly Row[], textOf: (row: R
   return { rows: rows.slice((page - 1) * size, page * size), total: rows.length, page, size };
 }
 
-/** The same, sorted by the text. */
+/** Works like `pageOf`, but first sorts the rows by their text. */
 export function sortedPageOf<Row>(input: unknown, all: readonly Row[], textOf: (row: Row) => string): Page<Row> {
   const sorted = all.map((row) => ({ row, text: textOf(row) })).sort((a, b) => (a.text < b.text ? -1 : 1));
   const page = pageOf(input, sorted, ({ text }) => text);

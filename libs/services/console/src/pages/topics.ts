@@ -27,7 +27,7 @@ export const topicReads: Readers<"topics" | "topic" | "partitions"> = {
     ]);
     const topics = all.filter(({ name }) => internal === "true" || !(name.startsWith("_") || owners.has(name)));
     const loadOf = ({ name }: TopicDescription) => loads?.get(name) ?? idle;
-    // They come sorted by name.
+    // `describeTopics` has already sorted the topics by name.
     if (sort === "partitions") topics.sort((a, b) => b.partitions.length - a.partitions.length);
     else if (sort !== "name")
       topics.sort((a, b) => loadOf(b)[sort] - loadOf(a)[sort] || loadOf(b).sizeBytes - loadOf(a).sizeBytes);

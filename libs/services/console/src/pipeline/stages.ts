@@ -1,4 +1,4 @@
-// The stages of the pipeline. A gateway has already applied the visitor's ACLs to them.
+// The stages of the pipeline. A gateway has already applied the user's ACLs to them.
 import type { Owner } from "@moldau/console-api";
 import { HttpError, validateInput } from "@moldau/services-kit";
 import { within } from "@moldau/timers";

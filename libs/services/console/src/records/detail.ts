@@ -1,4 +1,4 @@
-// One record, to look at or to produce again.
+// Reads one record, for its detail view or as a draft for producing it again.
 import { deadLetterOrigin } from "@moldau/inspect";
 import { validateInput } from "@moldau/services-kit";
 import { stringEnum, Type } from "@moldau/validation";
@@ -11,7 +11,7 @@ import { recordAt } from "./log-reader";
 /** A W3C traceparent whose lowest flag is set. */
 const SAMPLED_TRACE = /^[0-9a-f]{2}-([0-9a-f]{32})-[0-9a-f]{16}-[0-9a-f][13579bdf]/;
 const HEADERS_MAX = 100;
-/** Characters. */
+/** The length limits, in characters. */
 const lengthsMax = { header: 2_000, detail: 256 * 1024 };
 
 const recordInput = Type.Object({

@@ -77,7 +77,7 @@ export class Downloads {
   }
 }
 
-/** One partition after another, so that only one fetch is in memory. */
+/** Writes the matches of one partition after another, so that only one fetch is in memory. */
 async function writeLines(download: Download, response: ServerResponse, signal: AbortSignal): Promise<void> {
   for (const [partition, from, to] of download.ranges) {
     for (let offset = from; offset < to && !response.destroyed;) {

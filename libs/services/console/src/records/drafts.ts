@@ -17,7 +17,7 @@ interface Part extends SerdeContext {
   registry: RegistryClient | undefined;
 }
 
-/** `bytesOf` converts each part back to the same bytes. @throws HttpError if the record is too large */
+/** Converts a record to editable text, from which `bytesOf` restores each part. @throws HttpError if the record is too large */
 export async function draftOf(record: IncomingRecord, registry: RegistryClient | undefined): Promise<RecordDraft> {
   const { topic, key, value, headers } = record;
   const sizeBytes = [key, value, ...headers.flatMap((header) => [header.name, header.value])].reduce(
@@ -38,7 +38,7 @@ export async function draftOf(record: IncomingRecord, registry: RegistryClient |
   };
 }
 
-/** A text field changes carriage returns, and does not show control characters. */
+/** Uses hexadecimal for carriage returns and control characters too, because a text field changes or hides them. */
 function plainDraftOf(bytes: Uint8Array | null): Draft {
   if (bytes === null) return { format: "null", text: "" };
   const buffer = bufferOf(bytes);

@@ -15,7 +15,10 @@ const PREFIXES_MAX = 1_000;
 
 /** Decodes the keys, or the values, of one search. */
 export class Decoder {
-  /** Any binary data may begin like a schema's id, such as a number as a key. They must not cost a request each. */
+  /**
+   * The failed lookups, by the data's first bytes. Any binary data, such as a numeric key, may begin like a schema id, and must
+   * not cost a request for each record.
+   */
   private readonly failed = new Map<string, Decoded>();
   private readonly accepted = new Set<string>();
   private givenUp: Decoded | undefined;
@@ -25,7 +28,7 @@ export class Decoder {
     private readonly part: "key" | "value",
   ) {}
 
-  /** Undefined, without a promise, if the record names no schema. */
+  /** Returns undefined instead of a promise if the record names no schema. */
   decode(record: IncomingRecord): Promise<Decoded> | undefined {
     const bytes = record[this.part];
     const options = { topic: record.topic, isKey: this.part === "key", headers: record.headers, form: "json" } as const;
@@ -67,12 +70,12 @@ export function show(
   const buffer = bufferOf(data);
   const bytes = buffer.length;
   if (decoded !== undefined && "text" in decoded) {
-    // A copy, because a slice keeps the whole string in memory.
+    // The text is copied, because a slice keeps the whole string in memory.
     const text = Buffer.from(decoded.text.slice(0, lengthMax)).toString();
     return { ...decoded, text, bytes, isCut: decoded.text.length > lengthMax };
   }
   const text = buffer.toString("utf8", 0, lengthMax);
-  // Tab, line ends and escape occur in logs.
+  // Tabs, line ends and the escape character count as text, because they occur in logs.
   const isText = format === "auto" ? isUtf8(buffer) && !/[\0-\x08\x0e-\x1a]/.test(text) : format === "text";
   if (!isText)
     return {

@@ -1,4 +1,4 @@
-// Which offsets of a topic to read, and the reading itself.
+// Selects the offset ranges of a topic for a search, and reads their records.
 import { hasCode, KafkaError } from "@moldau/base";
 import type { IncomingRecord, TopicDescription } from "@moldau/client";
 import type { Range, RecordPlace, RecordRow, Selection } from "@moldau/console-api";
@@ -67,7 +67,7 @@ export function readerOf({ admin }: UserContext, topic: string, signal?: AbortSi
       if (signal?.aborted) return { records: [], nextOffset: at.offset };
       if (signal !== undefined && hasCode(error, KafkaError.THROTTLING_QUOTA_EXCEEDED)) return read(position, bytesMax);
       if (!hasCode(error, KafkaError.OFFSET_OUT_OF_RANGE)) throw error;
-      // Retention has deleted them meanwhile.
+      // Retention has deleted these offsets meanwhile, so reading continues at the log start offset.
       return { records: [], nextOffset: (await admin.listOffsets([at], "earliest")).get(partitionName(at)) ?? 0 };
     }
   };

@@ -8,7 +8,7 @@ import { parseFilter } from "./filter-syntax";
 import { type DecodedRecord, Decoder, searchedText, show, withoutConnectSchema } from "./formats";
 
 const TEXT_LENGTH_MAX = 1_000;
-/** Characters of a key or value in a row. */
+/** The maximum number of characters of a key or value in a row. */
 const ROW_LENGTH_MAX = 300;
 
 /** Converts a record if it matches. It returns no promise for a record that neither matches nor has a schema. */

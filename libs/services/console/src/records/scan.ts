@@ -18,6 +18,7 @@ export interface ScanOptions<Row> {
   signal: AbortSignal;
 }
 
+/** The scan's progress in one partition. */
 interface Lane<Row> {
   readonly partition: number;
   /** Offsets that have not been read. */
@@ -35,9 +36,9 @@ const WINDOW_BYTES = 1024 * 1024;
 const FETCH_BYTES_MIN = 32 * 1024;
 const RECORD_BYTES_GUESS = 256;
 const RECORD_OVERHEAD_BYTES = 16;
-/** Matches that wait, in all partitions together. */
+/** The maximum number of buffered matches in all partitions together. */
 const WAITING_MAX = 5_000;
-/** The console shares its event loop with a broker or gateway. */
+/** A scan yields after this much work, because the console shares its event loop with a broker or gateway. */
 export const STRETCH_MS = 4;
 
 /**
@@ -63,7 +64,7 @@ export class Scan<Row extends Place> {
     this.waitingMax = Math.min(limit, Math.ceil(WAITING_MAX / ranges.length));
   }
 
-  /** The next match; undefined at the end, or once the signal has come. */
+  /** The next match; undefined at the end, or once the signal is aborted. */
   async next(): Promise<Row | undefined> {
     for (;;) {
       this.lanes = this.lanes.filter(({ from, to, found }) => from < to || found.length > 0);

@@ -2,12 +2,12 @@ import type { Admin } from "@moldau/client";
 import { partitionName } from "@moldau/inspect";
 
 const KNOWN_MAX = 20_000;
-/** A topic may be created again, with other records at the same offsets. */
+/** The cache is cleared after this time, because a recreated topic has other records at the same offsets. */
 const KEEP_MS = 300_000;
 
 /**
- * A lag in seconds costs a fetch for each partition. For a group that stands still, a page that refreshes pays only
- * once.
+ * Caches the results of `recordTimestamps`. A lag in seconds costs a fetch for each partition, which a refreshing page need not
+ * repeat while the group's offsets are unchanged.
  */
 export function rememberingTimestamps(admin: Admin): Admin["recordTimestamps"] {
   let known = new Map<string, number>();

@@ -18,7 +18,10 @@ export const comparisonReads: Readers<"schema-comparison"> = {
   },
 };
 
-/** The registry decides, by the subject's level. The comparison only explains the change. */
+/**
+ * Checks a new schema. The registry decides whether it is compatible, by the subject's level. The comparison only explains the
+ * change.
+ */
 export async function checkSchema(input: unknown, ctx: UserContext): Promise<SchemaCheck> {
   const registry = ctx.requireRegistry();
   const { subject, schema } = newSchemaOf(input);
@@ -52,7 +55,7 @@ async function compare(registry: RegistryClient, before: SchemaVersion, after: S
   }
 }
 
-/** A registry writes its reasons for programs: `{errorType:'…', description:'…', additionalInfo:'…'}`. */
+/** Converts a registry's reason to a sentence. The registry writes it as `{errorType:'…', description:'…', additionalInfo:'…'}`. */
 function sentenceOf(message: string): string {
   const version = /^\{oldSchemaVersion: (\d+)\}$/.exec(message)?.[1];
   const level = /^\{validateFields: .*compatibility: '(\w+)'\}$/.exec(message)?.[1];

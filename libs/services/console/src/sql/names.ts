@@ -1,4 +1,4 @@
-// A file of its own, so that only the SQL pages load the language.
+// This is a separate module, so that only the SQL pages load the SQL language package.
 import { quoteName } from "@moldau/sql";
 
 export { quoteName };

@@ -143,7 +143,7 @@ function errorEventOf(error: Error, script: string, failed?: { at: TextRange; ks
   if (failed === undefined || !position) return { type: "error", text: error.message };
   const { at, ksql } = failed;
   const text = error.message.replace(/^line \d+:\d+: /, "").replace(`\n${position.excerpt}`, "");
-  // The values of variables have moved the words.
+  // After variables were substituted, the position no longer matches the script, so the whole statement is marked.
   if (ksql !== script.slice(at.start, at.end)) return { type: "error", text, at };
   const linesBefore = ksql.split("\n").slice(0, position.line - 1);
   const start = linesBefore.reduce((sum, line) => sum + line.length + 1, at.start + position.column - 1);

@@ -4,7 +4,7 @@ import { stringEnum, Type } from "@moldau/validation";
 import type { UserContext } from "../access/user-context";
 import { EventStream } from "./event-stream";
 
-/** Well below the admin port's 64 connections. */
+/** The limit for running scripts is well below the admin port's 64 connections. */
 const SCRIPTS_MAX = 16;
 const SCRIPT_LENGTH_MAX = 100_000;
 const HEARTBEAT_MS = 5_000;

@@ -30,7 +30,7 @@ export class Properties {
   private readonly javaOptions: readonly (readonly [variable: string, options: string])[];
   private readonly read = new Set<string>();
 
-  /** Later sources take precedence. `prefix`: of the variables. */
+  /** Later sources take precedence. `prefix` begins the names of the service's environment variables. */
   constructor(prefix: string, { text = "", env, flags = {} }: SettingSources) {
     this.defaultHost = env["MOLDAU_LISTEN_HOST"] || "127.0.0.1";
     const given = new Map(parseProperties(text).map(({ key, value }) => [key, value.trim()]));

@@ -135,7 +135,7 @@ export function exposedPasswords(listeners: readonly Endpoint[]): string[] {
   return isExposed ? ["callers send their passwords without TLS; set ssl.keystore.location and an https listener"] : [];
 }
 
-/** An address and not the host name, which other containers often cannot resolve. */
+/** Replaces a wildcard host by an address of this machine. It avoids the host name, which other containers often cannot resolve. */
 export function reachable(host: string): string {
   if (host !== "0.0.0.0" && host !== "::") return host;
   const outer = Object.values(networkInterfaces()).flatMap((each) => each?.filter(({ internal }) => !internal) ?? []);

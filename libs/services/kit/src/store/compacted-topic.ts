@@ -158,7 +158,10 @@ export class CompactedTopic {
     }
   }
 
-  /** It also resolves if the topic is replaced, because the new one may never have that offset. */
+  /**
+   * Waits until the partition has been read up to `offset`. It also resolves if the topic is replaced, because the new one may
+   * never have that offset.
+   */
   private async reach(partition: number, offset: number, replacements = this.replacements): Promise<void> {
     const position = (): number =>
       replacements === this.replacements ? (this.positions[partition] ?? Infinity) : Infinity;

@@ -175,7 +175,9 @@ export class TopicStore<Key extends string> {
       opened = CompactedTopic.open({
         ...shared,
         ...topics[key],
-        onApplied: () => void (this.writing === key || this.written.delete(key)),
+        onApplied: () => {
+          if (this.writing !== key) this.written.delete(key);
+        },
         onReplaced:
           onReplaced &&
           (() => {

@@ -67,7 +67,10 @@ function differenceNote(acls: readonly MirrorAcl[], { areRevoked }: { areRevoked
   return acls.length === 0 ? [] : [mirrorNote("acls-differ", { areRevoked, list: listed(acls.map(textOf).sort()) })];
 }
 
-/** Stores the contents of the copies that release 0.4 has made, and once in a failback claims what the source had copied. */
+/**
+ * Records existing ACLs as this mirror's copies. These are the copies from release 0.4, whose contents were not stored, and,
+ * once in a failback, the local ACLs that the source's earlier mirror had copied from this cluster.
+ */
 async function claimAcls(session: Omit<Session, "signal">): Promise<void> {
   const { local, name, mirror } = session;
   if (mirror.hasClaimedAcls) return;
@@ -80,7 +83,10 @@ async function claimAcls(session: Omit<Session, "signal">): Promise<void> {
   } while (aclIds.length > 0);
 }
 
-/** The source lacks such a permission only if it was revoked there. A denial stays, because it may never have arrived. */
+/**
+ * Returns the local ALLOW ACLs that the source's mirror has copied from this cluster. The source lacks one of them only if it
+ * was revoked there. DENY ACLs are omitted so that they stay, because they may never have reached the source.
+ */
 async function copiedBySource({ local, source, mirror }: Omit<Session, "signal">): Promise<AclEntry[]> {
   const { image } = local;
   const scopes = (await mirrorsAt(source))

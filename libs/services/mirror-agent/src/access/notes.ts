@@ -16,7 +16,7 @@ export function infoAbout(
   ];
 }
 
-/** Call this for an occasion on which a declared note is harmless. */
+/** Lowers a note from the catalog to the level `info`, for a case in which its cause is harmless. */
 export function asInfo({ kind, subject, message }: MirrorNote): MirrorNote {
   return { level: "info", kind, subject, message };
 }

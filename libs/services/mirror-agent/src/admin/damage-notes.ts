@@ -1,4 +1,5 @@
-// What may have lost or repeated records, and would otherwise show only in the output of one command.
+// Status notes about events that may have lost or repeated records, and that would otherwise show only in the output of one
+// command.
 import type { MirrorNote } from "@moldau/extensions";
 import {
   groupsOfMirror,

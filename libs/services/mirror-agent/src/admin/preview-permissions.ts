@@ -4,7 +4,10 @@ import { mirrorNotes } from "@moldau/problems";
 import { grantRemedy } from "../access/notes";
 import type { Source } from "../source/source";
 
-/** What the mirror's user lacks at the source for these topics, and for the list of groups. Source: KIP-430. */
+/**
+ * Returns notes about the permissions that the mirror's user lacks at the source for these topics, and for the list of groups.
+ * Source: KIP-430.
+ */
 export async function permissionNotes(
   source: Source,
   options: MirrorOptions,
@@ -18,7 +21,7 @@ export async function permissionNotes(
       "The source does not report permissions. The mirror's user needs Read and DescribeConfigs on the topics, and Write for a cut-over.";
     return [{ level: "info", kind: "permission", subject: "", message }];
   }
-  // Whoever sees a topic may describe it, so an empty list means that the source does not report operations.
+  // A user who sees a topic has at least Describe on it, so an empty list means that the source does not report operations.
   const lacking = (operation: string) =>
     topics.filter((name) => {
       const operations: readonly string[] = allowed.topics.get(name) ?? [];

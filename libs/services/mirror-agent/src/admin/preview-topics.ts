@@ -39,7 +39,7 @@ export async function unmatchedNotes(
   ];
 }
 
-/** Explains which of the selected topics exist here, and are in the way. */
+/** Explains which of the selected topics already exist in this cluster, and conflict with the mirror. */
 export async function conflictNotes(
   local: LocalCluster,
   { name, options }: { name: string; options: MirrorOptions },

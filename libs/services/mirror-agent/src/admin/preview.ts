@@ -26,7 +26,7 @@ interface Wanted {
   isFailback: boolean;
 }
 
-/** What a mirror would copy, and what prevents it. It changes nothing in either cluster. */
+/** Reports what a new mirror would copy, and what prevents its creation. It changes nothing in either cluster. */
 export async function previewMirror(
   local: LocalCluster,
   source: Source,
@@ -140,7 +140,10 @@ async function transactionNotes(source: Source, topics: readonly string[]): Prom
   return mirrorNotes("transactional-producers", { names: ids });
 }
 
-/** The client names its own options before Kafka's keys, and only the keys can be set for a mirror. */
+/**
+ * Returns an error's message with Kafka's keys in place of the client's option names, because a mirror is configured with the
+ * keys.
+ */
 function causeOf(error: unknown): string {
   return messageOf(error)
     .replace(/omit `\w+` \(([^)]*)\)/, "set $1")

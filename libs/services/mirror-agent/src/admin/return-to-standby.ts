@@ -33,7 +33,8 @@ export async function returnToStandby(local: LocalCluster, source: Source, name:
       `The source follows this cluster, with its mirror ${failback.name}. Promote that mirror first.`,
     );
 
-  // The next failover checks the applications again.
+  // Marker topics keep applications stopped after a failover. They are deleted, because the next failover checks the
+  // applications again.
   const markers = (mirrorReviewOf(local.image, name)?.workloads ?? [])
     .map((each) => ({ name: each.name + STOPPED_BY_RESTORE }))
     .filter((each) => local.image.topicsByName.has(each.name) && !source.topic(each.name));

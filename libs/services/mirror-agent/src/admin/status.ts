@@ -22,7 +22,7 @@ import { damageNotes } from "./damage-notes";
 
 type Lag = Pick<MirrorStatus, "lagRecords" | "lagSeconds">;
 
-/** From the metadata and the local leaders, so it works without the source. */
+/** Builds a mirror's status from the metadata and the local leaders, so that it is available without the source. */
 export async function describeMirror(
   local: LocalCluster,
   mirror: Mirror,
@@ -43,7 +43,9 @@ export async function describeMirror(
   );
   let next = 0;
   const topics = all.map((each) => {
-    const own = states.slice(next, (next += isReadOnly(each.mirrored) ? each.topic.partitions.length : 0));
+    const count = isReadOnly(each.mirrored) ? each.topic.partitions.length : 0;
+    const own = states.slice(next, next + count);
+    next += count;
     return topicStatus(image, each, own);
   });
   const isNotable = ({ stop, problem }: MirroredPartitionStatus) => includesPartitions || stop || problem;

@@ -10,8 +10,8 @@ export const APPEND_BYTES_MAX = 4 * 1024 * 1024;
 export type PartitionPiece = PartitionRef & Piece;
 
 /**
- * Appends pieces at their leaders, in their order. The results have that order too. After a failure, the partition's
- * later pieces fail by their expected end. Never rejects.
+ * Appends pieces (runs of fetched batches) at their local leaders, in order. The results have that order too. After a failure,
+ * the partition's later pieces fail too, because the log does not end at their `expectedEndOffset`. Never rejects.
  */
 export async function appendPieces(
   local: LocalCluster,

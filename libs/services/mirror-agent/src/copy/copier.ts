@@ -14,11 +14,11 @@ import { FetchLoop, type FetchOwner } from "./fetch-loop";
 import type { Forwarder } from "./forwarder";
 
 const REPORT_MS = 1_000;
-/** A broker waits this long for its dead letters. */
+/** How long a broker waits for its dead letters to be forwarded to the source. */
 const LETTERS_MS = 5_000;
 const REFRESH_MS = 10_000;
 
-/** A broker with outdated metadata may deny a topic for a moment. */
+/** A topic counts as deleted only after it has been missing this long, because a broker's metadata may be outdated. */
 const MISSING_MS = 3_000;
 
 /** Copies the partitions of one mirror that belong to this gateway. */
@@ -182,7 +182,7 @@ export class Copier implements FetchOwner {
     this.#route();
   }
 
-  /** Why the source's metadata do not allow a fetch. */
+  /** Returns why the source's metadata do not allow a fetch, if so. Stops the partition if its topic stays deleted or recreated. */
   #checkAtSource(cursor: Cursor): string | undefined {
     const topic = this.session.source.topic(cursor.topic);
     const errorCode = topic?.errorCode ?? KafkaError.UNKNOWN_TOPIC_OR_PARTITION;
@@ -195,7 +195,9 @@ export class Copier implements FetchOwner {
     const stop: MirrorStop = isDeleted
       ? { kind: "deleted", message: "The source has deleted the topic." }
       : { kind: "recreated", message: "The source has deleted the topic, and has created another one with its name." };
-    if (this.#nowMs - (cursor.missingSinceMs ??= this.#nowMs) >= MISSING_MS) this.stop(cursor, stop);
+    const nowMs = this.#nowMs;
+    cursor.missingSinceMs ??= nowMs;
+    if (nowMs - cursor.missingSinceMs >= MISSING_MS) this.stop(cursor, stop);
     return stop.message;
   }
 
@@ -245,7 +247,7 @@ export class Copier implements FetchOwner {
     });
     const { errorCode, errorMessage } = result!;
     await this.session.local.describe([{ topicId, partition, lettersOutcome: { id, errorCode, errorMessage } }]);
-    // Further letters may have waited for these.
+    // Further dead letters may have been waiting for this batch.
     this.callLeaders();
   }
 

@@ -7,9 +7,12 @@ export class Cursor implements NamedPartition {
   readonly topicId: Uuid;
   readonly topic: string;
   readonly partition: number;
-  /** Undefined until the local leader has told its log end. A response counts only for the object that it was requested for. */
+  /**
+   * Undefined until the local leader has reported its log end. A fetch response is ignored if this object was replaced
+   * meanwhile.
+   */
   position: FetchPosition | undefined;
-  /** Responses whose batches are being appended. */
+  /** The number of pieces that are being appended. */
   appending = 0;
   notBeforeMs = 0;
   /** The source's leader epoch in the last fetch. */
@@ -20,7 +23,7 @@ export class Cursor implements NamedPartition {
   completeMs = -Infinity;
   /** Whether the source's log is known to have ended at offset 0. */
   wasEmpty = false;
-  /** A failure at the source, and one here, that is being retried. */
+  /** The failures that are being retried, at the source and in this cluster (`localProblem`). Empty if there is none. */
   problem = "";
   localProblem = "";
   /** The time since which the source's metadata lack the topic. */

@@ -4,7 +4,7 @@ import type { Clock } from "@moldau/base";
 export const FETCH_CONNECTIONS = 4;
 const FETCH_BYTES_MIN = 16 * 1024;
 const FETCH_BYTES_MAX = 32 * 1024 * 1024;
-/** A limited fetch has the bytes of this long, which is also the largest burst. */
+/** With a rate limit, the fetches of all loops together request the bytes for this much time. That is also the largest burst. */
 const BURST_MS = 250;
 
 /** The memory that the fetch loops of all mirrors in a gateway share. */

@@ -42,9 +42,9 @@ export interface FetchOwner {
   /** The size of the next fetch, and how long it has to wait. */
   allowance(): { bytes: number; delayMs: number };
   count(bytes: number): void;
-  /** The source's metadata are outdated. */
+  /** Requests the source's metadata again, because they are outdated. */
   refreshSource(): void;
-  /** A cursor has lost its position, or has news for its leader. */
+  /** Contacts the local leaders soon, because a cursor has lost its position or has something new to report. */
   callLeaders(): void;
   /** `endOffset` is the local log end that the decision is based on. */
   stop(cursor: Cursor, stop: MirrorStop, endOffset: number): void;

@@ -13,7 +13,10 @@ import { SOURCE_TIMEOUT_MS } from "../source/source";
 import { FETCH_CONNECTIONS } from "./fetch-limits";
 import { WriteConnections } from "./write-connections";
 
-/** A leader is asked again after this long, since it may have been replaced without knowing it. */
+/**
+ * The longest wait at one local leader. The call is then repeated, because that leader may have been replaced without knowing
+ * it.
+ */
 const AWAIT_MS = 2_000;
 const RETRY_MS = 50;
 
@@ -56,7 +59,7 @@ export class Forwarder {
     return atSource?.topicId === sourceTopicId ? (atSource.partitions[partition]?.leaderId ?? -1) : -1;
   }
 
-  /** Resolves with the requests that it has begun. */
+  /** Starts a Produce request to each leader at the source, and resolves with these requests without awaiting them. */
   async #send(writes: readonly Write[], options: ForwardOptions & { endMs: number }): Promise<Promise<void>[]> {
     const { source, local } = this.session;
     const isLate = () => local.context.clock.monotonicMs() >= options.endMs;

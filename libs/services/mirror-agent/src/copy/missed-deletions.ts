@@ -5,7 +5,7 @@ import type { LocalCluster } from "../local-cluster";
 import type { Cursor } from "./cursor";
 
 const KAFKA_DEFAULT_MS = 86_400_000;
-/** Below this, every restart would stop the partition. */
+/** The lower limit for the retention. With a shorter one, every restart would stop the partition. */
 const SHORTEST_MS = 60_000;
 
 /** Returns how long the source keeps tombstones and transaction markers; undefined unless it compacts the topic. */

@@ -15,7 +15,10 @@ const describeProducers = callOf(
   readDescribeProducersResponse,
 );
 
-/** With a retention, the source may also have deleted unprocessed records. */
+/**
+ * Whether only the application deletes the topic's records. With a retention limit, the source may also delete unprocessed
+ * ones.
+ */
 export function isPurged(image: MetadataImage, { topic, topicId }: NamedPartition): boolean {
   if (!isRepartitionTopic(topic)) return false;
   const retentionMs = Number(copiedConfigsOf(image, topicId)["retention.ms"]);

@@ -32,7 +32,7 @@ export class ResponseBuffers {
     return this.#spare.pop() ?? Buffer.allocUnsafeSlow(this.#sizeBytes);
   }
 
-  /** Nothing may read the buffer afterwards. Giving it back is optional. */
+  /** Gives a buffer back for reuse, which is optional. Nothing may read the buffer afterwards. */
   give(buffer: Uint8Array | undefined): void {
     if (buffer?.length === this.#sizeBytes) this.#spare.push(buffer);
   }

@@ -25,6 +25,8 @@ export class WriteConnections {
 
   #leastBusy(): number {
     const least = Math.min(...this.#loads);
-    return least > 0 && this.#loads.length < CONNECTIONS_MAX ? this.#loads.push(0) - 1 : this.#loads.indexOf(least);
+    if (least === 0 || this.#loads.length >= CONNECTIONS_MAX) return this.#loads.indexOf(least);
+    this.#loads.push(0);
+    return this.#loads.length - 1;
   }
 }

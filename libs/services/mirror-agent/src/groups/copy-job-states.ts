@@ -1,4 +1,5 @@
-// One delayed job holds a share group's start offset back, so the jobs after it would run again without their states.
+// Copies the states of a share group's jobs between the clusters. One delayed job holds a share group's start offset back, so
+// the jobs after it would run again without their states.
 import { KafkaError, type KafkaErrorCode, kafkaErrorName, type Uuid } from "@moldau/base";
 import type { ProtocolCall } from "@moldau/client";
 import type { MirrorNote } from "@moldau/extensions";
@@ -36,7 +37,7 @@ export type FinishedJobs = Readonly<Record<"source" | "local", number>>;
 /** The sources that have denied the last read. Release 0.4 requires ClusterAction for it. */
 const denying = new WeakSet<Source>();
 
-/** Call it after the start offset of the partition has been copied. */
+/** Copies the job states of one partition from the source. Call it after the partition's start offset has been copied. */
 export async function copyJobStates(
   session: Session,
   group: { groupId: string; entry: MirroredGroup },
@@ -49,7 +50,8 @@ export async function copyJobStates(
   const there = await states.source.read().catch((error: unknown) => {
     if (!(error instanceof MirrorError && error.code === KafkaError.CLUSTER_AUTHORIZATION_FAILED)) throw error;
   });
-  denying[there ? "delete" : "add"](source);
+  if (there) denying.delete(source);
+  else denying.add(source);
   const { needsReset, written } = planJobStates(
     { source: there?.ranges ?? [], local: here.ranges },
     { startOffset, endOffset },
@@ -64,7 +66,10 @@ export async function copyJobStates(
   await writeLocalOffsets(local, group, { committed: [start], keepFinished: true });
 }
 
-/** Call this for a group that has moved here in a cut-over. Call it after the start offset has been written to the source. */
+/**
+ * Writes the finished jobs of a group that has moved here in a cut-over to the source. Call it after the start offset has been
+ * written to the source.
+ */
 export async function writeFinishedJobsBack(session: Session, groupId: string, start: GroupOffset): Promise<void> {
   const states = statesOf(session, groupId, start);
   const here = await states.local.read();

@@ -24,7 +24,10 @@ export function entryOf({ local, name }: Session, groupId: string): MirroredGrou
   return mirroredGroupOf(local.image, groupId).find(({ mirror }) => mirror === name);
 }
 
-/** Includes the topics that the mirror has not created yet, so that no group moves without its offsets in them. */
+/**
+ * Returns a test for the topics that the mirror copies. It includes those that the mirror has not created yet, so that no group
+ * moves without its offsets in them.
+ */
 export function mirroredTopicsOf({ local: { image }, mirror }: Session): (topic: string) => boolean {
   return (name) => {
     const topic = image.topicsByName.get(name);
@@ -71,7 +74,10 @@ export async function sourceEndsOf({ source }: Session, partitions: readonly Sou
   return (await source.offsets(partitions, "end")).map((end) => (typeof end === "number" ? end : undefined));
 }
 
-/** The offsets whose records have not all arrived. One beyond the source's own end is omitted, since they never will. */
+/**
+ * Returns the offsets that are ahead of the local copy. An offset beyond the source's own end is omitted, because the copy
+ * would never reach it.
+ */
 export async function awaitedOffsets(
   session: Session,
   offsets: readonly GroupOffset[],
@@ -104,7 +110,10 @@ export async function copyOffsets(session: Session, copy: OffsetCopy): Promise<v
     await copyJobStates(session, copy, { start, endOffset: copy.highWatermarkOf(start)! });
 }
 
-/** The source also omits the offsets of topics that it has deleted or hides. Their records stay here, so the offsets do. */
+/**
+ * Returns those of the missing offsets that the source has really deleted. The source also omits the offsets of topics that it
+ * has deleted or hides. The records of such topics stay here, so their offsets stay too.
+ */
 async function deletedAtSource(session: Session, missing: readonly GroupOffset[]): Promise<GroupOffset[]> {
   const { source } = session;
   const candidates = missing.filter((each) => counterpartOf(session, each) !== undefined);

@@ -17,7 +17,7 @@ import { leftBehindNotes } from "../services/service-selection";
 import type { Session } from "../session";
 import { mirroredTopicsOf } from "./copy-offsets";
 
-/** It keeps the entries of the metadata log small. */
+/** This limit keeps the entries of the metadata log small. */
 const CHANGES_PER_CALL = 50;
 
 export async function followWorkloads(session: Session): Promise<MirrorNote[]> {
@@ -36,7 +36,8 @@ export async function followWorkloads(session: Session): Promise<MirrorNote[]> {
     record.groups.some((id) => groups.get(id)?.state === "following");
   const follows = (record: WorkloadRecord) =>
     belongsToSource(record) || record.groups.some((id) => groups.has(id)) || record.outputs.some(isMirrored);
-  // Such a record would expect its workload to run here, and would lack the incidents that it has had at the source.
+  // A local record from before the workload went to the source would expect the workload to run here, and would lack the
+  // incidents that it has had at the source.
   const isOutdated = (record: WorkloadRecord) =>
     !record.isCopy &&
     hasOwnedBefore(mirror) &&

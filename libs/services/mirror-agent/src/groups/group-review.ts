@@ -59,7 +59,10 @@ interface ReviewedGroup extends GroupRef {
 interface Round {
   readonly isFinal: boolean;
   readonly beganMs: number;
-  /** From before the clusters were read, so that a transition that is based on older facts is rejected. */
+  /**
+   * The groups' entries in the metadata from before the clusters were read, so that a transition that is based on older facts
+   * is rejected.
+   */
   readonly entries: ReadonlyMap<string, MirroredGroup>;
   readonly localGroups: LocalGroups;
   readonly findings: Findings;
@@ -80,7 +83,7 @@ export class GroupReview {
     private readonly history?: OffsetHistory,
   ) {}
 
-  /** `isFinal`: a promotion follows. */
+  /** Reviews all groups. `isFinal` marks the last review before a promotion. */
   async all({ isFinal = false } = {}): Promise<Findings> {
     const { session } = this;
     const { source, local } = session;
@@ -105,8 +108,8 @@ export class GroupReview {
   }
 
   /**
-   * Finds out whether the source has begun to use a group since the last periodic review. `onResponse` learns that
-   * before the controller does, with the version of the entry that has to change.
+   * Finds out whether the source has begun to use a group since the last periodic review. `onResponse` receives the result
+   * before the controller has stored it, together with the version of the entry that has to change.
    */
   async one(groupId: string, onResponse: (isInUse: boolean, version: number | undefined) => void): Promise<void> {
     const entry = entryOf(this.session, groupId);

@@ -13,7 +13,7 @@ import { coordinatorError, errorIn, groupCalls, isActiveState, isCommitted, offs
 const TIMEOUT_MS = 10_000;
 const ATTEMPTS_MAX = 20;
 const RETRY_PAUSE_MS = 100;
-/** FENCED_STATE_EPOCH passes if the coordinator has not seen the group's last transition yet. */
+/** The errors to retry. FENCED_STATE_EPOCH is temporary if the coordinator has not seen the group's last transition yet. */
 const TRANSIENT: readonly number[] = [
   KafkaError.FENCED_STATE_EPOCH,
   KafkaError.COORDINATOR_LOAD_IN_PROGRESS,
@@ -176,7 +176,7 @@ async function withRetries(attempt: () => Promise<number>): Promise<void> {
   }
 }
 
-/** A gateway waits for a coordinator as long as a rebalance may take. */
+/** Sends a request with a timeout, because the gateway itself would wait for a coordinator as long as a rebalance may take. */
 function request<Q, S>(local: LocalCluster, call: ProtocolCall<Q, S>, message: NoInfer<Q>, clientId?: string) {
   const late = () => coordinatorError(KafkaError.REQUEST_TIMED_OUT);
   return withinOrThrow(TIMEOUT_MS, local.request(call, message, clientId), late);

@@ -92,12 +92,15 @@ class GroupRequests implements MirroredGroups {
       });
     } finally {
       this.#firstLookUps.delete(lookUp);
-      // Only now, so that members that join at the same time all wait for the result.
+      // The time is noted only after the look-up, so that members that join at the same time all wait for the result.
       this.#noteTime(`${session.name}:${groupId}`);
     }
   }
 
-  /** A source that is only slow may be running the group, whose members here would then read its records again. */
+  /**
+   * Whether the group's first look-up is pending at a reachable source. A slow source may be running the group, whose members
+   * here would then read its records again.
+   */
   #awaitsSource(groupId: string): boolean {
     for (const { session, groupId: id } of this.#firstLookUps) {
       if (id === groupId && session.source.isReachable && isSelected(session, groupId)) return true;
@@ -141,7 +144,7 @@ class GroupRequests implements MirroredGroups {
     await Promise.all((await this.#sessionsOf(groupId)).map(attempt));
   }
 
-  /** A mirror whose session cannot be opened reports that in its status. */
+  /** Returns the sessions of the mirrors that copy the group. Errors are ignored here, because the mirror's status reports them. */
   async #sessionsOf(groupId: string): Promise<Session[]> {
     const all = await this.sessions().catch((): Session[] => []);
     return all.filter((session) => {

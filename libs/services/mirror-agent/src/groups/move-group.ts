@@ -20,7 +20,7 @@ import { readGroupAt } from "./source-groups";
 type Readiness = { obstacle: string } | { wanted: readonly GroupOffset[]; highWatermarkOf: HighWatermarks };
 
 /**
- * One attempt, which resolves with what prevents the move, if anything does. Several gateways may complete the same
+ * Makes one attempt, and resolves with the obstacle if the group cannot move. Several gateways may complete the same
  * move, so one that has crashed delays no other.
  */
 export async function moveGroup(session: Session, groupId: string): Promise<string | undefined> {

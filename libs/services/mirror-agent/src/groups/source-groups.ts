@@ -19,7 +19,7 @@ export interface GroupAtSource {
   readonly usesMirror: boolean;
   /** The mirrored topics that the group uses; undefined for a protocol without topics. */
   readonly topics: readonly string[] | undefined;
-  /** Only those of mirrored topics. */
+  /** The group's offsets in mirrored topics. */
   readonly offsets: readonly GroupOffset[];
 }
 
@@ -54,7 +54,10 @@ export async function listGroupsAt(source: Source, options: MirrorOptions): Prom
   );
 }
 
-/** Each group, or why it is unknown. A group that is not `listed` is looked up, because lists can be incomplete. */
+/**
+ * Returns the state of each group, or the error that prevented reading it. A group that is not `listed` is looked up, because
+ * lists can be incomplete.
+ */
 export async function readGroupsAt(
   source: Source,
   groupIds: readonly string[],
@@ -135,7 +138,7 @@ async function membershipAt({ admin }: Source, groupId: string, type = ""): Prom
   return undefined;
 }
 
-/** Includes the offsets of all topics. */
+/** Reads a group's offsets at the source, including those of topics that are not mirrored. */
 export async function offsetsAt(
   { admin }: Source,
   { groupId, isShareGroup }: GroupRef,

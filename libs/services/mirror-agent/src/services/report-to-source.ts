@@ -6,7 +6,7 @@ import { grantRemedy } from "../access/notes";
 import { MirrorError } from "../mirror-error";
 import type { Session } from "../session";
 
-/** One for each topic of the mirror that has the configurations of connectors. */
+/** Returns one report for each topic of the mirror that has the configurations of connectors. */
 export function standbyReports(image: MetadataImage, { name, options }: Mirror): StandbyReport[] {
   return [...connectConfigTopics(image)].flatMap((topic): StandbyReport[] => {
     const mirrored = mirroredTopicOf(image, image.topicsByName.get(topic)?.id ?? "");
@@ -48,7 +48,7 @@ export async function reportToSource(session: Session): Promise<MirrorNote[]> {
 
 async function send(session: Session, reports: readonly StandbyReport[]): Promise<void> {
   const { local, name, source } = session;
-  // It verifies that the addresses still lead to the source.
+  // This request verifies that the addresses still lead to the source.
   await source.refresh([]);
   for (const report of reports) {
     const { question } = await source.admin.mirror({ action: "report", report });

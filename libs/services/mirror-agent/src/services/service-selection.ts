@@ -16,7 +16,10 @@ import type { LocalCluster } from "../local-cluster";
 import type { Source } from "../source/source";
 import { mirrorsAt, readHandovers } from "../supervise/failback-plan";
 
-/** The pattern for all topics of the service that has this one, if it has a default name. */
+/**
+ * If the topic has a default name of Connect or SQL, returns the pattern for all topics of that service; otherwise the name
+ * itself.
+ */
 function familyOf(topic: string): string {
   return topic.replace(/^(_moldau-connect-).*|^(_moldau-sql-.*-)commands$/, "$1$2*");
 }

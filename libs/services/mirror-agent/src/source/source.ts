@@ -28,7 +28,7 @@ export interface SourcePartition {
   readonly partition: number;
 }
 
-/** The timestamps with which ListOffsets returns the ends of a log. */
+/** The `[timestamp, isolationLevel]` with which ListOffsets returns each end of a log. */
 const ENDS = { start: [-2, 0], end: [-1, 0], stable: [-1, 1] } as const;
 
 /** The cluster that a mirror copies. */
@@ -50,7 +50,7 @@ export class Source {
     this.clusterId = clusterId;
   }
 
-  /** Makes no request. Later ones fail if the cluster does not have `clusterId`. */
+  /** Creates the client without connecting. Later requests fail if the cluster does not have `clusterId`. */
   static async open(source: MirrorSource, clusterId = ""): Promise<Source> {
     const settings = await connectionSettingsOf(source);
     const { bootstrap } = source;

@@ -1,4 +1,4 @@
-// Reads single places of a partition in both clusters.
+// Reads the batches at a given offset of a partition, in either cluster, and compares them.
 import { KafkaError, kafkaErrorName } from "@moldau/base";
 import { isCopyOf } from "@moldau/mirror";
 import { type BatchHeader, HEADER_BYTES, readBatchHeader } from "@moldau/record-batch";
@@ -17,7 +17,7 @@ interface Read {
 
 const NOTHING = new Uint8Array(0);
 
-/** @throws MirrorError with a retriable code */
+/** Returns a leader's result if it has no error. @throws MirrorError, with a retriable code unless the records are damaged */
 export function succeeded<T extends { errorCode: number }>(result: T | undefined): T {
   if (result?.errorCode === KafkaError.NONE) return result;
   if (result?.errorCode === KafkaError.CORRUPT_MESSAGE)

@@ -101,12 +101,12 @@ export class TopicFollower {
       // A topic that is being saved prevents a promotion by its state.
       const { image } = this.session.local;
       const isSaving = mirroredTopicOf(image, image.topicsByName.get(topic.name)?.id ?? "")?.state === "saving";
-      const isPassing = isSaving && error instanceof MirrorError && error.code === KafkaError.LEADER_NOT_AVAILABLE;
-      outcome.failures.push(isPassing ? asInfo(note) : note);
+      const isTemporary = isSaving && error instanceof MirrorError && error.code === KafkaError.LEADER_NOT_AVAILABLE;
+      outcome.failures.push(isTemporary ? asInfo(note) : note);
     }
   }
 
-  /** Returns false if a topic of this cluster is in the way. */
+  /** Creates or updates the copy of one topic. Returns false if a local topic of the same name prevents that. */
   async #followOne(atSource: SourceTopic, handovers: Outcome["handovers"]): Promise<boolean> {
     const { local, name, mirror } = this.session;
     const topic = local.image.topicsByName.get(atSource.name);
@@ -156,7 +156,10 @@ export class TopicFollower {
     await saveRecords(this.session, { topic, atSource, handovers, copyIs: "at-source" });
   }
 
-  /** The logs part at the latest takeover, which is the source's if it has failed back in the meantime. */
+  /**
+   * Returns a topic to standby. The logs diverge at the latest takeover, which is the source's if the source has failed back
+   * meanwhile.
+   */
   async #return(topic: TopicImage, atSource: SourceTopic, all: Outcome["handovers"]): Promise<void> {
     const own = partitionsOf(topic).flatMap((partition) => handoverOf(this.session.local.image, partition) ?? []);
     const theirs = (await all().catch(unlessDenied))?.get(topic.id) ?? [];

@@ -1,4 +1,4 @@
-// After a takeover: the records of the source that this cluster lacks.
+// After a takeover, finds the records of the source that this cluster lacks.
 import { countText, isSetAsideTopic, KafkaError } from "@moldau/base";
 import type { MirrorNote } from "@moldau/extensions";
 import { handoverOf, isFollowing, isOwnProducerId, type TopicOfMirror, topicsOfMirror } from "@moldau/metadata";
@@ -70,7 +70,7 @@ async function notesOnNewPartitions(
   });
 }
 
-/** A failback recreates topics too, but with this cluster's records. */
+/** Reports a topic that the source has recreated, unless a failback has recreated it with this cluster's records. */
 async function notesOnRecreated(
   session: Session,
   { topic, mirrored: { sealId } }: TopicOfMirror,

@@ -105,7 +105,7 @@ class Drain {
     private readonly terms: { beganMs: number; isForced: boolean },
   ) {}
 
-  /** Returns why it has not ended. */
+  /** Stops the drain, and returns why it has not completed. */
   giveUp(): string[] {
     this.#isOver = true;
     return [this.#reason];

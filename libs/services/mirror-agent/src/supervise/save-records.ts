@@ -23,20 +23,20 @@ import type { Session } from "../session";
 import { differsAt, readAtSource, readHere, succeeded } from "./compare-logs";
 import { truncateTopic } from "./truncate-topic";
 
-/** Their offsets are part of one value in the metadata. */
+/** A topic with more partitions is replaced instead of truncated, because all truncation offsets are one value in the metadata. */
 const TRUNCATED_PARTITIONS_MAX = 1_500;
 /** Services check every 5 seconds whether they are on a standby. */
 const SERVICE_STOP_MS = 12_000;
 /** A transaction with the default timeout of a minute has been aborted by then. */
 const TRANSACTION_END_MS = 90_000;
-/** The records may be only in the bucket. */
+/** How long a read waits for records that may first have to be downloaded from the bucket. */
 const DOWNLOAD_MS = 2_000;
 const SAMPLE_BYTES = 64 * 1024;
 
 interface Range {
   readonly from: number;
   readonly to: number;
-  /** Where the logs part; undefined if they have nothing in common. */
+  /** The offset at which the two logs diverge; undefined if they have nothing in common. */
   readonly commonEnd: number | undefined;
 }
 
@@ -223,7 +223,7 @@ async function unmirroredRanges(
     const epochEnd = succeeded(ends[i]).endOffset;
     // Later epochs prove nothing, because both clusters may have used them.
     const commonEnd = Math.min(endOffset, to, epochEnd < 0 ? Infinity : epochEnd);
-    // Where such logs part is unknown, so all records are saved.
+    // If the logs differ even before `commonEnd`, the point of divergence is unknown, so all records are saved.
     const differs =
       (await differsAt(session, partitions[i]!, { offset: commonEnd - 1, copyIs })) ||
       (commonEnd === logStartOffset && (await isWithinBatch(session, partitions[i]!, commonEnd)));

@@ -27,7 +27,7 @@ export async function followDeletions({ local, name, mirror }: Session): Promise
   }
 }
 
-/** Makes way for the source's new topic by saving the kept copy of its old one. False if that is in use here. */
+/** Makes way for the source's new topic by saving the kept copy of its old one. Returns false if that copy is in use here. */
 export async function followRecreated(
   { local, name, mirror }: Session,
   topic: TopicImage,

@@ -76,7 +76,10 @@ export class Supervisor {
       every(RARELY * intervalMs, () => this.#whileCopying("schemas", schemas)),
       every(intervalMs, async () => (session.source.isReachable ? this.#note("handover", lateWrites) : undefined)),
     ];
-    const handovers = every(STEP_RETRY_MS, async () => void ((await recordHandovers(session)) && handovers.wake()), 50);
+    const recordUntilDone = async (): Promise<void> => {
+      if (await recordHandovers(session)) handovers.wake();
+    };
+    const handovers = every(STEP_RETRY_MS, recordUntilDone, 50);
     this.#steps = [
       every(STEP_RETRY_MS, () => this.#promote()),
       handovers,
@@ -122,17 +125,23 @@ export class Supervisor {
       await source.refresh([]).catch(() => undefined);
     }
     let names: string[] = [];
-    if (isFollowing(mirror)) await this.#note("source", async () => ((names = await this.#listTopics()), []));
+    if (isFollowing(mirror)) {
+      await this.#note("source", async () => {
+        names = await this.#listTopics();
+        return [];
+      });
+    }
     await this.#whileCopying("topics", () => this.#followTopics(names));
   }
 
-  /** The notes of these tasks mean nothing after a takeover. */
+  /** Runs a task only while the mirror is copying. After a takeover it clears the task's notes, which no longer apply. */
   async #whileCopying(task: MirrorTask, run: Task): Promise<void> {
     const { mirror, source } = this.session;
     if (!isFollowing(mirror)) return this.#note(task, async () => []);
     if (!mirror.isPaused && mirror.phase !== "draining" && source.isReachable) await this.#note(task, run);
   }
 
+  /** Runs a task, and stores its notes, or a note about its failure, in the metadata if they have changed. */
   async #note(task: MirrorTask, run: Task): Promise<void> {
     const { local, name, signal, source } = this.session;
     const notes = await run().catch((error: unknown): MirrorNote[] | undefined => {

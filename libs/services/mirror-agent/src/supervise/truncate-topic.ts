@@ -54,7 +54,7 @@ export async function truncateTopic(session: Session, topicId: Uuid, atSource: S
     sourceTopicId === atSource.sourceTopicId &&
     diverged.every(({ leader }) => leader !== NO_NODE) &&
     nodeIds.every((nodeId) => isActive(image.brokers.get(nodeId)));
-  // A follower that went first would fetch the records again.
+  // Leaders are truncated first, because a follower that was truncated before its leader would fetch the records again.
   if (isPossible && (await truncate("leaders")) && (await truncate("followers"))) {
     const partitionEpochs = partitions.map(({ partitionEpoch }) => partitionEpoch);
     await local.change(name, { kind: "adopt-topic", topicId, partitionEpochs });

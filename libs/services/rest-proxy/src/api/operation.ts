@@ -26,7 +26,7 @@ export interface RequestContext<Body = unknown> extends Exchange {
 /** A route and its OpenAPI description. */
 export interface Operation<Body = unknown, Result = unknown> {
   readonly method: Method;
-  /** `/topics/{topic_name}` */
+  /** The path in OpenAPI's notation, such as `/topics/{topic_name}`. */
   readonly path: string;
   readonly summary: string;
   /** Parameters and their meaning. */

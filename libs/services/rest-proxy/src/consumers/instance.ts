@@ -134,7 +134,7 @@ export class Instance {
     this.consumer = this.connect();
   }
 
-  /** Partitions that stay keep their position. */
+  /** Replaces the assignment. Partitions that stay assigned keep their position. */
   async assign(partitions: readonly TopicPartitionName[]): Promise<void> {
     if (this.topics !== undefined) throw bothWays();
     await this.giveBack();
@@ -176,10 +176,13 @@ export class Instance {
     }
     await this.commitIfAutomatic();
     await this.fill(read);
-    // A rebalance replaces the list.
+    // `delivered` uses this list instead of `this.held`, which a rebalance may replace meanwhile.
     const { held } = this;
     let bytes = 0;
-    const beyond = held.findIndex((record) => (bytes += bytesOf(record)) > read.bytesMax);
+    const beyond = held.findIndex((record) => {
+      bytes += bytesOf(record);
+      return bytes > read.bytesMax;
+    });
     return {
       records: held.slice(0, beyond < 0 ? held.length : Math.max(1, beyond)),
       delivered: (count) => this.life.onDelivered(held.splice(0, count).length),
@@ -207,7 +210,7 @@ export class Instance {
       const isFull = bytes >= bytesMax || this.held.length >= READ_RECORDS_MAX;
       const isEnough = isFull || (this.held.length > 0 && bytes >= this.settings.bytesMin);
       const leftMs = isEnough ? 0 : Math.max(0, deadlineMs - performance.now());
-      // Also when it is full: a member takes part in a rebalance only while it polls.
+      // The consumer polls even when the response is full, because a member takes part in a rebalance only while it polls.
       const records = await this.consumer.poll(Math.min(leftMs, POLL_MS), isFull ? 0 : POLL_RECORDS_MAX);
       this.held.push(...records);
       if (records.length === 0 && leftMs === 0) return;

@@ -40,7 +40,7 @@ export class PeerProxies {
 
   constructor(
     private readonly options: PeerOptions & { secret: string },
-    private readonly means: PeerDependencies,
+    private readonly dependencies: PeerDependencies,
   ) {
     this.groupId = options.groupId ?? DEFAULT_GROUP_ID;
   }
@@ -75,17 +75,17 @@ export class PeerProxies {
     const others = (await this.members()).filter((url) => url !== this.options.url);
     let failure: Error | undefined;
     return new Promise((resolve) => {
-      const ctx = others.map((url) =>
+      const queries = others.map((url) =>
         this.has(url, key).then(
           (isOwner) => isOwner && resolve({ owner: url }),
           (error: Error) => (failure = error),
         ),
       );
-      void Promise.all(ctx).then(() => resolve({ failure }));
+      void Promise.all(queries).then(() => resolve({ failure }));
     });
   }
 
-  /** False if no proxy has the instance. */
+  /** Forwards a request to the instance's owner. Returns false if no proxy has the instance. */
   async forward(key: string, call: Exchange, body: Buffer): Promise<boolean> {
     const last = this.owners.get(key);
     const isStillThere = last !== undefined && (await this.has(last, key).catch(() => false));
@@ -97,19 +97,19 @@ export class PeerProxies {
     }
     if (owner === undefined) return false;
     this.owners.set(key, owner);
-    await this.means.forwarder.forward(call, { to: owner, body, timeoutMs: 2 * READ_WAIT_MS_MAX });
+    await this.dependencies.forwarder.forward(call, { to: owner, body, timeoutMs: 2 * READ_WAIT_MS_MAX });
     return true;
   }
 
   async close(): Promise<void> {
     this.isClosed = true;
-    this.means.forwarder.close();
+    this.dependencies.forwarder.close();
     await this.member?.close();
   }
 
   private async has(url: string, key: string): Promise<boolean> {
     const nonce = randomUUID();
-    const { status, text } = await this.means.forwarder.get(
+    const { status, text } = await this.dependencies.forwarder.get(
       `${url}${OWNER_PATH}/${key}?nonce=${nonce}`,
       PEER_TIMEOUT_MS,
     );
@@ -119,7 +119,7 @@ export class PeerProxies {
   }
 
   private async members(): Promise<string[]> {
-    const [group] = await this.means.admin.describeGroups([this.groupId]).catch((error: Error) => {
+    const [group] = await this.dependencies.admin.describeGroups([this.groupId]).catch((error: Error) => {
       throw this.unusable(error);
     });
     const urls = new Set<string>();
@@ -132,7 +132,7 @@ export class PeerProxies {
 
   private startMember(clientId: string): Consumer {
     const { groupId } = this;
-    const member = createConsumer({ ...this.means.client, clientId, groupId, sessionTimeoutMs: SESSION_MS });
+    const member = createConsumer({ ...this.dependencies.client, clientId, groupId, sessionTimeoutMs: SESSION_MS });
     const stay = async (): Promise<void> => {
       await member.subscribe([]);
       while (!this.isClosed) {
@@ -149,7 +149,7 @@ export class PeerProxies {
   /** The secret may be a password, and signatures are public: scrypt makes guessing expensive. */
   private async deriveKey(): Promise<Buffer> {
     try {
-      const { clusterId } = await this.means.admin.describeCluster();
+      const { clusterId } = await this.dependencies.admin.describeCluster();
       return (await promisify(scrypt)(this.options.secret, `${clusterId} ${this.groupId}`, 32)) as Buffer;
     } catch (error) {
       this.key = undefined;
@@ -157,7 +157,7 @@ export class PeerProxies {
     }
   }
 
-  /** Not 401 or 403, because the caller's own credentials are valid. */
+  /** Returns an error with status 503 instead of 401 or 403, because the caller's own credentials are valid. */
   private unusable(cause: Error | undefined): HttpError {
     const isDenied = cause instanceof KafkaClientError && cause.code === KafkaError.GROUP_AUTHORIZATION_FAILED;
     const remedy = "allow its user to read that group, or set moldau.peers.enable=false for a single proxy";

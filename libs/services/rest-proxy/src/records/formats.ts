@@ -15,7 +15,7 @@ export const plainEncoders = {
   STRING: (json) => fromText(stringOf(json)),
 } satisfies Record<string, Encode>;
 
-/** Null and an absent field are no key, or a tombstone, in every format. `where` is for the error. */
+/** Encodes a key or value. In every format, null or an absent field gives a null key or a tombstone. `where` is for the error. */
 export function encoded(json: string | undefined, encode: Encode, where: string): Uint8Array | null {
   try {
     return json === undefined || json === "null" ? null : encode(json);
@@ -29,7 +29,7 @@ function fromText(text: string): Uint8Array {
   throw new HttpError(400, "the string has a lone surrogate, which UTF-8 cannot encode; use the BINARY format");
 }
 
-/** Node's own decoder skips what it does not understand. */
+/** Validates the text first, because Node's decoder silently skips invalid characters. */
 function fromBase64(text: string): Uint8Array {
   const digits = text.replace(/==?$/, "");
   if (digits.length % 4 !== 1 && !/[^A-Za-z0-9+/]/.test(digits)) return Buffer.from(digits, "base64");

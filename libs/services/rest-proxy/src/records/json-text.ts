@@ -7,11 +7,15 @@ export function partsOf(json: string): string[] {
   let depth = 0;
   let start = 0;
   for (let i = 0; i < json.length; i++) {
-    const sign = json[i];
-    if (sign === '"') i = closingQuote(json, i);
-    else if (sign === "{" || sign === "[") {
+    const char = json[i];
+    if (char === '"') i = closingQuote(json, i);
+    else if (char === "{" || char === "[") {
       if (depth++ === 0) start = i + 1;
-    } else if (sign === "}" || sign === "]" ? --depth === 0 : depth === 1 && (sign === "," || sign === ":")) {
+    } else {
+      const isClosing = char === "}" || char === "]";
+      if (isClosing) depth--;
+      const endsPart = isClosing ? depth === 0 : depth === 1 && (char === "," || char === ":");
+      if (!endsPart) continue;
       const part = json.slice(start, i).trim();
       if (part !== "") parts.push(part);
       start = i + 1;
@@ -28,7 +32,7 @@ export function fieldsOf(json: string): Map<string, string> {
   return fields;
 }
 
-/** Without blanks, so that a key goes to one partition however it was laid out. */
+/** Removes the whitespace outside of strings, so that a key goes to the same partition however it was formatted. */
 export function compact(json: string): string {
   let result = "";
   let start = 0;

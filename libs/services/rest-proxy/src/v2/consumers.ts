@@ -17,7 +17,7 @@ const TOPICS_MAX = 1_000;
 
 const place = { topic: name, partition: index };
 const partitions = strictObject({ partitions: Type.Array(Type.Object(place)) });
-/** Open, so that a caller can send back a record as it got it. */
+/** Additional fields are allowed, so that a caller can send back a record as it received it. */
 const offsets = Type.Array(Type.Object({ ...place, offset, metadata: nullish(text) }));
 const timestamps = Type.Array(Type.Object({ ...place, timestamp: text }));
 
@@ -173,7 +173,7 @@ export const consumerOperations = [
   ),
 ];
 
-/** Looked up now and not at the next read, which would skip what is written until then. */
+/** Looks the offsets up immediately. A lookup at the next read would skip what is written until then. */
 async function positionsAt(
   time: number | "earliest" | "latest",
   wanted: readonly TopicPartitionName[],

@@ -5,7 +5,7 @@ import { configValue, name, text } from "../api/fields";
 import type { InstanceSettings } from "../consumers/instance";
 import { formats } from "./media-types";
 
-/** Open, since clients send the keys of other proxies too. Source: CreateConsumerInstanceRequest. */
+/** Additional fields are allowed, because clients send the keys of other proxies too. Source: CreateConsumerInstanceRequest. */
 export const instanceRequest = Type.Object({
   id: nullish(name),
   name: nullish(name),

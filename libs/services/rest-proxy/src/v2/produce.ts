@@ -81,7 +81,7 @@ async function produce(ctx: Request, partition?: number): Promise<Static<typeof 
   const result = { offsets, key_schema_id: keys.id ?? null, value_schema_id: values.id ?? null };
   const [first] = failures;
   if (first === undefined) return result;
-  // Kafka has one error for both.
+  // Kafka has the same error for a missing topic and a missing partition.
   const lacksPartition = first.code === Code.NO_TOPIC && (await topicOf(ctx).catch(() => undefined)) !== undefined;
   return Reply.json(first.status, {
     error_code: lacksPartition ? Code.NO_PARTITION : first.code,
@@ -90,7 +90,7 @@ async function produce(ctx: Request, partition?: number): Promise<Static<typeof 
   });
 }
 
-/** Clients know four codes for a single record. */
+/** Reduces an error to one of the four codes that clients know for a single record. */
 function recordCodeOf({ code }: HttpError): number {
   return [Code.UNAUTHENTICATED, Code.UNAUTHORIZED, Code.KAFKA_RETRIABLE].find((each) => each === code) ?? Code.KAFKA;
 }

@@ -38,7 +38,7 @@ export async function sendRecords(instance: Instance, ctx: RequestContext): Prom
       if (length > EXPANSION_MAX * limits.readBytesMax) break;
     }
   } catch (error) {
-    // The records before it are delivered; the next read meets it again.
+    // The records before the unreadable one are delivered, and the next read reports the error.
     if (texts.length === 0) throw error;
   }
   response.setHeader("content-type", mediaTypeOf(format)).setHeader("cache-control", "no-store");

@@ -36,7 +36,7 @@ const fields = {
   permission: stringEnum(permissions),
 };
 const newAcl = strictObject(fields);
-/** Not open: a misspelt parameter would delete more than was meant. */
+/** Unknown parameters are rejected, because a misspelled one would delete more than was meant. */
 const filter = strictObject({
   resource_type: nullish(stringEnum([...resourceTypes, "ANY"])),
   resource_name: nullish(text),

@@ -140,7 +140,7 @@ function operationsOf(
   ];
 }
 
-/** Null resets a key. */
+/** Converts the request's changes to the client's form, in which null resets a key. */
 function changesOf(changes: readonly Static<typeof change>[]): Record<string, string | null> {
   return Object.fromEntries(
     changes.map(({ name: key, value = null, operation: kind }) => {
@@ -174,7 +174,10 @@ async function entriesOf({ clients }: RequestContext, owner: ConfigResourceName)
   return entries.map((entry) => ({ owner: owner.name, ...entry })).sort((a, b) => (a.name < b.name ? -1 : 1));
 }
 
-/** Without topics that are deleted meanwhile, or whose configuration the caller may not see. */
+/**
+ * Returns the configurations of all topics. It omits topics that are deleted meanwhile, or whose configuration the caller may
+ * not see.
+ */
 async function entriesOfAllTopics(ctx: RequestContext): Promise<Entry[]> {
   const topics = (await ctx.clients.admin.listTopics()).filter(({ internal }) => !internal);
   const skip = (error: unknown): Entry[] => {

@@ -18,7 +18,7 @@ export const BROKER = `${CLUSTER}/brokers/{broker_id}`;
 
 export const link = strictObject({ related: text });
 
-/** Where a resource is. */
+/** The URL and the resource name (CRN) of a resource. */
 export class Address {
   private constructor(
     readonly clusterId: string,
@@ -39,7 +39,7 @@ export class Address {
     return new Address(this.clusterId, `${this.url}/${kind}s/${encodeURIComponent(id)}`, `${this.crn}/${kind}=${id}`);
   }
 
-  /** The only one of its kind. */
+  /** The address of a child that is the only one of its kind, and therefore has no id. */
   part(name: string): Address {
     return new Address(this.clusterId, `${this.url}/${name}`, `${this.crn}/${name}`);
   }

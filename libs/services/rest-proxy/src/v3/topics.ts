@@ -146,8 +146,8 @@ function assignmentsOf(body: Static<typeof newTopic>): number[][] {
 }
 
 /**
- * Brokers learn of a change shortly after the controller. The change has succeeded even if the caller may not describe
- * the topic.
+ * Waits briefly until the metadata show a change, because brokers learn of it after the controller. The change has succeeded
+ * even if the caller may not describe the topic.
  */
 async function onceKnown(ctx: RequestContext, expected: Topic): Promise<Topic> {
   for (let look = 0; look < LOOKS_MAX; look++) {

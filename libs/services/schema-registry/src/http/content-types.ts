@@ -2,9 +2,9 @@ import type { IncomingMessage } from "node:http";
 import { HttpError } from "@moldau/services-kit";
 
 export const CONTENT_TYPE = "application/vnd.schemaregistry.v1+json";
-/** The preferred one first. */
+/** The content types of responses, in order of preference. */
 const offered = [CONTENT_TYPE, "application/vnd.schemaregistry+json", "application/json"];
-/** The last is what `curl -d` sends. */
+/** The accepted content types of requests. `curl -d` sends the last one. */
 const understood = [...offered, "", "application/octet-stream", "application/x-www-form-urlencoded"];
 
 const essenceOf = (type: string): string => type.split(";", 1)[0]!.trim().toLowerCase().replace(/^\*.*/, "*");

@@ -27,7 +27,10 @@ const BODY_BYTES_MAX = 4 * 1024 * 1024;
 const HELD_BYTES_MAX = 128 * 1024 * 1024;
 /** The part of that limit which one tenant can use. */
 const TENANT_HELD_BYTES_MAX = HELD_BYTES_MAX / 4;
-/** Always taken: the number of connections bounds these, and large ones must not keep them out. */
+/**
+ * Bodies up to this size are always accepted, so that large ones cannot keep them out. The connection limit bounds their
+ * memory.
+ */
 const SMALL_BODY_BYTES = 16 * 1024;
 
 interface Call {
@@ -126,7 +129,7 @@ export class Dispatcher {
     }
   }
 
-  /** `prefix`: the audit log has full names. */
+  /** Authorizes and runs a route. `prefix` is the tenant's, because the audit log has full names. */
   private async handle({ route, exchange, caller, body }: Call, source: Source, prefix = ""): Promise<unknown> {
     const ctx = new RequestContext(source, exchange, body, route.alias);
     if (route.permission !== "authenticated") await ctx.permissions.require(route.permission, [ctx.subject]);

@@ -128,7 +128,7 @@ export class RequestContext {
     );
   }
 
-  /** Whether soft-deleted things count. */
+  /** Whether the request includes soft-deleted entries. */
   get deleted(): boolean {
     return this.flag("deleted");
   }
@@ -156,7 +156,7 @@ export class RequestContext {
   }
 }
 
-/** `name`, `.name` or `:.name:`. */
+/** Returns the subject prefix of a context, whose name may be written as `name`, `.name` or `:.name:`. */
 export function scopeNamed(context: string): string {
   const name = /^:?\.?([^:]*):?$/.exec(context)?.[1];
   if (name === undefined) throw new HttpError(400, "the name of a context cannot contain a colon");

@@ -41,10 +41,10 @@ export const associationRoutes = [
   }),
   route(`DELETE ${RESOURCE}`, "authenticated", (ctx) =>
     ctx.exclusively((commit) => {
-      const going = ctx.schemas.associations({ resourceId: ctx.params["resource"], ...filterOf(ctx) });
-      if (going.length === 0)
+      const toRemove = ctx.schemas.associations({ resourceId: ctx.params["resource"], ...filterOf(ctx) });
+      if (toRemove.length === 0)
         throw new RegistryError(Code.associationNotFound, "this resource has no such association");
-      return remove(ctx, commit, going, ctx.flag("cascadeLifecycle"));
+      return remove(ctx, commit, toRemove, ctx.flag("cascadeLifecycle"));
     }),
   ),
   route("POST /associations::batchGet", "authenticated", (ctx) => batch(ctx, (request) => get(ctx, request))),
@@ -130,17 +130,17 @@ async function put(
 async function remove(
   ctx: RequestContext,
   commit: Commit,
-  going: readonly Association[],
+  toRemove: readonly Association[],
   cascade: boolean,
 ): Promise<void> {
   const { schemas, permissions } = ctx;
-  await permissions.require("alter-configs", going.map(topicSubjectOf));
+  await permissions.require("alter-configs", toRemove.map(topicSubjectOf));
   await permissions.require(
     "delete",
-    going.flatMap(({ lifecycle, subject }) => (cascade && lifecycle === "STRONG" ? subject : [])),
+    toRemove.flatMap(({ lifecycle, subject }) => (cascade && lifecycle === "STRONG" ? subject : [])),
   );
-  for (const each of going) dissociate(schemas, each, cascade);
-  if (!ctx.flag("dryRun")) for (const each of going) await commit(dissociate(schemas, each, cascade));
+  for (const each of toRemove) dissociate(schemas, each, cascade);
+  if (!ctx.flag("dryRun")) for (const each of toRemove) await commit(dissociate(schemas, each, cascade));
 }
 
 async function mutate(ctx: RequestContext, commit: Commit, request: unknown) {
@@ -150,8 +150,8 @@ async function mutate(ctx: RequestContext, commit: Commit, request: unknown) {
   const made: Associated[] = [];
   for (const entry of resource.associations) {
     if (entry.opType === "DELETE") {
-      const going = ctx.schemas.associations({ resourceId, associationTypes: [entry.associationType ?? "value"] });
-      await remove(ctx, commit, going, entry.cascadeLifecycle ?? false);
+      const toRemove = ctx.schemas.associations({ resourceId, associationTypes: [entry.associationType ?? "value"] });
+      await remove(ctx, commit, toRemove, entry.cascadeLifecycle ?? false);
     } else made.push(...(await put(ctx, commit, { resource, isCreate: entry.opType === "CREATE" }, [entry])));
   }
   const now = ctx.flag("dryRun") ? [] : await visible(ctx, { resourceId });

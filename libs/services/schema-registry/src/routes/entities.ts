@@ -50,7 +50,10 @@ export async function schemaRequestOf(ctx: RequestContext): Promise<SchemaReques
   return request;
 }
 
-/** A reference shows what it names, in messages and in resolved schemas, and keeps it from being deleted. */
+/**
+ * Requires Describe on the referenced subjects. A reference reveals its schema in error messages and in resolved schemas, and
+ * keeps that schema from being deleted.
+ */
 export function requireReferences(
   { permissions }: RequestContext,
   { subject, references = [] }: Pick<SchemaRequest, "subject" | "references">,

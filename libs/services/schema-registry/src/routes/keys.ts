@@ -1,4 +1,4 @@
-// Source: DekRegistryResource.java.
+// The routes for key encryption keys (KEKs) and data encryption keys (DEKs). Source: DekRegistryResource.java.
 import {
   createDek,
   createKek,
@@ -55,7 +55,7 @@ const routes = [
     return ctx.page(ctx.store.keys.deksOf(filterOf(ctx)).map(({ version }) => version));
   }),
   ...["", "/versions/:version"].flatMap((version) => [
-    // Without a version it is the first: records that were encrypted without rotation name none.
+    // The default version is 1, because records that were encrypted without key rotation name no version.
     route(`GET ${DEK}${version}`, "describe", (ctx) => ctx.store.keys.findDeks({ version: 1, ...filterOf(ctx) })[0]),
     route(`DELETE ${DEK}${version}`, "delete", (ctx) =>
       change(ctx, (keys) => deleteDeks(keys, filterOf(ctx), ctx.flag("permanent"))),

@@ -28,7 +28,7 @@ const VERSION = `${SUBJECT}/versions/:version`;
 export const subjectRoutes = [
   route("GET /subjects", "authenticated", listSubjects),
   route(`POST ${SUBJECT}`, "describe", async (ctx) => {
-    const options = { deleted: ctx.deleted, subjects: await placesOf(ctx) };
+    const options = { deleted: ctx.deleted, subjects: await candidateSubjects(ctx) };
     return entityOf(ctx, lookUp(ctx.schemas, await schemaRequestOf(ctx), options));
   }),
   route(`DELETE ${SUBJECT}`, "delete", (ctx) =>
@@ -98,8 +98,11 @@ function latestWithMetadata(ctx: RequestContext) {
   return entityOf(ctx, found);
 }
 
-/** The subject, and its namesakes in other contexts that the caller may see. */
-async function placesOf({ schemas, permissions, subject }: RequestContext): Promise<string[]> {
+/**
+ * Returns the subject and the subjects of the same name in other contexts, as far as they exist and the caller may describe
+ * them.
+ */
+async function candidateSubjects({ schemas, permissions, subject }: RequestContext): Promise<string[]> {
   return [
     ...(await permissions.visible(
       schemas.candidatesFor(subject).filter((each) => schemas.has(each, { deleted: true })),
@@ -109,7 +112,7 @@ async function placesOf({ schemas, permissions, subject }: RequestContext): Prom
 
 async function findVersion(ctx: RequestContext, deleted = ctx.deleted): Promise<RegisteredSchema> {
   const { schemas, subject, version } = ctx;
-  const place = (await placesOf(ctx)).find((each) => schemas.get(each, version, { deleted }));
+  const place = (await candidateSubjects(ctx)).find((each) => schemas.get(each, version, { deleted }));
   return schemas.find(place ?? subject, version, { deleted });
 }
 

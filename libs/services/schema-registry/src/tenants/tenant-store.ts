@@ -77,7 +77,7 @@ export class TenantStore implements Store {
     return this.sizes.total;
   }
 
-  /** Only a program that writes to the topics directly can cause this. */
+  /** Whether the store is too large to be served. Only a program that writes to the topics directly can cause this. */
   get isOverfull(): boolean {
     return this.bytes > 2 * this.settings.tenantBytesMax + RESERVE_BYTES;
   }

@@ -20,7 +20,7 @@ export const formatNames: Record<Shown["format"] | WantedFormat, string> = {
 
 interface RecordDrawerProps {
   topic: string;
-  /** PARTITION-OFFSET. */
+  /** The record's position, as `PARTITION-OFFSET`. */
   place: string;
   whyNoProduce: string | undefined;
   onClose: () => void;
