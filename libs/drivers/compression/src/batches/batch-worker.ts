@@ -38,7 +38,7 @@ class BatchWorker {
     const job = (this.#current = this.#waiting.shift());
     if (!job) {
       this.#worker?.unref();
-      this.#idle = setTimeout(() => void this.#worker?.terminate(), IDLE_MS);
+      this.#idle = setTimeout(() => this.#endIdleWorker(), IDLE_MS);
       this.#idle.unref();
       return;
     }
@@ -49,6 +49,12 @@ class BatchWorker {
     // memory.
     const bytes = job.isOwned ? job.work.bytes : Uint8Array.from(job.work.bytes);
     worker.postMessage({ ...job.work, bytes }, [bytes.buffer as ArrayBuffer]);
+  }
+
+  /** A thread takes a while to exit, and a job that arrives meanwhile needs a new one. */
+  #endIdleWorker(): void {
+    void this.#worker?.terminate();
+    this.#worker = undefined;
   }
 
   #start(): Worker {
@@ -63,7 +69,8 @@ class BatchWorker {
     });
     worker.on("error", (error) => (failure = error));
     worker.on("exit", () => {
-      if (this.#worker === worker) this.#worker = undefined;
+      if (this.#worker !== worker) return;
+      this.#worker = undefined;
       const job = this.#current;
       if (!job) return;
       const message = `the batch worker thread exited: ${failure?.message ?? "no reason is known"}`;
