@@ -177,3 +177,12 @@ describe("a pipe with a stalled reader", () => {
     closeSync(writer.fd);
   });
 });
+
+it("keeps appending to a full file that cannot be truncated", () => {
+  jest.spyOn(jest.requireActual<typeof import("node:fs")>("node:fs"), "ftruncateSync").mockImplementation(() => {
+    throw new Error("EPERM: operation not permitted, ftruncate");
+  });
+  const file = create({ maxBytes: 4, maxFiles: 1 });
+  for (const line of ["one\n", "two\n"]) expect(file.write(line)).toBe(true);
+  expect(read("log/a.log")).toBe("one\ntwo\n");
+});

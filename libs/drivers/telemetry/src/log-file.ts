@@ -111,7 +111,13 @@ export class LogFile {
       this.rotateAt += maxBytes;
       if (this.rotateAt <= maxBytes * maxFiles) return;
     }
-    if (this.writer.fd !== undefined) ftruncateSync(this.writer.fd);
+    try {
+      if (this.writer.fd !== undefined) ftruncateSync(this.writer.fd);
+    } catch {
+      // An append-only file can only grow.
+      this.rotateAt = this.size + maxBytes;
+      return;
+    }
     this.size = 0;
     this.rotateAt = maxBytes;
   }
