@@ -5,6 +5,7 @@ import { outsideTenant, type Scope } from "./api-rule";
 import { fullServiceReport, fullWorkloadRequest, localPipeline, localWorkloads } from "./workloads";
 
 /**
+ * What happens to a tenant's call. Its carrier is the Kafka request that has the call in a tagged field.
  * - `unchanged`: the call has no names, and concerns only what its carrier names.
  * - `ignored`: the carrier is handled without it, as by Apache Kafka.
  * - `rejected`: the carrier fails with CLUSTER_AUTHORIZATION_FAILED.
