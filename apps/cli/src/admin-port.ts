@@ -14,7 +14,7 @@ export function adminUrl(address: string, path: string): URL {
   return new URL(path, /^https?:\/\//.test(address) ? address : `${scheme}://${address}`);
 }
 
-/** A GET request, with a certificate where the port asks for one. */
+/** Sends a GET request, with a client certificate if `MOLDAU_ADMIN_CERTIFICATES` is set. */
 export function askAdminPort(url: URL, signal: AbortSignal): Promise<HttpResponse> {
   const folder = process.env[CERTIFICATES];
   const read = (name: string): Buffer => {

@@ -31,7 +31,10 @@ export async function run(args: readonly string[], terminal: Terminal): Promise<
   }
 }
 
-/** The program takes `--version` for its own wherever it stands, but leaves `--version=2` to a command that has such an option. */
+/**
+ * Rewrites `--version N` as `--version=N` for a command with such an option. Commander would otherwise print the program's
+ * version, wherever the flag stands.
+ */
 function keepingOwnVersion(program: Command, args: readonly string[]): readonly string[] {
   const at = args.indexOf("--version");
   const isOwn = commandOf(program, args).options.some(({ long, required }) => long === "--version" && required);

@@ -13,7 +13,7 @@ export async function clientOptionsOf({ bootstrap, isSecured }: Release): Promis
   return { ...security, bootstrap: [bootstrap], clientId: "moldau-operator", timeoutMs: TIMEOUT_MS };
 }
 
-/** Keeps its connections between uses. After a failure it starts again, because the credentials may have changed. */
+/** An admin client that stays connected between uses. After a failure it is recreated, because the credentials may have changed. */
 export class ClusterAccess {
   private admin: Admin | undefined;
 

@@ -13,7 +13,9 @@ Example:
 
 let lastLine = "";
 function say(line: string): void {
-  if (line !== lastLine) writeStandard(1, `${(lastLine = line)}\n`);
+  if (line === lastLine) return;
+  lastLine = line;
+  writeStandard(1, `${line}\n`);
 }
 
 async function main(command: string | undefined, { env }: NodeJS.Process): Promise<void> {

@@ -89,7 +89,8 @@ export class Monitor {
         const stalled = [...this.startedMs].find(([, atMs]) => performance.now() - atMs > STALLED_MS);
         return stalled ? [503, `the loop for ${stalled[0]} has stalled\n`] : [200, "ok\n"];
       }
-      // The former pod holds the lease until this one is ready, and the cluster may need the operator to start.
+      // Readiness depends on neither the lease nor the cluster: the former pod holds the lease until this one is ready, and the
+      // cluster may need the operator to start.
       case "/readyz":
         return this.hasApi ? [200, "ok\n"] : [503, "no request to the Kubernetes API has succeeded\n"];
       case "/metrics":

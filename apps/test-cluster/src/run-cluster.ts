@@ -51,7 +51,7 @@ export async function runCluster({ options, api, servicesHost, command }: Launch
     const environment = { ...callersEnvironment, ...environmentOf(cluster, apiUrl) };
     if (hasCommand) return await runCommand(command, environment, { lifetime, cleanup });
     process.stdout.write(`${JSON.stringify(remote.describe())}\n`, (error) => {
-      // A caller that has left during the start shows no other sign: the parent was unknown, and the input closed early.
+      // A failed write is the only sign of a caller that exited during startup, before its pid and the input were watched.
       if (error) lifetime.end();
     });
     lifetime.beginToWatchInput();

@@ -35,7 +35,7 @@ export function declareRights(command: Command): Command {
     .option("--host <address>", "apply only to clients at this address", collect);
 }
 
-/** `alice` is `User:alice`; other types are written out. */
+/** Turns `alice` into `User:alice`. A name that already has a principal type stays as it is. */
 export const principalOf = (user: string): string => (/^[A-Z]\w*:/.test(user) ? user : `User:${user}`);
 
 type Resource = Required<Pick<Acl, "resourceType" | "resourceName" | "patternType">> & {
@@ -94,8 +94,8 @@ export function filtersOf(options: AclOptions, match: boolean): AclFilter[] {
   const resources: AclFilter[] = resourcesOf(options).map((resource) =>
     match && resource.patternType === "literal" ? { ...resource, patternType: "match" } : resource,
   ) as AclFilter[];
-  const people = options.user?.map((name) => ({ principal: principalOf(name) })) ?? [{}];
+  const principals = options.user?.map((name) => ({ principal: principalOf(name) })) ?? [{}];
   return (resources.length === 0 ? [{}] : resources).flatMap((resource) =>
-    people.map((person) => ({ ...resource, ...person })),
+    principals.map((person) => ({ ...resource, ...person })),
   );
 }

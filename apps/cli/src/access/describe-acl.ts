@@ -23,7 +23,7 @@ export interface Rule {
   from: string;
 }
 
-/** What people and resources have in common, in one line: `alice  read, describe  topic orders  anywhere`. */
+/** Merges the ACLs that differ only in their operation into one row: `alice  read, describe  topic orders  anywhere`. */
 export function rulesOf(acls: readonly Acl[]): Rule[] {
   const groups = new Map<string, { acl: Acl; operations: string[] }>();
   for (const acl of acls) {

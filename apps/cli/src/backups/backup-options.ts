@@ -1,4 +1,4 @@
-// What the commands for backups share: the store, the choice of topics, progress, and the words for a snapshot.
+// What the commands for backups share: the store, the choice of topics, progress, and the description of a snapshot.
 import type { Part, Selection, SnapshotSummary, Watcher } from "@moldau/backup";
 import type { Addressing, ObjectStore } from "@moldau/object-store";
 import type { Command } from "commander";
@@ -94,7 +94,8 @@ export async function watched<T>(
     lineMs = terminal.nowMs();
     void terminal.notes.write(`${what}: ${done.toLocaleString("en-US")} of ${plural(total, "record")}\n`);
   };
-  // A request to a cluster that does not respond cannot be cancelled. The work is resumable wherever it stops.
+  // A request to an unresponsive cluster cannot be cancelled, so the work is abandoned STOP_MS after the signal. That is safe,
+  // because the work can resume from any point.
   const ended = new AbortController();
   const abandoned = new Promise<never>((_, reject) => {
     const giveUp = () => void terminal.sleep(STOP_MS, ended.signal).then(() => reject(signal.reason as Error));

@@ -1,7 +1,7 @@
 import { placementProblem, type Session } from "@moldau/admin-kit";
 import type { BrokerLocation } from "@moldau/base";
 
-/** Plans are as safe as their brokers allow, so this warns only if the user's choice of brokers leaves out safer ones. */
+/** Warns if the user's choice of brokers excludes a safer placement. A plan is otherwise already as safe as its brokers allow. */
 export async function warnOfPlacement(
   { terminal }: Session,
   moves: readonly { topic: string; partition: number; to: readonly number[] }[],

@@ -11,7 +11,7 @@ interface Options {
   wait: boolean;
 }
 
-const LOOK_MS = 1_000;
+const POLL_MS = 1_000;
 /** The interval between two lines of progress. */
 const REPORT_MS = 5_000;
 
@@ -73,7 +73,7 @@ async function run(session: Session, admin: Admin, brokerId: number, options: Op
   await print(state, endings[state]);
 }
 
-/** `draining` if the user has interrupted the wait. */
+/** Prints the progress until the brokers are drained or removed. Returns `draining` if the user has interrupted the wait. */
 async function follow(
   { terminal }: Session,
   admin: Admin,
@@ -95,7 +95,7 @@ async function follow(
       for (const line of lines) if (!reported.includes(line)) await terminal.notes.write(`${line}\n`);
       [reported, reportedMs] = [lines, terminal.nowMs()];
     }
-    await terminal.sleep(LOOK_MS, interrupted);
+    await terminal.sleep(POLL_MS, interrupted);
   }
   return "draining";
 }

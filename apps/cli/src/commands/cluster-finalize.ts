@@ -2,7 +2,7 @@ import type { Admin } from "@moldau/client";
 import type { Command } from "commander";
 import { CliError, examples, plural, type Session, table } from "@moldau/admin-kit";
 
-/** Changes how the quorum is configured, for good, and belongs to no release. */
+/** Finalizing skips this feature, because it permanently changes how the quorum is configured, and is not tied to a release. */
 const QUORUM_FEATURE = "kraft.version";
 
 interface Change {
@@ -33,8 +33,8 @@ async function run(session: Session, dryRun: boolean): Promise<void> {
     if (found.length > 0) {
       const updates = found.map(({ name, to }) => ({ name, level: to, type: "upgrade" as const }));
       const outcomes = await admin.updateFeatures(updates, { validateOnly: dryRun });
-      const refused = outcomes.find(({ error }) => error !== null);
-      if (refused?.error) throw refused.error;
+      const rejected = outcomes.find(({ error }) => error !== null);
+      if (rejected?.error) throw rejected.error;
     }
     return found;
   });
@@ -54,13 +54,13 @@ async function run(session: Session, dryRun: boolean): Promise<void> {
 /** @throws CliError if a node runs an older release */
 export async function levelsToRaise(admin: Admin): Promise<Change[]> {
   const { nodes } = await admin.describeCluster();
-  const answers = await Promise.all(
+  const responses = await Promise.all(
     nodes.map(async ({ nodeId }) => ({ nodeId, ...(await admin.describeFeatures(nodeId)) })),
   );
-  const newest = answers.reduce((a, b) => (b.finalizedEpoch > a.finalizedEpoch ? b : a));
+  const newest = responses.reduce((a, b) => (b.finalizedEpoch > a.finalizedEpoch ? b : a));
   const levels = new Map(newest.finalized.map(({ name, max }) => [name, max]));
   const highest = new Map<string, number>();
-  for (const { name, max } of answers.flatMap(({ supported }) => supported)) {
+  for (const { name, max } of responses.flatMap(({ supported }) => supported)) {
     highest.set(name, Math.max(max, highest.get(name) ?? 0));
   }
   const changes = [...highest]
@@ -68,7 +68,7 @@ export async function levelsToRaise(admin: Admin): Promise<Change[]> {
     .filter(({ name, from, to }) => name !== QUORUM_FEATURE && to > from)
     .sort((a, b) => (a.name < b.name ? -1 : 1));
   for (const { name, to } of changes) {
-    const older = answers.filter(({ supported }) => (supported.find((each) => each.name === name)?.max ?? 0) < to);
+    const older = responses.filter(({ supported }) => (supported.find((each) => each.name === name)?.max ?? 0) < to);
     if (older.length === 0) continue;
     const ids = older.map(({ nodeId }) => nodeId).join(", ");
     throw new CliError(

@@ -69,21 +69,22 @@ async function run(session: Session, options: Options): Promise<void> {
   const coversAll = options.wait === undefined && !usesFormerDefault("failedWorkloadStatus", session.terminal.env);
   const { wait, node: nodes, require: services, scope = coversAll ? "all" : "cluster" } = options;
   const toleratesIncidents = usesFormerDefault("incidentStatus", session.terminal.env);
-  const ask = () => session.withAdmin((admin) => examineHealth(admin, { scope, nodes, services, toleratesIncidents }));
-  const health = await (wait === undefined ? ask() : untilHealthy(session, ask, wait * 1000));
-  // Scripts read the ids from a pipe.
+  const examine = () =>
+    session.withAdmin((admin) => examineHealth(admin, { scope, nodes, services, toleratesIncidents }));
+  const health = await (wait === undefined ? examine() : untilHealthy(session, examine, wait * 1000));
+  // Node names are shown only on a terminal, because scripts read the ids from a pipe.
   const names = session.terminal.output.isTerminal ? health.nodeNames : [];
   await session.print({
     data: health,
     text: () => textOf(health, names) + (options.checks ? `\n\n${checksText(health)}` : ""),
   });
   await pointToExplain(session, findingsOf(health, [...health.problems, ...health.warnings]));
-  if (scope === "cluster" ? !isAsGoodAsKnown(health) : health.status !== "healthy") session.exitCode = 1;
+  if (scope === "cluster" ? !isHealthyExceptForDenials(health) : health.status !== "healthy") session.exitCode = 1;
   if (scope === "all") await noteIncidentStatus(session, health);
 }
 
-/** Waiting brings no permissions, and the state of the partitions needs none. */
-function isAsGoodAsKnown(health: Health): boolean {
+/** Whether all problems are denied permissions. Waiting would not fix those, and the partitions are checked even without them. */
+function isHealthyExceptForDenials(health: Health): boolean {
   const denials = messagesAt(health, "denied");
   return health.problems.every((problem) => denials.has(problem));
 }
@@ -98,26 +99,28 @@ function messagesAt({ checks }: Health, wanted: "denied" | "unsupported"): Set<s
   return new Set(findings.map(({ message }) => message));
 }
 
-/** Returns the last response. A cluster that cannot be reached may still be starting; a rejected login ends the wait. */
-async function untilHealthy(session: Session, ask: () => Promise<Health>, waitMs: number): Promise<Health> {
+/** Returns the last response. A cluster that cannot be reached may still be starting; a failed authentication ends the wait. */
+async function untilHealthy(session: Session, examine: () => Promise<Health>, waitMs: number): Promise<Health> {
   const { terminal } = session;
   const interrupted = terminal.interrupted();
   const deadlineMs = terminal.nowMs() + waitMs;
   const isOver = (): boolean => interrupted.aborted || terminal.nowMs() >= deadlineMs;
-  for (let told = ""; ; await terminal.sleep(PAUSE_MS, interrupted)) {
+  for (let lastReported = ""; ; await terminal.sleep(PAUSE_MS, interrupted)) {
     let problem: string;
     try {
-      const health = await ask();
-      if (isAsGoodAsKnown(health) || isOver()) return health;
+      const health = await examine();
+      if (isHealthyExceptForDenials(health) || isOver()) return health;
       problem = health.problems[0]!;
     } catch (error) {
-      const mayPass = isKafkaClientError(error)
+      const isTransient = isKafkaClientError(error)
         ? error.retriable
         : error instanceof CliError && error.reason !== undefined;
-      if (!mayPass || isOver()) throw error;
+      if (!isTransient || isOver()) throw error;
       problem = describeError(error);
     }
-    if (problem !== told) await session.note(`waiting: ${(told = problem)}`);
+    if (problem === lastReported) continue;
+    lastReported = problem;
+    await session.note(`waiting: ${problem}`);
   }
 }
 

@@ -51,7 +51,7 @@ async function run(session: Session): Promise<void> {
           ? ([["Features", info.features.map(({ name, level }) => `${name}=${level}`).join(", ")]] as const)
           : []),
       ]);
-      // Scripts read the state from the end of a line.
+      // The HOST column is shown only on a terminal, because scripts read the state from the end of a line.
       const hasNames = session.terminal.output.isTerminal && info.nodes.some(({ name }) => name !== undefined);
       const nodes = await table(
         ["NODE", "ADDRESS", "RACK", "ROLES", "STATE", ...(hasNames ? ["HOST"] : [])],

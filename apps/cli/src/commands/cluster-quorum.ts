@@ -57,7 +57,7 @@ function nodeId(value: string): number {
   return Number(value);
 }
 
-/** Without this, the first obstacle of many would be named: no observer, no directory id, and so on. */
+/** Rejects a static quorum first. Otherwise the error would name only a symptom, such as a missing observer or directory id. */
 async function requireDynamicVoters(admin: Admin): Promise<void> {
   const level = (await admin.features()).find(({ name }) => name === "kraft.version")?.level ?? 0;
   if (level > 0) return;

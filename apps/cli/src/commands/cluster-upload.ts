@@ -4,7 +4,10 @@ import type { Admin } from "@moldau/client";
 import type { Command } from "commander";
 
 const POLL_MS = 200;
-/** A transaction may end, or a failed request succeed, shortly after the leaders' first attempt. */
+/**
+ * How long to keep polling when no upload is running. A transaction may end, or a failed request succeed, shortly after the
+ * leaders' first attempt.
+ */
 const SETTLE_MS = 5_000;
 const LISTED_MAX = 20;
 
@@ -45,13 +48,16 @@ async function run(session: Session, admin: Admin, { verify = false, wait }: Opt
   const deadlineMs = terminal.nowMs() + wait * 1000;
   let data = await progressOf(admin, upload);
   for (
-    let [runningMs, noted] = [terminal.nowMs(), 0];
+    let [lastRunningMs, reportedCount] = [terminal.nowMs(), 0];
     data.unfinished.length > 0;
     data = await progressOf(admin, upload)
   ) {
-    if (data.unfinished.some(({ isRunning }) => isRunning)) runningMs = terminal.nowMs();
-    if (interrupted.aborted || terminal.nowMs() >= Math.min(deadlineMs, runningMs + SETTLE_MS)) break;
-    if (data.unfinished.length !== noted) await session.note(`partitions left: ${(noted = data.unfinished.length)}`);
+    if (data.unfinished.some(({ isRunning }) => isRunning)) lastRunningMs = terminal.nowMs();
+    if (interrupted.aborted || terminal.nowMs() >= Math.min(deadlineMs, lastRunningMs + SETTLE_MS)) break;
+    if (data.unfinished.length !== reportedCount) {
+      reportedCount = data.unfinished.length;
+      await session.note(`partitions left: ${reportedCount}`);
+    }
     await terminal.sleep(POLL_MS, interrupted);
   }
   const { uploaded, unfinished } = data;

@@ -101,12 +101,12 @@ async function run(session: Session, topic: string, options: Options): Promise<v
   const decode = await jsonDecoder(session, options);
   const interrupted = terminal.interrupted();
   const client = await session.connect();
-  const opened = await session.withAdmin(async (admin) => {
+  const readPlan = await session.withAdmin(async (admin) => {
     await warnOfIncidents(session, admin, [topic]);
     return plan(admin, topic, { ...options, start, partitions });
   });
   // Nothing to wait for: the partitions end where reading would start.
-  if (opened.kind === "assigned" && options.exit && opened.total === 0) return;
+  if (readPlan.kind === "assigned" && options.exit && readPlan.total === 0) return;
 
   let joined = false;
   const consumer = client.createConsumer({
@@ -121,14 +121,14 @@ async function run(session: Session, topic: string, options: Options): Promise<v
   });
   const total = Math.min(
     options.count ?? Infinity,
-    opened.kind === "assigned" && options.exit ? opened.total : Infinity,
+    readPlan.kind === "assigned" && options.exit ? readPlan.total : Infinity,
   );
   let commit = false;
   try {
-    await open(consumer, topic, opened);
+    await open(consumer, topic, readPlan);
     const progress = await startProgress(terminal.notes, {
       what: `consume ${topic}`,
-      // A progress bar would disturb the printed records.
+      // There is no progress bar if the records go to a terminal, because it would disturb them.
       total: Number.isFinite(total) && !terminal.output.isTerminal ? total : undefined,
       unit: "records",
     });
@@ -137,7 +137,7 @@ async function run(session: Session, topic: string, options: Options): Promise<v
         consumer,
         write: async (records) => writeRecords(terminal.output, decode ? await decode(records) : records, format),
         count: options.count,
-        end: endOf(options, opened),
+        end: endOf(options, readPlan),
         commitIntervalMs: options.group === undefined ? undefined : 1000,
         joined: () => joined,
         interrupted,
@@ -231,12 +231,12 @@ async function plan(
   return { kind: "assigned", starts, ends: latest, total };
 }
 
-async function open(consumer: Consumer, topic: string, opened: Plan): Promise<void> {
-  if (opened.kind === "group") await consumer.subscribe([topic]);
-  else await consumer.assign(opened.starts);
+async function open(consumer: Consumer, topic: string, readPlan: Plan): Promise<void> {
+  if (readPlan.kind === "group") await consumer.subscribe([topic]);
+  else await consumer.assign(readPlan.starts);
 }
 
-function endOf(options: Options, opened: Plan): ConsumeRun["end"] {
+function endOf(options: Options, readPlan: Plan): ConsumeRun["end"] {
   if (!options.exit) return { kind: "never" };
-  return opened.kind === "group" ? { kind: "caught-up" } : { kind: "offsets", ends: opened.ends };
+  return readPlan.kind === "group" ? { kind: "caught-up" } : { kind: "offsets", ends: readPlan.ends };
 }

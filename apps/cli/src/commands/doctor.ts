@@ -47,7 +47,7 @@ export function doctor(program: Command, session: Session): void {
 
 async function run(session: Session, adminPorts: readonly string[]): Promise<void> {
   const findings = await examineConnections(session);
-  // Without a connection, nothing else can be asked.
+  // Without a connection, nothing else can be checked.
   if (findings.some(({ level }) => level !== "error")) {
     const facts = await session.withAdmin((admin) => examine(session, admin, adminPorts));
     findings.push(...diagnose(facts));
@@ -70,7 +70,7 @@ async function examineConnections(session: Session): Promise<Diagnosis[]> {
   });
 }
 
-const marks: Readonly<Record<Diagnosis["level"], string>> = {
+const levelLabels: Readonly<Record<Diagnosis["level"], string>> = {
   ok: "ok      ",
   warning: "WARNING ",
   error: "ERROR   ",
@@ -78,13 +78,13 @@ const marks: Readonly<Record<Diagnosis["level"], string>> = {
 };
 
 function lineOf({ check, level, message, fix }: Diagnosis): string {
-  const indent = " ".repeat(marks.ok.length);
-  return `${marks[level]}${check}: ${printable(message)}${fix === undefined ? "" : `\n${indent}-> ${printable(fix)}`}`;
+  const indent = " ".repeat(levelLabels.ok.length);
+  return `${levelLabels[level]}${check}: ${printable(message)}${fix === undefined ? "" : `\n${indent}-> ${printable(fix)}`}`;
 }
 
 async function examine(session: Session, admin: Admin, adminPorts: readonly string[]): Promise<DoctorFacts> {
   const { terminal } = session;
-  const knock = async (address: string): Promise<string | undefined> => {
+  const connectionProblem = async (address: string): Promise<string | undefined> => {
     try {
       await terminal.reach([address]);
       return undefined;
@@ -99,11 +99,11 @@ async function examine(session: Session, admin: Admin, adminPorts: readonly stri
   const topics = facts.reassigning?.length ? await withoutAddingReplicas(admin, facts.topics) : facts.topics;
   const logDirs = facts.gaps?.some(({ level }) => level === "denied") ? undefined : facts.logDirs;
   const [bootstrap, nodes, quorum, locations, processes] = await Promise.all([
-    Promise.all(addresses.map(async (address) => ({ address, problem: await knock(address) }))),
+    Promise.all(addresses.map(async (address) => ({ address, problem: await connectionProblem(address) }))),
     Promise.all(
       cluster.nodes.map(async ({ nodeId, host, port }) => {
         const address = formatAddress(host, port);
-        return { nodeId, address, problem: await knock(address) };
+        return { nodeId, address, problem: await connectionProblem(address) };
       }),
     ),
     // Clusters before KRaft have no quorum.

@@ -82,7 +82,7 @@ function tasksOf({ members }: StreamsGroupLag): Promise<string> {
   return table(["MEMBER", "PROCESS", "ACTIVE", "STANDBY", "WARM-UP"], rows);
 }
 
-/** The newest first; with the slowest member, for which the others had to wait. */
+/** Lists the rebalances, newest first, each with the slowest member, for which the others had to wait. */
 function rebalancesOf({ rebalances }: GroupLag): Promise<string> {
   const rows = [...rebalances].reverse().map(({ startedAtMs, generation, tookMs, members, removed, reason }) => {
     const slowest = members.at(-1);

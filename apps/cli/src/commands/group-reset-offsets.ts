@@ -99,7 +99,8 @@ async function run(session: Session, groupId: string, options: Options): Promise
     if (execute) {
       const offsets = planned.map(({ topic, partition, after }) => ({ topic, partition, offset: after }));
       const isForward = planned.some(({ before, after }) => before !== null && after > before);
-      // A shift skips records. As in Kafka, any other target asks for all records from there on.
+      // A forward shift only skips records, so finished jobs stay finished. As in Kafka, any other target redelivers all records
+      // from the new offset on.
       const keepFinished = isForward && target.kind === "shift";
       await group.write(offsets, { keepFinished });
     }
@@ -171,7 +172,7 @@ function checkScope({ topic, allTopics }: Options, target: ResetTarget): void {
   if (target.kind !== "file" && !named && !allTopics) throw usageError("name topics with --topic, or use --all-topics");
 }
 
-/** Members would not notice the change, and would overwrite it with their next commit. */
+/** Rejects a group with members. They would not notice the change, and would overwrite it with their next commit. */
 function requireNoMembers(groupId: string, group: GroupOffsets): void {
   if (group.state === "Dead" || group.state === "Empty") return;
   throw new CliError(

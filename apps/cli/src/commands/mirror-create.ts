@@ -46,7 +46,7 @@ async function create(session: Session, name: string, flags: CreateFlags): Promi
     isStandby: flags.standby,
   };
   await withMirrorAdmin(session, async (admin) => {
-    // A rejected creation cannot list all problems.
+    // The preview comes first, because a rejected creation cannot list all problems.
     const { preview } = await admin.mirror({ action: "preview", ...wanted });
     if (preview === undefined) throw new CliError(`the cluster returned no preview of mirror ${name}`);
     const problems = preview.notes.filter(({ level }) => level === "problem").length;

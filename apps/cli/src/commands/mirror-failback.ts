@@ -38,6 +38,7 @@ interface Failback {
   readonly session: Session;
   readonly flags: Flags;
   readonly source: MirrorSource;
+  /** The former primary, which takes its topics back. */
   readonly here: Admin;
   readonly standby: Admin;
 }
@@ -115,6 +116,7 @@ async function failBack(run: Failback, wanted: string | undefined): Promise<void
   });
 }
 
+/** `former` is the standby's mirror of this cluster. `reverse` is this cluster's mirror of the standby, if it exists already. */
 async function findMirrors({ here, standby }: Failback, wanted: string | undefined) {
   const [own, other] = await Promise.all([here.describeCluster(), standby.describeCluster()]);
   if (own.clusterId === other.clusterId)
@@ -132,7 +134,7 @@ async function findMirrors({ here, standby }: Failback, wanted: string | undefin
   const reverses = (await here.mirror({ action: "describe" })).mirrors.filter(
     ({ isFailback, sourceClusterId }) => isFailback && sourceClusterId === other.clusterId,
   );
-  // One that was created by hand counts too, unless it may belong to another mirror of the standby.
+  // A reverse mirror that was created by hand counts too, unless it may belong to another mirror of the standby.
   const isItsReverse = ({ name }: MirrorStatus) => name === reverseNameOf(former) || wanted === undefined;
   return { former, reverse: reverses.find(isItsReverse) };
 }
@@ -141,7 +143,7 @@ function reverseNameOf({ name }: MirrorStatus): string {
   return `${name.slice(0, 90)}-failback`;
 }
 
-/** The cluster chooses the topics of a whole standby itself. */
+/** Creates the reverse mirror, and returns its name. For a standby of the whole cluster, the cluster chooses the topics itself. */
 async function createReverse({ session, here, source }: Failback, former: MirrorStatus): Promise<string> {
   const { topics, excludedTopics, groups, excludedGroups, copiesAcls, schemaTopic } = former.options;
   const selection = topics.includes("*") && topics.includes("_moldau-*") ? {} : { topics };
@@ -152,7 +154,7 @@ async function createReverse({ session, here, source }: Failback, former: Mirror
   return name;
 }
 
-/** Returns false if the user has interrupted it. */
+/** Stops the standby's services, and promotes the reverse mirror. Returns false if the user has interrupted the wait. */
 async function takeBack(
   run: Failback,
   { former, name, interrupted }: { former: MirrorStatus; name: string; interrupted: AbortSignal },
@@ -184,7 +186,7 @@ async function takeBack(
   return owned !== undefined;
 }
 
-/** The promotion names a service that does not stop. */
+/** Waits until the standby's Connect and SQL services have stopped. A timeout is no error: the promotion then reports the service. */
 async function untilServicesStop(
   { session: { terminal }, standby }: Failback,
   former: MirrorStatus,
@@ -205,7 +207,10 @@ async function untilServicesStop(
   }
 }
 
-/** Applications still use the standby, and can move here one at a time during a cut-over. */
+/**
+ * Handles a declined promotion. Applications still use the standby, so it resumes, and a cut-over lets them move here one at a
+ * time.
+ */
 async function giveWay(
   { session, here, standby }: Failback,
   former: MirrorStatus,

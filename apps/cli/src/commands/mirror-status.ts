@@ -23,7 +23,7 @@ interface Flags {
 
 const NO_MIRRORS = "this cluster has no mirrors; see moldau mirror create --help";
 const WAIT_POLL_MS = 500;
-/** Between two lines of `--watch`, and between the two samples of a single estimate. */
+/** The interval between two lines of `--watch`, and between the two samples of a single estimate. */
 const SAMPLE_MS = 2_000;
 /** The interval between two lines of progress. */
 const REPORT_MS = 5_000;
@@ -92,14 +92,17 @@ class Samples {
     return mirrors;
   }
 
-  /** A copy that has just begun also has a small lag in seconds, but not for long. */
+  /**
+   * A mirror has caught up if it has no lag, or if its lag has stayed small for a while. One small sample proves nothing, because
+   * a copy that has just begun also has a small lag in seconds.
+   */
   hasCaughtUp(mirror: MirrorStatus): boolean {
     if (hasEnded(mirror)) return true;
     const samples = this.recent.get(mirror.name)!;
     const small = samples.slice(
       samples.findLastIndex((each) => (each.mirror.lagSeconds ?? Infinity) > SMALL_LAG_SECONDS) + 1,
     );
-    // Other patterns may have been chosen for topics that are about to be created.
+    // An empty source counts as caught up only for the pattern `*`. Other patterns may name topics that are about to be created.
     const isEmpty = mirror.options.topics.includes("*") && mirror.notes.some((note) => note.isEmpty);
     if ((mirror.topics.length === 0 && !isEmpty) || small.length === 0) return false;
     if (mirror.topics.some(({ state }) => state === "saving")) return false;
@@ -163,7 +166,10 @@ async function wait(session: Session, samples: Samples, flags: Flags): Promise<v
   if (result.obstacle) throw new CliError(result.obstacle);
 }
 
-/** Prints the progress. Undefined if the user has interrupted it. @throws CliError if the mirror cannot catch up */
+/**
+ * Prints the progress until the mirror has caught up. Returns undefined if the user has interrupted it. @throws CliError if the
+ * mirror cannot catch up
+ */
 export async function untilCaughtUp(
   session: Session,
   admin: Admin,

@@ -1,4 +1,5 @@
-// The commands that make this cluster the owner of mirrored topics. The cluster does the work, and they only follow it.
+// The commands that make this cluster the owner of mirrored topics. The cluster does the work; the commands only start it and
+// report its progress.
 import {
   CliError,
   collect,
@@ -203,7 +204,10 @@ function totalLagOf(topics: readonly MirroredTopicStatus[]): Pick<MirrorStatus, 
   return { lagRecords: total("lagRecords", (a, b) => a + b), lagSeconds: total("lagSeconds", Math.max) };
 }
 
-/** Waits at most for `--timeout`, since a partition may have no leader. Undefined if the user has interrupted it. */
+/**
+ * Waits until this cluster owns the chosen topics, but at most for `--timeout`, since a partition may have no leader. Returns
+ * undefined if the user has interrupted the wait.
+ */
 export async function untilOwned(
   session: Session,
   admin: Admin,

@@ -48,7 +48,7 @@ async function change(session: Session, request: MirrorRequest & { name: string 
   await session.print({ data: mirror, text: () => `${result}\nNext: ${nextStep(mirror)}` });
 }
 
-/** Going back leaves the topics behind that only this cluster has. */
+/** Warns of topics that only this cluster has, because applications that return to the source will not find them there. */
 async function warnAboutTopics({ terminal }: Session, { notes }: MirrorStatus): Promise<void> {
   const warnings = notes.filter(({ kind, level }) => kind === "topic" && level === "warning");
   if (warnings.length > 0) await terminal.notes.write(`${notesText(warnings)}\n`);

@@ -72,7 +72,7 @@ export function profileCommands(parent: Command, session: Session): void {
     .action((name: string) => remove(session, name));
 }
 
-/** Keys whose values are paths: commands may run in another folder later. */
+/** The keys whose values are paths. These are saved as absolute paths, because later commands may run in another folder. */
 const paths = /\.location$/;
 /** librdkafka's `probe` and references to config providers are not paths. */
 const isPath = (value: string): boolean => !/^\s*(probe\s*)?$|\$\{/.test(value);

@@ -41,7 +41,11 @@ export function quotaCommands(parent: Command, session: Session): void {
               ),
       });
     });
-  changing(parent.command("set"), "<quota=value...>", "set quotas for a client; its other quotas are unchanged")
+  withChangeOptions(
+    parent.command("set"),
+    "<quota=value...>",
+    "set quotas for a client; its other quotas are unchanged",
+  )
     .addHelpText(
       "after",
       examples([
@@ -56,7 +60,7 @@ export function quotaCommands(parent: Command, session: Session): void {
     .action((texts: string[], options: QuotaOptions & { dryRun?: boolean }) =>
       change(session, options, valuesOf(texts)),
     );
-  changing(parent.command("unset"), "<quota...>", "remove quotas")
+  withChangeOptions(parent.command("unset"), "<quota...>", "remove quotas")
     .addHelpText(
       "after",
       examples([["moldau quota unset --client-id batch producer_byte_rate", "the default applies again"]]),
@@ -67,7 +71,7 @@ export function quotaCommands(parent: Command, session: Session): void {
     });
 }
 
-const changing = (command: Command, what: string, description: string): Command =>
+const withChangeOptions = (command: Command, what: string, description: string): Command =>
   command
     .description(description)
     .argument(what, [...keys.keys()].join(", "))
@@ -86,10 +90,12 @@ async function change(
 ): Promise<void> {
   const entity = entityOf(who);
   await session.withAdmin((admin) => admin.alterClientQuotas(entity, changes, { validateOnly: dryRun }));
-  const said = Object.entries(changes).map(([key, value]) => (value === null ? `${key} unset` : `${key}=${value}`));
+  const changeTexts = Object.entries(changes).map(([key, value]) =>
+    value === null ? `${key} unset` : `${key}=${value}`,
+  );
   await session.print({
     data: { entity, changes, dryRun },
-    text: () => `${dryRun ? "would be set" : "set"} for ${nameOf(entity)}: ${said.join(", ")}`,
+    text: () => `${dryRun ? "would be set" : "set"} for ${nameOf(entity)}: ${changeTexts.join(", ")}`,
   });
 }
 

@@ -34,7 +34,7 @@ interface ApplyOptions extends PlanOptions {
   dryRun?: boolean;
 }
 
-const LOOK_MS = 250;
+const POLL_MS = 250;
 
 export function rebalanceCommands(parent: Command, session: Session): void {
   planCommand(parent, session);
@@ -46,13 +46,13 @@ export function rebalanceCommands(parent: Command, session: Session): void {
     .action(() => removeThrottle(session));
 }
 
-const choice = (command: Command): Command =>
+const withBrokerOptions = (command: Command): Command =>
   command
     .option("--brokers <ids>", "brokers that should hold replicas (default: all)")
     .option("--remove <ids>", "brokers to drain, e.g. before shutting them down");
 
 function planCommand(parent: Command, session: Session): void {
-  choice(parent.command("plan"))
+  withBrokerOptions(parent.command("plan"))
     .description("show the moves that would balance replicas, leaders and bytes; changes nothing")
     .addHelpText(
       "after",
@@ -67,7 +67,7 @@ function planCommand(parent: Command, session: Session): void {
 }
 
 function applyCommand(parent: Command, session: Session): void {
-  choice(parent.command("apply"))
+  withBrokerOptions(parent.command("apply"))
     .description("compute the plan and execute it in batches")
     .option("--throttle <bytes/s>", "replication rate limit, into and out of each broker", wholeNumber("--throttle", 1))
     .option("--batch <n>", "partitions to move at a time", wholeNumber("--batch", 1), 20)
@@ -101,11 +101,11 @@ async function planOf(session: Session, admin: Admin, options: PlanOptions): Pro
   const absent = wanted.filter((id) => !live.includes(id));
   if (absent.length > 0)
     throw new CliError(`broker ${absent.join(", ")} is not alive; live brokers are ${live.join(", ")}`);
-  const most = Math.max(0, ...partitions.map(({ replicas }) => replicas.length));
-  if (wanted.length < most) {
-    const name = partitionName(partitions.find(({ replicas }) => replicas.length === most)!);
+  const replicasMax = Math.max(0, ...partitions.map(({ replicas }) => replicas.length));
+  if (wanted.length < replicasMax) {
+    const name = partitionName(partitions.find(({ replicas }) => replicas.length === replicasMax)!);
     throw new CliError(
-      `${name} has ${plural(most, "replica")}, and ${plural(wanted.length, "broker")} would be left; ` +
+      `${name} has ${plural(replicasMax, "replica")}, and ${plural(wanted.length, "broker")} would be left; ` +
         "add brokers, or reduce the replicas with moldau partition set-replication",
     );
   }
@@ -117,7 +117,7 @@ async function planOf(session: Session, admin: Admin, options: PlanOptions): Pro
   return plan;
 }
 
-async function show(session: Session, plan: RebalancePlan, said = plannedText(plan)): Promise<void> {
+async function show(session: Session, plan: RebalancePlan, summary = plannedText(plan)): Promise<void> {
   await session.print({
     data: plan,
     text: async () => {
@@ -136,7 +136,7 @@ async function show(session: Session, plan: RebalancePlan, said = plannedText(pl
           ]),
         ),
         "",
-        said,
+        summary,
       ].join("\n");
     },
   });
@@ -166,7 +166,7 @@ async function apply(session: Session, options: ApplyOptions): Promise<void> {
         if (options.throttle !== undefined) await throttleCopies(admin, copies, options.throttle);
         await begin(admin, batch);
         const done = sizeOf(moved);
-        if (!(await arrived(session, admin, batch, interrupted, (size) => progress.update(done + size)))) break;
+        if (!(await awaitMoves(session, admin, batch, interrupted, (size) => progress.update(done + size)))) break;
         await restore?.();
         moved = plan.moves.slice(0, moved.length + batch.length);
       }
@@ -203,15 +203,15 @@ function copiesOf(moves: readonly PlannedMove[], running: readonly number[]): Th
 const sizeOf = (moves: readonly PlannedMove[]): number => moves.reduce((sum, { bytes: size }) => sum + size, 0);
 
 async function begin(admin: Admin, moves: readonly PlannedMove[]): Promise<void> {
-  const answers = await admin.reassignPartitions(
+  const results = await admin.reassignPartitions(
     moves.map(({ topic, partition, to }) => ({ topic, partition, replicas: to })),
   );
-  const refused = answers.find(({ error }) => error !== null);
-  if (refused?.error) throw new CliError(`${partitionName(refused)} cannot move: ${describeError(refused.error)}`);
+  const rejected = results.find(({ error }) => error !== null);
+  if (rejected?.error) throw new CliError(`${partitionName(rejected)} cannot move: ${describeError(rejected.error)}`);
 }
 
-/** Whether all moves have finished; false if the user interrupted the wait. */
-async function arrived(
+/** Waits for the moves. Returns true when all have finished, and false if the user interrupted the wait. */
+async function awaitMoves(
   session: Session,
   admin: Admin,
   moves: readonly PlannedMove[],
@@ -219,12 +219,12 @@ async function arrived(
   progress: (size: number) => void,
 ): Promise<boolean> {
   for (;;) {
-    const under = new Set((await admin.listReassignments()).map(partitionName));
-    const left = moves.filter((move) => under.has(partitionName(move)));
+    const ongoing = new Set((await admin.listReassignments()).map(partitionName));
+    const left = moves.filter((move) => ongoing.has(partitionName(move)));
     progress(sizeOf(moves) - sizeOf(left));
     if (left.length === 0) return true;
     if (interrupted.aborted) return false;
-    await session.terminal.sleep(LOOK_MS, interrupted);
+    await session.terminal.sleep(POLL_MS, interrupted);
   }
 }
 

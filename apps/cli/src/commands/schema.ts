@@ -27,7 +27,7 @@ interface Call {
   options: Options;
 }
 
-/** Confluent's registry lists no more at a time. */
+/** The most schemas that Confluent's registry lists in one response. */
 const PAGE_SIZE = 1000;
 /** The subject, or the version, was deleted before. */
 const ALREADY_DELETED = [40404, 40406];
@@ -39,15 +39,15 @@ export function schemaCommands(parent: Command, session: Session): void {
     description: string,
     run: (call: Call, ...args: string[]) => Promise<void>,
   ): Command => {
-    const made = parent.command(name).description(description).addOption(registryOption());
-    return made.action(async () => {
-      const options = made.opts<Options>();
+    const subcommand = parent.command(name).description(description).addOption(registryOption());
+    return subcommand.action(async () => {
+      const options = subcommand.opts<Options>();
       const registry = await registryOf(session, options);
-      await run({ session, registry, options }, ...made.args).finally(() => registry.close());
+      await run({ session, registry, options }, ...subcommand.args).finally(() => registry.close());
     });
   };
-  const withFile = (made: Command) =>
-    withFileOptions(made)
+  const withFile = (subcommand: Command) =>
+    withFileOptions(subcommand)
       .argument("<subject>", "subject, usually TOPIC-value or TOPIC-key")
       .argument("<file>", "Avro, JSON Schema or Protobuf")
       .option("--normalize", "ignore differences of order and spelling");
@@ -133,10 +133,10 @@ async function check({ session, registry, options }: Call, subject: string, file
   const schema = await readSchemaFile(session.terminal, registry, file, options);
   const { isCompatible, messages } = await registry.check(subject, schema, { normalize: options.normalize });
   if (!isCompatible) session.exitCode = 1;
-  const said = isCompatible
+  const verdict = isCompatible
     ? `${subject} would accept the schema`
     : [`${subject} would reject the schema:`, ...messages].join("\n  ");
-  await session.print({ data: { subject, compatible: isCompatible, messages }, text: () => said });
+  await session.print({ data: { subject, compatible: isCompatible, messages }, text: () => verdict });
 }
 
 function diff({ session, registry, options }: Call, subject: string, ...sides: string[]): Promise<void> {
@@ -163,7 +163,7 @@ async function remove({ session, registry, options }: Call, subject: string): Pr
   const { permanent = false } = options;
   const wanted = versionOf(options);
   const version = wanted === "latest" || wanted === -1 ? (await registry.version(subject)).version : wanted;
-  // Registries delete in two steps, of which the first may have been taken.
+  // A permanent delete requires a soft delete first, which may have happened already.
   let versions = await registry.delete(subject, { version }).catch((error: unknown) => {
     if (permanent && isRegistryError(error) && ALREADY_DELETED.includes(error.code)) return [];
     throw error;

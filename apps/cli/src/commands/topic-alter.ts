@@ -47,15 +47,15 @@ async function run(session: Session, name: string, options: Options): Promise<vo
     withTopic(admin, name, async () => {
       // Check first: for a missing topic Kafka would report another error.
       const [topic] = await admin.describeTopics([name]);
-      const now = topic?.partitions.length ?? 0;
-      if (partitions !== undefined && partitions < now) {
-        throw new CliError(`topic ${name} has ${now} partitions, and the number can only be increased`);
+      const partitionCount = topic?.partitions.length ?? 0;
+      if (partitions !== undefined && partitions < partitionCount) {
+        throw new CliError(`topic ${name} has ${partitionCount} partitions, and the number can only be increased`);
       }
       if (keys.length > 0) await withConfigKeys(keys, () => admin.alterConfigs({ type: "topic", name }, changes));
-      if (partitions !== undefined && partitions > now) await admin.createPartitions(name, partitions);
+      if (partitions !== undefined && partitions > partitionCount) await admin.createPartitions(name, partitions);
     }),
   );
-  const said = [
+  const changeTexts = [
     ...(partitions === undefined ? [] : [`partitions=${partitions}`]),
     ...Object.entries(changes).map(([key, value]) => (value === null ? `${key} deleted` : `${key}=${value}`)),
   ];
@@ -65,6 +65,6 @@ async function run(session: Session, name: string, options: Options): Promise<vo
       ...(partitions === undefined ? {} : { partitions }),
       ...(keys.length === 0 ? {} : { configs: changes }),
     },
-    text: () => `altered topic ${name}: ${said.join(", ")}`,
+    text: () => `altered topic ${name}: ${changeTexts.join(", ")}`,
   });
 }

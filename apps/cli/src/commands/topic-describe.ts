@@ -44,7 +44,7 @@ async function run(session: Session, topics: string[], options: { allConfigs?: b
 async function describe(admin: Admin, name: string, allConfigs: boolean) {
   const [topic] = await withTopic(admin, name, () => admin.describeTopics([name]));
   if (!topic) throw new Error(`the cluster did not describe topic ${name}`);
-  // Only a leader can answer for offsets.
+  // Offsets can be listed only for partitions that have a leader.
   const led = topic.partitions.filter(({ leader }) => leader >= 0).map(({ partition }) => ({ topic: name, partition }));
   const [first, end, configs] = await Promise.all([
     firstOffsetsWhereKnown(admin, led),

@@ -33,7 +33,7 @@ interface Options {
 }
 
 /** Polling interval of --wait. */
-const LOOK_MS = 250;
+const POLL_MS = 250;
 
 export function topicReassign(parent: Command, session: Session): void {
   parent
@@ -75,15 +75,15 @@ export async function reassignTopics(session: Session, topics: string[], options
 
 function checkOptions(topics: readonly string[], options: Options): void {
   const { brokers, replicationFactor, assign, partitions, status, cancel, dryRun, wait } = options;
-  const plans = brokers !== undefined || replicationFactor !== undefined || assign !== undefined;
+  const hasTarget = brokers !== undefined || replicationFactor !== undefined || assign !== undefined;
   if (status && cancel) throw usageError("--status cannot be combined with --cancel");
   if (status || cancel) {
-    if (plans || dryRun || wait)
+    if (hasTarget || dryRun || wait)
       throw usageError(`--${status ? "status" : "cancel"} can only be combined with topics and --partitions`);
     return;
   }
   if (topics.length === 0) throw usageError("name the topics to move");
-  if (!plans) throw usageError("name a target: --brokers, --replication-factor or --assign");
+  if (!hasTarget) throw usageError("name a target: --brokers, --replication-factor or --assign");
   if (assign === undefined) return;
   if (brokers !== undefined || replicationFactor !== undefined) {
     throw usageError("--assign names all replicas; omit --brokers and --replication-factor");
@@ -103,14 +103,14 @@ interface Move {
 
 /** The changes to make, without partitions that stay as they are. */
 async function planOf(session: Session, admin: Admin, topics: readonly string[], options: Options): Promise<Move[]> {
-  const [described, running, all, under] = await Promise.all([
+  const [described, running, all, reassignments] = await Promise.all([
     admin.describeTopics(topics),
     brokerLocations(admin),
     admin.describeTopics(),
     admin.listReassignments(),
   ]);
   const only = options.partitions === undefined ? undefined : parsePartitions([options.partitions]);
-  const removing = new Map(under.map((each) => [partitionName(each), each.removing]));
+  const removing = new Map(reassignments.map((each) => [partitionName(each), each.removing]));
   const present: PlanPartition[] = described.flatMap(({ name, partitions }) => {
     const unknown = only?.find((id) => !partitions.some(({ partition }) => partition === id));
     if (unknown !== undefined) {
@@ -153,10 +153,10 @@ async function planOf(session: Session, admin: Admin, topics: readonly string[],
     if (options.brokers !== undefined && absent.length > 0) {
       throw new CliError(`broker ${absent.join(", ")} is not alive; see moldau cluster info`);
     }
-    const most = options.replicationFactor ?? Math.max(0, ...present.map(({ replicas }) => replicas.length));
-    if (most > brokers.length) {
+    const replicasMax = options.replicationFactor ?? Math.max(0, ...present.map(({ replicas }) => replicas.length));
+    if (replicasMax > brokers.length) {
       throw new CliError(
-        `${plural(most, "replica")} need as many brokers; available: ${brokers.length} (name more with --brokers)`,
+        `${plural(replicasMax, "replica")} need as many brokers; available: ${brokers.length} (name more with --brokers)`,
       );
     }
     return planReassignment(present, brokers, options.replicationFactor);
@@ -165,8 +165,8 @@ async function planOf(session: Session, admin: Admin, topics: readonly string[],
 
 async function reassign(session: Session, admin: Admin, moves: readonly Move[], options: Options): Promise<void> {
   const outcomes = options.dryRun ? moves.map((move) => ({ ...move, error: null })) : await begin(admin, moves);
-  const refused = outcomes.filter(({ error }) => error !== null);
-  if (refused.length > 0) session.exitCode = 1;
+  const rejected = outcomes.filter(({ error }) => error !== null);
+  if (rejected.length > 0) session.exitCode = 1;
   const data = outcomes.map(({ topic, partition, from, to, error }) => ({
     topic,
     partition,
@@ -184,9 +184,9 @@ async function reassign(session: Session, admin: Admin, moves: readonly Move[], 
         partitionName(each),
         each.from.join(","),
         each.to.join(","),
-        ...(refused.length > 0 ? [each.error ?? ""] : []),
+        ...(rejected.length > 0 ? [each.error ?? ""] : []),
       ]);
-      const head = ["PARTITION", "FROM", "TO", ...(refused.length > 0 ? ["REFUSED"] : [])];
+      const head = ["PARTITION", "FROM", "TO", ...(rejected.length > 0 ? ["REFUSED"] : [])];
       const count = plural(begun.length, "partition");
       let summary: string;
       if (options.dryRun) summary = `${count} would move; nothing was changed`;
@@ -200,13 +200,13 @@ async function reassign(session: Session, admin: Admin, moves: readonly Move[], 
 
 async function begin(admin: Admin, moves: readonly Move[]) {
   if (moves.length === 0) return [];
-  const answers = await admin.reassignPartitions(
+  const results = await admin.reassignPartitions(
     moves.map(({ topic, partition, to }) => ({ topic, partition, replicas: to })),
   );
-  return moves.map((move, index) => ({ ...move, error: answers[index]?.error ?? null }));
+  return moves.map((move, index) => ({ ...move, error: results[index]?.error ?? null }));
 }
 
-/** Whether all moves have finished; false if the user interrupted the wait. */
+/** Waits for the moves. Returns true when all have finished, and false if the user interrupted the wait. */
 async function waitFor(session: Session, admin: Admin, moves: readonly Move[]): Promise<boolean> {
   if (moves.length === 0) return true;
   const { terminal } = session;
@@ -219,7 +219,7 @@ async function waitFor(session: Session, admin: Admin, moves: readonly Move[]): 
       progress.update(names.size - left);
       if (left === 0) return true;
       if (interrupted.aborted) return false;
-      await terminal.sleep(LOOK_MS, interrupted);
+      await terminal.sleep(POLL_MS, interrupted);
     }
   } finally {
     progress.stop();
@@ -260,11 +260,11 @@ async function status(session: Session, admin: Admin, moves: readonly Reassignme
 }
 
 async function cancel(session: Session, admin: Admin, moves: readonly Reassignment[]): Promise<void> {
-  const answers =
+  const results =
     moves.length === 0
       ? []
       : await admin.reassignPartitions(moves.map(({ topic, partition }) => ({ topic, partition, replicas: null })));
-  const data = answers.map(({ topic, partition, error }) => ({
+  const data = results.map(({ topic, partition, error }) => ({
     topic,
     partition,
     cancelled: error === null,

@@ -73,7 +73,7 @@ async function run(session: Session, topic: string | undefined, options: Options
     const signal = query.sampleMs ? terminal.interrupted() : undefined;
     const found = await Promise.all([readSpans(admin, query, signal), readServiceSpans(session, services, query)]);
     if (!hasUser) return found.flat();
-    // The admin port knows certificates of the cluster, but no users.
+    // The admin port does not authenticate users, so the spans are filtered here by the user's tenant and permissions.
     const { spansOfTenant, visibleSpans } = await import("@moldau/services-kit");
     return session.withAdmin(async (client) => {
       const tenant = await client.ownTenant();
@@ -101,7 +101,7 @@ async function run(session: Session, topic: string | undefined, options: Options
       if (found.length === 0) return nothingFound({ ...options, topic });
       const width = (terminal.output.stream as { columns?: number } | undefined)?.columns ?? WIDTH;
       const color = terminal.output.isTerminal && !terminal.env.NO_COLOR;
-      // Scripts read the ids from a pipe.
+      // Node names are shown only on a terminal, because scripts read the ids from a pipe.
       const nodes = terminal.output.isTerminal ? await namedNodes(session, drawn) : [];
       const named = (text: string) => withNodeNames(text, nodes);
       const pictures = drawn.map((each) => waterfall(each, { width, color, named }));
@@ -110,7 +110,7 @@ async function run(session: Session, topic: string | undefined, options: Options
   };
   if (options.json) await terminal.output.write(`${JSON.stringify(view.data, null, 2)}\n`);
   else if (found.length === 0 || session.settings().output !== "table") await session.print(view);
-  // The drawing has escaped its names, and its colors must stay.
+  // The drawing is written as bytes, so that its color codes are not escaped. It has already escaped the names.
   else await terminal.output.write(Buffer.from(`${await view.text()}\n`));
 }
 

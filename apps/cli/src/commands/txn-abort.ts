@@ -40,7 +40,7 @@ async function run(session: Session, id: string | undefined, options: Options): 
 
 async function abortById(session: Session, id: string): Promise<void> {
   const [before, fenced] = await session.withAdmin(async (admin) => [
-    // InitProducerId would create an id that does not exist, e.g. a mistyped one.
+    // The id is described first, because InitProducerId would create an id that does not exist, e.g. a mistyped one.
     await describeTransaction(admin, id),
     await admin.fenceProducer(id),
   ]);
@@ -65,7 +65,7 @@ async function abortHanging(
       throw new CliError(`producer ${producerId} has no open transaction in ${topic}-${partition}`);
     }
     const { producerEpoch, coordinatorEpoch } = producer;
-    // No coordinator has written there yet, so any epoch is valid. Source: KIP-664.
+    // A negative epoch means that no coordinator has written to the partition yet, so any epoch is valid. Source: KIP-664.
     await admin.abortTransaction({ ...at, producerEpoch, coordinatorEpoch: Math.max(coordinatorEpoch, 0) });
   });
   await session.print({

@@ -6,7 +6,7 @@ import { readPassword } from "../connection/read-password";
 const mechanisms: readonly ScramMechanism[] = ["SCRAM-SHA-512", "SCRAM-SHA-256"];
 const PASSWORD_FILE = "file whose first line is the password; - is standard input";
 
-/** Accounts for SCRAM logins (KIP-554). */
+/** Accounts for SCRAM authentication (KIP-554). */
 export function userCommands(parent: Command, session: Session): void {
   parent
     .command("create")
@@ -159,7 +159,7 @@ async function remove(session: Session, users: readonly string[]): Promise<void>
       ),
     );
     const principals = new Set(users.map((user) => `User:${user}`));
-    // Clusters without ACLs refuse the question.
+    // Clusters without an authorizer reject this request.
     const acls = (await admin.describeAcls().catch(() => [])).filter(({ principal }) => principals.has(principal));
     if (acls.length > 0) {
       const whose = users.map((user) => `--user ${user}`).join(" ");
@@ -177,7 +177,7 @@ async function mechanismsOf(admin: Admin, user: string): Promise<ScramMechanism[
   return account?.credentials.map(({ mechanism }) => mechanism) ?? [];
 }
 
-/** One after the other: Kafka rejects two changes of one user in a request. */
+/** Applies the changes one at a time, because Kafka rejects two changes of one user in a request. */
 async function apply(admin: Admin, changes: readonly ScramChange[]): Promise<void> {
   for (const change of changes) {
     const [result] = await admin.alterUserScramCredentials([change]);

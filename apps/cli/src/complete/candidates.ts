@@ -68,8 +68,8 @@ export function complete(program: Command, words: readonly string[]): Completion
   }
   const position = command.registeredArguments[operands] ?? lastIfVariadic(command.registeredArguments);
   if (!position) return base;
-  const words_ = (position.argChoices ?? []).map((word) => ({ word, meaning: "" }));
-  return { ...base, candidates: words_, source: sourceOf(position.name()) };
+  const choices = (position.argChoices ?? []).map((word) => ({ word, meaning: "" }));
+  return { ...base, candidates: choices, source: sourceOf(position.name()) };
 }
 
 function splitFlag(word: string): [flag: string, value: string | undefined] {

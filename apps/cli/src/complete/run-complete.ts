@@ -42,19 +42,19 @@ async function fromSource({ source, target }: Completion, terminal: Terminal): P
     case "profiles":
       return (await profileNames(terminal)).map((word) => ({ word, meaning: "saved connection" }));
     case "topics":
-      return ask(terminal, target, async (admin) =>
+      return fromCluster(terminal, target, async (admin) =>
         (await admin.listTopics())
           .filter(({ internal }) => !internal)
           .map(({ name, partitions }) => ({ word: name, meaning: plural(partitions, "partition") })),
       );
     case "mirrors":
-      return ask(terminal, target, async (admin) =>
+      return fromCluster(terminal, target, async (admin) =>
         (await admin.mirror({ action: "describe" })).mirrors.map(({ name, phase }) => ({ word: name, meaning: phase })),
       );
     case "subjects":
       return inTime(() => subjectsOf(terminal, target));
     case "groups":
-      return ask(terminal, target, async (admin) =>
+      return fromCluster(terminal, target, async (admin) =>
         (await admin.listGroups()).map(({ groupId, state }) => ({ word: groupId, meaning: state })),
       );
   }
@@ -71,10 +71,10 @@ async function subjectsOf(terminal: Terminal, flags: Completion["target"]): Prom
   }
 }
 
-function ask(
+function fromCluster(
   terminal: Terminal,
   flags: TargetFlags,
-  question: (admin: Admin) => Promise<Candidate[]>,
+  lookUpWith: (admin: Admin) => Promise<Candidate[]>,
 ): Promise<Candidate[]> {
   return inTime(async () => {
     const target = await targetOf(flags, terminal);
@@ -86,7 +86,7 @@ function ask(
       timeoutMs: completionTimeoutMs,
     });
     try {
-      return await question(admin);
+      return await lookUpWith(admin);
     } finally {
       await admin.close();
     }

@@ -18,17 +18,23 @@ export function findCopies(project: string): InstalledCopies {
   const root = realpathSync(project);
   const found: InstalledCopies = { copies: copiesWithoutFolders(root), dependentsOfVersion1: [] };
   const seen = new Set<string>();
-  const isNew = (path: string) => !seen.has(path) && seen.add(path);
+  /** Marks a path as seen, and returns whether this is its first visit. */
+  function markSeen(path: string): boolean {
+    if (seen.has(path)) return false;
+    seen.add(path);
+    return true;
+  }
 
   function visitModules(modules: string): void {
-    if (!isNew(modules)) return;
+    if (!markSeen(modules)) return;
     for (const folder of foldersIn(modules)) {
       for (const each of basename(folder).startsWith("@") ? foldersIn(folder) : [folder]) visit(realpathSync(each));
     }
   }
 
   function visit(folder: string): void {
-    const manifest = isNew(folder) && readManifest(folder);
+    if (!markSeen(folder)) return;
+    const manifest = readManifest(folder);
     if (!manifest) return;
     if (manifest.name === "kafkajs" || manifest.name === "moldau-kafkajs") {
       const moldau = manifest.moldau ?? (manifest.name === "kafkajs" ? null : "0.5.0");

@@ -53,7 +53,10 @@ export function withMirrorOptions(command: Command): Command {
     );
 }
 
-/** Only what the command line sets, so that the cluster's defaults or the mirror's present values apply to the rest. */
+/**
+ * Returns only the options that the command line sets, so that the cluster's defaults or the mirror's present values apply to the
+ * rest.
+ */
 export function optionsOf(flags: MirrorFlags): Partial<MirrorOptions> {
   // An empty pattern is the only way to give an empty list.
   const patterns = (list: string[] | undefined) => list?.filter((pattern) => pattern !== "");

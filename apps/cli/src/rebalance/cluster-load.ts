@@ -11,7 +11,7 @@ export interface ClusterLoad {
 
 /** Replicas and their sizes. A replica that is being moved counts at its destination. */
 export async function readClusterLoad(admin: Admin): Promise<ClusterLoad> {
-  const [brokers, topics, logDirs, under] = await Promise.all([
+  const [brokers, topics, logDirs, reassignments] = await Promise.all([
     brokerLocations(admin),
     admin.describeTopics(),
     admin.describeLogDirs(),
@@ -24,7 +24,7 @@ export async function readClusterLoad(admin: Admin): Promise<ClusterLoad> {
       bytes.set(name, Math.max(bytes.get(name) ?? 0, replica.bytes));
     }
   }
-  const leaving = new Map(under.map(({ topic, partition, removing }) => [`${topic}-${partition}`, removing]));
+  const leaving = new Map(reassignments.map(({ topic, partition, removing }) => [`${topic}-${partition}`, removing]));
   // Earlier releases also list coordinators, which have no log directory.
   const stores = new Set(logDirs.filter(({ dirs }) => dirs.length > 0).map(({ brokerId }) => brokerId));
   return {
@@ -43,7 +43,10 @@ export async function readClusterLoad(admin: Admin): Promise<ClusterLoad> {
   };
 }
 
-/** The brokers that are being decommissioned. None if that is unknown: the controller still rejects new replicas on them. */
+/**
+ * Returns the brokers that are being decommissioned. If the request fails, the result is empty, which is safe: the controller
+ * still rejects new replicas on them.
+ */
 export async function drainingBrokers(admin: Admin): Promise<number[]> {
   const { brokers = [] } = (await admin.describeBalancer().catch(() => undefined)) ?? {};
   return brokers.flatMap(({ nodeId, decommission }) => (decommission === null ? [] : nodeId));

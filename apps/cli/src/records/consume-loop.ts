@@ -34,7 +34,7 @@ const pollMs = 250;
 const stallMs = 10_000;
 
 /** Errors after which a later commit succeeds: during a rebalance, at worst some records are delivered twice. */
-const passingCommitErrors = [
+const transientCommitErrors = [
   KafkaError.REBALANCE_IN_PROGRESS,
   KafkaError.ILLEGAL_GENERATION,
   KafkaError.UNKNOWN_MEMBER_ID,
@@ -48,6 +48,7 @@ export async function consumeLoop(run: ConsumeRun): Promise<{ records: number; e
   let records = 0;
   let committedMs = run.nowMs();
   let uncommitted = false;
+  /** When to report a stall. It is Infinity after a report, until records arrive again. */
   let stallAtMs = committedMs + stallMs;
   for (;;) {
     if (records >= count) return { records, ended: "count" };
@@ -72,7 +73,7 @@ export async function consumeLoop(run: ConsumeRun): Promise<{ records: number; e
       stallAtMs = behind ? Infinity : nowMs + stallMs;
     }
     if (run.commitIntervalMs !== undefined && uncommitted && nowMs - committedMs >= run.commitIntervalMs) {
-      await commitUnlessMoving(consumer);
+      await commitUnlessRebalancing(consumer);
       committedMs = run.nowMs();
       uncommitted = false;
     }
@@ -103,10 +104,10 @@ function reachedEnd(run: ConsumeRun, polled: number): boolean {
   }
 }
 
-async function commitUnlessMoving(consumer: Pick<Consumer, "commit">): Promise<void> {
+async function commitUnlessRebalancing(consumer: Pick<Consumer, "commit">): Promise<void> {
   try {
     await consumer.commit();
   } catch (error) {
-    if (!hasCode(error, ...passingCommitErrors)) throw error;
+    if (!hasCode(error, ...transientCommitErrors)) throw error;
   }
 }

@@ -1,6 +1,6 @@
 /**
- * Bytes of a text with kcat's escapes: `
- *  \r \t`, `\xHH`, `\NNN` (decimal; octal with a leading 0), and `\` before any other character for that character. Source:
+ * Bytes of a text with kcat's escapes: `\n \r \t`, `\xHH`, `\NNN` (decimal; octal with a leading 0), and `\` before any other
+ * character for that character. Source:
  * kcat's -f, -K and -D; unlike kcat, a zero byte (`\x00`) is allowed, and `\x` takes at most two digits.
  */
 export function unescape(text: string): Uint8Array {

@@ -67,15 +67,15 @@ const recordFailures = [
 export async function produceLines(run: ProduceRun): Promise<ProduceOutcome> {
   const { inFlightBytesMax = 16 << 20, inFlightRecordsMax = 20_000, count = Infinity } = run;
   const outcome: ProduceOutcome = { acknowledged: 0, failed: 0, bytes: 0 };
-  let flightRecords = 0;
-  let flightBytes = 0;
+  let inFlightRecords = 0;
+  let inFlightBytes = 0;
   let stopped = false;
   let wake: (() => void) | undefined;
-  const full = (): boolean => flightRecords >= inFlightRecordsMax || flightBytes >= inFlightBytesMax;
+  const isFull = (): boolean => inFlightRecords >= inFlightRecordsMax || inFlightBytes >= inFlightBytesMax;
   const settled = (size: number): void => {
-    flightRecords--;
-    flightBytes -= size;
-    if (wake && (stopped || !full() || flightRecords === 0)) wake();
+    inFlightRecords--;
+    inFlightBytes -= size;
+    if (wake && (stopped || !isFull() || inFlightRecords === 0)) wake();
   };
   const changed = async (): Promise<void> => {
     await new Promise<void>((resolve) => (wake = resolve));
@@ -85,17 +85,17 @@ export async function produceLines(run: ProduceRun): Promise<ProduceOutcome> {
   let read = 0;
   let sent = 0;
   let inputBytes = 0;
-  let trouble: { error: unknown } | undefined;
+  let readFailure: { error: unknown } | undefined;
   try {
     for await (const whole of count > 0 ? run.lines : []) {
-      const number = ++read;
+      const lineNumber = ++read;
       const line = run.isText && whole.at(-1) === 0x0d ? whole.subarray(0, -1) : whole;
       if (run.skipsEmpty && line.length === 0) continue;
       sent++;
       const record = run.recordOf(line);
       const size = line.length + 100;
-      flightRecords++;
-      flightBytes += size;
+      inFlightRecords++;
+      inFlightBytes += size;
       run.send(record).then(
         () => {
           outcome.acknowledged++;
@@ -104,8 +104,8 @@ export async function produceLines(run: ProduceRun): Promise<ProduceOutcome> {
         },
         (error: unknown) => {
           outcome.failed++;
-          if (!outcome.failure || number < outcome.failure.line) {
-            outcome.failure = { line: number, reason: describeError(error) };
+          if (!outcome.failure || lineNumber < outcome.failure.line) {
+            outcome.failure = { line: lineNumber, reason: describeError(error) };
           }
           if (run.batch !== undefined || !hasCode(error, ...recordFailures)) stopped = true;
           settled(size);
@@ -113,22 +113,22 @@ export async function produceLines(run: ProduceRun): Promise<ProduceOutcome> {
       );
       inputBytes += line.length + 1;
       if ((sent & 0xff) === 0) run.onProgress?.(sent, inputBytes);
-      while (full() && !stopped) await changed();
+      while (isFull() && !stopped) await changed();
       if (run.batch !== undefined && sent % run.batch.records === 0) {
         await run.flush().catch(() => undefined);
-        while (flightRecords > 0) await changed();
+        while (inFlightRecords > 0) await changed();
         if (!stopped) await run.batch.end(outcome);
       }
       if (stopped || sent >= count) break;
     }
   } catch (error) {
     // Records sent before that are still counted.
-    trouble = { error };
+    readFailure = { error };
   }
   // Each record's failure is handled by its own send.
   await run.flush().catch(() => undefined);
-  while (flightRecords > 0) await changed();
-  if (trouble) throw trouble.error;
+  while (inFlightRecords > 0) await changed();
+  if (readFailure) throw readFailure.error;
   return outcome;
 }
 

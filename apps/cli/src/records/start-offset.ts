@@ -50,11 +50,11 @@ export async function notBeforeLogStart<T extends { topic: string; partition: nu
   admin: Pick<Admin, "listOffsets" | "offsetsFor">,
   starts: readonly T[],
 ): Promise<T[]> {
-  const questions = starts.flatMap(({ topic, partition, offset }) =>
+  const lookups = starts.flatMap(({ topic, partition, offset }) =>
     offset > 0 ? { topic, partition, timestamp: "earliest-local" as const } : [],
   );
   // Brokers older than Kafka 3.5 reject this request.
-  const found = questions.length > 0 ? await admin.offsetsFor(questions).catch(() => []) : [];
+  const found = lookups.length > 0 ? await admin.offsetsFor(lookups).catch(() => []) : [];
   const localStarts = new Map(found.flatMap((at) => (at.offset < 0 ? [] : [[partitionName(at), at.offset] as const])));
   const others = starts.filter((at) => at.offset < (localStarts.get(partitionName(at)) ?? Infinity));
   const earliest = others.length > 0 ? await admin.listOffsets(others, "earliest") : undefined;

@@ -58,7 +58,10 @@ async function referenceOf(text: string, registry: RegistryClient): Promise<Sche
   return { name, subject, version: Number(version ?? (await registry.version(subject)).version) };
 }
 
-/** Avro and JSON Schema get lines; Protobuf has them. The text is not parsed, which would round numbers and move keys. */
+/**
+ * Indents an Avro or JSON schema; Protobuf text already has line breaks. The text is not parsed, which would round numbers and
+ * move keys.
+ */
 export function readable({ schemaType, schema }: Pick<Schema, "schemaType" | "schema">): string {
   if (schemaType === "PROTOBUF") return schema.trimEnd();
   let depth = 0;

@@ -1,4 +1,4 @@
-// The ACLs that tenants keep from having the effect that their author expects.
+// Warns of ACLs that have less effect than their author expects, because of tenants.
 import type { Acl, Admin, TenantDescription } from "@moldau/client";
 import { resourceInWords } from "../access/describe-acl";
 import { visibleTenants } from "./visible-tenants";

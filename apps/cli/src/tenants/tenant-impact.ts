@@ -29,7 +29,7 @@ async function noteList(session: Session, heading: string, items: readonly strin
     await warn(session, `  and ${items.length - LISTED_MAX} more; --output json lists all`);
 }
 
-/** Unlike a note, it also reaches the log of a script. */
+/** Unlike `session.note`, this also writes if standard error is not a terminal. */
 function warn({ terminal }: Session, line: string): Promise<void> {
   return terminal.notes.write(`${line}\n`);
 }

@@ -63,8 +63,8 @@ function standardInput(): Input {
 export function outputOf(stream: NodeJS.WriteStream): Output {
   const gone = new AbortController();
   const isForPeople = stream.isTTY === true || stream === process.stderr;
-  /** One for all writes that wait for a slow reader: there may be thousands. */
-  let room: Promise<void> | undefined;
+  /** Resolves when the stream has drained. All waiting writes share this promise, because there may be thousands. */
+  let drained: Promise<void> | undefined;
   // EPIPE (as with `| head`) ends output silently; a full disk or a closed descriptor is reported.
   stream.on("error", (error: NodeJS.ErrnoException) => {
     if (error.code !== "EPIPE" && !gone.signal.aborted && stream !== process.stderr) {
@@ -80,9 +80,9 @@ export function outputOf(stream: NodeJS.WriteStream): Output {
     async write(chunk) {
       const safe = isForPeople && typeof chunk === "string" ? printableLines(chunk) : chunk;
       if (gone.signal.aborted || stream.write(safe)) return;
-      await (room ??= new Promise<void>((resolve) => {
+      await (drained ??= new Promise<void>((resolve) => {
         const done = (): void => {
-          room = undefined;
+          drained = undefined;
           stream.off("drain", done);
           gone.signal.removeEventListener("abort", done);
           resolve();

@@ -14,7 +14,7 @@ export interface Probe {
 function beginTrace() {
   const traceId = randomBytes(16).toString("hex");
   const spans: Span[] = [];
-  // Whole milliseconds, as of the terminal's clock, would hide where the time went.
+  // The terminal's clock has only whole milliseconds, which is too coarse for spans.
   const nowMs = () => performance.timeOrigin + performance.now();
   const open = (name: string, kind: Span["kind"], parentSpanId = "") => {
     const spanId = randomBytes(8).toString("hex");

@@ -4,7 +4,7 @@ import type { Span } from "@moldau/inspect";
 import { CliError } from "@moldau/admin-kit";
 import { adminUrl, askAdminPort } from "../admin-port";
 
-const ANSWER_MS = 5_000;
+const RESPONSE_MS = 5_000;
 
 /**
  * Reads the last spans from admin ports, each of which also asks the nodes that it knows. With `sampleMs` it samples what runs during
@@ -20,21 +20,21 @@ export async function readSpans(
       const url = adminUrl(address, "/traces");
       if (sampleMs > 0) url.searchParams.set("ms", String(sampleMs));
       if (traceId !== "") url.searchParams.set("trace", traceId);
-      const late = AbortSignal.timeout(timerMs(sampleMs + ANSWER_MS));
+      const timeout = AbortSignal.timeout(timerMs(sampleMs + RESPONSE_MS));
       const hint = "give the admin port of a process with --admin (moldau up prints it, moldau.admin.listener sets it)";
-      let answer: HttpResponse;
+      let response: HttpResponse;
       try {
-        answer = await askAdminPort(url, signal ? AbortSignal.any([signal, late]) : late);
+        response = await askAdminPort(url, signal ? AbortSignal.any([signal, timeout]) : timeout);
       } catch (error) {
         const { message, cause } = error as Error;
         const why = cause instanceof Error && cause.message !== "" ? cause.message : message;
         throw new CliError(`no response from the admin port ${address} (${why}): ${hint}`);
       }
       // The response names the remedy, such as https for a port with TLS.
-      if (answer.status === 403)
-        throw new CliError(`${address} rejected the request: ${answer.body.toString().trim()}`);
-      if (answer.status !== 200) throw new CliError(`${address} has no traces (HTTP ${answer.status}): ${hint}`);
-      return JSON.parse(answer.body.toString()) as Span[];
+      if (response.status === 403)
+        throw new CliError(`${address} rejected the request: ${response.body.toString().trim()}`);
+      if (response.status !== 200) throw new CliError(`${address} has no traces (HTTP ${response.status}): ${hint}`);
+      return JSON.parse(response.body.toString()) as Span[];
     }),
   );
   return found.flat();

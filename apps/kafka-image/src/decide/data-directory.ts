@@ -12,7 +12,7 @@ export interface DirectoryFacts {
 
 export type Inspect = (directory: string) => DirectoryFacts;
 
-/** The image declares this volume. One at Kafka's path would hide a user's volume at the parent of that path. */
+/** The image declares this volume. A volume at Kafka's path would hide a user's volume at the parent of that path. */
 const OWN_VOLUME = "/var/lib/moldau";
 const OWN_DIRECTORY = `${OWN_VOLUME}/data`;
 /** The original images declare volumes at these paths, so their data outlasts `docker compose up --force-recreate`. */
@@ -33,7 +33,10 @@ export function defaultDirectory({ env, settings }: Given, mounted: ReadonlySet<
   return own ?? directories.find((directory) => inspect(directory).unwritable === undefined) ?? OWN_DIRECTORY;
 }
 
-/** A directory in the image's own volume, in place of an empty one that only the original image would have had in a volume. */
+/**
+ * Redirects an empty directory into this image's volume, if the original image would have declared a volume for it and none is
+ * mounted. Any other directory is returned unchanged.
+ */
 export function directoryInVolume(directory: string, mounted: ReadonlySet<string>, inspect: Inspect): string {
   const contains = (parent: string) => `${directory}/`.startsWith(`${parent}/`);
   const lacksVolume = DECLARED_VOLUMES.some(contains) && ![...mounted].some(contains);

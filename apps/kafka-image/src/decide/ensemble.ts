@@ -19,14 +19,14 @@ export interface Announcement {
   /** The id is absent while a broker without `broker.id` is a candidate. */
   readonly nodeId?: number;
   readonly location?: Location;
-  /** Only members have it. `isNew`: this process has just created the cluster. */
+  /** Only a member has a cluster. `isNew` means that this process has just created the cluster. */
   readonly cluster?: { readonly id: string; readonly address: string; readonly isNew: boolean };
 }
 
 export interface Candidate {
   readonly token: string;
   readonly nodeId: number | undefined;
-  /** The id of the stored cluster, or the id for a new one. */
+  /** The id of the stored cluster, or the id to use for a new one. */
   readonly clusterId: string;
   readonly hasMetadata: boolean;
   readonly expectsOthers: boolean;
@@ -58,7 +58,10 @@ export interface Membership {
 
 export type Step = Membership | { readonly kind: "wait" } | { readonly kind: "reject"; readonly reason: string };
 
-/** How long a broker listens if nothing suggests other brokers, if something does, and before it gives up. */
+/**
+ * How long a broker listens for others. BRIEF_MS applies if nothing suggests other brokers, and THOROUGH_MS if something does.
+ * After PATIENCE_MS, it gives up.
+ */
 const BRIEF_MS = 100;
 const THOROUGH_MS = 2_000;
 const PATIENCE_MS = 40_000;
@@ -101,8 +104,8 @@ export function nextStep(self: Candidate, { peers, zooKeeper }: Heard, waitedMs:
     return reject(`another broker of this ZooKeeper has the id ${nodeId}; give each broker its own KAFKA_BROKER_ID`);
   }
   const clusterId = self.hasMetadata ? self.clusterId : (members[0]?.id ?? self.clusterId);
-  const stranger = members.find(({ id }) => id !== clusterId);
-  if (stranger) return reject(separateClusters(stranger.address, self.address));
+  const memberOfOtherCluster = members.find(({ id }) => id !== clusterId);
+  if (memberOfOtherCluster) return reject(separateClusters(memberOfOtherCluster.address, self.address));
 
   const others = members.map(({ address }) => address);
   const after = (ms: number, kind: Membership["kind"]): Step =>

@@ -42,8 +42,8 @@ export function kraftSettings(given: Given): Settings {
   const nodeId = nodeIdOf(given) ?? (voters.length === 1 ? voters[0]!.id : 1);
   const voter = voters.find(({ id }) => id === nodeId);
   const roles = settings.get("process.roles") ?? (voter || voters.length === 0 ? "broker,controller" : "broker");
-  const isSample = !settings.has("process.roles");
-  if (isSample && !namesControllers(given) && (asksForReplicas(given) || !isFirstId(nodeId))) {
+  const needsSampleDefaults = !settings.has("process.roles");
+  if (needsSampleDefaults && !namesControllers(given) && (asksForReplicas(given) || !isFirstId(nodeId))) {
     throw new Rejection(withoutControllers(nodeId));
   }
   const result = new Map([["process.roles", roles]]);
@@ -68,12 +68,13 @@ export function kraftSettings(given: Given): Settings {
   // Without a map, Kafka takes a controller listener as PLAINTEXT, unless another listener is secured.
   const isOpen = isUnsecured(given, listeners);
   const map = settings.get(PROTOCOL_MAP) ?? USUAL_PROTOCOLS;
-  const isAssumed = added.some(({ host }) => isOpen || isLoopback(host)) || (isOpen && !settings.has(PROTOCOL_MAP));
+  const assumesPlaintext =
+    added.some(({ host }) => isOpen || isLoopback(host)) || (isOpen && !settings.has(PROTOCOL_MAP));
   const unmapped = names.filter((name) => !splitList(map.toUpperCase()).some((each) => each.startsWith(`${name}:`)));
-  if (isAssumed) result.set(PROTOCOL_MAP, [map, ...unmapped.map((name) => `${name}:PLAINTEXT`)].join());
+  if (assumesPlaintext) result.set(PROTOCOL_MAP, [map, ...unmapped.map((name) => `${name}:PLAINTEXT`)].join());
 
-  if (roles.includes("broker") && (isSample || isForBitnami(env))) {
-    const brokers = isSample ? Math.max(1, voters.length) : 1;
+  if (roles.includes("broker") && (needsSampleDefaults || isForBitnami(env))) {
+    const brokers = needsSampleDefaults ? Math.max(1, voters.length) : 1;
     for (const [key, value] of internalTopicSettings(given, brokers)) result.set(key, value);
   }
   return result;
@@ -94,14 +95,14 @@ function votersOf({ settings }: Given): { id: number; host: string; port: number
   });
 }
 
-/** The server itself derives the controllers from these variables. */
+/** Whether the user has named the controllers, with a key or with a variable from which the server derives them. */
 function namesControllers({ env, settings }: Given): boolean {
   const keys = [VOTERS, "controller.quorum.bootstrap.servers"];
   const variables = /^(KAFKA_INITIAL_CONTROLLERS|STORAGE_FORMAT_ARGS)$/;
   return keys.some((key) => settings.has(key)) || hasVariable(env, variables);
 }
 
-/** A controller that no voter names is alone, so it listens on loopback. */
+/** A controller that is not in the list of voters is the only one, so it listens on loopback. */
 function newControllerListener(name: string, voter: { port: number } | undefined, taken: Listener[]): Listener {
   if (voter !== undefined) return { name, host: "", port: voter.port };
   let port = CONTROLLER_PORT;

@@ -34,7 +34,7 @@ export interface Surroundings {
 export function locate({ interfaces, spansMachines, hosts }: Surroundings): Location {
   const networks = interfaces.map(broadcastAddress);
   const addresses = hosts.flatMap(({ address }) => address ?? []);
-  // Containers of one machine name each other, so a written address usually belongs to a machine.
+  // Containers on one machine use names for each other, so a literal IP address usually belongs to a machine.
   if (spansMachines || hosts.some(({ name, address }) => name === address)) return { networks, zooKeeper: ELSEWHERE };
   if (addresses.length === 0) return { networks };
   const contains = (own: Interface, address: string) => broadcastAddress({ ...own, address }) === broadcastAddress(own);

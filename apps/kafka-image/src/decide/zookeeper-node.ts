@@ -34,7 +34,10 @@ export function isReachedById(given: Given): boolean {
   return /^[\da-f]{12}$/.test(given.hostName) && interBrokerListener(given).reached.host === given.hostName;
 }
 
-/** Whether the settings suggest further brokers. Those of `--scale` are all alike, so they cannot advertise a fixed address. */
+/**
+ * Whether the settings suggest further brokers. The containers of `docker compose --scale` all have the same settings, so they
+ * cannot advertise a fixed address.
+ */
 export function expectsOtherBrokers(given: Given): boolean {
   const isScalable = brokerListeners(given).advertised.length === 0;
   return isScalable || asksForReplicas(given) || NUMBERED_HOST.test(interBrokerListener(given).reached.host);

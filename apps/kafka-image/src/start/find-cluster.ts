@@ -24,7 +24,7 @@ const ROUND_MS = 50;
 /** A process that is silent for this long has exited. */
 const SILENCE_MS = 5_000;
 const MEMBER_ROUND_MS = 1_000;
-/** After this time, no message can end a running broker. */
+/** A cluster counts as new for this long. Afterwards, its broker no longer exits because of a conflict. */
 const NEW_CLUSTER_MS = 60_000;
 const PEERS_MAX = 256;
 /** Node takes about this long to load this module on an idle machine. */
@@ -51,7 +51,7 @@ export async function findCluster(ensemble: Ensemble, self: Candidate, location:
     if (peer?.token === token) return;
     if (peer?.location && areOfDifferentProjects(location, peer.location)) hearOtherProject(peer);
     else if (peer !== undefined) hear(peer);
-    // Members do not respond to each other, so no exchange continues by itself.
+    // A member responds only to non-members, so that two members cannot trigger each other endlessly.
     if (own.cluster && !peer?.cluster && performance.now() - sentMs >= ROUND_MS / 2) announce();
   });
 
@@ -82,7 +82,8 @@ export async function findCluster(ensemble: Ensemble, self: Candidate, location:
   const announceAs = (isNew: boolean) =>
     (own = { token, nodeId, location, cluster: { id: clusterId, address, isNew } });
   announceAs(kind === "create");
-  // Two brokers that have missed each other's announcements have created two clusters.
+  // From now on, the broker listens only for conflicts: two brokers that have missed each other's announcements have created two
+  // clusters.
   hear = (peer) => {
     if (peer.cluster === undefined || peer.cluster.id === clusterId) return;
     reportConflict(separateClusters(peer.cluster.address, address), mustYield(own, peer));

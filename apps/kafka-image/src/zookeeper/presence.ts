@@ -10,7 +10,7 @@ import { Session } from "./session";
 const NODE_PREFIX = "moldau-";
 /** The requests of each round also keep the session alive. */
 const ROUND_MS = 1_000;
-/** The user may have removed ZooKeeper, so attempts become rare. */
+/** After this many attempts to connect, the pause grows to RARE_ATTEMPT_MS, because the user may have removed ZooKeeper. */
 const EAGER_ATTEMPTS = 60;
 const RARE_ATTEMPT_MS = 10_000;
 const NODES_MAX = 256;

@@ -9,6 +9,7 @@ const DEAD_LETTERS = /^dlq\./;
 /** A namespace has no dot in its name, so these prefixes never overlap. */
 export const prefixOf = (namespace: string): string => `${namespace}.`;
 
+/** How the operator treats a namespace. A deleted namespace keeps its grant, under which its resources are removed. */
 export type Standing =
   | { readonly state: "served" | "deleted"; readonly grant: Grant }
   | { readonly state: "ignored"; readonly reason: string };
@@ -51,7 +52,7 @@ function selects(
   );
 }
 
-/** Why the namespace must not use the name. */
+/** Returns why the namespace must not use the name, or undefined if it may. */
 export function objectionTo({ type, name }: UsedName, grant: Grant, superUsers: readonly string[]): string | undefined {
   const { prefixes } = grant;
   if (type === "user" && superUsers.includes(`User:${name}`)) return `${name} is a super user; choose another name`;
@@ -65,9 +66,9 @@ export function objectionTo({ type, name }: UsedName, grant: Grant, superUsers: 
   if (type === "connector" && !grant.connectors) return "this namespace needs connectors: true in operator.namespaces";
   if (prefixes.includes("")) return undefined;
   if (type === "cluster") return `${name} concerns the whole cluster, but this namespace has only prefixes`;
-  let own = name;
-  if (type === "user") own = name.replace(/^CN=/, "");
-  if (type === "topic") own = name.replace(DEAD_LETTERS, "");
-  if (prefixes.some((prefix) => own.startsWith(prefix))) return undefined;
+  let checkedName = name;
+  if (type === "user") checkedName = name.replace(/^CN=/, "");
+  if (type === "topic") checkedName = name.replace(DEAD_LETTERS, "");
+  if (prefixes.some((prefix) => checkedName.startsWith(prefix))) return undefined;
   return `the ${type} ${name} is outside this namespace's prefixes (${prefixes.join(", ")})`;
 }

@@ -3,7 +3,7 @@
 /** The group of Moldau's own kinds, and the prefix of its annotations. */
 export const GROUP = "moldau.dev";
 
-/** Lists the consents that a resource gives. */
+/** The annotation in which a resource lists its consents: the risky changes that its author has confirmed. */
 export const ALLOW = `${GROUP}/allow`;
 
 /** The label that names the release of a resource. */

@@ -26,6 +26,7 @@ export interface Release extends Topology {
   readonly sets: readonly PodSet[];
 }
 
+/** What the resources of a namespace may name and use. */
 export interface Grant {
   /** An empty prefix grants everything. */
   readonly prefixes: readonly string[];
@@ -66,11 +67,12 @@ export interface OperatorSettings extends Release {
   readonly namespaces: Readonly<Record<string, Grant>>;
   /** The namespaces that this upgrade has removed from `namespaces`. The operator may still write statuses there. */
   readonly formerNamespaces?: readonly string[];
-  /** With it, the operator has its permissions in all namespaces. */
+  /** Selects further namespaces by label. If it is set, the operator has its permissions in all namespaces. */
   readonly namespaceSelector?: LabelSelector;
+  /** The grant of each namespace that `namespaceSelector` selects. */
   readonly selected?: Omit<Grant, "prefixes">;
   readonly watchSecrets?: boolean;
-  /** Earlier charts give the operator no permission to watch, and do not set this. */
+  /** Whether the operator may watch objects. Earlier charts give it no such permission, and do not set this. */
   readonly mayWatch?: boolean;
   /** The controllers read a key from the ConfigMap of the topology, which the operator may patch. Earlier charts do not set this. */
   readonly guardsCreation?: boolean;
@@ -79,7 +81,7 @@ export interface OperatorSettings extends Release {
 }
 
 export interface RolloutSettings extends Release {
-  /** Earlier charts give the Job no permission for claims, and do not set this. */
+  /** Whether the Job also waits for volumes to grow. Earlier charts give it no permission for claims, and do not set this. */
   readonly awaitsVolumes?: boolean;
 }
 
@@ -96,6 +98,6 @@ export interface UpgradeSettings extends Release {
   readonly step?: "start" | "await-drain" | "release-claims";
   readonly configurations: readonly RoleConfiguration[];
   readonly hasOperator: boolean;
-  /** What Helm has found, for an installed chart that has not stored its topology. */
+  /** The number of brokers that Helm has found. It is used if the installed chart has not stored its topology. */
   readonly installedBrokers?: number;
 }

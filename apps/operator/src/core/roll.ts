@@ -1,5 +1,5 @@
 /**
- * Chooses the next pod of each StatefulSet to restart. Among the pods that are due, the order is:
+ * Chooses the next pod of each StatefulSet to restart. A pod is due if one of the `CAUSES` applies to it. The order is:
  * 1. A pod whose container does not run. It serves nothing, so it needs no quorum.
  * 2. A pod that runs but is not ready, once it has had time to recover.
  * 3. A ready pod, when all others are ready and the cluster can do without it. The active controller is last.
@@ -35,7 +35,7 @@ export function decideRoll(observation: Observation): Step[] {
 
 function nextRestart(observation: Observation, set: ObservedSet): Step | undefined {
   const { metadata, spec, status } = set.object;
-  // Until then, a new pod could get the former template.
+  // Until Kubernetes has observed the StatefulSet's generation, a new pod could get the former template.
   if (status.observedGeneration !== metadata.generation || isTerminating(set.object)) return undefined;
   const members = membersOf(observation, set).reverse();
   const present = members.filter((each): each is Present => each.pod !== undefined && !isTerminating(each.pod));
@@ -52,7 +52,7 @@ function nextRestart(observation: Observation, set: ObservedSet): Step | undefin
 
   const isOverdue = ({ pod }: Present) =>
     isLongAgo(observation, conditionOf(pod, "Ready")?.lastTransitionTime ?? pod.metadata.creationTimestamp);
-  // A pod that has crashed once may do better than a template with which another pod does not run.
+  // If an updated pod does not run, the new template may be broken. A crashed pod then gets time to recover on its old template.
   const isTemplateDoubtful = present.some((each) => !isOutdated(set, each.pod) && !isRunning(each));
   const stuck = due.find(
     (each) => !isRunning(each) && (each.cause !== "template" || !isTemplateDoubtful || isOverdue(each)),
@@ -94,7 +94,7 @@ function causeOf(observation: Observation, set: ObservedSet, { pod, claim }: Pre
   return since && since >= creationTimestamp && isLongAgo(observation, since) ? "resize" : undefined;
 }
 
-/** An eviction shares the disruption budget with the drains of nodes. */
+/** Unlike a deletion, an eviction respects the disruption budget, which drains of Kubernetes nodes also use. */
 function restart({ pod, cause }: Due, action: "evict" | "delete"): Step {
   return { action, object: pod, message: `restarting the pod, because ${CAUSES[cause]}` };
 }

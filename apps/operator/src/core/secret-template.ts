@@ -2,12 +2,16 @@
 import { GROUP } from "./objects";
 
 type Texts = Readonly<Record<string, string>>;
+/** The labels and annotations of a Kubernetes object. */
 export interface Marks {
   readonly labels?: Texts | undefined;
   readonly annotations?: Texts | undefined;
 }
 
-/** Lists the keys that the template has set, so that a key leaves with the template's entry, and those of others stay. */
+/**
+ * Lists the keys that the template has set, so that a key is removed with its entry in the template, while keys from other sources
+ * stay.
+ */
 const TEMPLATE_KEYS = `${GROUP}/template-keys`;
 
 export function withTemplate(present: Marks, template: Marks): { labels: Texts; annotations: Texts } {

@@ -26,7 +26,10 @@ export function foreignStatus(resource: CustomResource, now: string): CustomReso
   return hasStatus || resource.metadata.labels?.[CLUSTER_LABEL] ? undefined : changedStatus(resource, UNLABELLED, now);
 }
 
-/** The status to write, or undefined if the resource has it. Argo CD's health checks for Strimzi read these conditions. */
+/**
+ * Returns the status to write, or undefined if the resource already has it. Argo CD's health checks for Strimzi read these
+ * conditions.
+ */
 export function changedStatus(resource: CustomResource, outcome: Outcome, now: string): CustomResource["status"] {
   const consent = outcome.isUnapplied && conditionOf(resource, "DeletionAllowed");
   const conditions = [...conditionsOf(outcome), ...(consent ? [consent] : [])].map((condition) => {

@@ -28,7 +28,7 @@ export interface Observation {
   readonly nowMs: number;
   readonly patienceMs: number;
   readonly sets: readonly (PodSet & { readonly object: StatefulSet })[];
-  /** These are all of the namespace, and are matched by name, because labels can change. */
+  /** All pods and claims of the namespace. They are matched by name, because labels can change. */
   readonly pods: readonly Pod[];
   readonly claims: readonly Claim[];
   /** Undefined until a step `inspect` has requested it. */
@@ -61,6 +61,7 @@ export function withCluster(
 export interface Member {
   readonly name: string;
   readonly role: string;
+  /** -1 if the StatefulSet has no `firstId`. */
   readonly nodeId: number;
   readonly pod: Pod | undefined;
   readonly claim: Claim | undefined;
@@ -76,5 +77,8 @@ export function membersOf(observation: Observation, set: ObservedSet): Member[] 
   return Array.from({ length: set.object.spec.replicas }, (_, ordinal) => memberOf(observation, set, ordinal));
 }
 
-/** The annotation is on the claim, so the request ends with the disk that it was meant for. */
+/**
+ * Whether a user has requested a new disk. The annotation is on the claim, so the request ends with the disk that it was meant
+ * for.
+ */
 export const isToBeReplaced = ({ metadata }: Claim): boolean => metadata.annotations?.[`${GROUP}/replace`] === "true";

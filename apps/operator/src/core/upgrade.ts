@@ -25,7 +25,8 @@ export interface DrainPlan {
 type Broker = Pick<BalancerStatus["brokers"][number], "nodeId" | "state" | "decommission">;
 
 export function planDrain(brokers: readonly Broker[], count: { installed: number; wanted: number }): DrainPlan {
-  // A broker whose pod was removed earlier must not block later upgrades. One that `kubectl scale` has added counts.
+  // A broker whose pod was removed earlier must not block later upgrades. A running broker that `kubectl scale` has added must be
+  // drained too.
   const surplus = brokers.filter(
     ({ nodeId, state }) =>
       nodeId > count.wanted && nodeId <= (state === "up" || state === "starting" ? BROKER_ID_MAX : count.installed),

@@ -25,6 +25,7 @@ export async function configurationProblems(configuration: RoleConfiguration): P
     else loadConfig({ overrides: settings, env, hostName: `${set}-0`, strict: true });
     return [];
   } catch (error) {
+    // Error lines that mention an opaque value's key, or a path of a service, are dropped.
     const exempt = [...[...settings].filter(([key]) => isService || brokerDefinitionOf(key)), ...Object.entries(env)]
       .filter(([, value]) => value.includes(OPAQUE) || (isService && value.startsWith("/")))
       .flatMap(([key, value]) => (isService ? [key, value] : [key]));

@@ -20,7 +20,7 @@ export const coreKind = (kind: string): Kind => ({ apiVersion: "v1", kind });
 export interface Collection extends Kind {
   /** Default: all namespaces. */
   readonly namespace?: string | undefined;
-  /** Limits it to one object. */
+  /** Limits the collection to the object with this name. */
   readonly name?: string | undefined;
   readonly isMetadataOnly?: boolean;
 }
@@ -62,7 +62,10 @@ function acceptOf({ isMetadataOnly }: Collection, suffix: "" | "List"): string |
   return isMetadataOnly ? `application/json;as=PartialObjectMetadata${suffix};g=meta.k8s.io;v=v1` : undefined;
 }
 
-/** Items lack their kind. The field managers are most of an object's size, and an update without them keeps them. */
+/**
+ * Adds the kind, which list items lack. Drops `managedFields`, which is most of an object's size and which an update need not
+ * repeat.
+ */
 function itemOf<T extends KubeObject>({ apiVersion, kind }: Kind, item: T): T {
   return { ...item, apiVersion, kind, metadata: { ...item.metadata, managedFields: undefined } };
 }

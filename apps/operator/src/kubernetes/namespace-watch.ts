@@ -8,7 +8,7 @@ import { Watched } from "./watched";
 
 const GROUPS = [...new Set(CUSTOM_KINDS.map(({ group }) => group))];
 
-/** The kinds that Kubernetes serves now. Concurrent callers share the requests. */
+/** Returns a function that lists the kinds that Kubernetes currently serves. Concurrent callers share the requests. */
 export function kindFinder(api: KubernetesApi): () => Promise<Kind[]> {
   let underWay: Promise<Kind[]> | undefined;
   const find = async () => (await Promise.all(GROUPS.map((group) => api.servedKinds(group)))).flat();
@@ -22,7 +22,7 @@ export interface NamespaceWatchOptions {
   /** Undefined for all namespaces. */
   readonly namespace: string | undefined;
   readonly watchesSecrets: boolean;
-  /** A resource has changed in more than its status, or a Secret that was read has changed. */
+  /** Called when a resource has changed in more than its status, or a Secret that was read has changed. */
   readonly onChange: (namespace: string) => void;
 }
 
@@ -72,8 +72,8 @@ export class NamespaceWatch {
   }
 
   /**
-   * Lists a namespace's resources. The oldest resource is first, because it wins a conflict. Nothing may be revoked for lack
-   * of the `unlistedKinds`.
+   * Lists a namespace's resources. The oldest resource is first, because it wins a conflict. `unlistedKinds` could not be listed,
+   * so their resources must not be treated as deleted.
    */
   async resourcesIn(namespace: string): Promise<{ resources: CustomResource[]; unlistedKinds: string[] }> {
     const lists = await Promise.all(

@@ -20,7 +20,7 @@ export function lifecycleLoops(context: Context): Loop[] {
       copies.set(kind.kind, new Watched({ api, mayWatch, collection: () => ({ ...kind, namespace }) }));
     return [...(await copies.get(kind.kind)!.in(namespace)).values()];
   }) as Lister;
-  /** When Kubernetes may be asked again for a change that it has rejected. */
+  /** The time at which each change that Kubernetes has rejected may be retried. */
   const retryMs = new Map<string, number>();
   const keyOf = ({ object, message }: Action) => `${object.metadata.uid} ${message}`;
 
@@ -62,7 +62,7 @@ export function lifecycleLoops(context: Context): Loop[] {
 }
 
 async function observe({ settings: { sets, patienceSeconds } }: Context, list: Lister): Promise<Observation> {
-  // In the other order, a pod of a newer template would look outdated.
+  // Pods are listed before StatefulSets. In the other order, a pod of a newer template would look outdated.
   const pods = await list<Pod>(coreKind("Pod"));
   const objects = await list<StatefulSet>(STATEFUL_SET);
   return {

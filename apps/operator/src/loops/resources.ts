@@ -19,7 +19,7 @@ import type { NamespaceWatch } from "../kubernetes/namespace-watch";
 import type { Context } from "./loop";
 import { userSecrets } from "./user-secrets";
 
-/** What spares the next pass work. It is never needed for a correct result. */
+/** A cache that saves work in the next pass. It is never needed for a correct result. */
 export interface PassMemory extends TenantMemory {
   /** The fingerprints, by owner. */
   readonly fingerprints: Map<string, Map<string, { secret: string; fingerprint: string }>>;
@@ -57,7 +57,7 @@ export async function resourcePass(context: Context, pass: Pass): Promise<string
     unlistedKinds,
     grant: standing.grant,
   }).catch(async (error: Error) => {
-    // What was in effect still is, but a resource that has changed since must show why it is not.
+    // Resources that were applied earlier stay in effect. A resource that has changed since must show why the change was not applied.
     const isAffected = ({ status, metadata }: CustomResource) =>
       error instanceof TenantError || status?.observedGeneration !== metadata.generation;
     await writeStatuses(context, namespace, resources, (each) =>

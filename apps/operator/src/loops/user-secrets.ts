@@ -16,7 +16,7 @@ const VALIDITY_DAYS = 365;
 type Credentials = Pick<LiveDocument, "provideCredentials" | "publishCredentials">;
 type Access = Pick<ClientAccess, "bootstrap" | "credential">;
 
-/** Gives access to the users' Secrets for one pass over a namespace. `secrets` is asked only for that namespace. */
+/** Gives access to the users' Secrets for one pass over a namespace. `secrets` is used only for that namespace. */
 export function userSecrets(
   { api, settings }: Context,
   secrets: SecretApi,
@@ -37,11 +37,12 @@ export function userSecrets(
       const parsed = new X509Certificate(pair.certificate);
       const days = (Date.parse(parsed.validTo) - Date.parse(parsed.validFrom)) / DAY_MS;
       // No certificate outlasts its CA.
-      const isCut = days < validityDays && parsed.validTo === new X509Certificate(authority.certificate).validTo;
-      const renewalMs = renewalDays === undefined || isCut ? undefined : renewalDays * DAY_MS;
+      const isLimitedByCa =
+        days < validityDays && parsed.validTo === new X509Certificate(authority.certificate).validTo;
+      const renewalMs = renewalDays === undefined || isLimitedByCa ? undefined : renewalDays * DAY_MS;
       return (
         parsed.subject === subject &&
-        (isCut || Math.round(days) === validityDays) &&
+        (isLimitedByCa || Math.round(days) === validityDays) &&
         isCurrent(pair, authority, renewalMs)
       );
     };

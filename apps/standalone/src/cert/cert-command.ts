@@ -16,7 +16,7 @@ type RoleName = (typeof roleNames)[number];
 
 const COPY_TO_JOINED = "copy its two files next to the tls.key of that node";
 
-function whole(minimum: number, maximum: number) {
+function wholeNumber(minimum: number, maximum: number) {
   return (text: string): number => {
     const value = Number(text);
     if (/^\d+$/.test(text) && value >= minimum && value <= maximum) return value;
@@ -59,7 +59,7 @@ Examples:
   };
   const dir = () => new Option("--dir <dir>", "directory of the cluster's certificate authority (CA)").default("certs");
   const days = () =>
-    new Option("--days <n>", "validity period of the certificate").argParser(whole(1, 3650)).default(365);
+    new Option("--days <n>", "validity period of the certificate").argParser(wholeNumber(1, 3650)).default(365);
   const cluster = () => new Option("--cluster <id>", "restrict the certificate to the cluster with this id");
   const host = () => new Option("--host <names...>", "also valid for these host names and addresses");
   const roles = () =>
@@ -73,7 +73,7 @@ Examples:
     .addOption(days())
     .addOption(cluster())
     .addOption(host())
-    .action((ids: string[], given: Issue & { roles: RoleName[] }) => {
+    .action((ids: string[], given: IssueOptions & { roles: RoleName[] }) => {
       run = async () => {
         for (const id of ids.map((text) => (text === "any" ? undefined : nodeIdOf(text)))) {
           const identity = { clusterId: given.cluster, roles: given.roles, nodeId: id };
@@ -86,20 +86,20 @@ Examples:
   command("monitor", "create a certificate for Prometheus and moldau trace, which read the admin ports")
     .addOption(dir())
     .addOption(days())
-    .action((given: Issue) => {
+    .action((given: IssueOptions) => {
       const identity = { clusterId: undefined, roles: ["monitor" as const], nodeId: undefined };
       run = async () => say(await issueInto(given.dir, "monitor", nodeRequest(identity, [], given.days)));
     });
   command("server <names...>", "create a certificate for client listeners, with their host names and addresses")
     .addOption(dir())
     .addOption(days())
-    .action((names: string[], given: Issue) => {
+    .action((names: string[], given: IssueOptions) => {
       run = async () => say(await issueInto(given.dir, `server-${names[0]}`, serverRequest(names, given.days)));
     });
   command("client <name>", "create a client certificate for listeners with ssl.client.auth")
     .addOption(dir())
     .addOption(days())
-    .action((name: string, given: Issue) => {
+    .action((name: string, given: IssueOptions) => {
       const folder = `client-${name.replace(/^CN=/i, "").replace(/[^\w.-]+/g, "-")}`;
       run = async () => say(await issueInto(given.dir, folder, clientRequest(name, given.days)));
     });
@@ -111,13 +111,13 @@ Examples:
     .option("--service-per-pod", "add the certificate that the chart's gateway.servicePerPod needs")
     .addOption(dir())
     .addOption(days())
-    .action((release: string, given: Issue & { namespace: string; clusterDomain: string; pool?: string[] }) => {
+    .action((release: string, given: IssueOptions & { namespace: string; clusterDomain: string; pool?: string[] }) => {
       run = async () => say(await kubernetesSecrets({ ...given, release, hosts: given.host ?? [], pools: given.pool }));
     });
   command("show [paths...]", "show the purpose and expiry of certificates; exit status 1 if any expires soon")
     .addOption(dir())
     .addOption(
-      new Option("--within <days>", "number of days that counts as soon").argParser(whole(0, 3650)).default(14),
+      new Option("--within <days>", "number of days that counts as soon").argParser(wholeNumber(0, 3650)).default(14),
     )
     .action((paths: string[], given: { dir: string; within: number }) => {
       run = async () => {
@@ -132,7 +132,7 @@ Examples:
   )
     .addOption(dir())
     .addOption(days())
-    .action((folders: string[], given: Issue) => {
+    .action((folders: string[], given: IssueOptions) => {
       run = async () => {
         const renewed = folders.length > 0 ? folders : issuedFolders(given.dir);
         await renew(given.dir, renewed, given.days);
@@ -145,7 +145,7 @@ Examples:
     });
   command("rotate", "replace the CA in three rounds; after each round, copy the directories to the nodes")
     .addOption(dir())
-    .action((given: Issue) => {
+    .action((given: IssueOptions) => {
       run = async () => {
         const { round, did } = await rotate(given.dir);
         say(
@@ -165,8 +165,8 @@ Examples:
         "127.0.0.1:0",
       ),
     )
-    .addOption(new Option("--minutes <n>", "validity period of the token").argParser(whole(1, 1440)).default(15))
-    .action((id: string, given: Issue & { roles: RoleName[]; listen: string; minutes: number }) => {
+    .addOption(new Option("--minutes <n>", "validity period of the token").argParser(wholeNumber(1, 1440)).default(15))
+    .action((id: string, given: IssueOptions & { roles: RoleName[]; listen: string; minutes: number }) => {
       run = async () => {
         const at = /^(.+):(\d+)$/.exec(given.listen);
         if (at === null) throw new UsageError(`--listen ${given.listen}: expected host:port, e.g. 10.0.0.5:9645`);
@@ -188,7 +188,7 @@ Examples:
     .addOption(new Option("--out <dir>", "directory to create").default(join("certs", "node")))
     .action((given: string | undefined, { out }: { out: string }) => {
       run = async () => {
-        // Other users of the machine see the arguments of its processes.
+        // Standard input is the safer source, because other users of the machine can see the arguments of a process.
         const token = given ?? (await text(process.stdin)).trim();
         const { nodeId, roles: granted } = await joinCluster(token, out);
         say(`node.id=${nodeId}\nprocess.roles=${granted.join(",")}\nmoldau.cluster.certificates=${out}`);
@@ -203,7 +203,7 @@ Examples:
   }
 }
 
-interface Issue {
+interface IssueOptions {
   dir: string;
   days: number;
   cluster?: string;

@@ -5,15 +5,15 @@ import { nodeCertificateFiles, UsageError } from "@moldau/host";
 import { type CertificateAndKey, createAuthority } from "@moldau/tls";
 
 /**
- * The folder of a cluster's authority, `ca.crt` and `ca.key`, and below it one for each certificate that it has issued. The folders
- * of nodes are copied to their machines; `ca.key` stays where it is.
+ * The files of a cluster's certificate authority (CA). The CA's folder has a subfolder for each certificate that it has issued.
+ * The subfolders of nodes are copied to their machines, but `ca.key` never is.
  */
 export const authorityFiles = { certificate: "ca.crt", key: "ca.key" } as const;
-const { certificate: OWN, key: KEY, authorities: TRUSTED } = nodeCertificateFiles;
+const { certificate: CERTIFICATE, key: KEY, authorities: TRUSTED } = nodeCertificateFiles;
 
 export const JOINED_PREFIX = "joined-node-";
 
-/** Writes a file in one step. Keys may be read by their owner only. */
+/** Writes a file atomically. Keys may be read by their owner only. */
 export function writePem(path: string, text: string): void {
   rmSync(`${path}.new`, { force: true });
   writeFileSync(`${path}.new`, text, { mode: text.includes("PRIVATE KEY") ? 0o600 : 0o644 });
@@ -35,7 +35,7 @@ export function readAuthority(folder: string): CertificateAndKey {
   return { certificate: read(authorityFiles.certificate), key: read(authorityFiles.key) };
 }
 
-/** The CA in a folder, which is made if there is none. */
+/** Returns the CA in a folder, and creates the CA if there is none. */
 export async function openAuthority(folder: string, name = "Moldau cluster"): Promise<CertificateAndKey> {
   if (existsSync(join(folder, authorityFiles.certificate))) return readAuthority(folder);
   const authority = await createAuthority(name);
@@ -58,7 +58,7 @@ export function writeIssued(
   mkdirSync(folder, { recursive: true });
   writePem(join(folder, TRUSTED), trusted);
   writePem(join(folder, KEY), issued.key);
-  writePem(join(folder, OWN), issued.certificate);
+  writePem(join(folder, CERTIFICATE), issued.certificate);
   if (hasKeystore) writePem(join(folder, KEYSTORE), issued.key + issued.certificate);
 }
 
@@ -69,7 +69,7 @@ export function writeCertified(
 ): void {
   mkdirSync(folder, { recursive: true });
   writePem(join(folder, TRUSTED), trusted);
-  writePem(join(folder, OWN), certificate);
+  writePem(join(folder, CERTIFICATE), certificate);
 }
 
 /** Whether the folder is the CA's record of a node that has joined with a token. */
@@ -80,13 +80,13 @@ export function isJoined(folder: string): boolean {
 /** The folders with certificates that a CA has issued. */
 export function issuedFolders(folder: string): string[] {
   return readdirSync(folder, { withFileTypes: true })
-    .filter((entry) => entry.isDirectory() && existsSync(join(folder, entry.name, OWN)))
+    .filter((entry) => entry.isDirectory() && existsSync(join(folder, entry.name, CERTIFICATE)))
     .map(({ name }) => join(folder, name))
     .sort();
 }
 
 export function readCertificate(folder: string): X509Certificate {
-  return new X509Certificate(readFileSync(join(folder, OWN)));
+  return new X509Certificate(readFileSync(join(folder, CERTIFICATE)));
 }
 
 /** The certificates in a file with several. */

@@ -7,22 +7,22 @@ import { isForeignHost } from "@moldau/net";
 import { type CertificateAndKey, type CertificateRequest, certifyKey, issueCertificate } from "@moldau/tls";
 import { formatToken } from "./token";
 
-/** A public key and a secret are shorter. */
+/** A valid request, which has a public key and a secret, is smaller than this. */
 const REQUEST_BYTES_MAX = 4096;
 const REQUEST_MS = 10_000;
-/** Wrong secrets until the invitation ends. They are too long to be guessed; this ends attempts that fill the log. */
+/** The invitation ends after this many wrong secrets. A secret is too long to guess, so the limit only protects the log. */
 const ATTEMPTS_MAX = 5;
 
 export interface Invitation {
   readonly token: string;
-  /** Resolves with the address that has got the certificate; rejects when the time is over, or somebody tried wrong secrets. */
+  /** Resolves with the address that received the certificate. Rejects on expiry, or after too many wrong secrets. */
   readonly accepted: Promise<string>;
 }
 
-/** What both sides send: JSON. */
+/** The request of the new node. Both the request and the response are sent as JSON. */
 export interface JoinRequest {
   secret: string;
-  /** PEM. The private key never leaves the new node. */
+  /** The public key in PEM format. The private key never leaves the new node. */
   publicKey: string;
 }
 export interface JoinResponse {
@@ -41,45 +41,48 @@ export async function invite(
   onIssued?: (certificate: string) => void,
 ): Promise<Invitation> {
   const secret = randomBytes(24).toString("base64url");
-  const own = await issueCertificate(authority, { subject: "CN=invitation", days: 1 });
+  const serverCertificate = await issueCertificate(authority, { subject: "CN=invitation", days: 1 });
   const [signer] = authority.certificate.split(/(?<=-----END CERTIFICATE-----\n?)/);
   let failures = 0;
   let isUsed = false;
   let accept!: (address: string) => void;
-  let refuse!: (error: Error) => void;
-  const outcome = new Promise<string>((resolve, reject) => ([accept, refuse] = [resolve, reject]));
+  let fail!: (error: Error) => void;
+  const outcome = new Promise<string>((resolve, reject) => ([accept, fail] = [resolve, reject]));
   outcome.catch(() => undefined);
 
-  const server = createServer({ key: own.key, cert: own.certificate + signer! }, (incoming, response) => {
-    const answer = (status: number, body: string): void => void response.writeHead(status).end(body);
-    if (isForeignHost(incoming, { names: [advertised], isComplete: true })) {
-      return answer(403, `this invitation is for ${advertised}, not for ${incoming.headers.host}`);
-    }
-    void bodyOf(incoming)
-      .then((text) => {
-        const asked = JSON.parse(text) as Partial<JoinRequest>;
-        if (!isSame(String(asked.secret), secret)) {
-          if (++failures >= ATTEMPTS_MAX)
-            refuse(new Error("too many attempts with a wrong secret: create another token"));
-          return answer(403, "the token's secret is wrong");
-        }
-        if (isUsed) return answer(403, "the token has already been used");
-        isUsed = true;
-        const certificate = certifyKey(authority, String(asked.publicKey), request);
-        onIssued?.(certificate);
-        const granted: JoinResponse = { certificate, authorities: authority.certificate };
-        response.once("finish", () => accept(incoming.socket.remoteAddress ?? "a new node"));
-        answer(200, JSON.stringify(granted));
-      })
-      .catch((error: unknown) =>
-        answer(400, `the request did not come from moldau cert join: ${(error as Error).message}`),
-      );
-  });
+  const server = createServer(
+    { key: serverCertificate.key, cert: serverCertificate.certificate + signer! },
+    (incoming, response) => {
+      const respond = (status: number, body: string): void => void response.writeHead(status).end(body);
+      if (isForeignHost(incoming, { names: [advertised], isComplete: true })) {
+        return respond(403, `this invitation is for ${advertised}, not for ${incoming.headers.host}`);
+      }
+      void bodyOf(incoming)
+        .then((text) => {
+          const joinRequest = JSON.parse(text) as Partial<JoinRequest>;
+          if (!isSame(String(joinRequest.secret), secret)) {
+            if (++failures >= ATTEMPTS_MAX)
+              fail(new Error("too many attempts with a wrong secret: create another token"));
+            return respond(403, "the token's secret is wrong");
+          }
+          if (isUsed) return respond(403, "the token has already been used");
+          isUsed = true;
+          const certificate = certifyKey(authority, String(joinRequest.publicKey), request);
+          onIssued?.(certificate);
+          const granted: JoinResponse = { certificate, authorities: authority.certificate };
+          response.once("finish", () => accept(incoming.socket.remoteAddress ?? "a new node"));
+          respond(200, JSON.stringify(granted));
+        })
+        .catch((error: unknown) =>
+          respond(400, `the request did not come from moldau cert join: ${(error as Error).message}`),
+        );
+    },
+  );
   server.requestTimeout = server.headersTimeout = REQUEST_MS;
   server.maxConnections = 16;
   await new Promise<void>((resolve, reject) => server.once("error", reject).listen(port, host, resolve));
   const timer = setTimeout(
-    () => refuse(new Error(`the token was not used within ${minutes} minutes`)),
+    () => fail(new Error(`the token was not used within ${minutes} minutes`)),
     timerMs(minutes * 60_000),
   );
   const accepted = outcome.finally(() => {
@@ -94,7 +97,7 @@ export async function invite(
       host: advertised,
       port: (server.address() as AddressInfo).port,
       authority: fingerprintOf(new X509Certificate(authority.certificate)),
-      inviter: fingerprintOf(new X509Certificate(own.certificate)),
+      inviter: fingerprintOf(new X509Certificate(serverCertificate.certificate)),
       secret,
     }),
   };
@@ -108,7 +111,8 @@ async function bodyOf(incoming: IncomingMessage): Promise<string> {
   const parts: Buffer[] = [];
   let bytes = 0;
   for await (const part of incoming as AsyncIterable<Buffer>) {
-    if ((bytes += part.length) > REQUEST_BYTES_MAX) throw new Error("the message is too long");
+    bytes += part.length;
+    if (bytes > REQUEST_BYTES_MAX) throw new Error("the message is too long");
     parts.push(part);
   }
   return Buffer.concat(parts).toString();

@@ -21,7 +21,7 @@ import {
 /** Any node's certificate is also valid for this name, for tools that insist on one. */
 const COMMON_NAME = "moldau";
 
-/** What a certificate for a process of the cluster says. */
+/** Returns the certificate request for a process of the cluster. */
 export function nodeRequest(identity: NodeIdentity, hosts: readonly string[], days?: number): CertificateRequest {
   const { roles, nodeId } = identity;
   const name = nodeId === undefined ? roles.join(" ") : `node ${nodeId}`;
@@ -29,20 +29,20 @@ export function nodeRequest(identity: NodeIdentity, hosts: readonly string[], da
     subject: `CN=${name}`,
     uris: [identityUri(identity)],
     ...namesOf([COMMON_NAME, ...hosts]),
-    ...lasting(days),
+    ...validityOf(days),
   };
 }
 
-/** What a certificate says with which a server proves its names to clients. */
+/** Returns the request for a server certificate, which clients check against these host names and addresses. */
 export function serverRequest(hosts: readonly string[], days?: number): CertificateRequest {
-  return { subject: `CN=${hosts[0]}`, ...namesOf(hosts), ...lasting(days) };
+  return { subject: `CN=${hosts[0]}`, ...namesOf(hosts), ...validityOf(days) };
 }
 
 export function clientRequest(name: string, days?: number): CertificateRequest {
-  return { subject: name.includes("=") ? name : `CN=${name}`, ...lasting(days) };
+  return { subject: name.includes("=") ? name : `CN=${name}`, ...validityOf(days) };
 }
 
-function lasting(days: number | undefined): { days?: number } {
+function validityOf(days: number | undefined): { days?: number } {
   return days === undefined ? {} : { days };
 }
 
@@ -53,7 +53,7 @@ function namesOf(hosts: readonly string[]): { dnsNames: string[]; addresses: str
   };
 }
 
-/** Makes a certificate in a folder of its own below the CA's, which is made if necessary. @throws UsageError */
+/** Issues a certificate into a new subfolder of the CA's folder, and creates the CA if necessary. @throws UsageError */
 export async function issueInto(authorityFolder: string, name: string, request: CertificateRequest): Promise<string> {
   // Windows rejects some characters of host names, as in *.example.com and ::1, and drops trailing dots.
   const folder = join(authorityFolder, process.platform === "win32" ? name.replace(/[*:]|\.$/g, "_") : name);
@@ -65,7 +65,7 @@ export async function issueInto(authorityFolder: string, name: string, request: 
   return folder;
 }
 
-/** A new key and certificate with the same names. */
+/** Issues a new key and certificate with the names of the certificate in `folder`. */
 export function reissue(folder: string, authority: CertificateAndKey, days?: number): Promise<CertificateAndKey> {
   return issueCertificate(authority, requestOf(folder, days));
 }
@@ -79,7 +79,7 @@ function requestOf(folder: string, days: number | undefined): CertificateRequest
     dnsNames: of("DNS"),
     addresses: of("IP Address"),
     uris: of("URI"),
-    ...lasting(days),
+    ...validityOf(days),
   };
 }
 

@@ -8,14 +8,14 @@ import { writeIssued } from "./certificate-folder";
 import { fingerprintOf, type JoinResponse, type JoinRequest } from "./invite";
 import { parseToken, type Token } from "./token";
 
-const ANSWER_MS = 10_000;
+const RESPONSE_TIMEOUT_MS = 10_000;
 
-/** Makes a key, has it certified by the CA that the token names, and writes the folder. Returns what the certificate says. */
+/** Creates a key, has it certified by the CA that the token names, and writes the folder. Returns the node's identity. */
 export async function join(text: string, folder: string): Promise<NodeIdentity> {
   const token = parseToken(text);
   if (existsSync(folder)) throw new UsageError(`${folder} already exists: choose another directory with --out`);
   const { publicKey, privateKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
-  const { certificate, authorities } = await ask(token, {
+  const { certificate, authorities } = await requestCertificate(token, {
     secret: token.secret,
     publicKey: publicKey.export({ type: "spki", format: "pem" }) as string,
   });
@@ -36,14 +36,21 @@ function notTrusted({ host, port }: Token): UsageError {
   );
 }
 
-function ask(token: Token, asked: JoinRequest): Promise<JoinResponse> {
+function requestCertificate(token: Token, joinRequest: JoinRequest): Promise<JoinResponse> {
   const { host, port } = token;
   return new Promise((resolve, reject) => {
     // The CA is not known yet, only its fingerprint: it is checked below, before the secret is sent.
-    const sent = request({ host, port, method: "POST", rejectUnauthorized: false, agent: false, timeout: ANSWER_MS });
+    const sent = request({
+      host,
+      port,
+      method: "POST",
+      rejectUnauthorized: false,
+      agent: false,
+      timeout: RESPONSE_TIMEOUT_MS,
+    });
     sent.on("socket", (socket) => {
       socket.once("secureConnect", () => {
-        if (isTrusted(socket as TLSSocket, token)) sent.end(JSON.stringify(asked));
+        if (isTrusted(socket as TLSSocket, token)) sent.end(JSON.stringify(joinRequest));
         else sent.destroy(notTrusted(token));
       });
     });

@@ -6,7 +6,7 @@ import { openAuthority, readCertificate, writeIssued } from "./certificate-folde
 import { nodeRequest, serverRequest } from "./issue";
 
 export interface SecretsRequest {
-  /** Folder of the CA, which is made if there is none. */
+  /** The folder of the CA. A CA is created if there is none. */
   readonly dir: string;
   /** Name of the Helm release. */
   readonly release: string;

@@ -15,8 +15,10 @@ import { renew } from "./issue";
 const NEXT_KEY = "next-ca.key";
 
 /**
- * One of the three rounds in which a cluster gets another authority without a pause. After each, the nodes' folders are copied to their machines.
- * 1. All trust the new one too. 2. It has issued all certificates. 3. The old one is not trusted any more.
+ * Performs the next of three rounds that replace the CA without downtime. After each round, the user copies the nodes' folders.
+ * 1. All nodes also trust the new CA.
+ * 2. The new CA reissues all certificates.
+ * 3. The nodes stop trusting the old CA.
  * The files tell which round is next: the first certificate in ca.crt signs, and the others are only trusted.
  */
 export async function rotate(folder: string): Promise<{ round: 1 | 2 | 3; did: string }> {
@@ -25,7 +27,7 @@ export async function rotate(folder: string): Promise<{ round: 1 | 2 | 3; did: s
   const nextKey = join(folder, NEXT_KEY);
   if (existsSync(nextKey)) {
     const [next] = others;
-    // In this order, a second attempt after a crash does the same.
+    // This order of writes lets a second attempt after a crash reach the same result.
     writePem(join(folder, authorityFiles.key), readFileSync(nextKey, "utf8"));
     writeTrusted(folder, [next!, signing!]);
     rmSync(nextKey);

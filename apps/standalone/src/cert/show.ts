@@ -7,7 +7,7 @@ import { authorityFiles, issuedFolders } from "./certificate-folder";
 
 const DAY_MS = 86_400_000;
 
-/** What people want to know about a certificate. */
+/** A certificate as `moldau cert show` describes it. */
 export interface Shown {
   path: string;
   subject: string;
@@ -18,7 +18,7 @@ export interface Shown {
   daysLeft: number;
 }
 
-/** The certificates in files and folders; those of a folder's authority and of all that it has issued. @throws UsageError */
+/** Describes the certificates at these paths. A CA's folder includes all certificates that the CA has issued. @throws UsageError */
 export function show(paths: readonly string[], nowMs: number): Shown[] {
   return paths.flatMap(filesAt).map((path) => {
     const certificate = new X509Certificate(readFileSync(path));

@@ -4,7 +4,7 @@ import { UsageError } from "@moldau/host";
 export interface Token {
   readonly host: string;
   readonly port: number;
-  /** SHA-256 of the CA's certificate, in hex: the new node trusts nobody else. */
+  /** SHA-256 of the CA's certificate, in hex: the new node trusts no other CA. */
   readonly authority: string;
   /**
    * The SHA-256 of the certificate at that port. Clients and nodes also have certificates of the CA, and must not learn the

@@ -17,7 +17,10 @@ const TRANSIENT: readonly number[] = [
   KafkaError.REQUEST_TIMED_OUT,
 ];
 
-/** Makes the gateway create the topics. It is ready after the first attempt, because the next node may wait for that. */
+/**
+ * Makes the gateway create the topics. The gateway reports ready after the first attempt, even a failed one, because the next node
+ * may start only then.
+ */
 export function withInitialTopics(role: Role): Role {
   if (role.name !== "gateway" || !process.env[VARIABLE]) return role;
   return {

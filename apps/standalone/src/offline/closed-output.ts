@@ -1,4 +1,4 @@
-/** These commands only print, or print when their work is done. */
+/** These commands can exit when their output is closed: they only print, or print after their work is done. */
 const PRINTING_COMMANDS = ["log", "kafka-dump-log"];
 /** Servers have their own writer, which must be the only user of standard output. */
 const SERVER_COMMANDS = ["up", "server"];

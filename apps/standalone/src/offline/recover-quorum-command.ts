@@ -25,10 +25,10 @@ export async function recoverQuorumCommand(args: readonly string[]): Promise<voi
   const callerNodeId = config.number("node.id");
   if (voterIds.length === 0)
     throw new UsageError(`${flags.config} has no controller.quorum.voters; only a static quorum can be recovered`);
-  const stranger = [callerNodeId, ...flags.lost].find((id) => !voterIds.includes(id));
-  if (stranger !== undefined)
+  const nonVoterId = [callerNodeId, ...flags.lost].find((id) => !voterIds.includes(id));
+  if (nonVoterId !== undefined)
     throw new UsageError(
-      `node ${stranger} is not among controller.quorum.voters; --config and --lost must name controllers`,
+      `node ${nonVoterId} is not among controller.quorum.voters; --config and --lost must name controllers`,
     );
   const peers = await connectAsController(config);
   try {

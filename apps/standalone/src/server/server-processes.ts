@@ -21,8 +21,8 @@ const RESTART_MS = 1_000;
 const REFUSED = 2;
 
 /**
- * `moldau server`. With `--processes`, several nodes of one machine from one file, each in a process of its own, since a process is one
- * event loop. Ends with status 0 after a clean stop, and with 2 if a node refuses to start.
+ * Runs `moldau server`. With `--processes`, it starts several nodes from one configuration file, each in its own process, because
+ * a process has only one event loop. It exits with status 0 after a clean stop, and with status 2 if a node refuses to start.
  */
 export async function serverProcesses(args: readonly string[], options: ServerCommandOptions): Promise<void> {
   const { count, rest } = takeFlag(args);
@@ -30,11 +30,11 @@ export async function serverProcesses(args: readonly string[], options: ServerCo
   const config = configOf(rest);
   if (!config.isSet("node.id"))
     throw new UsageError(`${FLAG} requires node.id, from which the other node ids are derived`);
-  const former = siblingsOnDisk(config) + 1;
-  const wanted = count === "auto" ? Math.max(former, Math.min(PROCESSES_MAX, automaticProcessCount())) : count;
-  if (wanted < former) {
+  const storedCount = siblingsOnDisk(config) + 1;
+  const wanted = count === "auto" ? Math.max(storedCount, Math.min(PROCESSES_MAX, automaticProcessCount())) : count;
+  if (wanted < storedCount) {
     throw new UsageError(
-      `${FLAG} ${wanted}: ${former} nodes of this machine have data; move the replicas of node ${siblingId(config, former - 1)} away first: start with ${FLAG} ${former}, run moldau broker decommission ${siblingId(config, former - 1)}, stop, and delete that node's directory`,
+      `${FLAG} ${wanted}: ${storedCount} nodes of this machine have data; move the replicas of node ${siblingId(config, storedCount - 1)} away first: start with ${FLAG} ${storedCount}, run moldau broker decommission ${siblingId(config, storedCount - 1)}, stop, and delete that node's directory`,
     );
   }
   const nodes = Array.from({ length: wanted }, (_, index) => ({
@@ -51,9 +51,10 @@ interface NodeProcess {
   process?: ChildProcess;
 }
 
-/** started -> ended -> (one second) -> started, until the stop or until one refuses to start. */
+/** Runs the processes of one machine. A process that exits is restarted after a second, unless it refused to start. */
 class Machine {
-  #stopping: number | undefined;
+  /** The exit status of the stop that is in progress, or undefined before a stop. */
+  #exitStatus: number | undefined;
 
   constructor(private readonly nodes: readonly NodeProcess[]) {}
 
@@ -61,12 +62,12 @@ class Machine {
   async run(): Promise<number> {
     const ended = new Promise<number>((resolve) => {
       const stop = (status: number) => {
-        if (this.#stopping !== undefined) return;
-        this.#stopping = status;
+        if (this.#exitStatus !== undefined) return;
+        this.#exitStatus = status;
         void this.#stopAll().then(() => resolve(status));
       };
       for (const signal of ["SIGINT", "SIGTERM"] as const) {
-        process.on(signal, () => (signal === "SIGINT" && this.#stopping !== undefined ? exitProcess(1) : stop(0)));
+        process.on(signal, () => (signal === "SIGINT" && this.#exitStatus !== undefined ? exitProcess(1) : stop(0)));
       }
       for (const node of this.nodes) this.#start(node, stop);
     });
@@ -80,7 +81,8 @@ class Machine {
 
   #start(node: NodeProcess, stop: (status: number) => void): void {
     const nodeOptions = [...process.execArgv, ...heapOptions(this.nodes.length)];
-    // Ctrl-C does not reach a process group of its own: the order of the stop matters. A process without its parent stops by itself.
+    // Each child has its own process group, so Ctrl-C does not reach it and `#stopAll` decides the order. A child stops by itself
+    // if its parent dies.
     const child = spawn(process.execPath, [...nodeOptions, process.argv[1]!, "server", ...node.args], {
       stdio: ["ignore", "inherit", "inherit", "ipc"],
       detached: true,
@@ -88,18 +90,20 @@ class Machine {
     node.process = child;
     child.on("error", (error) => writeStandard(2, `moldau server: node ${node.id}: ${error.message}\n`));
     child.on("exit", (code, signal) => {
-      if (this.#stopping !== undefined) return;
+      if (this.#exitStatus !== undefined) return;
       const how = signal === null ? `exited with status ${code}` : `was terminated by ${signal}`;
       if (code === REFUSED) {
         writeStandard(2, `moldau server: node ${node.id} cannot start; stopping the others\n`);
         return stop(REFUSED);
       }
       writeStandard(2, `moldau server: node ${node.id} ${how}; restarting it in one second\n`);
-      setTimeout(() => this.#stopping ?? this.#start(node, stop), RESTART_MS);
+      setTimeout(() => {
+        if (this.#exitStatus === undefined) this.#start(node, stop);
+      }, RESTART_MS);
     });
   }
 
-  /** The node of the file last: it may be the controller, which the others need to hand over their partitions. */
+  /** Stops the node of the configuration file last: it may be the controller, which the others need to hand over their partitions. */
   async #stopAll(): Promise<void> {
     const [first, ...others] = this.nodes;
     await Promise.all(others.map(end));

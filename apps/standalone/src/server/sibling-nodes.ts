@@ -4,21 +4,22 @@ import { formatAddress, SIBLING_ID_STEP, SIBLING_PORT_STEP } from "@moldau/base"
 import { type Config, joinDirectories, type NodeKey } from "@moldau/config";
 import { isForControllers, parseListeners, UsageError } from "@moldau/host";
 
-// Further nodes of a machine from the file of one: `moldau server --processes`. Whatever identifies a node follows from its index, so
-// a restart finds the same nodes, and the first one is that of the file.
+// Siblings are the additional nodes that `moldau server --processes` derives from the configuration file of one node. That node
+// has index 0. A sibling's id, ports and directories follow from its index, so a restart finds the same nodes.
 
 /** The folder in a log directory, or in one with certificates, that has a folder for each further node. */
 const NODES = "nodes";
 
-type File = Pick<Config, "string" | "text" | "list" | "number" | "isSet">;
+type FileConfig = Pick<Config, "string" | "text" | "list" | "number" | "isSet">;
 
-export const siblingId = (config: File, index: number): number => config.number("node.id") + index * SIBLING_ID_STEP;
+export const siblingId = (config: FileConfig, index: number): number =>
+  config.number("node.id") + index * SIBLING_ID_STEP;
 
 /**
  * The settings in which node `index` (from 1) of a machine differs from the file. It has all roles but that of a controller.
  * @throws UsageError if the file's node cannot have siblings
  */
-export function siblingSettings(config: File, index: number): Map<string, string> {
+export function siblingSettings(config: FileConfig, index: number): Map<string, string> {
   const id = siblingId(config, index);
   const roles = config.list("process.roles").filter((role) => role !== "controller");
   if (roles.length === 0) {
@@ -58,7 +59,7 @@ export function siblingSettings(config: File, index: number): Map<string, string
 }
 
 /** The highest index of a sibling that has run before and has data; 0 if there is none. */
-export function siblingsOnDisk(config: File): number {
+export function siblingsOnDisk(config: FileConfig): number {
   const ids = directoriesOf(config).flatMap((directory) => {
     const nodes = join(directory, NODES);
     return existsSync(nodes) ? readdirSync(nodes).map(Number) : [];
@@ -67,10 +68,10 @@ export function siblingsOnDisk(config: File): number {
   return Math.max(0, ...indexes.filter((index) => Number.isInteger(index)));
 }
 
-function directoriesOf(config: File): string[] {
+function directoriesOf(config: FileConfig): string[] {
   const several = config.list("log.dirs");
   return several.length > 0 ? several : [config.text("log.dir")];
 }
 
-/** 0 lets the system choose. */
+/** Returns a sibling's port. Port 0, which lets the system choose, stays 0. */
 const shifted = (port: number, index: number): number => (port === 0 ? 0 : port + index * SIBLING_PORT_STEP);

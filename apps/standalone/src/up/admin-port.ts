@@ -8,9 +8,10 @@ export function checkAdminPort(adminPort: number, plans: readonly NodePlan[]): v
   if (adminPort === 0) return;
   for (const { role, nodeId, config } of plans) {
     for (const [, port] of (config.get("listeners") ?? "").matchAll(/:(\d+)\s*(?=,|$)/g)) {
-      // A gateway that stands apart also has a port for each node.
-      const standsFor = role === "gateway" ? plans.filter((plan) => ["broker", "coordinator"].includes(plan.role)) : [];
-      const ports = [0, ...standsFor.map((plan) => plan.nodeId)].map((offset) => Number(port) + offset);
+      // A standalone gateway also listens on one port for each broker and coordinator: its own port plus the node id.
+      const proxiedNodes =
+        role === "gateway" ? plans.filter((plan) => ["broker", "coordinator"].includes(plan.role)) : [];
+      const ports = [0, ...proxiedNodes.map((plan) => plan.nodeId)].map((offset) => Number(port) + offset);
       if (!ports.includes(adminPort)) continue;
       throw new UsageError(
         `--admin-port ${adminPort}: ${role} ${nodeId} of this cluster uses that port; choose another one`,

@@ -10,7 +10,7 @@ type Apply = (cluster: Omit<LocalCluster, "remedy">) => Promise<void>;
 
 const warn = (text: string) => writeStandard(2, `warning: ${text}\n`);
 
-/** Checks the files of `--apply` before the cluster starts. The result applies them, and creates the initial topics. */
+/** Checks the files of `--apply` before the cluster starts. The returned function applies them, and creates the initial topics. */
 export async function resourcesToApply(options: UpArguments): Promise<Apply | undefined> {
   const apply = await filesToApply(options);
   const topics = initialTopics(process.env, warn);

@@ -13,20 +13,20 @@ const FORCE_KEY = "moldau.remote.storage.restore.force";
 const OVERLAY_KEY = "moldau.remote.storage.overlay.url";
 
 /** Completes the user's settings: the restored replicas go to the brokers that this cluster has. */
-export function restoreSettings(options: UpArguments, said: Config): Map<string, string> {
+export function restoreSettings(options: UpArguments, userConfig: Config): Map<string, string> {
   const settings = new Map<string, string>();
   const overlay = join(options.dataDir, "bucket-overlay");
   // A read-only restore stays read-only when it is restarted without the flag.
   if (options.readOnly || existsSync(join(overlay, "cluster", "owner"))) {
-    settings.set(OVERLAY_KEY, said.string(OVERLAY_KEY) || pathToFileURL(overlay).href);
+    settings.set(OVERLAY_KEY, userConfig.string(OVERLAY_KEY) || pathToFileURL(overlay).href);
   }
   if (options.force) settings.set(FORCE_KEY, "true");
-  const given = said.string(RESTORE_KEY);
+  const given = userConfig.string(RESTORE_KEY);
   if (!options.restore && given === "false") return settings;
   const brokers = Array.from({ length: options.brokers }, (_, index) => index + 1);
   return settings
     .set(RESTORE_KEY, given === "false" ? "true" : given)
-    .set(BROKERS_KEY, said.text(BROKERS_KEY) || brokers.join(","));
+    .set(BROKERS_KEY, userConfig.text(BROKERS_KEY) || brokers.join(","));
 }
 
 /** Prints a notice before a restore, which can take minutes. The admin port may open only afterwards. */

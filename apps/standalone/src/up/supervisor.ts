@@ -20,7 +20,7 @@ export interface SupervisorOptions {
   plans: readonly NodePlan[];
   dataDir: string;
   restart: "always" | "never";
-  /** Processes that still run so long after the beginning of a stop, or after its last progress, are killed. */
+  /** Processes that still run this long after the beginning of a stop, or after its last progress, are killed. */
   stopMs: number;
   onStopProgress(): void;
   /** Path of the program for a role. */
@@ -40,14 +40,14 @@ interface Child {
   name: string;
   process?: ChildProcess;
   state: ChildState;
-  waiting: Map<number, Waiting>;
-  /** The further requests to the child that have no response yet. */
+  waiting: Map<number, PendingStatus>;
+  /** The pending requests for traces, reports and nodes, by request id. */
   asked: Map<number, (answer: FromChild) => void>;
   restartTimer?: NodeJS.Timeout;
 }
 
 /** A status request without a response yet. */
-interface Waiting {
+interface PendingStatus {
   answer(status: ChildStatus): void;
   /** Parts of its metrics received so far. */
   metrics: string[];
@@ -92,7 +92,7 @@ export class Supervisor {
     const config = join(dataDir, "run", `${child.name}.properties`);
     const log = this.logFile(child);
     const settings = new Map(child.plan.config).set("moldau.log.file", log);
-    // It may contain passwords of key stores.
+    // The file may contain passwords of key stores, so it is recreated with access for its owner only.
     rmSync(config, { force: true });
     writeFileSync(config, formatProperties(settings), { mode: 0o600 });
     // The heaps of brokers and coordinators grow with their data; the other roles need little.
@@ -181,7 +181,7 @@ export class Supervisor {
     }
     const id = this.nextStatusId++;
     const parts: string[] = [];
-    const answered = new Promise<ChildStatus>((resolve) =>
+    const responded = new Promise<ChildStatus>((resolve) =>
       child.waiting.set(id, {
         metrics: parts,
         answer: (status) => resolve({ ...status, metrics: parts.join("") + status.metrics }),
@@ -189,7 +189,7 @@ export class Supervisor {
     );
     child.process.send({ type: "status", id, metrics } satisfies FromParent, () => undefined);
     const silent = { notReady: [`${child.name}: no response`], addresses: [], metrics: "" };
-    const status = await within(metrics ? metricsTimeoutMs : statusTimeoutMs, answered, silent);
+    const status = await within(metrics ? metricsTimeoutMs : statusTimeoutMs, responded, silent);
     child.waiting.delete(id);
     return status;
   }
@@ -225,38 +225,41 @@ export class Supervisor {
 
   /** The last spans of all processes. */
   async traces(query: SpanQuery): Promise<FinishedSpan[]> {
-    const question = { type: "traces", id: this.nextStatusId++, query } as const;
-    const answers = await Promise.all(this.children.map((child) => this.ask(child, question, query.sampleMs)));
-    return answers.flatMap((answer) => answer?.spans ?? []);
+    const request = { type: "traces", id: this.nextStatusId++, query } as const;
+    const responses = await Promise.all(this.children.map((child) => this.sendRequest(child, request, query.sampleMs)));
+    return responses.flatMap((answer) => answer?.spans ?? []);
   }
 
   /** The reports of all processes that answer. */
   async reports(part: ReportPart): Promise<ProcessReport[]> {
-    const question = { type: "report", id: this.nextStatusId++, part } as const;
-    const answers = await Promise.all(this.children.map((child) => this.ask(child, question)));
-    return answers.flatMap((answer) => answer?.report ?? []);
+    const request = { type: "report", id: this.nextStatusId++, part } as const;
+    const responses = await Promise.all(this.children.map((child) => this.sendRequest(child, request)));
+    return responses.flatMap((answer) => answer?.report ?? []);
   }
 
-  /** The nodes of the cluster, from the first process that knows them. Controllers come last: they would have to ask. */
+  /**
+   * The nodes of the cluster, from the first process that knows them. Controllers come last: they would need a request of their
+   * own.
+   */
   async nodes(): Promise<KnownNode[]> {
     for (const child of this.children.toReversed()) {
-      const answer = await this.ask(child, { type: "nodes", id: this.nextStatusId++ });
+      const answer = await this.sendRequest(child, { type: "nodes", id: this.nextStatusId++ });
       if (answer?.nodes.some(({ listeners }) => listeners.length > 0)) return answer.nodes;
     }
     return [];
   }
 
   /** Returns undefined if the child does not run, or does not answer in time. */
-  private async ask<Type extends "traces" | "report" | "nodes">(
+  private async sendRequest<Type extends "traces" | "report" | "nodes">(
     child: Child,
-    question: FromParent & { type: Type; id: number },
+    request: FromParent & { type: Type; id: number },
     workMs = 0,
   ): Promise<Extract<FromChild, { type: Type }> | undefined> {
     if (child.state !== "started" || !child.process?.connected) return undefined;
-    const answered = new Promise<FromChild>((resolve) => child.asked.set(question.id, resolve));
-    child.process.send(question, () => undefined);
-    const answer = await within(workMs + statusTimeoutMs, answered, undefined);
-    child.asked.delete(question.id);
+    const responded = new Promise<FromChild>((resolve) => child.asked.set(request.id, resolve));
+    child.process.send(request, () => undefined);
+    const answer = await within(workMs + statusTimeoutMs, responded, undefined);
+    child.asked.delete(request.id);
     return answer as Extract<FromChild, { type: Type }> | undefined;
   }
 

@@ -65,7 +65,7 @@ export async function upCommand(args: readonly string[]): Promise<void> {
   if (!options) return;
   if (options.detach) return detach(args);
   // The user's settings take precedence over those of the topology.
-  const said = loadConfig({
+  const userConfig = loadConfig({
     file: options.configFile,
     env: process.env,
     shell: { report: (line) => writeStandard(2, `${line}\n`) },
@@ -73,17 +73,17 @@ export async function upCommand(args: readonly string[]): Promise<void> {
     strict: options.strict,
     directories: nodesIn(options.dataDir),
   });
-  const secure = findSecureCluster(options.dataDir, { isWanted: options.secure, given: said.given() });
+  const secure = findSecureCluster(options.dataDir, { isWanted: options.secure, given: userConfig.given() });
   if (options.servesTenants && secure === undefined) throw new UsageError("--serve-tenants needs --secure");
   const overrides = new Map([
     ...(secure?.settings ?? []),
     ...scatteredLogs(options),
-    ...replicatedState(options, said.given()),
-    ...said.given(),
-    ...restoreSettings(options, said),
+    ...replicatedState(options, userConfig.given()),
+    ...userConfig.given(),
+    ...restoreSettings(options, userConfig),
   ]);
-  const shape = { ...options, overrides, ...(secure && { clientListener: "SASL_SSL" }) };
-  const plans = planTopology(await chooseFreePorts(shape));
+  const deployment = { ...options, overrides, ...(secure && { clientListener: "SASL_SSL" }) };
+  const plans = planTopology(await chooseFreePorts(deployment));
   for (const plan of plans) for (const [key, value] of secure?.settingsOf(plan) ?? []) plan.config.set(key, value);
   for (const plan of plans) useOwnCertificate(plan);
   checkAdminPort(options.adminPort, plans);
@@ -108,24 +108,24 @@ export async function upCommand(args: readonly string[]): Promise<void> {
     file: join(options.dataDir, "log", options.split ? "up.log" : "standalone-1.log"),
     terminalLevel: "error",
   });
-  for (const mistake of said.mistakes()) writeStandard(2, `warning: ${mistake}\n`);
-  const elsewhere = [...said.given().keys()].filter((key) => keysOfOneNode.has(key));
-  if (elsewhere.length > 0) {
+  for (const mistake of userConfig.mistakes()) writeStandard(2, `warning: ${mistake}\n`);
+  const managedKeys = [...userConfig.given().keys()].filter((key) => keysOfOneNode.has(key));
+  if (managedKeys.length > 0) {
     telemetry.log.warn(
-      `${elsewhere.join(", ")}: moldau up manages these settings; ` +
+      `${managedKeys.join(", ")}: moldau up manages these settings; ` +
         "to run a node from your own configuration, use moldau server",
     );
   }
-  for (const warning of said.warnings()) telemetry.log.warn(warning);
-  if (said.isSet("moldau.log.file")) {
+  for (const warning of userConfig.warnings()) telemetry.log.warn(warning);
+  if (userConfig.isSet("moldau.log.file")) {
     telemetry.log.warn(
       `moldau.log.file: moldau up writes a file for each process into ${join(options.dataDir, "log")}`,
     );
   }
   try {
-    await runUntilStopped(telemetry, stopTimes(said), async (life) => {
+    await runUntilStopped(telemetry, stopTimes(userConfig), async (life) => {
       const cluster = options.split
-        ? startSplit(options, plans, life, stopTimes(said), telemetry.tracing)
+        ? startSplit(options, plans, life, stopTimes(userConfig), telemetry.tracing)
         : await startInProcess(configs, telemetry, life);
       const ready = becomeReady(cluster);
       let admin: AdminServer | undefined;
@@ -135,7 +135,7 @@ export async function upCommand(args: readonly string[]): Promise<void> {
         sql: options.sql,
         logDirs: configs.flatMap(({ plan, config }) => (plan.roles.includes("broker") ? config.list("log.dirs") : [])),
         log: telemetry.log,
-        audit: openAuditLog(said, 0),
+        audit: openAuditLog(userConfig, 0),
         tracing: telemetry.tracing,
         bootstrap: () => ready.then(() => cluster.bootstrap()),
         subjectClaim: listenerSecurity(gateway, "SASL_SSL").read("sasl.oauthbearer.sub.claim.name", "OAUTHBEARER"),
@@ -182,7 +182,7 @@ export async function upCommand(args: readonly string[]): Promise<void> {
           }
           for (const warning of await cluster.settingWarnings()) writeStandard(2, `warning: ${warning}\n`);
           // Standard output is for scripts.
-          if (said.string("moldau.console.access") !== "off")
+          if (userConfig.string("moldau.console.access") !== "off")
             writeStandard(2, `console: http://${admin.host}:${admin.port}/console/\n`);
           services.announce();
           const adminUrl = `http://${admin.host}:${admin.port}`;
@@ -199,7 +199,7 @@ export async function upCommand(args: readonly string[]): Promise<void> {
         await stop();
         throw error;
       }
-      // `moldau down` waits for as long as this time advances.
+      // `moldau down` keeps waiting as long as the modification time of `run` advances.
       const stopAdvances = () => utimes(join(options.dataDir, "run"), new Date(), new Date(), () => undefined);
       return { stop, stopAdvances, reopenLogs: () => cluster.reopenLogs?.() };
     });
@@ -293,7 +293,7 @@ async function claimDataDirectory(dataDir: string): Promise<() => Promise<void>>
     const lock = await nodeDisk.lock(run, "cluster");
     try {
       await refuseNodesInUse(dataDir);
-      // For people and scripts. Entries of an earlier cluster refer to processes that no longer exist.
+      // The pid files are for people and scripts. Those of an earlier cluster refer to processes that no longer exist.
       for (const name of readdirSync(run)) if (name.endsWith(".pid")) rmSync(join(run, name), { force: true });
       removeAddresses(dataDir);
       writeFileSync(join(run, PID_FILE), `${process.pid}\n`);

@@ -23,14 +23,14 @@ export interface UpArguments extends ClusterShape {
   configFile: string | undefined;
   /** Whether unknown keys prevent the start. */
   strict: boolean;
-  /** Whether a new cluster is to have logins, ACLs and certificates. */
+  /** Whether a new cluster is to have authentication, ACLs and certificates. */
   secure: boolean;
   servesTenants: boolean;
   /** Whether a new cluster begins with the contents of its bucket. */
   restore: boolean;
   readOnly: boolean;
   force: boolean;
-  /** Where the numbers of nodes differ between the options and the data directory. */
+  /** Notes for the user if the numbers of nodes differ between the options and the data directory. */
   notes: string[];
 }
 

@@ -1,4 +1,5 @@
-// The values of the testkit that JSON lacks. Bytes are a string if they are UTF-8, and otherwise `{"base64": "…"}`.
+// Converts the testkit's values that JSON cannot represent: bytes and Infinity. Bytes are a string if they are UTF-8, and
+// otherwise `{"base64": "…"}`.
 import { isUtf8 } from "node:buffer";
 import { INFINITY_PATTERN, type Schema } from "./definition";
 
@@ -21,7 +22,10 @@ export function toJson(value: unknown): unknown {
   return isUtf8(bytes) ? bytes.toString() : { base64: bytes.toString("base64") };
 }
 
-/** The testkit checks names itself and suggests the nearest one, where a validator would list all of Kafka's errors. */
+/**
+ * Removes the enums from a schema. The testkit checks names itself and suggests the nearest one, where a validator would list all
+ * of Kafka's errors.
+ */
 export function withoutEnums(schema: Schema): Schema {
   const isEnum = (key: string, value: unknown): boolean => key === "enum" && Array.isArray(value);
   return JSON.parse(

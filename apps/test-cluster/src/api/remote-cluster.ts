@@ -7,7 +7,7 @@ import type { ApiOperation } from "./operations";
 
 type Fields = Readonly<Record<string, unknown>>;
 
-/** Older faults stay in effect until a reset, but their ids are forgotten. */
+/** Beyond this number, older faults stay in effect until a reset, but their ids are forgotten. */
 const FAULTS_MAX = 10_000;
 
 /** Carries out the operations of the API on a cluster of the testkit. Requests and results are JSON values. */

@@ -1,4 +1,4 @@
-// No system notifies a process of its parent's end in a way that Node offers, so the process looks for itself.
+// Node cannot be notified when a parent process exits, so this process polls.
 import { execFileSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 

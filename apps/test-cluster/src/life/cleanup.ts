@@ -11,7 +11,7 @@ export interface Cleanup extends AsyncDisposable {
 
 /** The retries outlast the nodes' processes, which may write a last file after this one has died. */
 const REMOVAL = { recursive: true, force: true, maxRetries: 10 };
-/** The last line of the input is the id of the running command, or empty. */
+/** The script of the cleaner process. The last line of its input is the pid of the running command, or empty. */
 const CLEAN_AT_END_OF_INPUT = `let input = "";
 process.stdin.on("data", (text) => (input += text)).on("close", () => {
   const id = Number(input.split("\\n").at(-1));
@@ -41,7 +41,7 @@ export function prepareCleanup(): Cleanup {
   return {
     include(command) {
       cleaner.stdin.write(String(command.pid ?? ""));
-      // The system may give the id to another process.
+      // The empty line withdraws the pid, because the system may reuse it.
       command.once("exit", () => cleaner.stdin.write("\n"));
     },
     async [Symbol.asyncDispose]() {

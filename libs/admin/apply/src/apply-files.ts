@@ -19,7 +19,7 @@ export interface LocalCluster extends Pick<Addresses, "remedy"> {
 }
 
 /**
- * Reads and checks the files at once. The result applies them as `moldau apply --yes --dev` does, and resolves with the
+ * Reads and checks the files at once. The returned function applies them as `moldau apply --yes --dev` does, and resolves with the
  * number of changes. @throws ApplyError
  */
 export function loadFiles(

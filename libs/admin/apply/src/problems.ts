@@ -65,7 +65,10 @@ export function withoutRepeats(warn: Warn): Warn {
   };
 }
 
-/** With one of these, the steps of a run collect their problems in it, and continue with the resources that have none. */
+/**
+ * The problems of a run, by resource. Steps that are given a `Failures` add to it instead of throwing, and continue with the other
+ * resources.
+ */
 export class Failures extends Problems {
   private readonly subjects = new Map<string, ResourceName & { lines: readonly string[] }>();
 

@@ -51,7 +51,10 @@ export async function planChanges(declared: readonly Resource[], target: Target,
   return { ...result, changes };
 }
 
-/** Only `exact` requires the permission to list them. */
+/**
+ * Finds the unowned credentials, quotas and ACLs of declared resources. Lacking the permission to list them is an error only with
+ * `exact`.
+ */
 async function findAttached(
   { declared, ownerships, exact }: Omit<PlanInput, "observed">,
   { drivers }: Target,
@@ -90,7 +93,10 @@ export async function checkChanges(
   if (!failures) problems.throwIfAny();
 }
 
-/** Without `failures`, it stops at the first one. Each change is claimed, made, read back and recorded, so a run can end at any point. */
+/**
+ * Executes the plan. Without `failures`, it stops at the first failure. Each change is claimed, made, read back and recorded, so a
+ * run can end at any point.
+ */
 export async function executeChanges(
   { changes }: Plan,
   target: Target,
@@ -146,7 +152,10 @@ function stagesOf(changes: readonly Change[]): Change[][] {
   return stages;
 }
 
-/** Brokers learn of a change after the controller has confirmed it, and later changes may depend on it. */
+/**
+ * Polls until the cluster reports the change. Brokers learn of it after the controller has confirmed it, and later changes may
+ * depend on it.
+ */
 async function readBack(change: Change, target: Target): Promise<Observed | undefined> {
   const { type, name, declared, differences } = change;
   // Only the revision shows that a new password has arrived.

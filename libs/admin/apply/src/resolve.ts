@@ -16,7 +16,10 @@ export interface ResolveOptions {
   readonly clusterId?: string | undefined;
   /** Adapts files for production to a small cluster without security. */
   readonly dev?: boolean | undefined;
-  /** Spares a process that applies repeatedly the hashing of unchanged secrets. It keeps the entries of the last run. */
+  /**
+   * A cache, so that a process that applies repeatedly does not hash unchanged secrets again. It keeps the entries of the last
+   * run.
+   */
   readonly fingerprints?: Map<string, { secret: string; fingerprint: string }>;
   readonly warn: Warn;
 }

@@ -1,8 +1,8 @@
 import type { ConfigEntry } from "@moldau/client";
 
-/** `ConfigSource` of values that are set for a topic, for all brokers, for client metrics or for a group. */
+/** For each type of resource, the `ConfigSource` of the values that are set on the resource itself. `broker` means all brokers. */
 export const OWN_SOURCE = { topic: 1, broker: 3, "client-metrics": 7, group: 8, "broker-logger": 6 };
-/** Keys that decide which records a topic keeps. A topic takes them along, also if it has them from its brokers. */
+/** Keys that decide which records a topic keeps. A backup stores them even if the topic inherits them from the brokers. */
 const INHERITED = [
   "cleanup.policy",
   "retention.ms",
@@ -22,7 +22,7 @@ export function ownEntries(type: keyof typeof OWN_SOURCE, entries: readonly Conf
     .filter(({ name }) => !name.includes(".replication.throttled."));
 }
 
-/** Without passwords, which a cluster does not hand out. */
+/** Returns the values by name. Sensitive values are omitted, because the cluster returns null for them. */
 export function valuesOf(entries: readonly ConfigEntry[]): Record<string, string> {
   return Object.fromEntries(entries.flatMap(({ name, value }) => (value === null ? [] : [[name, value]])));
 }

@@ -31,7 +31,8 @@ export class PartitionReader {
   constructor(private readonly client: ClientOptions) {}
 
   /**
-   * The records from `from` up to, and without, `to`. Rejects with OFFSET_OUT_OF_RANGE if they are deleted or truncated meanwhile.
+   * Yields the records from `from` (inclusive) to `to` (exclusive). Rejects with OFFSET_OUT_OF_RANGE if they are deleted or
+   * truncated meanwhile.
    */
   async *read(
     at: TopicPartitionName,
@@ -58,7 +59,7 @@ export class PartitionReader {
       for (let position = from, movedMs = performance.now(); position < to;) {
         signal.throwIfAborted();
         const records = await consumer.poll(WAIT_MS, POLL_RECORDS_MAX);
-        // Markers and aborted records move the position too.
+        // Transaction markers and aborted records move the position too.
         const reached = consumer.assignment()[0]!.position;
         if (reached > position) {
           yield records.filter(({ offset }) => offset < to);

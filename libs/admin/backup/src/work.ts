@@ -11,7 +11,7 @@ export interface Watcher {
   onWarning?(text: string): void;
 }
 
-/** Partitions, files or requests at a time. With the size of a file, it bounds memory. */
+/** The number of partitions, files or requests that are handled at a time. With the size of a file, it bounds memory. */
 const ITEMS_AT_ONCE = 4;
 
 /** Handles a few items at a time. The first failure stops the others, and is thrown when all have ended. */
@@ -31,7 +31,10 @@ export async function forEachAbortable<T>(
 /** Returns the function that counts work as done. */
 export function progressOf(watcher: Watcher, total: number): (count: number) => void {
   let done = 0;
-  return (count) => watcher.onProgress?.(Math.min(total, (done += count)), total);
+  return (count) => {
+    done += count;
+    watcher.onProgress?.(Math.min(total, done), total);
+  };
 }
 
 const POLL_MS = 50;

@@ -8,7 +8,7 @@ export interface PartitionLag extends TopicPartition {
   committed: number | null;
   /** Null if unknown, e.g. for a partition without a leader, or of a deleted topic. */
   end: number | null;
-  /** Records between the two, or all that the partition has if nothing was committed; null if unknown. */
+  /** The records between `committed` and `end`, or all that the partition has if nothing was committed; null if unknown. */
   lag: number | null;
   /** Age of the oldest of these records that still exists; null if unknown. */
   lagSeconds: number | null;
@@ -43,7 +43,10 @@ interface LagFacts {
   nowMs: number;
 }
 
-/** Everything known about a group; without the time lag where the cluster cannot be asked for it. Undefined if it does not exist. */
+/**
+ * Describes a group with its lag. The lag in seconds is null where the cluster cannot report it. Returns undefined if the group
+ * does not exist.
+ */
 export async function readGroupLag(admin: Admin, id: string, nowMs: number): Promise<GroupLag | undefined> {
   const [[group], committed] = await Promise.all([admin.describeGroups([id]), admin.committedOffsets(id)]);
   // Kafka describes an unknown group as dead.
@@ -71,7 +74,7 @@ export async function readLag(
   return lagOf(members, { committed, positions: await Promise.all(positions.map(past)), ends, times, nowMs });
 }
 
-/** Many clients do not commit past the marker that ends a transaction, which is no unread record. */
+/** Moves a position past transaction markers. Many clients do not commit past the last marker, which must not count as lag. */
 async function pastMarkers(admin: Admin, at: Position, end: number): Promise<Position> {
   if (at.offset >= end) return at;
   try {
@@ -100,7 +103,10 @@ async function positionsOf(
   return positions;
 }
 
-/** A request for offsets waits for a partition without a leader until its time limit, and then fails for all of them. */
+/**
+ * Keeps the partitions that have a leader. A request for offsets would wait for any other partition until its time limit, and then
+ * fails for all of them.
+ */
 async function withLeaders(admin: Admin, partitions: readonly TopicPartition[]): Promise<TopicPartition[]> {
   if (partitions.length === 0) return [];
   const topics = await admin
@@ -134,7 +140,7 @@ function lagOf(members: readonly Member[], { committed, positions, ends, times, 
     const known = rows.get(name);
     if (known) return known;
     const end = ends.get(name) ?? null;
-    const made = {
+    const entry = {
       topic,
       partition,
       committed: null,
@@ -145,16 +151,16 @@ function lagOf(members: readonly Member[], { committed, positions, ends, times, 
       clientId: null,
       host: null,
     };
-    rows.set(name, made);
-    return made;
+    rows.set(name, entry);
+    return entry;
   };
   for (const commit of committed) if (commit.offset >= 0) row(commit).committed = commit.offset;
   for (const position of positions) {
-    const made = row(position);
-    if (made.end !== null) made.lag = Math.max(0, made.end - position.offset);
+    const entry = row(position);
+    if (entry.end !== null) entry.lag = Math.max(0, entry.end - position.offset);
     const time = times.get(partitionName(position));
-    if (made.lag === 0) made.lagSeconds = 0;
-    else if (time !== undefined && time >= 0) made.lagSeconds = Math.max(0, nowMs - time) / 1000;
+    if (entry.lag === 0) entry.lagSeconds = 0;
+    else if (time !== undefined && time >= 0) entry.lagSeconds = Math.max(0, nowMs - time) / 1000;
   }
   for (const member of members) {
     for (const { topic, partitions } of member.assignment) {

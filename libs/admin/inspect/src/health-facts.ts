@@ -34,10 +34,12 @@ export async function readHealthFacts(admin: Admin): Promise<HealthFacts & { top
   const pipeline = await admin.describePipeline().catch(noteGap(PIPELINE_CHECKS, "the pipeline"));
   if (pipeline === undefined && gaps.length === 0) gaps.push(...findingsFor(PIPELINE_CHECKS, "check-unsupported", {}));
   const mirrors = pipeline?.counts.mirrors ? await readMirrors(admin) : [];
-  const lacking = topics.filter((topic) => topic.partitions.some(({ isr, replicas }) => isr.length < replicas.length));
+  const underReplicated = topics.filter((topic) =>
+    topic.partitions.some(({ isr, replicas }) => isr.length < replicas.length),
+  );
   const values = await admin
     .topicConfigValues(
-      lacking.map(({ name }) => name),
+      underReplicated.map(({ name }) => name),
       "min.insync.replicas",
     )
     .catch(() => []);
@@ -74,7 +76,10 @@ function readMirrors(admin: Admin): Promise<MirrorStatus[] | Error> {
   );
 }
 
-/** Empty if the broker does not respond, or this user may not describe the cluster. */
+/**
+ * Returns a broker's log directories. The result is empty if the broker does not respond, or this user may not describe the
+ * cluster.
+ */
 export function logDirsOf(admin: Admin, brokerId: number): Promise<BrokerLogDirs[]> {
   return responseWithin(DETAILS_WAIT_MS, admin.describeLogDirs([brokerId])).catch(() => []);
 }

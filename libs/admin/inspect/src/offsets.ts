@@ -9,7 +9,7 @@ export async function endOffsetsWhereKnown(
   return partitions.length === 0 ? new Map() : admin.listOffsets(partitions, "latest").catch(() => new Map());
 }
 
-/** First offsets, in the same way. */
+/** Log start offsets by partition name; empty if the request fails. */
 export async function firstOffsetsWhereKnown(
   admin: Admin,
   partitions: readonly TopicPartition[],

@@ -7,7 +7,7 @@ import type { Admin, TopicDescription } from "@moldau/client";
 import { REDRIVE_GROUP_PREFIX } from "@moldau/extensions";
 import { partitionName } from "@moldau/health";
 
-/** A run that has stored nothing for this long counts as killed. Its last requests arrive in this time too. */
+/** A run that has stored nothing for this long counts as killed. Its last requests have also arrived by then. */
 const SETTLE_MS = 2_000;
 
 /** The run has stopped at a letter, where the next run continues. */
@@ -15,12 +15,12 @@ export class RedriveError extends Error {
   override name = "RedriveError";
 }
 
-/** Letters of which any may have been sent. */
+/** The range of dead letters that a run is about to send. After an interruption, any of them may have been sent. */
 export interface Sending {
   readonly start: number;
   /** Exclusive. */
   readonly end: number;
-  /** Marks a record that has no room for a header. */
+  /** The timestamp that identifies a redriven record which is too large to get the redrive header. */
   readonly timestampMs: number;
   /** The end offsets of the target partitions before the first record was sent. */
   readonly targets: readonly [topic: string, partition: number, offset: number][];
@@ -60,7 +60,10 @@ export async function readProgress(
   return progress;
 }
 
-/** A run's hold on the position of one partition. A run that finds another's name there stops. */
+/**
+ * A run's exclusive claim on one partition, stored as the run's id in the offset's metadata. A run that finds another id there
+ * stops.
+ */
 export class Claim {
   readonly #run = randomUUID();
   #clusterId: string | undefined;

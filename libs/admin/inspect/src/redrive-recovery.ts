@@ -1,4 +1,4 @@
-// Finds out which records an interrupted redrive has sent, by looking for them in their topics. A transaction would not do:
+// Finds out which records an interrupted redrive has sent, by looking for them in their topics. A transaction cannot replace this:
 // consumers and share groups read aborted records by default, and would get those twice.
 import { createHash } from "node:crypto";
 import { hasCode, KafkaError } from "@moldau/base";

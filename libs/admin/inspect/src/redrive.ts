@@ -52,7 +52,7 @@ const DEFAULT_REDRIVES_MAX = 3;
 /** The limits of the records between two commits. */
 const CHUNK_RECORDS = 500;
 const CHUNK_BYTES = 4 * 1024 * 1024;
-/** Their target partitions are stored in an offset's metadata, which has at most 4,096 characters by default. */
+/** A chunk's target partitions are stored in an offset's metadata, which has at most 4,096 characters by default. */
 const CHUNK_TARGETS_LENGTH = 1_500;
 const SKIPPED_LISTED = 100;
 const DENIED_REMEDY = "; get the Write permission on that topic, or send the records to another one";
@@ -97,7 +97,7 @@ class Redrive {
   readonly result: RedriveResult = { sent: 0, sentByTopic: [], skipped: 0, skippedLetters: [], isComplete: true };
   private readonly restorer: LetterRestorer;
   private readonly targets = new Map<string, TopicDescription>();
-  /** The following five fields are about the current partition. */
+  /** This field, `claim`, `position`, `sending` and `hasFailed` concern the current partition. */
   private readonly earlierRuns = new Map<string | undefined, EarlierRuns>();
   private claim: Claim | undefined;
   private position = 0;
@@ -204,7 +204,7 @@ class Redrive {
     return { position, sent: offsets };
   }
 
-  /** A producer would create a missing topic, with the cluster's default settings. */
+  /** Describes a target topic, and stops the run if it is missing. A producer would create it with the cluster's default settings. */
   private async target(name: string, letter: IncomingRecord): Promise<TopicDescription> {
     try {
       if (!this.targets.has(name)) this.targets.set(name, (await this.admin.describeTopics([name]))[0]!);
@@ -216,7 +216,8 @@ class Redrive {
   }
 
   private skip({ partition, offset }: { partition: number; offset: number }, reason: string): void {
-    if (this.result.skipped++ < SKIPPED_LISTED) this.result.skippedLetters.push({ partition, offset, reason });
+    if (this.result.skipped < SKIPPED_LISTED) this.result.skippedLetters.push({ partition, offset, reason });
+    this.result.skipped++;
   }
 
   /** Sends the chunk, and moves the position to `next`, or to the first record that has failed. */
@@ -267,7 +268,10 @@ class Redrive {
     await this.claim?.store({ offset, sending: this.sending }, options);
   }
 
-  /** The topic has accepted the record once, but perhaps compressed, and without the header that counts the redrives. */
+  /**
+   * Retries a rejected record in ever smaller forms. The topic has accepted it once, but perhaps compressed, and without the
+   * header that counts the redrives.
+   */
   private async sendAlone(record: OutgoingRecord): Promise<Error | undefined> {
     const { producer, compressing } = this.producers;
     const headers = record.headers!.filter(({ name }) => name !== REDRIVE_HEADER);

@@ -70,7 +70,7 @@ function stepsOf(spans: readonly Span[], byId: ReadonlyMap<string, Span>): Step[
   return [...steps.values()].sort((a, b) => a.span.startMs - b.span.startMs);
 }
 
-/** Infinity if nothing is known to precede the step. */
+/** Returns when the gap before a step began, or Infinity if nothing is known to precede the step. */
 function gapStartOf({ span, topics: [topic = ""] }: Step, parent: Span | undefined, earlier: readonly Step[]): number {
   // One consumer's wait does not depend on the others, and no write waits for its own consumer, whose clock may be behind.
   const causes = earlier.filter((step) => isWrite(step.span) || (isWrite(span) && !step.topics.has(topic)));

@@ -45,7 +45,7 @@ function traceOf(traceId: string, spans: readonly Span[]): Trace {
   const known = new Set(spans.map(({ spanId }) => spanId));
   const below = new Map<string, Span[]>();
   for (const span of spans) {
-    // A producer's own span is in its own process.
+    // A span whose parent is unknown, such as a span of the application's producer, becomes a root.
     const above = known.has(span.parentSpanId) ? span.parentSpanId : "";
     below.set(above, [...(below.get(above) ?? []), span]);
   }
@@ -74,13 +74,14 @@ function traceOf(traceId: string, spans: readonly Span[]): Trace {
 }
 
 /**
- * How far to move a call's other end, whose clock may differ: it must lie within the call. If it does not, it is put into the middle.
+ * Returns how far to shift the server's span of a call to correct for clock skew. That span must lie within the client's span. If
+ * it does not, it is centered there.
  */
-function skewOf(call: Span, answer: Span): number {
-  const slackMs = call.durationMs - answer.durationMs;
-  const early = answer.startMs - call.startMs;
+function skewOf(call: Span, callee: Span): number {
+  const slackMs = call.durationMs - callee.durationMs;
+  const early = callee.startMs - call.startMs;
   // A record is delivered after it was sent.
-  if (call.kind !== "client" || answer.kind === "consumer" || answer.service === BETWEEN || !isElsewhere(call, answer))
+  if (call.kind !== "client" || callee.kind === "consumer" || callee.service === BETWEEN || !isElsewhere(call, callee))
     return 0;
   if (slackMs < 0 || (early >= 0 && early <= slackMs)) return 0;
   return slackMs / 2 - early;

@@ -71,10 +71,10 @@ const fixes: ReadonlyMap<number, string> = new Map([
 
 /** The client names its own options first, then Kafka's keys in parentheses; the command line can set only Kafka's keys. */
 export function inProperties(message: string): string {
-  const said = message
+  const text = message
     .replace(/omit `\w+` \(([^)]*)\)/, "set $1")
     .replace(/`[\w.]+`(?: and `[\w.]+`)? \(([^)]*)\)/g, "$1");
-  return said === message ? message : `${said}, in the --command-config file or in a profile`;
+  return text === message ? message : `${text}, in the --command-config file or in a profile`;
 }
 
 /** One line for any error, with a fix where one is known. */
@@ -96,9 +96,9 @@ export function describeError(error: unknown): string {
     return `${message}; put credentials and schema.registry.url in the --command-config file or in a profile`;
   }
   if (!isKafkaClientError(error)) return message || error.name;
-  const said = message.length > 0 ? message : kafkaErrorName(error.code);
+  const text = message.length > 0 ? message : kafkaErrorName(error.code);
   // Moldau's own message already explains what to do about an old cluster.
   const isExplained = error.code === KafkaError.UNSUPPORTED_VERSION && error.detail !== null;
   const fix = isExplained ? undefined : fixes.get(error.code);
-  return fix ? `${said.replace(/[.;]$/, "")}; ${fix}` : said;
+  return fix ? `${text.replace(/[.;]$/, "")}; ${fix}` : text;
 }

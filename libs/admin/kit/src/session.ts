@@ -18,7 +18,7 @@ export interface Session {
   exitCode: number;
   settings(): Settings;
   target(): Promise<Target>;
-  /** Options for clients of the cluster that is meant: addresses, certificates, login, time limit. */
+  /** Options for clients of the selected cluster: addresses, certificates, credentials and timeout. */
   clientOptions(): Promise<ClientOptions>;
   /** Checks that the cluster can be reached, then returns the client library. */
   connect(): Promise<Client>;
@@ -39,7 +39,7 @@ export function addGlobalOptions(program: Command, terminal: Terminal): void {
     .option("--timeout <seconds>", "request timeout", wholeNumber("--timeout", 1), 30);
 }
 
-/** What the command line says about the cluster; a default is not said. */
+/** Returns the flags that select the cluster. `bootstrap` is undefined unless the user has passed it. */
 export function targetFlags(program: Command): TargetFlags {
   const { bootstrap, commandConfig, profile } = program.opts<TargetFlags>();
   return {

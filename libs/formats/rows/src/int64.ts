@@ -1,4 +1,5 @@
 // Arithmetic on BIGINT. Results wrap at 64 bits, as Java's long does.
+// `+ 0` turns a negative zero into zero.
 import { excerpt, ValueError } from "./value-error";
 
 /** A number if the value is a safe integer, otherwise a bigint. Each value has one representation, and there is no negative zero. */

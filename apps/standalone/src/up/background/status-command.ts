@@ -50,7 +50,10 @@ async function statusOf(dataDir: string): Promise<Status> {
   return { state: problems.length === 0 ? "ready" : "not ready", dataDir, pid, ...addresses, problems };
 }
 
-/** The servers of this container as one. Where they have addresses of the same name, the first server's counts. */
+/**
+ * Combines the statuses of the servers in this container. If several have an address with the same name, the first server's is
+ * used.
+ */
 async function statusOfContainer(otherwise: Status): Promise<Status> {
   const servers = await readStatuses(process.env);
   if (servers[0] === undefined) return otherwise;

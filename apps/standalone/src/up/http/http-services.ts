@@ -81,11 +81,11 @@ export class HttpServices {
     connect: { workTopic: CONNECT_CONFIG_TOPIC, open: ({ onWork }) => this.openConnect(onWork) },
   };
 
-  constructor(private readonly around: ServiceEnvironment) {}
+  constructor(private readonly environment: ServiceEnvironment) {}
 
-  /** @throws UsageError if a port that the user named cannot be had */
+  /** @throws UsageError if a port that the user specified is not available */
   async listen(plans: readonly ServicePlan[]): Promise<void> {
-    const { secure, log, dataDir, logDirs = [] } = this.around;
+    const { secure, log, dataDir, logDirs = [] } = this.environment;
     this.removeFiles();
     for (const plan of plans) {
       const { name, host } = plan;
@@ -107,7 +107,7 @@ export class HttpServices {
       this.urls[name] = `${secure ? "https" : "http"}://${reachable}:${bound}`;
       if (name === "registry" && bound === plan.port) this.lastingRegistryUrl = this.urls[name];
       writeFileSync(this.fileOf(name), `${this.urls[name]}\n`);
-      const postgresPort = name === "sql" ? this.around.sql?.postgresPort : undefined;
+      const postgresPort = name === "sql" ? this.environment.sql?.postgresPort : undefined;
       if (postgresPort === undefined) continue;
       this.postgresPort = await listenForPostgres({ host, port: postgresPort }, port, onProblem);
       this.postgresUrl = `postgresql://${reachable}:${(this.postgresPort.address() as AddressInfo).port}/moldau`;
@@ -123,13 +123,13 @@ export class HttpServices {
         port.keepOpen();
       }
     };
-    const { logDirs = [] } = this.around;
+    const { logDirs = [] } = this.environment;
     openWithWork(() => true);
     this.workChecks = setInterval(() => openWithWork(() => !isRestoreUnfinished(logDirs)), WORK_CHECK_MS).unref();
   }
 
   /**
-   * On standard error, since scripts read the ready line from standard output. The optional services have their own
+   * Prints the URLs to standard error, since scripts read the ready line from standard output. The optional services have their own
    * line, because scripts match the whole first one.
    */
   announce(): void {
@@ -158,15 +158,15 @@ export class HttpServices {
   }
 
   private async openRegistry(): Promise<Service> {
-    const { secure } = this.around;
+    const { secure } = this.environment;
     const { openRegistry } = await import("@moldau/schema-registry");
     return openRegistry({
       client: await this.administrator("moldau-registry"),
       url: this.urls.registry!,
       tls: secure?.tls,
-      subjectClaim: this.around.subjectClaim,
+      subjectClaim: this.environment.subjectClaim,
       nodeName: "moldau-up",
-      servesTenants: this.around.servesTenants,
+      servesTenants: this.environment.servesTenants,
       ...this.telemetryOf("registry"),
     }).catch((error: Error & { code?: unknown }) => {
       if (secure === undefined || error.code !== KafkaError.SASL_AUTHENTICATION_FAILED) throw error;
@@ -183,14 +183,17 @@ export class HttpServices {
     const client = await this.client("moldau-rest");
     const { registry: url } = this.urls;
     const registry = url === undefined ? undefined : { url, tls: client.tls };
-    const authentication = { required: this.around.secure !== undefined, subjectClaim: this.around.subjectClaim };
+    const authentication = {
+      required: this.environment.secure !== undefined,
+      subjectClaim: this.environment.subjectClaim,
+    };
     // The password file may have been removed, which must not stop the proxy.
     const reportingClient = await this.administrator(client.clientId).catch(() => undefined);
     return openRestProxy({ client, reportingClient, authentication, registry, ...this.telemetryOf("rest") });
   }
 
   private async openSql(onWork: (hasWork: boolean) => void): Promise<Service> {
-    const { secure, dataDir, subjectClaim, sql } = this.around;
+    const { secure, dataDir, subjectClaim, sql } = this.environment;
     const { openIsolatedSqlServer } = await import("@moldau/sql-server");
     const readOptions = async () => {
       const client = await this.administrator("moldau-sql");
@@ -212,7 +215,7 @@ export class HttpServices {
   }
 
   private async openConnect(onWork: (hasWork: boolean) => void): Promise<Service> {
-    const { connect: flags, secure, subjectClaim, traces } = this.around;
+    const { connect: flags, secure, subjectClaim, traces } = this.environment;
     const client = await this.administrator("moldau-connect");
     const { connect: url, registry: registryUrl } = this.urls;
     return openConnect({
@@ -230,10 +233,10 @@ export class HttpServices {
 
   private telemetryOf(name: ServiceName) {
     const log: Log = (level, message, fields = {}) => {
-      auditServiceLine(this.around.audit, fields);
-      this.around.log[level](fields, `${name}: ${message}`);
+      auditServiceLine(this.environment.audit, fields);
+      this.environment.log[level](fields, `${name}: ${message}`);
     };
-    const { tracing } = this.around;
+    const { tracing } = this.environment;
     return { log, tracing: tracing && new ServiceTracing(tracing, `moldau-${name}`) };
   }
 
@@ -242,19 +245,19 @@ export class HttpServices {
    * the cluster.
    */
   async administrator(clientId: string) {
-    const { secure } = this.around;
+    const { secure } = this.environment;
     const sasl =
       secure && ({ mechanism: "SCRAM-SHA-512", username: secure.username, password: secure.readPassword() } as const);
     return { ...(await this.client(clientId)), sasl };
   }
 
   private async client(clientId: string) {
-    const { secure } = this.around;
-    return { bootstrap: await this.around.bootstrap(), clientId, tls: secure && { ca: secure.ca } };
+    const { secure } = this.environment;
+    return { bootstrap: await this.environment.bootstrap(), clientId, tls: secure && { ca: secure.ca } };
   }
 
   private fileOf(name: ServiceName): string {
-    return join(this.around.dataDir, "run", `${name}.url`);
+    return join(this.environment.dataDir, "run", `${name}.url`);
   }
 
   private removeFiles(): void {

@@ -12,7 +12,7 @@ export interface ConnectFlags {
   readonly configFile?: string | undefined;
 }
 
-/** The cluster's collector, which is empty if there is none. */
+/** The cluster's trace collector. `endpoint` is empty if there is none. */
 export interface Traces {
   readonly endpoint: string;
   readonly sampleRatio: number;
@@ -50,14 +50,14 @@ export async function checkConnectFlags(flags: ConnectFlags): Promise<string[]> 
 }
 
 /** Opens the Connect worker of `moldau up`. It creates its topics with the first connector. */
-export async function openConnect(around: ConnectEnvironment): Promise<Service> {
-  const { url, onWork } = around;
+export async function openConnect(environment: ConnectEnvironment): Promise<Service> {
+  const { url, onWork } = environment;
   const { openWorker, registryKeysOf } = await import("@moldau/connect-worker");
-  const { log, tracing } = around;
-  const { config, warnings } = await settingsOf(around);
+  const { log, tracing } = environment;
+  const { config, warnings } = await settingsOf(environment);
   for (const warning of warnings) log("warn", warning);
-  const { registryUrl, ca, client } = around;
-  // A connector's converter may not read the file itself.
+  const { registryUrl, ca, client } = environment;
+  // The CA is passed as PEM text, because a connector's converter is not allowed to read the file.
   const caPem = ca === undefined || ca.includes("-----BEGIN ") ? ca : await readFile(ca, "utf8");
   const defaultRegistry =
     registryUrl === undefined ? undefined : registryKeysOf({ url: registryUrl, caPem, sasl: client.sasl });
@@ -75,8 +75,8 @@ export async function openConnect(around: ConnectEnvironment): Promise<Service> 
   });
 }
 
-async function settingsOf(around: Partial<ConnectEnvironment>) {
-  const { client, configFile, traces } = around;
+async function settingsOf(environment: Partial<ConnectEnvironment>) {
+  const { client, configFile, traces } = environment;
   const { readSettings } = await import("@moldau/connect-worker");
   const text = configFile === undefined ? "" : textOf(await readFile(configFile));
   const { config, warnings } = await readSettings({
@@ -88,8 +88,8 @@ async function settingsOf(around: Partial<ConnectEnvironment>) {
       "config.storage.topic": CONNECT_CONFIG_TOPIC,
       listeners: "",
       "rest.advertised.host.name": "",
-      "connector.allowed.paths": around.allowedPaths?.join(),
-      "plugin.path": around.pluginPaths?.join(),
+      "connector.allowed.paths": environment.allowedPaths?.join(),
+      "plugin.path": environment.pluginPaths?.join(),
     },
     defaults: {
       "group.id": "moldau-connect",
@@ -97,7 +97,7 @@ async function settingsOf(around: Partial<ConnectEnvironment>) {
       "offset.storage.partitions": "1",
       "status.storage.topic": "_moldau-connect-status",
       "status.storage.partitions": "1",
-      "sasl.oauthbearer.sub.claim.name": around.subjectClaim ?? "",
+      "sasl.oauthbearer.sub.claim.name": environment.subjectClaim ?? "",
       ...(traces?.endpoint && {
         "moldau.otlp.endpoint": traces.endpoint,
         "moldau.trace.sample.ratio": String(traces.sampleRatio),

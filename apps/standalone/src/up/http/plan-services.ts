@@ -16,7 +16,7 @@ export const services = {
 export type ServiceName = keyof typeof services;
 export const serviceNames = Object.keys(services) as ServiceName[];
 
-/** What the command line says. A port is undefined for the default, and false for a service that is switched off. */
+/** The command-line flags of the services. A port is undefined for the default, and false for a service that is switched off. */
 export interface ServiceFlags extends Record<ServiceName, number | false | undefined> {
   readonly host: string;
   /** Another option depends on the SQL server, so it is not optional. */
@@ -44,22 +44,29 @@ const KAFKA_PORT = 9092;
  * @throws UsageError
  */
 export function planServices(
-  wishes: ServiceFlags,
+  serviceFlags: ServiceFlags,
   { gateway, isSecure }: { gateway: Config; isSecure: boolean },
 ): PlannedServices {
-  const { host } = wishes;
+  const { host } = serviceFlags;
   const listeners = parseListeners("listeners", gateway.list("listeners")).filter(
     ({ name }) => name !== "RPC" && !isForControllers(gateway, name),
   );
-  // The usual ports belong to the cluster with Kafka's usual port.
-  const isUsual = listeners.some(({ port }) => port === KAFKA_PORT);
+  // Only a cluster on port 9092 gets the default ports of the services. Any other cluster gets free ports.
+  const usesDefaultPorts = listeners.some(({ port }) => port === KAFKA_PORT);
   const plans = serviceNames.flatMap((name) => {
-    const wish = wishes[name];
-    return wish === false
+    const requestedPort = serviceFlags[name];
+    return requestedPort === false
       ? []
-      : [{ name, host, port: wish ?? (isUsual ? services[name].port : 0), isNamed: wish !== undefined }];
+      : [
+          {
+            name,
+            host,
+            port: requestedPort ?? (usesDefaultPorts ? services[name].port : 0),
+            isNamed: requestedPort !== undefined,
+          },
+        ];
   });
-  const isWanted = ({ name, isNamed }: ServicePlan) => isNamed || (name === "sql" && wishes.needsSql === true);
+  const isWanted = ({ name, isNamed }: ServicePlan) => isNamed || (name === "sql" && serviceFlags.needsSql === true);
   const required = plans.filter((plan) => isWanted(plan) || !services[plan.name].isOptional);
   const expected = isSecure ? "SASL_SSL" : "PLAINTEXT";
   if (listeners.some(({ name }) => listenerSecurity(gateway, name).protocol !== expected)) {

@@ -22,7 +22,7 @@ export interface ServicePortOptions extends Pick<ServerOptions, "tls" | "request
 
 /**
  * A port that costs nothing until it is used: HTTP is loaded with the first connection, the service with the first request. A service
- * that fails does not take the cluster with it; the next request opens it again.
+ * that fails does not stop the cluster; the next request opens it again.
  */
 export class ServicePort {
   private readonly sockets = createServer({ noDelay: true, pauseOnConnect: true }, (socket) => this.accept(socket));
@@ -41,14 +41,15 @@ export class ServicePort {
 
   /** Opens the service without a request, and again after each failure, because it has work of its own. */
   keepOpen(): void {
-    const open = (): void => void (this.service ??= this.openService());
+    const open = (): void => void this.ensureOpen();
     this.reopening ??= setInterval(open, REOPEN_MS).unref();
     open();
   }
 
   /** Opens the service for a connection of its second protocol. Rejects if the service cannot take it. */
   async pass(socket: Socket): Promise<void> {
-    await (await (this.service ??= this.openService())).accept?.(socket);
+    const service = await this.ensureOpen();
+    await service.accept?.(socket);
   }
 
   /** Never rejects. */
@@ -61,7 +62,8 @@ export class ServicePort {
 
   private accept(socket: Socket): void {
     socket.on("error", () => undefined);
-    (this.server ??= this.loadServer()).then(
+    this.server ??= this.loadServer();
+    this.server.then(
       (server) => server.accept(socket),
       (error: Error) => {
         this.server = undefined;
@@ -76,11 +78,16 @@ export class ServicePort {
     return createHttpServer({
       ...this.options,
       handle: (request, response) =>
-        void (this.service ??= this.openService()).then(
+        void this.ensureOpen().then(
           (service) => service.handle(request, response),
           (error: Error) => sendError(response, new HttpError(503, `the service cannot start: ${error.message}`)),
         ),
     });
+  }
+
+  private ensureOpen(): Promise<Service> {
+    this.service ??= this.openService();
+    return this.service;
   }
 
   private openService(): Promise<Service> {

@@ -5,9 +5,9 @@ import { join } from "node:path";
 const LAST_WRITES_MS = 30_000;
 
 /**
- * Tells, without loading a service, whether it must run from the start. Its topic shows that it has had work, also in
- * a restored backup. A file in the service's folder shows that none is left; without that file, the service only
- * starts needlessly.
+ * Decides, without loading a service, whether the service has stored work (queries or connectors) and must run from the start.
+ * The log of its topic shows that it has had work, even after a restore from a backup. The file `idle` in its folder shows that
+ * no work is left. If that file is lost, the service merely starts without need.
  */
 export class StoredWork {
   private readonly idleFile: string;

@@ -11,7 +11,7 @@ export interface ClientLogin {
   registryUrl?: string | undefined;
 }
 
-/** Writes the settings with which clients log in, in the words of each client library. Only their owner may read them. */
+/** Writes the settings with which clients authenticate, in the format of each client library. Only the owner may read the files. */
 export function writeClientFiles(folder: string, login: ClientLogin): string[] {
   mkdirSync(folder, { recursive: true, mode: 0o700 });
   return Object.entries({

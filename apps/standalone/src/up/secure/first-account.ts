@@ -12,15 +12,15 @@ const META = "meta.properties";
 const controllersOf = (plans: readonly NodePlan[]) => plans.filter(({ role }) => role === "controller");
 const directoryOf = ({ config }: NodePlan): string => config.get("metadata.log.dir")!;
 
-/** The id that the cluster's controllers have; for a new cluster the configured one, or else a random one. */
+/** Returns the cluster id that the controllers have stored. A new cluster gets the configured id, or else a random one. */
 export function clusterIdOf(plans: readonly NodePlan[]): string {
   const known = controllersOf(plans).map(directoryOf).map(clusterIdIn).find(Boolean);
   return known || plans[0]!.config.get("moldau.cluster.id") || randomUuid(systemEnvironment.random);
 }
 
 /**
- * Puts an account into the first records of a new cluster, as `kafka-storage format --add-scram` does on each controller: without it nobody
- * could log in to make one. Controllers that have a directory already are left alone.
+ * Puts an account into the first records of a new cluster, as `kafka-storage format --add-scram` does on each controller: without
+ * it no client could authenticate to create one. Controllers that have a directory already are left alone.
  */
 export async function addFirstAccount(
   folder: string,

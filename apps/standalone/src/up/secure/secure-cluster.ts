@@ -20,7 +20,10 @@ const RENEW_DAYS = 60;
 const securityKeys =
   /^(ssl\.|sasl\.|listener\.(name|security)\.|security\.|authorizer\.|super\.users|allow\.everyone|delegation\.token\.|principal\.|early\.start\.|moldau\.cluster\.(certificates|insecure))/;
 
-/** A local cluster whose clients log in, and whose processes know each other by certificate. Everything is in `DATA/security`. */
+/**
+ * A local cluster whose clients authenticate, and whose processes identify each other by certificate. Everything is in
+ * `DATA/security`.
+ */
 export interface SecureCluster {
   /** The settings of every node, over which the user's own take precedence. */
   readonly settings: ReadonlyMap<string, string>;
@@ -28,7 +31,7 @@ export interface SecureCluster {
   readonly certificates: { tls: TlsSettings; ca: string };
   /** Returns the settings of one node. */
   settingsOf(plan: NodePlan): [string, string][];
-  /** Makes what is missing, and renews certificates. Resolves with the administrator's password. */
+  /** Creates the missing certificates and the first account, and renews certificates. Resolves with the administrator's password. */
   create(plans: readonly NodePlan[]): Promise<string>;
   /** Reads the administrator's password file, which the user may have updated since `create`. */
   readPassword(this: void): string;
@@ -37,8 +40,8 @@ export interface SecureCluster {
 }
 
 /**
- * Whether a cluster is secure is decided when it is made; later starts need no option. Returns undefined for an open one.
- * @throws UsageError if `isWanted` and there is something already that it could break
+ * Returns undefined for an unsecured cluster. Security is chosen when a cluster is created, so later starts need no option.
+ * @throws UsageError if `isWanted` is set, but the user has set security keys or the directory already has a cluster
  */
 export function findSecureCluster(
   dataDir: string,
@@ -116,7 +119,8 @@ function administratorsPassword(folder: string): string {
 }
 
 async function createCertificates(folder: string, plans: readonly NodePlan[], clusterId: string): Promise<void> {
-  // Beside it are all records, and the keys of logins. Only at the first start: a user may have reasons to open it.
+  // The data directory also holds all records and SCRAM credentials. It is restricted only at the first start, because the user
+  // may widen its permissions on purpose.
   if (!existsSync(folder)) chmodSync(dirname(folder), 0o700);
   await openAuthority(folder);
   chmodSync(folder, 0o700);
@@ -130,7 +134,7 @@ async function createCertificates(folder: string, plans: readonly NodePlan[], cl
   if (!existsSync(join(folder, SERVER))) await issueInto(folder, SERVER, serverRequest(hosts));
   for (const { nodeId, roles } of plans) {
     const name = `node-${nodeId}`;
-    // In another shape of the cluster, a node has other roles; with new data, the cluster has another id.
+    // The certificate is reissued if another deployment mode has changed the node's roles, or new data has changed the cluster id.
     if (isFor(join(folder, name), roles, clusterId)) continue;
     rmSync(join(folder, name), { recursive: true, force: true });
     await issueInto(folder, name, nodeRequest({ clusterId, roles, nodeId }, []));

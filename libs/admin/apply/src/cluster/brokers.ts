@@ -2,7 +2,10 @@ import { brokerLocations } from "@moldau/admin-kit";
 import type { BrokerLocation } from "@moldau/base";
 import type { Admin } from "@moldau/client";
 
-/** Includes the brokers that are down, if the cluster reports them, so that a restart does not make it look smaller. */
+/**
+ * Counts the brokers. It includes those that are down, if the cluster reports them, so that a restart does not make it look
+ * smaller.
+ */
 export async function brokerCount(admin: Admin): Promise<number> {
   return (await admin.describeNodes()).nodes.filter(({ roles }) => roles.includes("broker")).length;
 }

@@ -1,14 +1,16 @@
 // CREATE TABLES FROM CAPTURE is one resource, which stands for a CREATE TABLE for each table of the capture. Only a running
-// capture shows its tables, so the statement follows a capture in the same files, and the statements that use them follow it.
+// capture shows its tables. The statement is therefore applied after a capture in the same files, and before the statements that
+// use those tables.
 import { setTimeout as delay } from "node:timers/promises";
 import { timerMs } from "@moldau/base";
 import { isCapture } from "@moldau/extensions";
 import { type Change, isDrift, keyOf, type Resource } from "../planner/resource";
 import { about, ApplyError } from "../problems";
 
+/** The tables of a capture that the SQL catalog does not have yet. */
 export interface Undeclared {
   readonly tables: readonly { name: string; statement: string; problem?: string; isStale: boolean }[];
-  /** Set if the capture does not run. */
+  /** The reason, if the capture is not running. */
   readonly absence?: string;
 }
 
@@ -46,7 +48,10 @@ export class CapturedTables {
     return tables.filter(({ name }) => !this.ports.declared.has(keyOf({ type: "sql", name })));
   }
 
-  /** `members` are its tables in the catalog. `unknown` are the names that other statements read, and that nothing defines. */
+  /**
+   * Adds the capture's tables to the resource. `members` are its tables in the catalog. `unknown` are the names that other
+   * statements read, and that nothing defines.
+   */
   async complete(resource: Resource, { members, unknown }: Record<"members" | "unknown", string[]>): Promise<Resource> {
     const found = await this.find(resource);
     const connector = [...this.ports.declared.values()].find(
@@ -55,7 +60,7 @@ export class CapturedTables {
         isCapture(fields) &&
         [name, fields["topic.prefix"]].some((each) => each?.toUpperCase() === resource.capture),
     );
-    // A change of the capture in the same run may add them.
+    // A change of the capture in the same run may add the unknown names as tables.
     const expected = connector ? unknown.filter((name) => !found.tables.some((each) => each.name === name)) : [];
     this.planned.set(resource.name, { ...found, expected });
     const ready = found.tables.flatMap(({ name, problem }) => (problem ? [] : name));

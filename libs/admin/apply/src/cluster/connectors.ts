@@ -51,7 +51,7 @@ export function connectorDriver(api: () => JsonApi, warn: Warn): Driver {
     api()
       .call<Fields>("GET", `${connectorPath(name)}/config`)
       .catch(unlessNotFound);
-  /** A connector can be paused while its system is down, which a validation would not pass. */
+  /** A change of the state alone skips validation, so that a connector can be paused while its external system is down. */
   const changesConfig = ({ differences, action }: Change) =>
     action !== "delete" && differences.some(({ key }) => key !== STATE);
 
@@ -61,7 +61,10 @@ export function connectorDriver(api: () => JsonApi, warn: Warn): Driver {
     return isSinkOfCopy(sink, source) ? sink : undefined;
   }
 
-  /** Topics are data, which the removal of a file does not delete. A new capture with this name repairs them. */
+  /**
+   * Deletes a connector or capture, but keeps its topics, because removing a file must not delete data. A new capture with this
+   * name repairs them.
+   */
   async function remove(change: Change): Promise<void> {
     const config = change.observed?.fields ?? {};
     const path = `/captures/${encodeURIComponent(change.name)}?keepTopics=true&force=true`;

@@ -17,7 +17,7 @@ class ServiceError extends Error {
   }
 }
 
-/** This function also reads the errors of a registry's client. */
+/** Returns the HTTP status of a `ServiceError`, or of an error of the registry's client. */
 export const statusOf = (error: unknown): number | undefined => (error as { status?: number }).status;
 
 export function unlessNotFound(error: unknown): undefined {

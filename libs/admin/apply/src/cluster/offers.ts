@@ -15,7 +15,7 @@ async function visibleTenants(admin: Admin): Promise<{ own: string | undefined; 
   return { own: (await admin.ownTenant())?.name, tenants };
 }
 
-/** The names that look like topics to a tenant's user, but are not its own. */
+/** Returns the aliases of the caller's tenant: the names that look like topics to a tenant's user, but are not its own. */
 export async function ownAliases(admin: Admin): Promise<Set<string>> {
   const own = await admin.ownTenant();
   const aliases = own && (await admin.describeTenant(own.name))?.aliases;

@@ -103,7 +103,7 @@ export class SchemaDriver implements Driver {
     return this.registry().withReferences(await this.resolved(declared), declared.name);
   }
 
-  /** The API deletes only a subject's whole configuration. */
+  /** Resets the compatibility level. The API can delete only a subject's whole configuration, so the other keys are written back. */
   private async resetLevel(subject: string): Promise<void> {
     const registry = this.registry();
     const stored = await registry.request<object>("GET", configPath(subject));

@@ -36,7 +36,7 @@ export class SqlDriver implements Driver {
 
   constructor(
     private readonly api: () => JsonApi,
-    private readonly around: {
+    private readonly context: {
       declared: ReadonlyMap<string, Resource>;
       schemas: SchemaDriver;
       timeoutMs: number;
@@ -44,7 +44,7 @@ export class SqlDriver implements Driver {
     },
   ) {
     const undeclared = (capture: string) => this.call<Undeclared>("/capture", { capture });
-    this.captured = new CapturedTables({ ...around, undeclared });
+    this.captured = new CapturedTables({ ...context, undeclared });
   }
 
   async parse(scripts: readonly Script[]): Promise<Resource[]> {
@@ -92,14 +92,14 @@ export class SqlDriver implements Driver {
       .call<Preview[]>("POST", "/definitions/preview", { statements, ...(await this.assumptionsOf(managed)) })
       .catch(unlessNotFound)
       .catch(
-        ({ message }: Error) => void this.around.warn(`the columns and topics of SQL are not compared: ${message}`),
+        ({ message }: Error) => void this.context.warn(`the columns and topics of SQL are not compared: ${message}`),
       );
     const byResource = new Map(previews?.map((preview, index) => [definitions[index], preview]));
     const tableTopics = new Set(previews?.map(({ tableTopic }) => tableTopic));
     return resources.map((each) => {
       const { columns, difference } = byResource.get(each) ?? {};
       if (difference)
-        this.around.warn(about({ ...each, declared: each }, `if it were recreated, it would have ${difference}`));
+        this.context.warn(about({ ...each, declared: each }, `if it were recreated, it would have ${difference}`));
       if (columns) return { ...each, fields: { ...each.fields, columns } };
       if (each.type !== "topic" || !tableTopics.has(each.name)) return each;
       return { ...each, implied: { "cleanup.policy": "compact", ...each.implied } };
@@ -131,7 +131,7 @@ export class SqlDriver implements Driver {
 
   /** Statements depend on each other, so the first change checks them all. */
   async check(change: Change, plan: readonly Change[]): Promise<void> {
-    const { declared } = this.around;
+    const { declared } = this.context;
     const changes = plan.filter((each) => each.type === "sql" && isDrift(each));
     if (change !== changes[0]) return;
     const stored = await this.definitions();
@@ -165,7 +165,7 @@ export class SqlDriver implements Driver {
 
   async write(change: Change): Promise<void> {
     type Entity = { commandSequenceNumber?: number; warnings?: { message: string }[] };
-    const warn = (message: string) => this.around.warn(about(change, message));
+    const warn = (message: string) => this.context.warn(about(change, message));
     const request = change.declared?.capture
       ? { ksql: await this.captured.script(change.declared, warn) }
       : await this.requestOf(change);
@@ -190,7 +190,7 @@ export class SqlDriver implements Driver {
       const members = this.membersOf(each.name, stored).map(({ name }) => name);
       completed.set(each, await this.captured.complete(each, { members, unknown }));
       for (const problem of this.captured.problemsOf(each))
-        this.around.warn(about({ ...each, declared: each }, problem));
+        this.context.warn(about({ ...each, declared: each }, problem));
     }
     return resources.map((each) => completed.get(each) ?? each);
   }
@@ -199,7 +199,7 @@ export class SqlDriver implements Driver {
     return this.captured.own([...stored.values()].filter(({ partOf }) => partOf === name));
   }
 
-  /** Leaves out what needs the tables of a capture that does not show them yet. */
+  /** Returns the requests that can be checked now. It omits statements that need tables which their capture does not show yet. */
   private async checkableOf(changes: readonly Change[], plan: readonly Change[]): Promise<Map<Change, object>> {
     const requests = new Map<Change, object>();
     const later = new Set<string>();
@@ -210,7 +210,7 @@ export class SqlDriver implements Driver {
         if (ksql) requests.set(change, { ksql });
         if (ksql !== undefined) continue;
         later.add(name);
-        this.around.warn(
+        this.context.warn(
           about(change, "its tables, and the statements that use them, are checked once the capture has them"),
         );
       } else if (declared?.needs?.some((each) => later.has(each))) later.add(name);
@@ -219,13 +219,13 @@ export class SqlDriver implements Driver {
     return requests;
   }
 
-  /** The topics and schemas that a dry run takes to exist. A schema that cannot be resolved has an error of its own. */
+  /** The topics and schemas that a dry run assumes to exist. A schema that cannot be resolved has an error of its own. */
   private async assumptionsOf(resources: readonly Resource[]): Promise<object> {
     const all = (type: string) => resources.filter((each) => each.type === type);
     const number = (text: string | undefined) => (text === undefined ? undefined : Number(text));
     const schemas: object[] = [];
     await forEachLimited(all("schema"), REQUESTS_AT_ONCE, async (each) => {
-      const source = await this.around.schemas.sourceOf(each).catch(() => undefined);
+      const source = await this.context.schemas.sourceOf(each).catch(() => undefined);
       if (source) schemas.push({ subject: each.name, ...source });
     });
     const topics = all("topic").map(({ name, fields }) => ({

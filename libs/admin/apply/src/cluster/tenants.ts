@@ -9,7 +9,7 @@ import { about, type Warn } from "../problems";
 import { alterCheck } from "./access";
 import { type Driver, ignoring, newValues } from "./driver";
 
-/** Includes the deleted ones. There are none for Apache Kafka, and within a tenant. */
+/** Lists the tenants, including deleted ones. The list is empty for Apache Kafka, and for a tenant's user. */
 export async function clusterTenants(admin: Admin): Promise<TenantDescription[]> {
   if (await admin.ownTenant()) return [];
   return (await admin.listTenants().catch(ignoring(KafkaError.UNSUPPORTED_VERSION))) ?? [];
@@ -66,7 +66,7 @@ export function tenantDriver(admin: Admin): Driver {
     write(change) {
       if (change.action === "create") return create(change, false);
       if (change.action === "update") return admin.alterTenant(change.name, limitsOf(change), strictnessOf(change));
-      // Topics are resources of their own.
+      // The topics are kept, because they are separate resources.
       return admin.deleteTenant(change.name, { keepTopics: true });
     },
   };

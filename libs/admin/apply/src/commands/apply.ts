@@ -131,9 +131,12 @@ async function confirm(
     throw usageError("nothing was changed; without a terminal, confirm the plan with --yes");
   await notes.write("Apply this plan? [y/N] ");
   let reply = "";
-  for await (const chunk of input.chunks()) if ((reply += Buffer.from(chunk).toString()).includes("\n")) break;
+  for await (const chunk of input.chunks()) {
+    reply += Buffer.from(chunk).toString();
+    if (reply.includes("\n")) break;
+  }
   if (!/^y(es)?$/i.test(reply.trim())) throw new ApplyError(["the plan was not confirmed"]);
-  // The question may have been open for hours.
+  // The prompt may have been open for hours, so the plan is computed again.
   if (JSON.stringify((await planAgain()).changes) !== JSON.stringify(plan.changes)) {
     throw new ApplyError(["the cluster has changed since the plan was made; repeat the command"]);
   }

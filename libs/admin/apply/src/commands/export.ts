@@ -93,7 +93,10 @@ export async function runExport(session: Session, words: readonly string[], flag
   await session.terminal.output.write(text);
 }
 
-/** No document declares a blocked member, so another cluster would take it for one of its own users. */
+/**
+ * Omits the credentials and ACLs of blocked members. No document can declare a block, so another cluster would treat them as its
+ * own users.
+ */
 async function withoutBlockedUsers(found: readonly Found[], admin: Admin): Promise<Found[]> {
   const tenants = await clusterTenants(admin);
   const blocked = new Set(

@@ -85,7 +85,7 @@ function subjectOf(value: unknown): ResourceName | undefined {
   const { kind, metadata, spec } = isMapping(value) ? value : ({} as Record<string, unknown>);
   const name = (isMapping(spec) && (spec.topicName ?? spec.subject)) || (isMapping(metadata) && metadata.name);
   if (typeof name !== "string" || typeof kind !== "string" || !Object.hasOwn(KINDS, kind)) return undefined;
-  // A denial in it may limit the permissions that other documents grant.
+  // A DENY ACL in this document may limit the permissions that other documents grant.
   if (/"deny"/i.test(JSON.stringify(spec ?? {}))) return { type: "acl", name: `deny in ${name}` };
   return { type: kind === "KafkaQueue" ? "topic" : (kind.slice("Kafka".length).toLowerCase() as ResourceType), name };
 }

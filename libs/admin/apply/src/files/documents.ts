@@ -19,7 +19,7 @@ export interface Document<Value = unknown> {
 export const isMapping = (value: unknown): value is Mapping =>
   typeof value === "object" && value !== null && !Array.isArray(value);
 
-/** The items of a list, as kubectl prints it, are documents too. */
+/** Parses the documents of a file. The items of a list, as kubectl prints it, are documents too. */
 export function parseDocuments({ path: file, text }: SourceFile): Document[] {
   if (text.includes("\0")) throw errorAt({ file, line: 1 }, "the file is not text; save it as UTF-8");
   const lineCounter = new LineCounter();
@@ -59,7 +59,7 @@ export function parseDocuments({ path: file, text }: SourceFile): Document[] {
   });
 }
 
-/** Some of the parser's messages quote the file, which may contain a password. */
+/** Describes a syntax error. Quotations in the parser's message are removed, because the file may contain a password. */
 function syntaxText({ code, message }: YAMLError, line: string): string {
   if (line.includes("{{")) return "this is a template; render it first, as in helm template … | moldau apply -f -";
   if (/^\s*(```|\/\/|\/\*)/.test(line)) return "neither YAML nor JSON allows this line; begin a comment with #";

@@ -6,13 +6,13 @@ import { ApplyError } from "../problems";
 export interface SourceFile {
   readonly path: string;
   readonly text: string;
-  /** It was found in a folder, which may also have files for other tools. */
+  /** Whether the file was found in a folder, which may also have files for other tools. */
   readonly isInFolder?: boolean;
 }
 
 export const isSqlFile = (path: string): boolean => /\.k?sql$/i.test(path);
 
-/** Whatever encoding and line ends an editor has chosen. */
+/** Decodes a file in any encoding that an editor may have chosen, and normalizes its line ends. */
 export const decodeFile = (bytes: Buffer): string =>
   textOf(bytes).replace(/\r+\n?/g, (ends) => (ends.endsWith("\n") ? "\n" : "\n".repeat(ends.length)));
 

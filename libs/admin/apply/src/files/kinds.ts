@@ -266,7 +266,10 @@ export const KINDS = {
   }),
 };
 
-/** The kinds that the operator has custom resources for. Tenants, policies and offers reach beyond a namespace, and are not among them. There, a capture is a `KafkaConnector`. */
+/**
+ * The kinds that the operator has custom resources for. Tenants, policies and offers reach beyond a namespace, and are not among
+ * them. In Kubernetes, a capture is a `KafkaConnector`.
+ */
 export const RESOURCE_KINDS: readonly string[] = Object.keys(KINDS).filter(
   (name) => !["KafkaTenant", "KafkaPolicy", "KafkaTopicOffer", "KafkaTopicAlias", "KafkaCapture"].includes(name),
 );

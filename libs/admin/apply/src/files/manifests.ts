@@ -17,7 +17,7 @@ function manifest(kind: Kind, name: string, spec: object): object {
   return { apiVersion, kind, metadata: { name }, spec };
 }
 
-/** Sorted, so that two exports can be compared; undefined if nothing remains. */
+/** Returns a `config` with sorted keys, so that two exports can be compared, or undefined if no key remains. */
 function configOf(fields: Fields, convert: (key: string, value: string) => string | undefined): object | undefined {
   const entries = Object.keys(fields)
     .sort()

@@ -8,7 +8,7 @@ import type { SecretReference } from "./kinds";
 
 export interface SecretSources {
   readonly env: Readonly<Record<string, string | undefined>>;
-  /** Has a folder for each secret, with a file for each key, as Kubernetes mounts them. */
+  /** A directory with a folder for each secret, and with a file for each key, as Kubernetes mounts them. */
   readonly secretsDir?: string | undefined;
 }
 
@@ -76,7 +76,7 @@ export class Secrets {
   }
 }
 
-/** No name leads out of the folder, or is invalid on Windows. */
+/** Escapes a name, so that it cannot lead out of the folder and is valid on Windows. */
 function fileName(name: string): string {
   return encodeURIComponent(name).replaceAll("*", "%2A").replace(/\.$/, "%2E");
 }

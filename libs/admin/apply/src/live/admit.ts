@@ -21,7 +21,7 @@ export interface LiveDocument {
     readonly metadata: { readonly name: string; readonly annotations?: Readonly<Record<string, string>> };
     readonly spec: unknown;
   };
-  /** It is meant for another cluster. What it has declared here earlier is left as it is. */
+  /** Whether the document is meant for another cluster. Resources that it has declared here earlier are left as they are. */
   readonly isForeign?: boolean;
   readonly consents: readonly string[];
   /** Called for an admitted user before it is written. It resolves with the password. */

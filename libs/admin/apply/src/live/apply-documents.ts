@@ -58,9 +58,15 @@ interface Run extends LiveOptions {
   readonly warn: Warn;
 }
 
-/** These end with their document. The others hold records or are needed to read them, and stay without the consent `deletion`. */
+/**
+ * Resources of these types are removed with their document. The other types hold records or are needed to read them, so they are
+ * removed only with the consent `deletion`.
+ */
 const REVOKED_TYPES = ["member", "user", "quota", "acl", "connector"];
-/** A denial must outlast the permissions that it limits, and schemas and statements refer to each other. */
+/**
+ * Resources of these types are removed in order: a denial must outlast the permissions that it limits, and schemas and statements
+ * refer to each other.
+ */
 const ORDERED_TYPES = ["acl", "schema", "sql"];
 /** Messages about a declaration begin with its place, whose file is the document's title here. */
 const PLACE = /^(Kafka\w+ \S+):\d+: /;
@@ -171,6 +177,7 @@ async function declare(run: Run): Promise<Resource[]> {
       active().flatMap(({ resources }) => resources),
       (later, first) => fail(entries.get(later.document!)!, `${keyOf(later)} conflicts with ${first.document}`),
     );
+  // This call fails the entries that conflict, so that the next call leaves out all of their resources.
   unique();
   const resolve = () =>
     resolveResources(

@@ -18,13 +18,17 @@ export type ApplyAsOwner = (
 export interface TenantMemory {
   /** The password of the operator's user in the tenant. It is stored nowhere, and each operator process sets its own. */
   tenantPassword?: string;
-  /** Only a new operator process can have another grant for the namespace. */
+  /**
+   * Whether the permissions of the other mode (tenant or not) are revoked. Once is enough, because a grant changes only with a new
+   * process.
+   */
   hasLeftOtherMode?: boolean;
 }
 
 /** None of the namespace's resources is in effect. */
 export class TenantError extends Error {}
 
+/** The frame of a tenant is its KafkaTenant and the operator's user in it. They have a separate owner, with this suffix. */
 const FRAME_SUFFIX = ".tenant";
 
 interface NamespacePass {
@@ -40,8 +44,8 @@ interface NamespacePass {
 }
 
 /**
- * Applies the documents of a namespace on a secured cluster. Inside and outside of a tenant, they declare different things with
- * separate ownership records, so what they have granted in the other mode is revoked first. It may have the same stored names.
+ * Applies the documents of a namespace on a secured cluster. A namespace has two modes: it is a tenant, or it is not. The modes
+ * have separate ownership records but may use the same stored names, so whatever the other mode has granted is revoked first.
  */
 export async function applyNamespace(pass: NamespacePass): Promise<LiveResult> {
   const { spec, documents, cluster, memory } = pass;
@@ -59,7 +63,10 @@ export async function applyNamespace(pass: NamespacePass): Promise<LiveResult> {
   return spec ? applyAsTenant(pass) : pass.apply(documents, cluster);
 }
 
-/** The tenant stays as it is, because it has the topics. One that was deleted has taken its users and ACLs with it. */
+/**
+ * Revokes what the namespace has granted as a tenant. The tenant itself stays, because it has the topics. A deleted tenant has
+ * already lost its users and ACLs.
+ */
 async function leaveTenant(pass: NamespacePass): Promise<Pick<LiveResult, "problems">> {
   const { name, cluster, apply } = pass;
   const { retained, problems } = await apply([], cluster, { ownerSuffix: FRAME_SUFFIX, retains: true });

@@ -13,7 +13,10 @@ export interface Extra extends ResourceName {
 /** The types of which a declared user can have further resources. */
 export const ACCESS_TYPES = ["user", "quota", "acl"] as const;
 
-/** `ownedKeys` are compared anyway. The pause of a connector is an operation, and not a setting. */
+/**
+ * Returns the settings that the files do not declare. It skips `ownedKeys`, which the plan compares anyway, and a connector's
+ * state, which is not a setting.
+ */
 export function extraSettings(declared: Resource, observed: Observed, ownedKeys: readonly string[]): Difference[] {
   const { type, implied, sharedKeys = [] } = declared;
   // The worker chooses and stores the format of a capture.

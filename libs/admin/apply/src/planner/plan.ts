@@ -17,7 +17,7 @@ import { isKept, isSame, wantedValue } from "./values";
 
 export interface PlanInput {
   readonly declared: readonly Resource[];
-  /** This and the next map are by `keyOf`. */
+  /** `observed` and `ownerships` are keyed by `keyOf`. */
   readonly observed: ReadonlyMap<string, Observed>;
   readonly ownerships: ReadonlyMap<string, Ownership>;
   readonly owner: string;
@@ -25,10 +25,13 @@ export interface PlanInput {
   readonly paused?: readonly string[];
   /** The credentials, quotas and ACLs without an owner that belong to declared resources. */
   readonly attached?: readonly ResourceName[];
-  /** Removes the extras. */
+  /** Also removes the extras: settings and access that the files do not declare (see extras.ts). */
   readonly exact?: boolean | undefined;
   readonly prune?: boolean | undefined;
-  /** Whether pruning spares what has another revision, although access then remains. If unset, it deletes and warns. */
+  /**
+   * Whether pruning spares a resource whose revision has changed, although its access then remains. If this is undefined, pruning
+   * deletes such a resource and warns.
+   */
   readonly keepRecreated?: boolean | undefined;
   readonly takeOver?: boolean | undefined;
   /** Writes a user's password again if it has another revision than the one that was applied. */
@@ -38,7 +41,7 @@ export interface PlanInput {
 export interface Plan {
   /** The changes, in the order of execution. */
   readonly changes: readonly Change[];
-  /** Owned, no longer declared, and kept because pruning is off. */
+  /** The owner's resources that are no longer declared, but are kept because pruning is off. */
   readonly retained: readonly ResourceName[];
   /** What is not declared, but is kept because `exact` is off. */
   readonly extras: readonly Extra[];
@@ -149,7 +152,7 @@ function hazardsOf(
   return { risks: [], obstacle: observed.obstacle };
 }
 
-/** Apache Kafka and the records of earlier releases lack these values. */
+/** Whether both values are known and differ. Apache Kafka and the records of earlier releases lack these values. */
 function differs(key: "origin" | "revision", record: Ownership, observed: Observed): boolean {
   return record[key] !== undefined && observed[key] !== undefined && record[key] !== observed[key];
 }
@@ -178,7 +181,7 @@ function removalOf(record: Ownership, input: PlanInput, inUse: ReadonlyMap<strin
           ? "it was recreated or changed by hand; --keep-recreated would spare it"
           : undefined,
     };
-  // These are only sets of keys, some of which others may have set.
+  // A quota or a group's configuration is only a set of keys. Only the owned keys are removed, because others may have set the rest.
   const differences = record.keys
     .map((key) => ({ key, from: observed.fields[key], to: undefined }))
     .filter(({ from }) => from !== undefined);

@@ -5,7 +5,10 @@ interface Partition {
   readonly isr: readonly number[];
 }
 
-/** Assignments with `count` replicas each, which requires as many brokers. No replica moves, and those in sync stay. */
+/**
+ * Returns assignments with `count` replicas each, which requires as many brokers. It only adds or removes replicas, and removes
+ * those that are out of sync first.
+ */
 export function withReplicaCount(
   partitions: readonly Partition[],
   count: number,

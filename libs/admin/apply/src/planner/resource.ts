@@ -122,9 +122,9 @@ export interface Change extends ResourceName {
   readonly risks: readonly Risk[];
   readonly obstacle?: string | undefined;
   readonly warning?: string | undefined;
-  /** Stored before the cluster is changed. It is true whether or not the change succeeds. */
+  /** The ownership record that is stored before the cluster is changed. It is correct whether or not the change succeeds. */
   readonly claim?: Ownership;
-  /** Stored afterwards. Without it, the record is removed. */
+  /** The ownership record that is stored after the change. If it is absent, the record is removed. */
   readonly result?: Ownership;
 }
 
@@ -135,6 +135,7 @@ export const STATE = "(state)";
 
 export const keyOf = ({ type, name }: ResourceName): string => `${type} ${name}`;
 export const placeText = ({ file, line }: Place): string => `${file}:${line}`;
+/** Whether the change modifies the cluster, and not only the ownership record. */
 export const isDrift = ({ action }: Change): boolean => action !== "adopt" && action !== "forget";
 
 /** The values that are defined, as text. */

@@ -94,7 +94,7 @@ export async function readCheckpoint(
   return checkpoint?.number === (newest ?? 0) + 1 ? checkpoint : undefined;
 }
 
-/** The newest one if no number is given. @throws BackupError if it is missing or damaged */
+/** Reads a snapshot, by default the newest. @throws BackupError if it is missing or damaged */
 export async function readSnapshot(
   store: ObjectStore,
   wanted: number | undefined,

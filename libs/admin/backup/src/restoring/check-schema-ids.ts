@@ -92,7 +92,7 @@ async function usesOf(
   return uses.sort();
 }
 
-/** Confluent's wire format begins with a zero byte and the id. */
+/** Returns the schema id, or -1 if there is none. Confluent's wire format begins with a zero byte and the id. */
 function idOf(bytes: Uint8Array | null): number {
   return bytes && bytes.length >= 5 && bytes[0] === 0 ? new DataView(bytes.buffer, bytes.byteOffset).getInt32(1) : -1;
 }

@@ -16,7 +16,7 @@ export function reviewLiveConnectors(
   const restored = new Set(plan.topics.map(({ name }) => name));
   const stopped = new Set(reviewed.flatMap(({ kind, name }) => (kind === "connector" ? name : [])));
   const connectors = live.filter(({ kind, target, isCopy }) => kind === "connector" && target !== "retired" && !isCopy);
-  // Kafka's workers declare nothing.
+  // Apache Kafka's Connect workers store no workload records, so their connectors cannot be checked.
   const isUnchecked =
     connectors.length === 0 && restored.size > 0 && liveTopics.some((name) => /connect.*config/.test(name));
   const notes = isUnchecked ? [UNCHECKED] : [];

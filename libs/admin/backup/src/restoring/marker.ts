@@ -1,4 +1,5 @@
-// A restore keeps its state in the cluster, as a topic. So it needs no permission to write to the store, can resume from another machine,
+// A restore keeps its state in a topic of the cluster, called the marker. It therefore needs no permission to write to the store,
+// can resume from another machine,
 // and shows in every list of topics until it is complete.
 //
 //   no marker      the restore has not begun, and none of its topics may exist
@@ -13,7 +14,7 @@ export function isMarker(topic: string): boolean {
   return topic.startsWith(PREFIX);
 }
 
-/** Returns a marker that identifies the snapshot and its selected topics. */
+/** Returns the name of the marker topic, which identifies the snapshot and its selected topics. */
 export function markerOf({ number, clusterId, time, topics }: Snapshot): string {
   return `${PREFIX}${number}-${sha256(JSON.stringify([clusterId, time, topics.map(({ name }) => name)])).slice(0, 12)}`;
 }

@@ -62,12 +62,15 @@ export function planWorkloads(
 }
 
 function lostInputIncident({ kind }: WorkloadRecord, topics: string[], atMs: number): Incident {
-  // The only output of a queue or a sink has its dead letters.
+  // The only output of a queue or a sink is its dead-letter topic, which the gap does not affect.
   const affected = kind === "queue" || kind === "connector" ? [] : undefined;
   return { ...incident("lost-input-before-restore", { names: topics, topics: affected }), atMs };
 }
 
-/** It keeps the inputs, because their ACLs protect the texts of its incidents. */
+/**
+ * Returns a retired record that only carries the incidents. It keeps the inputs, because their ACLs protect the texts of its
+ * incidents.
+ */
 function endedCopy(record: WorkloadRecord): WorkloadRecord {
   const outputs = [...new Set(record.incidents.flatMap(({ topics = [] }) => topics))];
   return { ...record, groups: [], outputs, stateTopics: [], target: "retired", hasEnded: true };

@@ -24,7 +24,7 @@ export interface PartitionToRestore {
   positions: readonly { offset: number }[];
 }
 
-/** Each reading back ends with a fetch too many, so it is done for several batches at once. */
+/** Several batches are verified at once, because each read-back ends with one wasted fetch. */
 const UNVERIFIED_BATCHES_MAX = 6;
 
 /**
@@ -56,33 +56,34 @@ export async function restorePartition(
   };
 
   const written = await offsetOf(admin, at, "latest");
-  const waiting = [...positions].sort((a, b) => b.offset - a.offset);
+  const untranslated = [...positions].sort((a, b) => b.offset - a.offset);
   const awaitUploads = isTiered ? await openUploadWindow(admin, at, signal) : undefined;
-  let next = 0;
+  let nextOffset = 0;
   for (const file of files) {
     // One batch at a time: a later one that passed a failed one would leave a hole that no second attempt can fill.
     for await (const records of readRecordFile(stored, file, { signal })) {
       signal.throwIfAborted();
-      const present = Math.max(0, written - next);
-      if (present > 0) unverified.push(records.slice(0, present));
-      if (present < records.length) {
+      const presentCount = Math.max(0, written - nextOffset);
+      if (presentCount > 0) unverified.push(records.slice(0, presentCount));
+      if (presentCount < records.length) {
         if (verified < written) await verify();
-        const absent = records.slice(present);
+        const absent = records.slice(presentCount);
         await writer.write(at, absent, signal);
         unverified.push(absent);
       }
       if (unverified.length >= UNVERIFIED_BATCHES_MAX) await verify();
       for (const { offset } of records) {
-        while (waiting.length > 0 && waiting.at(-1)!.offset <= offset) waiting.pop()!.offset = next;
-        next++;
+        while (untranslated.length > 0 && untranslated.at(-1)!.offset <= offset)
+          untranslated.pop()!.offset = nextOffset;
+        nextOffset++;
       }
       advance(records.length);
     }
     await awaitUploads?.(file, { isLast: file === files.at(-1) });
   }
   await verify();
-  for (const position of waiting) position.offset = next;
-  if ((await offsetOf(admin, at, "latest")) !== next) throw differs(next);
+  for (const position of untranslated) position.offset = nextOffset;
+  if ((await offsetOf(admin, at, "latest")) !== nextOffset) throw differs(nextOffset);
 }
 
 function isSame(a: SavedRecord, b: SavedRecord): boolean {

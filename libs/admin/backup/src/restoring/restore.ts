@@ -51,7 +51,7 @@ const WHERE_ALLOWED = {
   "message.timestamp.before.max.ms": NO_LIMIT,
   "max.message.bytes": String(100 * 1024 * 1024),
 };
-/** Saved keys that hold from the first record on. */
+/** The saved keys that a topic gets at its creation, because they must apply from the first record on. */
 const FROM_THE_START =
   /^(compression\.|remote\.storage\.enable$|local\.retention\.|segment\.bytes$|min\.insync\.replicas$|max\.message\.bytes$)/;
 
@@ -189,7 +189,7 @@ async function createTopic(
   if (Number(configs["min.insync.replicas"]) > replicationFactor)
     configs["min.insync.replicas"] = String(replicationFactor);
   await admin.createTopic({ name, partitions: partitions.length, replicationFactor, configs, ...AS_RESTORE });
-  await shown(`topic ${name}`, options, () =>
+  await awaitVisible(`topic ${name}`, options, () =>
     unless(admin.describeTopics([name]), KafkaError.UNKNOWN_TOPIC_OR_PARTITION),
   );
 }
@@ -218,14 +218,14 @@ async function writeRecordsAndOffsets(restoring: Restoring, plan: Snapshot, opti
       groupId,
       offsets.map((each) => ({ ...each, metadata: isRedrive ? "" : translations.get(each)!.metadata() })),
     );
-    await shown(`the offsets of group ${groupId}`, options, async () => {
+    await awaitVisible(`the offsets of group ${groupId}`, options, async () => {
       const found = new Map((await restoring.admin.committedOffsets(groupId)).map((at) => [nameOf(at), at.offset]));
       return offsets.every((at) => found.get(nameOf(at)) === at.offset);
     });
   });
   await forEachAbortable(shareGroups, options, async ({ groupId, offsets }) => {
     for (const { error } of await restoring.admin.alterShareGroupOffsets(groupId, offsets)) if (error) throw error;
-    await shown(`the offsets of share group ${groupId}`, options, async () => {
+    await awaitVisible(`the offsets of share group ${groupId}`, options, async () => {
       const found = await restoring.admin.describeShareGroupOffsets(groupId, { partitions: offsets });
       const starts = new Map(found.map((at) => [nameOf(at), at.startOffset]));
       return offsets.every((at) => starts.get(nameOf(at)) === at.offset);
@@ -265,7 +265,7 @@ async function configureTopics(
     if (Object.keys(protecting).length > 0) protectedTopics.push(topic.name);
     const changes = { ...cleared, ...protecting, ...topic.configs };
     await admin.alterConfigs(resource, changes, AS_RESTORE);
-    const config = await shown(`the configuration of ${topic.name}`, options, async () => {
+    const config = await awaitVisible(`the configuration of ${topic.name}`, options, async () => {
       const entries = await admin.describeConfigs(resource);
       const changed = entries.filter(({ name }) => name in changes);
       return (
@@ -291,8 +291,12 @@ function warnOfExpiry(expiring: readonly SavedTopic[], options: RestoreOptions):
 }
 
 /** Waits until a change is visible: brokers learn of it shortly after the controller has responded. */
-async function shown<T>(what: string, options: RestoreOptions, look: () => Promise<T | false | undefined>): Promise<T> {
-  const found = await pollUntil(look, { timeoutMs: options.client.timeoutMs, signal: options.signal });
+async function awaitVisible<T>(
+  what: string,
+  options: RestoreOptions,
+  poll: () => Promise<T | false | undefined>,
+): Promise<T> {
+  const found = await pollUntil(poll, { timeoutMs: options.client.timeoutMs, signal: options.signal });
   if (found) return found;
   throw new BackupError(`the cluster does not show ${what} as restored; the same command tries again`);
 }

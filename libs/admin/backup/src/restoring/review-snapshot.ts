@@ -82,7 +82,7 @@ export async function reviewSnapshot(
     };
   }
 
-  // A marker that is left out of the restore stops nothing.
+  // A topic with the suffix STOPPED_BY_RESTORE marks a workload as stopped, but only if this restore includes it.
   const saved = snapshot.topics
     .map(({ name }) => name)
     .filter((name) => planned.has(name) || !name.endsWith(STOPPED_BY_RESTORE));

@@ -29,8 +29,8 @@ interface Position {
  */
 export function translationOf(commit: Position & { metadata: string }): { positions: Position[]; metadata(): string } {
   const entries = entriesOf(commit.metadata);
-  // A mark applies only to the offset that it has as its value.
-  const marks = entries
+  // A read-ahead entry applies only if its value is the committed offset.
+  const readAheadEntries = entries
     .filter(({ key, bytes }) => READ_AHEAD.test(key) && bytes.equals(entryOf(key, commit.offset)))
     .map(({ key }) => ({
       key,
@@ -40,7 +40,7 @@ export function translationOf(commit: Position & { metadata: string }): { positi
   function metadata(): string {
     const kept = entries.filter(({ key }) => !OUTDATED.test(key)).map(({ bytes }) => bytes);
     if (kept.length === entries.length) return commit.metadata;
-    for (const { key, positions } of marks) {
+    for (const { key, positions } of readAheadEntries) {
       const distances = positions.map(({ offset }) => (offset - commit.offset).toString(36));
       const translated = key.replace(DISTANCE, () => distances.shift()!);
       kept.push(entryOf(translated, commit.offset));
@@ -50,7 +50,7 @@ export function translationOf(commit: Position & { metadata: string }): { positi
     return Buffer.concat([head, ...kept]).toString("base64");
   }
 
-  return { positions: marks.flatMap(({ positions }) => positions), metadata };
+  return { positions: readAheadEntries.flatMap(({ positions }) => positions), metadata };
 }
 
 function entryOf(key: string, value: number): Buffer {

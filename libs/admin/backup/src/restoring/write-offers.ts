@@ -16,7 +16,10 @@ const REJECTIONS = [
   KafkaError.UNSUPPORTED_VERSION,
 ];
 
-/** Call it before the topics are filled, so that no client creates a topic with the name of an alias meanwhile. */
+/**
+ * Restores the aliases. Call it before the topics are filled, so that no client creates a topic with the name of an alias
+ * meanwhile.
+ */
 export async function writeAliases(admin: Admin, { offers }: Snapshot, watcher: Watcher): Promise<void> {
   if (offers === undefined) return;
   const own = (await admin.ownTenant())?.name;

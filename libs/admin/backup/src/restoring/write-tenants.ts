@@ -67,7 +67,10 @@ export async function presentTenants(admin: Admin): Promise<Map<string, TenantDe
   return new Map((await admin.listTenants()).map((tenant) => [tenant.name, tenant]));
 }
 
-/** A policy that the cluster has stays. The records are restored by now, so a rejection is only a warning. */
+/**
+ * Restores the topic policies, but keeps any that the cluster already has. The records are restored by now, so a rejection is only
+ * a warning.
+ */
 export async function writePolicies(admin: Admin, policies: readonly TopicPolicy[], watcher: Watcher): Promise<void> {
   if (policies.length === 0) return;
   const skipping = (skipped: readonly TopicPolicy[]) => (error: Error) => {

@@ -99,7 +99,7 @@ async function addSnapshot(
       topics.filter(({ name }) => SCHEMA_TOPICS.test(name) === schemas),
       options,
     );
-  // The schemas and their keys end last, so that each saved record has its schema.
+  // The end offsets of the topics with schemas and their keys are read last, so that each saved record has its schema.
   const partitions = [...(await plan(false)), ...(await plan(true))];
   const activity = await findActivity(admin, { groups: settings.groups, partitions }, options);
   const copied = await copyRecords(admin, store, { checkpoint, partitions }, options);
@@ -114,7 +114,7 @@ async function addSnapshot(
   }
   const groups = groupsOf(settings.groups, [...kept]);
   const shareGroups = groupsOf(settings.shareGroups, [...kept]);
-  // They are read last, so that they have the incidents of all saved records.
+  // The workload records are read last, so that they have the incidents of all saved records.
   const workloads = (await admin.describeWorkloads())?.workloads;
   const snapshot: Snapshot = {
     ...checkpoint,
@@ -153,14 +153,15 @@ async function planTopics(
     const { name, topicId, partitions } = topic;
     const entries = await admin.describeConfigs({ type: "topic", name });
     const config = valuesOf(entries);
-    // A tombstone that came and went between two backups would leave its key alive in the older files.
+    // Old files of a compacted topic are not reused: a tombstone that was written and removed between two backups would leave its
+    // key alive in them.
     const ageMsMax = config["cleanup.policy"]?.includes("compact")
       ? Number(config["delete.retention.ms"]) / 2
       : Infinity;
     topics.push({
       name,
       topicId,
-      // The least, because this user may not be allowed to list the reassignments.
+      // This is the smallest replica count. A reassignment adds replicas, and this user may not be allowed to list the reassignments.
       replicationFactor: partitions.reduce((least, { replicas }) => Math.min(least, replicas.length), Infinity),
       configs: valuesOf(ownEntries("topic", entries)),
       partitions: partitions.map((_, index) => {
@@ -173,7 +174,7 @@ async function planTopics(
   return topics.sort((a, b) => a.name.localeCompare(b.name));
 }
 
-/** Fixes where the snapshot ends in each partition. `offsets`: how many are still to be read. */
+/** Determines where the snapshot ends in each partition. In the result, `offsets` is the number of offsets still to be read. */
 async function planPartitions(
   admin: Admin,
   topics: readonly SavedTopic[],
@@ -211,6 +212,7 @@ async function copyRecords(
     sum(partitions, ({ offsets }) => offsets),
   );
 
+  /** When the next checkpoint is due. It is Infinity while one is being written. */
   let dueMs = 0;
   const recordProgress = async (): Promise<void> => {
     const startMs = performance.now();
@@ -243,7 +245,8 @@ async function copyRecords(
         deleted.add(partition.topic);
       });
     });
-    // A node with old metadata may have denied a topic that exists: it must not pass with half of its records.
+    // A node with stale metadata may have reported an existing topic as missing. Such a topic must not be saved with half of its
+    // records.
     const [back] = await stillThere(admin, [...deleted]);
     if (back) throw new BackupError(`${back.name} could not be read; the same command goes on from here`);
     return copied;

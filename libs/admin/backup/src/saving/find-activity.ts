@@ -9,7 +9,11 @@ interface Fixed {
   readonly partitions: readonly { at: TopicPartitionName; endOffset: number; isBlocked: boolean }[];
 }
 
-/** Reads the offsets of applications again, and then the ends. Whatever is unchanged had its saved value in between. */
+/**
+ * Finds the groups and topics that changed while the backup read its end offsets. It reads the committed offsets of streams
+ * applications again, and then the end offsets. A value that is unchanged was constant in between, so all such values are
+ * consistent.
+ */
 export async function findActivity(admin: Admin, { groups, partitions }: Fixed, watcher: Watcher): Promise<Activity> {
   const topics = [...new Set(partitions.map(({ at }) => at.topic))];
   const applications = groups.filter(

@@ -69,7 +69,7 @@ function savedOffers(tenants: readonly TenantDescription[], own: string | undefi
   return made.length + aliases.length > 0 ? { offers: { tenant: own, made, aliases } } : {};
 }
 
-/** The topics of a tenant's aliases belong to other owners, and are in their backups. */
+/** Removes a tenant's aliases from the topics. Their topics belong to other owners, and are in their backups. */
 export async function withoutAliases<Topic extends { name: string }>(admin: Admin, topics: Topic[], watcher: Watcher) {
   const own = await unless(admin.ownTenant(), UNSUPPORTED_VERSION);
   const aliases = new Set(own && (await admin.describeTenant(own.name))?.aliases?.map(({ name }) => name));

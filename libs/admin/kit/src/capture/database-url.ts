@@ -12,7 +12,7 @@ export interface DatabaseUrl {
   readonly parameters: URLSearchParams;
 }
 
-/** No message repeats the URL, which may contain a password. */
+/** Parses the URL of a capture's or a copy's database. Error messages never repeat the URL, which may contain a password. */
 export function parseDatabaseUrl(
   text: string,
   side: "source" | "target",

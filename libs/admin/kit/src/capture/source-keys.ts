@@ -70,7 +70,7 @@ function postgresKeys({ database }: DatabaseUrl, name: string): Keys {
     "varbit.handling.mode": "string",
     "timetz.handling.mode": "offset",
     "include.unknown.datatypes": "true",
-    // Events would not tell these from text, which compares in another way.
+    // Without this key, events would not distinguish these types from text, whose values compare differently.
     "datatype.propagate.source.type": ".*\\.(citext|bpchar|inet|cidr)",
     "status.update.interval.ms": "2000",
   };

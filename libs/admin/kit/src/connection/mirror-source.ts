@@ -48,7 +48,7 @@ export async function readMirrorSource(flags: SourceFlags): Promise<MirrorSource
   return { ...source, properties: Object.fromEntries(properties), files: Object.fromEntries(files) };
 }
 
-/** How this program connects to that source itself. */
+/** Returns the TLS and SASL options with which this program itself connects to the source. */
 export async function readSourceLogin(flags: SourceFlags): Promise<Pick<ClientOptions, "tls" | "sasl">> {
   const { settings, local } = await readSourceConfig(flags);
   const located = new Map(settings);

@@ -42,7 +42,7 @@ export async function chosenProfile(terminal: Terminal): Promise<string | undefi
   return name.trim() || undefined;
 }
 
-/** Undefined: commands go to 127.0.0.1:9092 again. */
+/** Sets the default profile. With `undefined`, commands connect to 127.0.0.1:9092 again. */
 export async function chooseProfile(terminal: Terminal, name: string | undefined): Promise<void> {
   const path = join(configFolderOf(terminal), CURRENT);
   if (name === undefined) await terminal.deleteFile(path);

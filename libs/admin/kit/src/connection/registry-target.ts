@@ -1,4 +1,5 @@
-// Which registry a command means, and how it logs in there. The properties are those of Confluent's clients.
+// Determines the address and credentials of the registry or other HTTP service that a command uses. The properties are those of
+// Confluent's clients.
 import type { SaslOptions } from "@moldau/client";
 import { registryCredentials } from "@moldau/http-client";
 import type { RegistryAuth, RegistryClient, RegistryOptions } from "@moldau/serdes";
@@ -53,8 +54,9 @@ export async function registryOf(session: Session, { registry }: { registry?: st
 }
 
 /**
- * Moldau's registry knows the cluster's users, so the cluster's login serves unless the properties have one for the registry. Neither is
- * sent to an address from elsewhere, and a password for TLS does not leave the machine without it.
+ * Moldau's registry authenticates the cluster's users, so the cluster's credentials are used unless the properties have separate
+ * ones. Credentials are sent only to the hosts of the bootstrap servers, or to the URL in the properties. If the cluster uses
+ * TLS, its credentials are never sent to another machine over plain HTTP.
  */
 export async function registryOptions(
   target: Target,

@@ -15,9 +15,9 @@ export interface TargetFlags {
   profile?: string | undefined;
 }
 
-/** Where a command goes, and how it logs in there. */
+/** The cluster that a command connects to, and the command's credentials. */
 export interface Target extends Pick<ClientOptions, "bootstrap" | "tls" | "sasl"> {
-  /** All that the file or profile says. */
+  /** All settings of the file or profile. */
   properties: ReadonlyMap<string, string>;
 }
 

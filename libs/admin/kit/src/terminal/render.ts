@@ -42,7 +42,7 @@ export function table(head: readonly string[], rows: readonly (readonly Cell[])[
   return Promise.resolve(lines.map((line) => line.map(padded).join("  ").trimEnd()).join("\n"));
 }
 
-/** A terminal gives these two columns. Source: Unicode's East Asian Width (UAX 11). */
+/** These characters take two columns in a terminal. Source: Unicode's East Asian Width (UAX 11). */
 const WIDE = /[\p{Script=Han}\p{Emoji_Presentation}\u3000-\u30ff\uac00-\ud7a3\uff01-\uff60]/gu;
 
 function widthOf(text: string): number {

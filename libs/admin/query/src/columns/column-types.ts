@@ -1,4 +1,4 @@
-// The DuckDB type that holds every value of a shape.
+// Chooses the DuckDB type that holds every value of a shape, which is the summary of a field's values (see shape.ts).
 import { quoteName } from "../duckdb/database";
 import type { Kind, Shape } from "./shape";
 import { parsedTimestamp } from "./time-text";
@@ -45,7 +45,7 @@ export function columnTypeOf(shape: Shape, path: readonly string[], warn: Warn):
       return numberTypeOf(shape, (problem) => warn(path, problem));
     case "list": {
       const element = columnTypeOf(shape.elements(), path, warn);
-      return around(
+      return containerType(
         [element],
         ([type]) => `${type}[]`,
         (list) => eachParsed(list, element),
@@ -54,7 +54,7 @@ export function columnTypeOf(shape: Shape, path: readonly string[], warn: Warn):
     case "object": {
       if (!isStruct(shape)) {
         const value = columnTypeOf(shape.entries(), path, warn);
-        return around(
+        return containerType(
           [value],
           ([type]) => `MAP(VARCHAR, ${type})`,
           (map) => `map(map_keys(${map}), ${eachParsed(`map_values(${map})`, value)})`,
@@ -62,7 +62,7 @@ export function columnTypeOf(shape: Shape, path: readonly string[], warn: Warn):
       }
       const names = [...shape.fields.keys()];
       const types = Array.from(shape.fields, ([name, field]) => columnTypeOf(field, [...path, name], warn));
-      return around(
+      return containerType(
         types,
         (inner) => `STRUCT(${inner.map((type, i) => `${quoteName(names[i]!)} ${type}`).join(", ")})`,
         (struct) => {
@@ -86,7 +86,7 @@ export function isStruct({ fields }: Shape): boolean {
   );
 }
 
-function around(
+function containerType(
   inner: readonly ColumnType[],
   print: (types: string[]) => string,
   parse: ColumnType["parse"],

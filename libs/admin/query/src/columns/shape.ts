@@ -1,4 +1,5 @@
-// What all values at one place in the records of a topic have been. Types are chosen after the last record, so no sample can mislead.
+// A shape summarizes all values that one field has had in the records of a topic. Types are chosen after the last record, so no
+// sample can mislead.
 import { compareNumbers, ExactNumber } from "@moldau/schema-codecs";
 import { type TimeKind, timeKindsOf } from "./time-text";
 

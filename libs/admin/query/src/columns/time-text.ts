@@ -2,7 +2,8 @@
 import { isoPartsOf } from "@moldau/rows";
 
 /**
- * The last five qualify a timestamp. DuckDB's type for nanoseconds covers only the years 1678 to 2261. Release 0.4 read a
+ * `nanos`, `distant`, `offset`, `java` and `formerly-text` qualify a timestamp. A `distant` one is out of range for nanoseconds:
+ * DuckDB's type for nanoseconds covers only the years 1678 to 2261. Release 0.4 read a
  * timestamp of the kind `formerly-text` as text.
  */
 export type TimeKind =

@@ -83,7 +83,7 @@ function referencesOf(root: Node): Pick<Statement, "mayUse"> & { tables: Node[] 
   const columns = new Set<string>();
   let hasStar = false;
   const visit = (node: Node, outer: readonly string[]): void => {
-    // An expression sees the earlier ones, and a recursive one sees itself. Otherwise its own name is a topic.
+    // A common table expression sees the earlier ones, and a recursive one sees itself. Otherwise its own name is a topic.
     const scope = node.type === "RECURSIVE_CTE_NODE" ? [...outer, node.cte_name!.toLowerCase()] : [...outer];
     for (const { key, value } of node.cte_map?.map ?? []) {
       visit(value, scope);
@@ -117,7 +117,10 @@ function requireDistinctNames(topics: readonly string[]): void {
     throw new CliError(`DuckDB ignores case, so one statement cannot read both ${twins.join(" and ")}`);
 }
 
-/** SQL takes the dots and dashes of an unquoted name for operators. Undefined unless the word at `index` is an unquoted topic. */
+/**
+ * Quotes a topic name, whose dots and dashes SQL would parse as operators. Returns undefined unless the word at `index` is an
+ * unquoted topic.
+ */
 function quoteTopicAt(sql: string, index: number, topicOf: (name: string) => string | undefined): string | undefined {
   const isInName = (at: number) => /[\w.-]/.test(sql[at] ?? "");
   let start = index;

@@ -1,4 +1,5 @@
-// A spooled topic as a view. DuckDB streams the file for each scan, so no table has to fit in memory.
+// Defines a view over the file of a decoded topic (see spool-topic.ts). DuckDB streams the file for each scan, so no table has to
+// fit in memory.
 import { type ColumnType, columnTypeOf, isStruct, type Warn } from "../columns/column-types";
 import type { TopicPlan } from "../options";
 import type { PartDecoder } from "../records/part-decoder";
@@ -53,14 +54,17 @@ export function viewOf({ topic, isLatest }: TopicPlan, spool: Spool, warn: Warn)
   return `CREATE VIEW ${quoteName(topic)} AS SELECT ${select.join(", ")} FROM ${isLatest ? latestOf(lines, identityOf(key.columns[0]!.expression, spool)) : lines}`;
 }
 
-/** Producers write one JSON key with different spacing. */
+/** Returns an expression that identifies a key. It removes the whitespace of JSON keys, which differs between producers. */
 export function identityOf(key: string, { key: { format, shapes } }: Spool): string {
   if (format !== "raw" || !shapes.isText) return key;
   const compact = String.raw`regexp_replace(${key}, '("(?:[^"\\]|\\.)*")|\s+', '\1', 'g')`;
   return `CASE WHEN (${key})[1] IN ('{', '[') AND json_valid(${key}) THEN ${compact} ELSE ${key} END`;
 }
 
-/** Within a partition the offset decides, as in compaction. A key is in several partitions after their number has changed. */
+/**
+ * Selects the latest record of each key. Within a partition the offset decides, as in compaction. Between partitions the timestamp
+ * decides: a key can be in several after their number has changed.
+ */
 function latestOf(lines: string, identity: string): string {
   const perPartition = `SELECT ${identity} AS identity, p, max(o) AS o, arg_max(t, o) AS t FROM ${lines} GROUP BY 1, 2`;
   const winners = `SELECT p, o FROM (${perPartition}) QUALIFY row_number() OVER (PARTITION BY identity ORDER BY t DESC, p DESC) = 1`;

@@ -75,7 +75,7 @@ export class PartDecoder {
     return this.format === "raw" || this.format === "text" || this.format === "binary";
   }
 
-  /** A promise only if the record names a new schema. Undefined for a null. */
+  /** Returns a promise only if the record names a new schema, and undefined for a null. */
   decode(record: IncomingRecord): Decoded | Promise<Decoded | undefined> | undefined {
     const { part } = this.shapes;
     const bytes = record[part];
@@ -125,7 +125,7 @@ export class PartDecoder {
 function isFramed(record: IncomingRecord, part: Part): boolean {
   const bytes = record[part]!;
   const place = { isKey: part === "key", headers: record.headers };
-  // Registries count from 1, so this is no small 64-bit integer.
+  // Schema ids begin at 1. An id of 0 is more likely the start of a small 64-bit integer.
   return namesSchema(bytes, place) && (readFrame(bytes, place).schemaId.id ?? 1) > 0;
 }
 

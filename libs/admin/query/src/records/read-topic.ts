@@ -8,7 +8,7 @@ import type { TimeRange } from "../options";
 const FETCH_BYTES_MAX = 1024 * 1024;
 const RETRY_MS = 100;
 
-/** Offsets of a partition, without `to`. */
+/** A range of offsets in a partition. `to` is exclusive. */
 export interface Span {
   readonly topic: string;
   readonly partition: number;
@@ -75,7 +75,11 @@ export async function* readSpans(spans: readonly Span[], reading: Reading): Asyn
     for (let offset = span.from; offset < span.to;) {
       const { records, nextOffset } = await next;
       reading.signal.throwIfAborted();
-      if (nextOffset < span.to) (next = fetchFrom(span, nextOffset, reading)).catch(() => undefined);
+      if (nextOffset < span.to) {
+        next = fetchFrom(span, nextOffset, reading);
+        // A failure is thrown when `next` is awaited, and must not count as unhandled before that.
+        next.catch(() => undefined);
+      }
       yield { records: below(span.to, records), offsetCount: Math.min(nextOffset, span.to) - offset };
       offset = nextOffset;
     }

@@ -40,7 +40,7 @@ export class SchemaDecoder {
     private readonly shapes: PartShapes,
   ) {}
 
-  /** A promise only if the record names a new schema. Fails with `CodecError`, `ValueError` or `SchemaRegistryError`. */
+  /** Returns a promise only if the record names a new schema. Fails with `CodecError`, `ValueError` or `SchemaRegistryError`. */
   decode(bytes: Uint8Array, { headers }: IncomingRecord): { datum: Datum } | Promise<{ datum: Datum }> {
     const { schemaId, open } = readFrame(bytes, { isKey: this.shapes.part === "key", headers });
     const id = schemaId.guid ?? schemaId.id;

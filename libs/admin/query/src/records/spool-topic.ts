@@ -44,11 +44,13 @@ export async function spoolTopic(plan: TopicPlan, spans: TopicSpans, path: strin
         const pending = lines.of(record);
         const line = typeof pending === "string" ? pending : await pending;
         lineLengthMax = Math.max(lineLengthMax, line.length);
-        if ((text += line).length < WRITE_LENGTH) continue;
+        text += line;
+        if (text.length < WRITE_LENGTH) continue;
         await file.appendFile(text);
         text = "";
       }
-      progress.update((done += offsetCount));
+      done += offsetCount;
+      progress.update(done);
     }
     await file.appendFile(text);
   } finally {
@@ -86,7 +88,7 @@ async function sample(spans: readonly Span[], reading: Reading): Promise<Incomin
 }
 
 /**
- * Finds the columns of a table that has no rows. A table without rows still needs columns. They come from records outside
+ * Finds the columns of a table that has no rows. They come from records outside
  * the time range, or else from the registry.
  */
 async function describeEmpty(
@@ -149,7 +151,7 @@ class Lines {
   ): string | Promise<string> {
     const skip = (error: unknown): string => {
       this.reject(part, record, error);
-      // The older value of the key is not its latest one.
+      // With --latest, an invalid value is written as a tombstone, so that an older value does not appear as the latest.
       return this.plan.isLatest && key ? this.line(record, key, undefined) : "";
     };
     let decoded;
