@@ -57,7 +57,10 @@ class Comparison {
 
   compare(reader: AvroSchema, writer: AvroSchema, place: Place): Found {
     let known = this.compared.get(reader);
-    if (known === undefined) this.compared.set(reader, (known = new Map()));
+    if (known === undefined) {
+      known = new Map();
+      this.compared.set(reader, known);
+    }
     let found = known.get(writer);
     if (found === undefined) {
       known.set(writer, []);

@@ -63,7 +63,7 @@ function attributesOf({ type, extra }: Exclude<AvroSchema, { type: "union" }>): 
   return new Map([["logicalType", logicalType], ...[...sorted].filter(isFirst), ...sorted]);
 }
 
-/** `1` is `1.0` for a double. */
+/** Writes a default in the notation of its type. For example, `1` becomes `1.0` for a double. */
 function typed(schema: AvroSchema | undefined, value: Json, budget: Budget): Json {
   if (schema === undefined) return value;
   if (schema.type === "union") return typed(schema.branches[0], value, budget);

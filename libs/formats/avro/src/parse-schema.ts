@@ -66,7 +66,7 @@ export function parseWithReferences(
   return { schema, referenced };
 }
 
-/** The named types of a schema. One may be used before its definition, which then fills the object that stands for it. */
+/** The named types of a schema. A type may be used before its definition, which then fills in the placeholder object. */
 class Names {
   private readonly known = new Map<string, Partial<NamedSchema>>();
 
@@ -117,7 +117,10 @@ class Names {
 class SchemaParser {
   private readonly budget = new Budget("checking the defaults");
 
-  /** `checks`: gets what can only be checked when all names are defined; undefined to check neither names nor defaults. */
+  /**
+   * `checks` collects the checks that can run only when all names are defined. If it is undefined, neither names nor defaults are
+   * checked.
+   */
   constructor(
     private readonly names: Names,
     private readonly checks: (() => void)[] | undefined,
@@ -293,7 +296,7 @@ function extraOf(json: JsonObject, known: ReadonlySet<string>): ReadonlyMap<stri
   return new Map([...json].filter(([key]) => !known.has(key)));
 }
 
-/** Numbers in quotes are numbers here, so that old schemas stay readable. */
+/** Returns a field's default. For a float or double, a number in quotes counts as a number, so that old schemas stay readable. */
 function defaultOf(json: JsonObject, { type }: AvroSchema): Json | undefined {
   const value = json.get("default");
   if (typeof value !== "string" || (type !== "float" && type !== "double")) return value;

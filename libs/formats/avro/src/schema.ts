@@ -64,7 +64,7 @@ export interface UnionSchema {
   readonly branches: readonly AvroSchema[];
 }
 
-/** A record refers to itself by the object, so these are graphs. */
+/** A recursive record refers to its own object, so a schema is a graph that can have cycles. */
 export type NamedSchema = RecordSchema | EnumSchema | FixedSchema;
 export type AvroSchema = PrimitiveSchema | NamedSchema | ArraySchema | MapSchema | UnionSchema;
 

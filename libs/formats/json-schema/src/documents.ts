@@ -2,7 +2,7 @@ import { Budget, isArray, isObject, type Json, type JsonObject } from "@moldau/s
 import { type Draft, draftAt, formOf, subschemasOf } from "./keywords";
 import { resolveUri } from "./uri";
 
-/** Where a subschema stands. */
+/** The location of a subschema. */
 export interface Place {
   readonly draft: Draft;
   /** The URI that its references are relative to. */

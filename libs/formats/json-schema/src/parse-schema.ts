@@ -32,7 +32,7 @@ export interface ParseOptions {
 export function parseSchema(text: string, { references = [], isNew = false }: ParseOptions = {}): JsonSchema {
   const { json, documents } = readDocuments(text, references);
   const targets = new Map<JsonObject, Json | undefined>();
-  // Grows while it is read. Definitions count only where they are used.
+  // The set grows during the loop. A definition is checked only if something refers to it.
   const used = new Set(isObject(json) ? [json] : []);
   for (const schema of used) {
     const place = documents.placeOf(schema);
@@ -63,9 +63,9 @@ export function parseSchema(text: string, { references = [], isNew = false }: Pa
         for (const [, each] of subschemasOf(keyword, value, place.draft)) used.add(each);
     }
   }
-  const circle = cutCircles(targets);
-  if (isNew && circle)
-    throw new SchemaError(`${documents.placeOf(circle).path}/$ref leads back to itself without reaching a schema`);
+  const cycle = breakCycles(targets);
+  if (isNew && cycle)
+    throw new SchemaError(`${documents.placeOf(cycle).path}/$ref leads back to itself without reaching a schema`);
   return { json, targets, draftOf: (subschema) => documents.placeOf(subschema).draft };
 }
 
@@ -90,14 +90,17 @@ function readReference({ name, schema }: NamedText) {
   }
 }
 
-/** Makes references that lead only to each other lead nowhere, and returns one of them. */
-function cutCircles(targets: Map<JsonObject, Json | undefined>): JsonObject | undefined {
+/** Breaks each cycle of references by unresolving one of them. Returns such a reference, or undefined if there is no cycle. */
+function breakCycles(targets: Map<JsonObject, Json | undefined>): JsonObject | undefined {
   const reachedFrom = new Map<Json | undefined, JsonObject>();
   let found: JsonObject | undefined;
   for (const start of targets.keys()) {
     let at: Json | undefined = start;
     for (; isObject(at) && !reachedFrom.has(at); at = targets.get(at)) reachedFrom.set(at, start);
-    if (isObject(at) && reachedFrom.get(at) === start) targets.set((found = at), undefined);
+    if (isObject(at) && reachedFrom.get(at) === start) {
+      found = at;
+      targets.set(at, undefined);
+    }
   }
   return found;
 }

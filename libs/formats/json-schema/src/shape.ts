@@ -26,7 +26,8 @@ const implied = Object.entries({
 }).map(([kind, keywords]) => ({ kind: kind as Kind, keywords: keywords.split(" ") }));
 
 /**
- * A subschema as one kind of restriction. One that has several is an `allOf` of them, and a list of types is an `anyOf`:
+ * A view of a subschema as one kind of restriction. A subschema with several kinds is an `allOf` of them, and a list of types is
+ * an `anyOf`:
  * the names and paths of Confluent's differences and tags presume this view.
  */
 export class Shape {
@@ -47,7 +48,7 @@ export class Shape {
     return this.parts ?? this.schemas(this.kind);
   }
 
-  /** Undefined also for a keyword of a later draft. */
+  /** Returns a keyword's value, or undefined if it is absent or belongs to a later draft. */
   value(keyword: string): Json | undefined {
     const value = formOf(keyword, this.draft) && this.json.get(keyword);
     let cost = 0.1;

@@ -44,14 +44,14 @@ const families = [
   ["double"],
 ];
 
-/** A field with what surrounds it. */
+/** A field, with the properties that follow from its message and file. */
 interface Member extends Field {
   readonly oneof: Oneof | undefined;
   readonly isRequired: boolean;
   readonly isDelimited: boolean;
 }
 
-/** The files in which two messages stand. */
+/** The files that define the two compared messages. */
 type Files = Record<keyof Sides, ProtoFile>;
 
 class Comparison {

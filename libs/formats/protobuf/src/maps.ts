@@ -9,7 +9,7 @@ export const isMapEntry = cached(
     fieldIndex(message).has("value"),
 );
 
-/** A field of map entries as `map<K, V>`; any other as it is. */
+/** Converts a field of map entries to `map<K, V>`. Any other field is returned unchanged. */
 export function withMapRestored(field: Field): Field {
   const entry = field.type.target?.message;
   if (entry === undefined || field.mapKey !== undefined || !isMapEntry(entry)) return field;

@@ -29,7 +29,7 @@ export class Names {
     private readonly budget = new Budget("resolving the names"),
   ) {}
 
-  /** Returns a scope for names that are not to stay. */
+  /** Returns a temporary scope, whose definitions do not change this one. */
   inner(): Names {
     return new Names(() => this, this.budget);
   }

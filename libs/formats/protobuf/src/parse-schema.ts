@@ -16,7 +16,7 @@ export interface ProtobufSchema extends LinkedFile {
 }
 
 export interface ParseOptions {
-  /** Each after those that it imports. */
+  /** Each reference must come after the references that it imports. */
   readonly references?: readonly NamedText[];
   /** Whether more than the grammar is checked. */
   readonly isNew?: boolean;

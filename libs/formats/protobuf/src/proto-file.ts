@@ -134,7 +134,7 @@ export type Value =
 export const FIELD_NUMBER_MAX = 2 ** 29 - 1;
 export const INT32_MAX = 2 ** 31 - 1;
 
-/** Messages, or values of options, inside each other; protoc's limit for messages. */
+/** The maximum nesting depth of messages and of option values. It is protoc's limit for messages. */
 export const DEPTH_MAX = 32;
 
 // oxfmt-ignore

@@ -9,7 +9,7 @@ export interface Fault {
   readonly reason: string;
 }
 
-/** What the grammar allows, but leaves the meaning of data open. */
+/** Finds what the grammar allows but would make data ambiguous, such as duplicate names and numbers. */
 export function* faultsOf(file: ProtoFile): Generator<Fault> {
   for (const [, container] of scopesOf(file, "")) {
     const fields = "fields" in container ? fieldsOf(container) : [];

@@ -16,7 +16,7 @@ import { checkedInteger, printScalar } from "./scalars";
 
 export type Conversion = (value: Value) => Value;
 
-/** Takes precedence at every level, and never sees null. */
+/** A conversion that overrides the standard one at every level of a type. It is never called with null. */
 type SpecialConversion = (from: DataType, to: DataType) => Conversion | undefined;
 
 const isNested = ({ kind }: DataType) => kind === "ARRAY" || kind === "MAP" || kind === "STRUCT";

@@ -31,7 +31,9 @@ function split(line: string, delimiter: string): string[] {
   for (let at = 0; at <= line.length; at += delimiter.length) {
     if (line[at] !== '"') {
       const end = line.indexOf(delimiter, at);
-      fields.push(line.slice(at, (at = end < 0 ? line.length : end)));
+      const fieldEnd = end < 0 ? line.length : end;
+      fields.push(line.slice(at, fieldEnd));
+      at = fieldEnd;
       continue;
     }
     let end = line.indexOf('"', at + 1);

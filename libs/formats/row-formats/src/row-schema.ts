@@ -147,7 +147,7 @@ function parseAvro({ schema, references = [] }: SchemaSource): AvroSchema {
   return parseSchema(schema, { references: references.map((each) => each.schema) });
 }
 
-/** The general function handles, or explains, what the fast one rejects. */
+/** Tries `fast` first. If that throws, `general` either handles the argument or throws an error that explains the problem. */
 function withFallback<A, R>(fast: ((argument: A) => R) | undefined, general: (argument: A) => R): (argument: A) => R {
   if (!fast) return general;
   return (argument) => {

@@ -21,7 +21,8 @@ export type PrimitiveKind =
 
 /**
  * `unordered` is a type such as `inet`, whose text has another order than its values.
- * The last three are intervals, in microseconds. A difference of two times has less than 24 hours besides its days. A stored interval
+ * `interval`, `difference` and `storedInterval` are intervals in microseconds. A `difference` of two times has less than 24 hours
+ * besides its days. A `storedInterval`
  * comes from a table, and its months have been converted to days.
  */
 export type DatabaseMeaning = "citext" | "json" | "uuid" | "unordered" | "interval" | "difference" | "storedInterval";

@@ -10,7 +10,7 @@ export function uuidText(bytes: Uint8Array): string {
   return hex.replace(/^(.{8})(.{4})(.{4})(.{4})/, "$1-$2-$3-$4-");
 }
 
-/** A number where that is exact. */
+/** Returns a `number` if that is exact, and otherwise the `bigint`. */
 export function narrowed(value: bigint): number | bigint {
   return Number.isSafeInteger(Number(value)) ? Number(value) : value;
 }
@@ -26,7 +26,7 @@ export class ByteReader {
     this.end = bytes.length;
   }
 
-  /** Returns where the taken bytes begin. */
+  /** Advances by `length` bytes, and returns the position at which they begin. */
   take(length: number): number {
     if (length < 0) throw new Mismatch("a length is negative");
     if (length > this.end - this.at) throw new Mismatch("the record ends too early");
@@ -43,7 +43,7 @@ export class ByteReader {
     return start;
   }
 
-  /** Rounded beyond 2^53. */
+  /** Reads an unsigned varint. A value beyond 2^53 is rounded. */
   varint(): number {
     const { bytes, end } = this;
     let value = 0;
@@ -74,7 +74,7 @@ export class ByteReader {
   }
 
   int(): number {
-    // Most are lengths and branches of one byte.
+    // Most ints are lengths or union branches, which take one byte.
     const first = this.at < this.end ? this.bytes[this.at]! : 0x80;
     if (first < 0x80) {
       this.at++;
@@ -86,7 +86,7 @@ export class ByteReader {
   }
 }
 
-/** A shorter length takes one byte. */
+/** The length of a shorter text fits into one byte. */
 const SHORT_TEXT = 64;
 
 export class ByteWriter {
@@ -114,7 +114,7 @@ export class ByteWriter {
     this.length += this.withRoom(length).write(text, this.length);
   }
 
-  /** For short texts, this loop is faster than two calls into Node. False if the text has other characters. */
+  /** Writes a short ASCII text, for which this loop is faster than two calls into Node. Returns false if the text is not ASCII. */
   private ascii(text: string): boolean {
     const { length } = text;
     const bytes = this.withRoom(length + 1);

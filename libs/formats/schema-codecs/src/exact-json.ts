@@ -28,7 +28,10 @@ export function parseJson(text: string): unknown {
   return keysInText(text) === keysInValue(parsed) ? parsed : buildJson(text, exactValues);
 }
 
-/** Returns -1 if a number may need more than a double: one with over 15 characters, or with an exponent. */
+/**
+ * Counts the object keys in the text. Returns -1 if a number may need more than a double: one with over 15 characters, or with an
+ * exponent.
+ */
 function keysInText(text: string): number {
   let keys = 0;
   let digits = 0;

@@ -1,6 +1,6 @@
 // How a record names its schema. Source: Confluent's SchemaId.java and MessageIndexes.java.
 //   byte 0, the id as int32 | byte 1, the GUID's 16 bytes;  for Protobuf then the path of the message.
-// These bytes stand before the payload, or in a header.
+// These bytes precede the payload, or are in a header.
 import { bufferOf, ByteReader, ByteWriter, uuidText } from "./bytes";
 import type { Codec, CompiledSchema, MessageHints } from "./codec";
 import { blaming, CodecError } from "./codec-error";
@@ -16,7 +16,7 @@ export interface RecordPart {
 
 export interface Frame {
   readonly schemaId: SchemaId;
-  /** Where the payload begins depends on the schema's language. */
+  /** Returns the record's codec and payload. It needs the schema, because a Protobuf payload follows the path of its message. */
   open(schema: CompiledSchema, hints?: MessageHints): { codec: Codec; payload: Uint8Array };
 }
 
@@ -47,7 +47,7 @@ export function prefixedSchemaId(bytes: Uint8Array, part: RecordPart): number | 
   return (bytes[1]! << 24) | (bytes[2]! << 16) | (bytes[3]! << 8) | bytes[4]!;
 }
 
-/** @throws CodecError if the record names no schema. As in Confluent's deserializers, a header goes before a prefix. */
+/** @throws CodecError if the record names no schema. As in Confluent's deserializers, a header takes precedence over a prefix. */
 export function readFrame(bytes: Uint8Array, part: RecordPart): Frame {
   const header = headerOf(part);
   const naming = bufferOf(header ?? bytes);

@@ -1,6 +1,6 @@
 import { Mismatch } from "./codec-error";
 
-/** Records, arrays and maps in each other. */
+/** The maximum nesting depth of records, arrays and maps. */
 export const DEPTH_MAX = 500;
 
 export function requireDepth(depth: number): void {

@@ -3,7 +3,7 @@ import { SchemaError } from "./schema-error";
 /** Steps of one task. A step is a pair of types or a field that is looked at. */
 const STEPS_MAX = 1_000_000;
 
-/** Types inside each other, references followed. Well below what the stack can take. */
+/** The maximum nesting depth of types, including references. It is well below the limit of the call stack. */
 const NESTING_MAX = 400;
 
 /** Characters in the full name of a type. */
@@ -14,7 +14,10 @@ const SHARED_STEPS_MAX = 2_000_000;
 const CHARACTERS_PER_STEP = 10;
 let shared: { steps: number; readonly refusal: string } | undefined;
 
-/** Bounds the tasks of synchronous `work` together: their number may have no limit. `task` and `remedy` are for the error. */
+/**
+ * Gives all tasks within synchronous `work` one shared budget, because their number may be unlimited. `task` and `remedy` are for
+ * the error.
+ */
 export function withOneBudget<T>({ task, remedy }: { task: string; remedy: string }, work: () => T): T {
   const outer = shared;
   shared ??= { steps: 0, refusal: `${task} takes more than ${SHARED_STEPS_MAX} steps; ${remedy}` };
@@ -26,7 +29,9 @@ export function withOneBudget<T>({ task, remedy }: { task: string; remedy: strin
 }
 
 function spendShared(steps: number): void {
-  if (shared !== undefined && (shared.steps += steps) > SHARED_STEPS_MAX) throw new SchemaError(shared.refusal);
+  if (shared === undefined) return;
+  shared.steps += steps;
+  if (shared.steps > SHARED_STEPS_MAX) throw new SchemaError(shared.refusal);
 }
 
 /**
@@ -47,7 +52,7 @@ export class Budget {
     throw new SchemaError(`${this.task} takes more than ${STEPS_MAX} steps; use smaller unions or fewer types`);
   }
 
-  /** One step, one level deeper. */
+  /** Spends one step, and runs `work` one nesting level deeper. */
   inside<T>(work: () => T): T {
     this.spend();
     if (++this.depth > NESTING_MAX) {

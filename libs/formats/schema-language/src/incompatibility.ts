@@ -18,7 +18,7 @@ export const FORWARD: Sides = { reader: "the old schema", writer: "the new schem
 
 const REPORTED_MAX = 100;
 
-/** Each finding once, and not too many: types that use each other twice would double them on every level. */
+/** Removes duplicate findings, and limits their number. Types that use each other twice would double the findings on every level. */
 export function firstOf<T>(found: readonly T[]): T[] {
   return found.length < 2 ? [...found] : [...new Set(found)].slice(0, REPORTED_MAX);
 }

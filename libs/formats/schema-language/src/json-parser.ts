@@ -22,7 +22,7 @@ export interface JsonSyntax {
   readonly comments?: boolean;
   /** Whether text after the first value is ignored, as Jackson does by default. */
   readonly trailingText?: boolean;
-  /** The most arrays and objects in each other. The parser itself does not recurse, and needs no limit. */
+  /** The maximum nesting depth of arrays and objects. The parser itself does not recurse, and needs no limit. */
   readonly depthMax?: number;
 }
 
@@ -73,7 +73,7 @@ class Parser<Members extends object> {
     return root;
   }
 
-  /** Stops before the next member or element, which may be the first one of the value itself. */
+  /** Reads a scalar, or opens an array or object, which `parse` then fills. It stops before the next member or element. */
   private value(): unknown {
     const { depthMax = Infinity } = this.syntax;
     if (this.open.length > depthMax) throw new JsonError(`more than ${depthMax} arrays and objects in each other`);
@@ -139,7 +139,8 @@ class Parser<Members extends object> {
   }
 
   private match(pattern: RegExp): string | undefined {
-    const start = (pattern.lastIndex = this.at);
+    const start = this.at;
+    pattern.lastIndex = start;
     if (!pattern.test(this.text)) return undefined;
     this.at = pattern.lastIndex;
     return this.text.slice(start, this.at);

@@ -15,7 +15,7 @@ export class JsonNumber {
   ) {}
 }
 
-/** Arrays and objects in each other. Far more than any schema has, far less than the stack can take. */
+/** The maximum nesting depth of arrays and objects. It is far more than any schema has, and far less than the call stack allows. */
 const DEPTH_MAX = 200;
 
 /** Characters of a number; Jackson's limit. */

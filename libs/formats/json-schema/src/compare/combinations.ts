@@ -43,7 +43,7 @@ export const combined: Rule = (reader, writer, context) => {
   return [...found, ...finding("COMBINED_TYPE_SUBSCHEMAS_CHANGED", "", message)];
 };
 
-/** Where only one side is a combination: the pairs of which one has to be compatible. */
+/** For a comparison in which only one side is a combination, returns the pairs of which at least one must be compatible. */
 export function pairsOfBranches(reader: Shape, writer: Shape): [Shape, Shape][] {
   const { branches } = reader.isCombination ? reader : writer;
   if (reader.isCombination)
@@ -58,7 +58,8 @@ function distinctBranches(shape: Shape, budget: Budget): Shape[] {
 }
 
 /**
- * What a maximum matching leaves over (Kuhn's algorithm). Free branches are tried first and in order, so branches that
+ * Returns the branches that have no compatible partner in a maximum matching (Kuhn's algorithm). Free branches are tried first
+ * and in order, so branches that
  * stayed in order cost one comparison each.
  */
 function withoutPartner(read: Shape[], written: Shape[], context: Context): { readers: Shape[]; writers: Shape[] } {

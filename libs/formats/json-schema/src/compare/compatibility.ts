@@ -8,7 +8,7 @@ import { objects } from "./objects";
 import { type Context, differs, finding, type Found, type Rule } from "./rule";
 import { listedValues, numbers, strings } from "./values";
 
-/** Where `reader` rejects documents that `writer` allows. */
+/** Returns the places where `reader` rejects documents that `writer` allows. */
 export function incompatibilities(
   reader: JsonSchema,
   writer: JsonSchema,
@@ -104,7 +104,7 @@ class Comparison implements Context {
       if (pair.wasPresumed && pair.found.length > 0) this.presumedWrongly = true;
     }
     if (pair.found === undefined) pair.wasPresumed = true;
-    // Findings are kept, so they count for more than a look.
+    // Findings stay in memory, so each costs more of the budget than a lookup.
     this.budget.spend(1 + 12 * (pair.found?.length ?? 0));
     return pair.found ?? [];
   }

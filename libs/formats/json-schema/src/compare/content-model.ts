@@ -13,7 +13,7 @@ export function restOf(additional: Shape | undefined, unevaluated: Shape | undef
   return additional ?? (unevaluated?.kind === "true" ? undefined : unevaluated);
 }
 
-/** The rule for `additionalProperties` and its kind. */
+/** Returns the rule for `additionalProperties` or a similar keyword. */
 export function rest(keyword: string, schemaOf = (shape: Shape) => restriction(shape, keyword)): Rule {
   return (reader, writer, context) => {
     const [read, written] = [schemaOf(reader), schemaOf(writer)];
@@ -35,7 +35,7 @@ export interface Part {
   readonly shape: Shape;
 }
 
-/** `others`: what the reader allows in its place. */
+/** Checks a part that only the writer names. `others` is the reader's schema for the parts that it does not name. */
 export function onlyWritten({ noun, name, path, shape }: Part, others: Shape, context: Context): Found {
   const missing = `${name} is missing in ${context.sides.reader}`;
   if (shape.kind === "false") return [];
@@ -53,7 +53,7 @@ export function onlyWritten({ noun, name, path, shape }: Part, others: Shape, co
     : [...found, ...finding(`${noun}_REMOVED_NOT_COVERED_BY_PARTIALLY_OPEN_CONTENT_MODEL`, path, message)];
 }
 
-/** `others`: what the writer allows in its place. */
+/** Checks a part that only the reader names. `others` is the writer's schema for the parts that it does not name. */
 export function onlyRead({ noun, name, path, shape }: Part, others: Shape, context: Context): Found {
   const found = below(path, context.compare(shape, others));
   const message = `${name} is missing in ${context.sides.writer}, so it has to accept all that is allowed for the others there`;

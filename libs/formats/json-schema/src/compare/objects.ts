@@ -60,7 +60,7 @@ function othersIn(object: Shape, key: string, { patterns }: Context): Shape[] {
     if (matches) return possible;
   }
   const others = restOf(restriction(object, "additionalProperties"), object.schema("unevaluatedProperties"));
-  // Confluent's registry takes an object with patterns for closed to all other names.
+  // Confluent's registry treats an object with patterns as closed to all other names.
   return others === undefined && byPattern.size === 0 ? [] : [...possible, others ?? object.shapeOf(false)];
 }
 

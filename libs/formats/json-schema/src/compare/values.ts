@@ -92,7 +92,7 @@ export function fingerprint(value: Json, budget: Budget): string {
   return result;
 }
 
-/** Exact: 0.1 divides 0.3. */
+/** Uses exact decimal arithmetic, so 0.1 divides 0.3. */
 function divides(divisor: string, number: string, budget: Budget): boolean {
   const [a, b] = [decimalOf(divisor), decimalOf(number)];
   budget.spend((divisor.length + number.length + Math.abs(a.exponent - b.exponent)) / 10);

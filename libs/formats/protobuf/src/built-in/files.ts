@@ -13,7 +13,7 @@ export interface LinkedFile extends Links {
   readonly descriptor?: pb.FileDescriptorProto;
 }
 
-/** Each after those that it imports. */
+/** Each file comes after the files that it imports. */
 const wellKnown = [
   pb.file_google_protobuf_descriptor,
   pb.file_google_protobuf_any,

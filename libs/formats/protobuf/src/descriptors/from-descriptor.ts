@@ -32,7 +32,7 @@ export function fromDescriptor(descriptor: pb.FileDescriptorProto, readOptions?:
   return new FileBuilder(descriptor, readOptions).build();
 }
 
-/** The messages of a scope. A group takes its own out. */
+/** The messages of a scope. A proto2 group removes its message from this map, because the field then holds it. */
 type Siblings = Map<string, Message>;
 
 class FileBuilder {
@@ -188,7 +188,7 @@ function defaultOf({ type, defaultValue }: pb.FieldDescriptorProto): Option {
 const range = (from: number, to: number): Range => (from === to ? { from } : { from, to });
 const typeName = (name: string): TypeName => ({ name: word(name), at: 0 });
 
-/** What is printed without quotes must not read as more than one name or number. */
+/** Checks a text that is printed without quotes. It must be a single name or number, so that it cannot inject syntax. */
 function word(text: string): string {
   if (/^[\w.+-]+$/.test(text)) return text;
   throw new SchemaError(`${JSON.stringify(shortened(text))} is no valid name or number`);

@@ -178,7 +178,7 @@ function service(given: Service): pb.ServiceDescriptorProto {
   });
 }
 
-// The ranges of messages end after their last number, those of enums at it.
+// In a descriptor, the end of a message's range is exclusive, and the end of an enum's range is inclusive.
 const inclusive = ({ from, to = from }: Range) => ({ start: from, end: to });
 const exclusive = ({ from, to = from }: Range) => ({ start: from, end: Math.min(to + 1, INT32_MAX) });
 

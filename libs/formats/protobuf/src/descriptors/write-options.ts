@@ -15,7 +15,7 @@ import {
 import { bytesOf, floatOf, integerOf } from "../text/literals";
 
 /**
- * Options as the bytes of `type`, which is FieldOptions or one of its kind. An option that nothing defines, or whose value
+ * Encodes options as a message of `type`, such as FieldOptions. An option that nothing defines, or whose value
  * has the wrong type, is left out: it must not make the data unreadable.
  */
 export function writeOptions(options: readonly Option[], type: Type): Uint8Array {

@@ -30,7 +30,7 @@ export function parseFile(text: string): ProtoFile {
   return new FileParser(new Tokens(text)).parse();
 }
 
-/** Descriptors and normalised text repeat the options for each range. */
+/** The most extension ranges that may share options. Descriptors and normalized text repeat the options for each range. */
 const SHARING_RANGES_MAX = 4;
 
 class FileParser {
@@ -85,7 +85,7 @@ class FileParser {
     this.tokens.expect(";");
   }
 
-  /** Whether a message, an enum or an `extend` came next. */
+  /** Parses a message, an enum or an `extend` if one comes next, and returns whether it did. */
   private definition(container: Container): boolean {
     const { tokens } = this;
     const hasVisibility =

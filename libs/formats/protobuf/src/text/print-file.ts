@@ -22,11 +22,11 @@ import { quoted } from "./literals";
 export interface PrintOptions {
   /** Leaves out `extend` and `extensions`. */
   readonly withoutExtensions?: boolean;
-  /** Confluent's own stay. */
+  /** Leaves out custom options, except Confluent's own. */
   readonly withoutCustomOptions?: boolean;
 }
 
-/** The text that stands for a file. Ids depend on every space in it, also on those in lines that are otherwise empty. */
+/** Prints the canonical text of a file. Schema ids depend on every space in it, even in lines that are otherwise empty. */
 export function printFile(file: ProtoFile, settings: PrintOptions = {}): string {
   return new Printer(file, settings).print();
 }

@@ -12,7 +12,7 @@ const TOKENS_MAX = 200_000;
 
 /** The tokens of a .proto file, read one ahead. */
 export class Tokens {
-  /** "" at the end. */
+  /** The next token, or "" at the end of the text. */
   next = "";
   /** Offset of `next`. */
   at = 0;
@@ -74,7 +74,7 @@ export class Tokens {
     return this.next[0] === '"' || this.next[0] === "'";
   }
 
-  /** Strings that follow each other are one. */
+  /** Reads a string. Adjacent string literals are concatenated. */
   string(): string {
     if (!this.isString()) this.expected("text in quotes");
     let text = "";

@@ -30,7 +30,7 @@ import { checkedInteger } from "../scalars";
 type Fields = Record<string, unknown>;
 type Bind = (schema: AvroSchema, target?: DataType) => Binding;
 
-/** The fields that `target` lacks are read as NULL. */
+/** Returns the binding of an Avro schema. The fields that `target` lacks are read as NULL. */
 export function avroBinding(schema: AvroSchema, target?: DataType, expansion = new Expansion()): Binding {
   const inner: Bind = (of, part) => avroBinding(of, part, expansion);
   const expand = (): Binding => {

@@ -70,7 +70,7 @@ class Readers {
         return (reader) => {
           const items: Value[] = [];
           eachItem(reader, () => items.push(read(reader)));
-          // The copy has no spare capacity.
+          // The copy saves memory, because unlike the grown array it has no spare capacity.
           return items.slice();
         };
       }
@@ -183,7 +183,10 @@ function scalarReader(schema: AvroSchema, type: DataType): Read | undefined {
       };
     case "bytes":
       if (type.kind === "DECIMAL") return decimalReader(type.scale);
-      return (reader) => Buffer.from(reader.bytes.subarray(reader.take(reader.int()), reader.at));
+      return (reader) => {
+        const start = reader.take(reader.int());
+        return Buffer.from(reader.bytes.subarray(start, reader.at));
+      };
     default:
       return undefined;
   }

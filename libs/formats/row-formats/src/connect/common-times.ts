@@ -1,4 +1,5 @@
-// The times that captures nearly always have, as microseconds, without the bigints and patterns that the whole range needs.
+// A fast path for the timestamps that captures nearly always have. It reads them as microseconds, without the bigints and patterns
+// that the whole range needs.
 import { DAY_MS, daysOf, type LogicalType, type Value } from "@moldau/rows";
 
 const ZERO = 0x30;
@@ -29,7 +30,7 @@ function numberAt(text: string, start: number, length: number): number {
   return number;
 }
 
-/** For `2024-01-31T23:59:01.5Z`, with up to six places. */
+/** Parses a text such as `2024-01-31T23:59:01.5Z`, with up to six decimal places. Returns undefined for any other form. */
 function microsOfText(text: string): number | undefined {
   const end = text.length - 1;
   if (end < SECONDS_END || text.charCodeAt(end) !== Z || text.charCodeAt(10) !== T) return undefined;

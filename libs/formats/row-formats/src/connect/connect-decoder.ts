@@ -75,7 +75,7 @@ export class ConnectDecoder {
     this.target = hasEvents ? [{ name: "op", type: Types.STRING }, after] : columns;
   }
 
-  /** A promise only if the record names a new schema. Fails with `ValueError`, or with the error of `schemaOf`. */
+  /** Returns a promise only if the record names a new schema. Fails with `ValueError`, or with the error of `schemaOf`. */
   decode(bytes: Uint8Array, part: RecordPart): ConnectRow | Promise<ConnectRow> {
     const prefixed = prefixedSchemaId(bytes, part);
     const readAvro = prefixed === undefined ? undefined : this.versions.get(prefixed)?.readAvro;
@@ -118,14 +118,14 @@ export class ConnectDecoder {
     return connectJsonReader(type, this.target && Types.struct(this.target));
   }
 
-  /** Of an event, the result can lack the members that are not read. */
+  /** Parses JSON. For a change event, the result may have only the members `op` and `after`. */
   private parse(bytes: Buffer): unknown {
     return (this.options.hasEvents ? eventMembersOf(bytes) : undefined) ?? parseBytes(bytes);
   }
 
   private decodeJson(bytes: Buffer): ConnectRow {
     const { last } = this;
-    // The schema is most of a record, and is rarely a new one.
+    // The schema is most of a record and rarely changes, so it is not parsed again if its bytes equal the last ones.
     if (last?.prefix.equals(bytes.subarray(0, last.prefix.length)) && bytes.at(-1) === 0x7d)
       return last.read(this.parse(bytes.subarray(last.prefix.length, -1)));
     const json = this.parse(bytes);

@@ -32,7 +32,7 @@ export function eventMembersOf(bytes: Buffer): { op: unknown; after: unknown } |
   try {
     return { op: parseBytes(op), after: parseBytes(after) };
   } catch {
-    // The message for the whole text has the right position.
+    // The caller then parses the whole text, so that the error names the right position.
     return undefined;
   }
 }

@@ -46,7 +46,7 @@ function fractionTypeOf(texts: readonly string[]): DataType {
   return precision <= DECIMAL_DIGITS_MAX ? Types.decimal(precision, digitsOf(1)) : Types.DOUBLE;
 }
 
-/** C prints a double with 17 digits, as in 0.10000000000000001. */
+/** Whether the text is a printed double. C prints a double with 17 digits, as in 0.10000000000000001. */
 function isDouble(text: string): boolean {
   const double = Number(text);
   const forms = Number.isFinite(double) ? [String(double), double.toPrecision(17)] : [];

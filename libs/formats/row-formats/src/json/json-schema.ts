@@ -142,7 +142,7 @@ function numberOf(json: Json | undefined): number | undefined {
   return Number.isInteger(number) ? number : undefined;
 }
 
-/** RFC 6901. */
+/** Follows a JSON pointer (RFC 6901). */
 function follow(document: Json, pointer: string): Json | undefined {
   let node: Json | undefined = document;
   for (const step of pointer.split("/").slice(1)) {

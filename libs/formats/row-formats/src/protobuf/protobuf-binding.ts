@@ -55,7 +55,7 @@ export function parseMessage(message: DescMessage, payload: Uint8Array): Reflect
   return reflect(message, fromBinary(message, Uint8Array.from(payload)), false);
 }
 
-/** Protobuf identifies a field by its number. */
+/** Lists a message's fields. A field whose number has another name in `reader` is listed under both names. */
 function namedFields({ fields }: DescMessage, reader: DescMessage | undefined) {
   return fields.flatMap((field) => {
     const other = reader?.fields.find(

@@ -51,7 +51,7 @@ export function timeFormatter(pattern: string, kind: "DATE" | "TIME" | "TIMESTAM
 
 const hour = ({ ms }: Moment) => Math.floor(ms / 3_600_000);
 const dayOfYear = ({ year, days }: Moment) => days - daysOf({ year, month: 1, day: 1 }) + 1;
-/** A week belongs to the year of its Saturday. */
+/** Returns the Saturday that ends a moment's week. A week belongs to the year of its Saturday. */
 const saturday = ({ days }: Moment) => days + 7 - weekdayOf(days);
 const weekYear = (moment: Moment) => civilDateOf(saturday(moment)).year;
 

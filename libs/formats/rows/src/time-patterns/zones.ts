@@ -4,7 +4,7 @@ import { excerpt, ValueError } from "../value-error";
 
 export interface Zone {
   readonly id: string;
-  /** What to add to an instant to get the local time. */
+  /** Returns the milliseconds to add to an instant to get the local time. */
   offsetMs(instant: number): number;
   name(instant: number, style: "short" | "long"): string;
 }

@@ -17,7 +17,7 @@ export interface LogicalType {
   readonly typeScript: "string" | "Date" | "{ months: number; days: number; milliseconds: number }";
   /** A time that has no text, such as the largest long for "never", stays a number. */
   fromBase(base: unknown, form: Form): unknown;
-  /** What is not of the logical type is returned as it is, so values of the base type can be written too. */
+  /** A value that is not of the logical type is returned unchanged, so values of the base type can be written too. */
   toBase(value: unknown): unknown;
 }
 
@@ -150,7 +150,7 @@ const isoTime = /^((?:[+-]\d\d)?\d{4}-\d\d-(\d\d)T\d\d:\d\d:\d\d)(?:\.(\d{1,9}))
 function parseTime(text: string, digits: number, example: string): number | bigint {
   const [, seconds, day, fraction = "", zone] = isoTime.exec(text) ?? [];
   const ms = Date.parse(`${seconds}${zone}`);
-  // Date takes February 30 for a day in March.
+  // `Date` would accept February 30 as a day in March.
   if (Number.isNaN(ms) || new Date(`${seconds}Z`).getUTCDate() !== Number(day)) {
     throw new Mismatch(`expected a text such as "${example}", or a number`);
   }

@@ -10,7 +10,7 @@ import { logicalTypeOf } from "./logical-types";
 import { branchFor, canRead, converted, recordPlan } from "./resolution";
 import { isAmbiguous, needsName, typeName } from "./unions";
 
-/** Reads one payload. `skip` checks a value without making it. */
+/** Reads one Avro payload. `read` builds its value, and `skip` only validates it. */
 export class AvroReader extends ByteReader {
   private readonly budget: Budget;
 
@@ -42,7 +42,8 @@ export class AvroReader extends ByteReader {
         const keys = new Set<string>();
         return this.eachItem(() => {
           const key = this.text();
-          if (keys.size === keys.add(key).size) throw duplicateKey(key);
+          if (keys.has(key)) throw duplicateKey(key);
+          keys.add(key);
           this.skip(schema.values, depth + 1);
         });
       }
@@ -78,10 +79,10 @@ export class AvroReader extends ByteReader {
       throw new Mismatch(`the reader's ${typeName(reader)} cannot read the writer's ${typeName(written)}`);
     }
     const base = this.readBase(written as Exclude<AvroSchema, UnionSchema>, reader, depth);
-    return this.inForm(reader, reader === written ? base : converted(base, { writer: written, reader }), written);
+    return this.toOutputForm(reader, reader === written ? base : converted(base, { writer: written, reader }), written);
   }
 
-  private inForm(schema: AvroSchema, base: unknown, written: AvroSchema): unknown {
+  private toOutputForm(schema: AvroSchema, base: unknown, written: AvroSchema): unknown {
     const { form } = this;
     const logical = form === "avro-json" ? undefined : logicalTypeOf(schema);
     if (logical) return logical.fromBase(base, form);
@@ -115,9 +116,9 @@ export class AvroReader extends ByteReader {
         return bytes.readDoubleLE(this.take(8));
       case "string":
       case "bytes":
-        return reader.type === "string" ? this.text() : bytes.subarray(this.take(this.int()), this.at);
+        return reader.type === "string" ? this.text() : this.view(this.int());
       case "fixed":
-        return bytes.subarray(this.take(Number(writer.size.text)), this.at);
+        return this.view(Number(writer.size.text));
       case "enum":
         return this.readEnum(writer, reader as EnumSchema);
       case "array": {
@@ -168,7 +169,14 @@ export class AvroReader extends ByteReader {
   }
 
   private text(): string {
-    return this.bytes.toString("utf8", this.takeText(this.int()), this.at);
+    const start = this.takeText(this.int());
+    return this.bytes.toString("utf8", start, this.at);
+  }
+
+  /** Takes the next `length` bytes, without copying them. */
+  private view(length: number): Buffer {
+    const start = this.take(length);
+    return this.bytes.subarray(start, this.at);
   }
 
   private oneOf<T>(choices: readonly T[], what: string): T {
@@ -185,7 +193,8 @@ export class AvroReader extends ByteReader {
   private eachItem(readItem: () => void): void {
     let index = 0;
     for (let count = this.int(); count !== 0; count = this.int()) {
-      const end = count < 0 ? this.int() + this.at : undefined;
+      const blockBytes = count < 0 ? this.int() : undefined;
+      const end = blockBytes === undefined ? undefined : this.at + blockBytes;
       try {
         for (let left = Math.abs(count); left > 0; left--, index++) readItem();
       } catch (error) {

@@ -28,7 +28,10 @@ export function branchFor({ branches }: UnionSchema, writer: AvroSchema): AvroSc
   return branch;
 }
 
-/** Registries do not compare logical types, so a reader may have another unit or scale than the writer. */
+/**
+ * Converts a base value between two logical types. Registries do not compare logical types, so a reader may have another unit or
+ * scale than the writer.
+ */
 export function converted(base: unknown, { writer, reader }: { writer: AvroSchema; reader: AvroSchema }): unknown {
   const [from, to] = [logicalTypeOf(writer), logicalTypeOf(reader)];
   if (!from || !to || from.name === to.name) return base;

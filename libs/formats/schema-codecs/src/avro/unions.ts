@@ -6,12 +6,15 @@ import { logicalTypeOf } from "./logical-types";
 
 const ambiguous = new WeakMap<UnionSchema, boolean>();
 
-/** The key under which a value of this type stands when its union names the branch. */
+/** Returns the key that wraps a value of this type when its union names the branch. */
 export function typeName(schema: AvroSchema): string {
   return isNamed(schema) ? fullName(schema) : schema.type;
 }
 
-/** Whether two branches look alike in JSON. Values of such a union name their branch, `{ "shop.Refund": … }`; others stand bare. */
+/**
+ * Whether two branches look alike in JSON. Values of such a union name their branch, `{ "shop.Refund": … }`; the values of other
+ * unions are not wrapped.
+ */
 export function isAmbiguous(union: UnionSchema): boolean {
   let found = ambiguous.get(union);
   if (found === undefined) {

@@ -12,7 +12,7 @@ import { entriesOf, fieldOf, type Fields, isFields, keysOf, unexpected, wellForm
 import { logicalTypeOf } from "./logical-types";
 import { isAmbiguous, jsonKindOf, needsName, typeName } from "./unions";
 
-/** Defaults in a schema are written like `avro-json`, but their unions are bare. */
+/** Defaults in a schema are written like `avro-json`, but their unions do not name the branch. */
 type Notation = Form | "default";
 
 /** Defaults may consist of defaults, so a small schema can describe a huge value. */
@@ -134,7 +134,7 @@ class AvroWriter {
   }
 
   private writeRecord(schema: RecordSchema, value: Fields, depth: number): void {
-    // A misspelled optional field would otherwise be lost without a word.
+    // A misspelled optional field would otherwise be lost silently.
     const stray = this.notation === "default" ? undefined : strayKey(schema, value);
     if (stray !== undefined) throw Mismatch.under(stray, new Mismatch(`${typeName(schema)} has no such field`));
     for (const field of schema.fields) {
@@ -174,7 +174,7 @@ class AvroWriter {
     }
     const chosen = fitting.length > 1 && this.notation !== "default" ? this.bestOf(fitting, value) : fitting[0];
     if (chosen) return writeAs(chosen, value);
-    // For an optional value, its own type says best what is wrong.
+    // For an optional value, the branch that is not null gives the clearest error.
     const others = branches.filter(({ type }) => type !== "null");
     if (others.length === 1) return writeAs(others[0]!, value);
     throw unexpected(branches.map(typeName).join(" or "), value);

@@ -35,7 +35,10 @@ class Match {
     readonly budget: Budget,
   ) {}
 
-  /** Whether `first` leads to a match. Its alternatives are then dropped, but backtracking further out still restores its registers. */
+  /**
+   * Returns whether `first` leads to a match. After a match, its untried alternatives are dropped, but its saved registers stay on
+   * the stack, so that outer backtracking can restore them.
+   */
   run(first: Step): boolean {
     const { stack } = this;
     const base = stack.length;

@@ -72,7 +72,10 @@ export class Validator implements Run {
 
   matches(source: string, text: string): boolean {
     let pattern = this.patterns.get(source);
-    if (!pattern) this.patterns.set(source, (pattern = compilePattern(source)));
+    if (!pattern) {
+      pattern = compilePattern(source);
+      this.patterns.set(source, pattern);
+    }
     return pattern(text, this.budget);
   }
 

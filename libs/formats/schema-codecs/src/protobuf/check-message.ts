@@ -1,4 +1,4 @@
-// Whether bytes are a message, without making it. Source: protobuf.dev, "Encoding".
+// Checks that bytes are a valid Protobuf message, without building the message. Source: protobuf.dev, "Encoding".
 import { type DescField, type DescMessage, ScalarType } from "@bufbuild/protobuf";
 import { WireType } from "@bufbuild/protobuf/wire";
 import { FeatureSet_FieldPresence } from "@bufbuild/protobuf/wkt";
@@ -16,7 +16,7 @@ interface Rule {
   readonly wasList?: boolean;
   /** The type of an integer field here, and in the schema that wrote it. */
   readonly integer?: { readonly read: ScalarType; readonly written: ScalarType };
-  /** Lazy, since messages contain themselves. */
+  /** Returns the shape of a nested message. It is lazy, because messages can be recursive. */
   readonly inside?: () => Shape;
 }
 
@@ -41,7 +41,7 @@ export function checkMessage(message: DescMessage, payload: Uint8Array, writer?:
 class MessageChecker extends ByteReader {
   private readonly budget = new Budget(this.end);
 
-  /** Up to the end of the message, or of the group with this number. */
+  /** Checks the fields up to the end of the message, or of the group with this number. */
   fields({ rules, required }: Shape, depth: number, group?: number): void {
     requireMessageDepth(depth);
     // A reader gives each field its zero value, also in an empty message.
@@ -101,7 +101,7 @@ class MessageChecker extends ByteReader {
     else throw new Mismatch(`wire type ${wireType} is not valid here`);
   }
 
-  /** Protobuf's parsers truncate an integer that is too large for its field. */
+  /** Rejects an integer that is too large for its field, which Protobuf's parsers would truncate. */
   private integer(wireType: WireType, { read, written }: NonNullable<Rule["integer"]>): void {
     const { bytes, at: start } = this;
     let bits = 0n;
@@ -125,7 +125,7 @@ class MessageChecker extends ByteReader {
     }
   }
 
-  /** Narrows the reader to the value with a length that comes next; returns the former end. */
+  /** Limits the reader to the next length-delimited value, and returns the former end. */
   private enter(): number {
     const { end } = this;
     const start = this.take(this.varint());

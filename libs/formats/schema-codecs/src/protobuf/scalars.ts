@@ -52,7 +52,9 @@ export function scalarOf(type: ScalarType, value: unknown): string | boolean | n
   throw unexpected(ScalarType[type].toLowerCase(), value);
 }
 
-/** An integer of the package `long`, which protobuf.js and gRPC use for 64 bits. The property is its own type test. */
+/**
+ * An integer of the package `long`, which protobuf.js and gRPC use for 64 bits. That package marks its integers with `__isLong__`.
+ */
 function isLong(value: unknown): value is { toString(): string } {
   return isFields(value) && value.__isLong__ === true;
 }

@@ -21,7 +21,7 @@ export class Declarations {
 
   text(): string {
     const texts = [];
-    // The list grows on the way.
+    // `declare` can add to the list during this loop.
     for (const declare of this.pending) texts.push(declare());
     return texts.join("\n\n");
   }
