@@ -1,7 +1,7 @@
 /**
  * Bytes of a text with kcat's escapes: `\n \r \t`, `\xHH`, `\NNN` (decimal; octal with a leading 0), and `\` before any other
- * character for that character. Source:
- * kcat's -f, -K and -D; unlike kcat, a zero byte (`\x00`) is allowed, and `\x` takes at most two digits.
+ * character for that character. Source: kcat's -f, -K and -D. Unlike in kcat, a zero byte (`\x00`) is allowed, and `\x` takes at
+ * most two digits.
  */
 export function unescape(text: string): Uint8Array {
   const parts: Buffer[] = [];

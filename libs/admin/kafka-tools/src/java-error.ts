@@ -161,7 +161,7 @@ export function javaErrorOf(code: KafkaErrorCode, detail: string | null = null):
   return { exception, message: detail ?? text };
 }
 
-/** Failures before the first request: the client's own text says more than Java's, which is the same for all of them. */
+/** These errors occur before the first request. Our client's text is printed for them, because Java's text names no cause. */
 const connectionFailures: readonly number[] = [
   KafkaError.UNSUPPORTED_SASL_MECHANISM,
   KafkaError.ILLEGAL_SASL_STATE,

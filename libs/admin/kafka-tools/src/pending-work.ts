@@ -3,7 +3,7 @@ export class PendingWork {
   private count = 0;
   private wake: (() => void) | undefined;
 
-  /** The client's buffer limits bytes only, and the promises of small records need more memory than the records. */
+  /** `max` limits the promises. The client limits only bytes, but a small record's promise takes more memory than the record. */
   constructor(private readonly max = 20_000) {}
 
   /** Adds a promise that never rejects. Returns a promise to wait for if the limit is reached, else undefined. */

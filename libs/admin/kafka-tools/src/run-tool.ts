@@ -160,7 +160,7 @@ async function clientOptionsOf(
   { clientId, timeoutMs, controllers = false, ...settings }: ClientSettings,
   terminal: Terminal,
 ): Promise<ClientOptions> {
-  // Only what was asked for in so many words: these tools must do what Kafka's do, whatever `moldau profile use` has chosen.
+  // Only an explicit MOLDAU_PROFILE selects a profile. Like Kafka's tools, these ignore the choice of `moldau profile use`.
   const profile = properties.has("security.protocol") ? undefined : terminal.env.MOLDAU_PROFILE;
   const { tls, sasl } = profile
     ? await targetOf({ profile }, terminal)
@@ -208,9 +208,9 @@ function report(tool: KafkaTool, error: unknown, print: Printer): void {
   }
   if (error instanceof CliError)
     return print.warn(describeError(error).replace("with --bootstrap", "with --bootstrap-server"));
-  const said =
+  const message =
     tool.describe?.(error) ?? (isKafkaClientError(error) || error instanceof Error ? messageOf(error) : String(error));
-  const line = `${tool.errorPrefix ?? ""}${said}`;
+  const line = `${tool.errorPrefix ?? ""}${message}`;
   if (tool.errorsOn === "output") print.print(line);
   else print.warn(line);
 }

@@ -45,12 +45,12 @@ export const featuresTool: KafkaTool = {
     upgrade: {
       summary: "upgrade one or more feature flags",
       options: [...levels, dryRun],
-      run: (tool) => change(tool, "upgrade", wanted(tool, "upgrade")),
+      run: (tool) => change(tool, "upgrade", requestedUpdates(tool, "upgrade")),
     },
     downgrade: {
       summary: "downgrade one or more feature flags",
       options: [...levels, unsafe, dryRun],
-      run: (tool) => change(tool, "downgrade", wanted(tool, downgradeOf(tool.options))),
+      run: (tool) => change(tool, "downgrade", requestedUpdates(tool, downgradeOf(tool.options))),
     },
     disable: {
       summary: "disable one or more feature flags: equivalent to downgrading to 0",
@@ -125,7 +125,7 @@ function metadataLevel(text: string): number {
 }
 
 /** The feature levels requested on the command line. */
-function wanted({ options, print }: ToolRun, type: Update["type"]): Update[] {
+function requestedUpdates({ options, print }: ToolRun, type: Update["type"]): Update[] {
   const release = options.value("release-version");
   const metadata = options.value("metadata");
   const named = options.values("feature");
@@ -203,8 +203,8 @@ function versionMapping({ options, print }: ToolRun): Promise<void> {
   return Promise.resolve();
 }
 
-/** Only the feature for eligible leader replicas has a dependency. */
-const needed: Readonly<Record<string, number>> = { "eligible.leader.replicas.version=1": 23 };
+/** The level of metadata.version that a `feature=level` requires. Only eligible leader replicas have such a dependency. */
+const requiredMetadataLevels: Readonly<Record<string, number>> = { "eligible.leader.replicas.version=1": 23 };
 
 function dependencies({ options, print }: ToolRun): Promise<void> {
   if (!options.has("feature")) throw new ToolUsageError("argument --feature is required");
@@ -221,7 +221,7 @@ function dependencies({ options, print }: ToolRun): Promise<void> {
     if (level !== 0 && !feature.levels.some((each) => each.level === level)) {
       throw new ToolError(`No feature:${name} with feature level ${level}`);
     }
-    const metadata = needed[`${name}=${level}`];
+    const metadata = requiredMetadataLevels[`${name}=${level}`];
     if (metadata === undefined) print(`${name}=${level} has no dependencies.`);
     else {
       print(`${name}=${level} requires:`);

@@ -6,7 +6,7 @@ import type { KafkaTool, ToolRun } from "../tool";
 import { ToolError } from "../tool-error";
 import { isInternalTopic, topicPattern } from "../topic-names";
 
-/** Special timestamps of ListOffsets, by number. */
+/** The special timestamps of ListOffsets, in the order of their numbers: -1, -2 and so on. */
 const specs: readonly OffsetSpec[] = [
   "latest",
   "earliest",

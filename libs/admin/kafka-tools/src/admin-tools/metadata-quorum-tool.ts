@@ -109,21 +109,21 @@ async function status({ options, print }: ToolRun, admin: Admin): Promise<void> 
   const { clusterId } = await admin.describeEndpoints({ controllers: options.has("bootstrap-controller") });
   const quorum = await quorumOf(admin);
   const { leader, voters } = quorum;
-  const last = voters.reduce((least, voter) => (voter.logEndOffset < least.logEndOffset ? voter : least));
-  const known = leader.lastCaughtUpTimestamp >= 0 && last.lastCaughtUpTimestamp >= 0;
-  const behindMs = known ? leader.lastCaughtUpTimestamp - last.lastCaughtUpTimestamp : -1;
-  const lagMs = leader === last ? 0 : behindMs;
+  const slowest = voters.reduce((least, voter) => (voter.logEndOffset < least.logEndOffset ? voter : least));
+  const known = leader.lastCaughtUpTimestamp >= 0 && slowest.lastCaughtUpTimestamp >= 0;
+  const behindMs = known ? leader.lastCaughtUpTimestamp - slowest.lastCaughtUpTimestamp : -1;
+  const lagMs = leader === slowest ? 0 : behindMs;
   print(`ClusterId:              ${clusterId}`);
   print(`LeaderId:               ${quorum.leaderId}`);
   print(`LeaderEpoch:            ${quorum.leaderEpoch}`);
   print(`HighWatermark:          ${quorum.highWatermark}`);
-  print(`MaxFollowerLag:         ${leader.logEndOffset - last.logEndOffset}`);
+  print(`MaxFollowerLag:         ${leader.logEndOffset - slowest.logEndOffset}`);
   print(`MaxFollowerLagTimeMs:   ${lagMs}`);
-  print(`CurrentVoters:          [${voters.map(shown).join(", ")}]`);
-  print(`CurrentObservers:       [${quorum.observers.map(shown).join(", ")}]`);
+  print(`CurrentVoters:          [${voters.map(formatReplica).join(", ")}]`);
+  print(`CurrentObservers:       [${quorum.observers.map(formatReplica).join(", ")}]`);
 }
 
-function shown({ id, directoryId, endpoints }: QuorumReplica): string {
+function formatReplica({ id, directoryId, endpoints }: QuorumReplica): string {
   const list = endpoints.map(({ name, host, port }) => `"${name}://${formatAddress(host, port)}"`);
   return `{${[
     `"id": ${id}`,

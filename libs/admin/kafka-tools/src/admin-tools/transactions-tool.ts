@@ -298,7 +298,7 @@ async function partitionsToSearch(options: Options, admin: Admin, broker: number
   );
 }
 
-/** Open transactions that their coordinator does not have, or not with this partition. */
+/** Returns the hanging transactions: their coordinator does not know them, or does not list this partition for them. */
 async function withoutCoordinator(admin: Admin, candidates: readonly ActiveProducer[]): Promise<ActiveProducer[]> {
   if (candidates.length === 0) return [];
   const producerIds = [...new Set(candidates.map(({ producerId }) => producerId))];

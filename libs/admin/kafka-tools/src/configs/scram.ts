@@ -39,7 +39,7 @@ export async function alterAccount(admin: Admin, { names }: Entities, { add, rem
   if (failed) throw failed.error as Error;
 }
 
-/** `iterations=8192,password=secret`; the error does not repeat the password, as Kafka's does. */
+/** Parses `iterations=8192,password=secret`. Unlike Kafka's error, ours does not repeat the password. */
 function credentialOf(
   mechanism: ScramMechanism,
   value: string,

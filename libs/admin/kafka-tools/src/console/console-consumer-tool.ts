@@ -107,7 +107,7 @@ async function run(tool: ToolRun): Promise<void> {
       onRevoked: () => (autoCommit ? consumer?.commit() : undefined),
     });
     if (groupId !== undefined) await consumer.subscribe(topics);
-    else await consumer.assign(await starts(options, admin, topics, settings.offsetReset));
+    else await consumer.assign(await startPositions(options, admin, topics, settings.offsetReset));
     await consume(tool, consumer, format, autoCommit);
   } finally {
     await consumer?.close({ commit: autoCommit });
@@ -201,7 +201,7 @@ async function topicsToRead(options: Options, admin: Admin): Promise<string[]> {
 }
 
 /** Without a group, all partitions are read from the offset in the options. */
-async function starts(
+async function startPositions(
   options: Options,
   admin: Admin,
   topics: readonly string[],
@@ -240,13 +240,13 @@ async function consume(
   const timeout = options.integer("timeout-ms") ?? -1;
   const interrupted = terminal.interrupted();
   let count = 0;
-  let lastRecord = terminal.nowMs();
-  let lastCommit = lastRecord;
+  let lastRecordMs = terminal.nowMs();
+  let lastCommitMs = lastRecordMs;
   try {
     while ((max < 0 || count < max) && !interrupted.aborted && !terminal.output.gone.aborted) {
-      const quiet = terminal.nowMs() - lastRecord;
-      if (timeout >= 0 && quiet > timeout) break;
-      const wait = timeout < 0 ? POLL_MS : Math.max(1, Math.min(POLL_MS, timeout - quiet + 1));
+      const idleMs = terminal.nowMs() - lastRecordMs;
+      if (timeout >= 0 && idleMs > timeout) break;
+      const wait = timeout < 0 ? POLL_MS : Math.max(1, Math.min(POLL_MS, timeout - idleMs + 1));
       const records = await consumer.poll(wait, max < 0 ? undefined : max - count);
       if (records.length > 0) {
         const shown: Uint8Array[] = [];
@@ -269,11 +269,11 @@ async function consume(
         }
         count += records.length;
         if (shown.length > 0) await terminal.output.write(Buffer.concat(shown));
-        lastRecord = terminal.nowMs();
+        lastRecordMs = terminal.nowMs();
       }
-      if (autoCommit && terminal.nowMs() - lastCommit >= COMMIT_INTERVAL_MS) {
+      if (autoCommit && terminal.nowMs() - lastCommitMs >= COMMIT_INTERVAL_MS) {
         await consumer.commit();
-        lastCommit = terminal.nowMs();
+        lastCommitMs = terminal.nowMs();
       }
     }
     if (terminal.output.gone.aborted) tool.warn("Unable to write to standard out, closing consumer.");

@@ -123,7 +123,7 @@ async function run(tool: ToolRun): Promise<void> {
   if (terminal.input.isTerminal) tool.print("");
 }
 
-/** RoundRobinPartitioner uses all partitions in turn; undefined: by key, otherwise the client's default. */
+/** Returns a function that chooses the next partition for RoundRobinPartitioner. Undefined leaves the choice to the client. */
 async function partitionerOf(tool: ToolRun, className: string | undefined): Promise<(() => number) | undefined> {
   if (className === undefined || className === "") return undefined;
   if (!className.endsWith(".RoundRobinPartitioner")) {
@@ -152,7 +152,7 @@ async function producerProperties(tool: ToolRun): Promise<Map<string, string>> {
 
 /**
  * Reads no faster than the cluster acknowledges. A failed record is reported and, without `--sync`, skipped, as in Kafka's tool.
- * Resolves when all records are acknowledged or have failed.
+ * Resolves at the end of the input, with a function that waits until all records are acknowledged or have failed.
  */
 async function sendLines(
   { options, terminal, warn, flush }: ToolRun,

@@ -19,28 +19,28 @@ import {
   recordShapes,
 } from "@moldau/protocol";
 
-interface Half {
+interface PartDecoder {
   read(reader: Reader, version: number): object;
   shape: readonly FieldShape[];
 }
 
-interface Kind {
-  key: Half;
-  value: Half;
+interface RecordType {
+  key: PartDecoder;
+  value: PartDecoder;
 }
 
-const offsetCommitValue: Half = { read: readOffsetCommitValue, shape: recordShapes.OffsetCommitValue };
+const offsetCommitValue: PartDecoder = { read: readOffsetCommitValue, shape: recordShapes.OffsetCommitValue };
 
 /** Record types by formatter; the first two bytes of the key hold the type. */
-const kinds: Readonly<Record<string, ReadonlyMap<number, Kind>>> = {
-  OffsetsMessageFormatter: new Map<number, Kind>([
+const kinds: Readonly<Record<string, ReadonlyMap<number, RecordType>>> = {
+  OffsetsMessageFormatter: new Map<number, RecordType>([
     [
       0,
       { key: { read: readLegacyOffsetCommitKey, shape: recordShapes.LegacyOffsetCommitKey }, value: offsetCommitValue },
     ],
     [1, { key: { read: readOffsetCommitKey, shape: recordShapes.OffsetCommitKey }, value: offsetCommitValue }],
   ]),
-  GroupMetadataMessageFormatter: new Map<number, Kind>([
+  GroupMetadataMessageFormatter: new Map<number, RecordType>([
     [
       2,
       {
@@ -49,7 +49,7 @@ const kinds: Readonly<Record<string, ReadonlyMap<number, Kind>>> = {
       },
     ],
   ]),
-  ShareGroupStateMessageFormatter: new Map<number, Kind>([
+  ShareGroupStateMessageFormatter: new Map<number, RecordType>([
     [
       0,
       {
@@ -65,7 +65,7 @@ const kinds: Readonly<Record<string, ReadonlyMap<number, Kind>>> = {
       },
     ],
   ]),
-  TransactionLogMessageFormatter: new Map<number, Kind>([
+  TransactionLogMessageFormatter: new Map<number, RecordType>([
     [
       0,
       {
@@ -89,7 +89,7 @@ export function coordinatorFormatter(name: string): (record: IncomingRecord) => 
   };
 }
 
-function valueOf(value: Uint8Array | null, { read, shape }: Half): string {
+function valueOf(value: Uint8Array | null, { read, shape }: PartDecoder): string {
   if (value === null) return "null";
   const reader = new Reader(value);
   const version = reader.int16();

@@ -32,7 +32,7 @@ const integerBits: ReadonlyMap<string, number> = new Map([
   ["LongSerializer", 64],
 ]);
 
-/** kafka-avro-console-consumer and its like: the console tool with another default for its class. */
+/** Derives Confluent's tools, such as kafka-avro-console-consumer, from a console tool. Only the default class differs. */
 export function schemaTwins(tool: KafkaTool, flag: "formatter" | "line-reader"): KafkaTool[] {
   const schema = flag === "formatter" ? "--from-beginning" : "--property value.schema.file=FILE";
   const example = `--bootstrap-server localhost:9092 --topic orders --property schema.registry.url=http://localhost:8081 ${schema}`;
@@ -163,7 +163,7 @@ async function registryFor(
   properties: Properties,
 ): Promise<RegistryClient> {
   const { createRegistryClient } = await import("@moldau/serdes");
-  // As with Confluent's tools, the cluster's login goes to the registry only on request.
+  // As with Confluent's tools, the registry receives the cluster's credentials only on request.
   const sasl = properties.get("basic.auth.credentials.source") === "SASL_INHERIT" ? client.sasl : undefined;
   return createRegistryClient(
     await registryOptions({ ...client, sasl, properties }, properties.get("schema.registry.url"), terminal),

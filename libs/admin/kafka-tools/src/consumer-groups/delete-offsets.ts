@@ -7,13 +7,13 @@ import type { ToolRun } from "../tool";
 import { byTopicAndPartition, partitionsOf } from "./topic-scope";
 
 const TOPIC_WIDTH_MIN = 15;
-const ofGroup: readonly number[] = [
+const groupErrors: readonly number[] = [
   KafkaError.INVALID_GROUP_ID,
   KafkaError.GROUP_ID_NOT_FOUND,
   KafkaError.GROUP_AUTHORIZATION_FAILED,
   KafkaError.NON_EMPTY_GROUP,
 ];
-const ofPartition: readonly number[] = [
+const partitionErrors: readonly number[] = [
   KafkaError.GROUP_SUBSCRIBED_TO_TOPIC,
   KafkaError.TOPIC_AUTHORIZATION_FAILED,
   KafkaError.UNKNOWN_TOPIC_OR_PARTITION,
@@ -32,25 +32,25 @@ export async function deleteOffsets(
     if (scope.includes(":")) partitions.push(...partitionsOf(scope));
     else partitions.push(...(await partitionsOfTopic(admin, scope, outcomes)));
   }
-  const said = (at: TopicPartitionName, error: unknown): void =>
+  const setOutcome = (at: TopicPartitionName, error: unknown): void =>
     void outcomes.set(`${at.topic}:${at.partition}`, { at, error });
-  let whole: unknown = null;
+  let firstError: unknown = null;
   try {
     for (const { error, ...at } of await admin.deleteOffsets(groupId, partitions)) {
-      said(at, error);
-      whole ??= error;
+      setOutcome(at, error);
+      firstError ??= error;
     }
   } catch (error) {
     if (!isKafkaClientError(error)) throw error;
-    whole = error;
-    for (const at of partitions) said(at, error);
+    firstError = error;
+    for (const at of partitions) setOutcome(at, error);
   }
-  if (whole === null) print(`Request succeeded for deleting offsets from group ${groupId}.`);
-  else if (isKafkaClientError(whole)) {
-    if (ofGroup.includes(whole.code)) print(`\nError: ${messageOf(whole)}`);
-    else if (ofPartition.includes(whole.code)) {
+  if (firstError === null) print(`Request succeeded for deleting offsets from group ${groupId}.`);
+  else if (isKafkaClientError(firstError)) {
+    if (groupErrors.includes(firstError.code)) print(`\nError: ${messageOf(firstError)}`);
+    else if (partitionErrors.includes(firstError.code)) {
       print("\nError: Encountered some partition-level error, see the follow-up details.");
-    } else print(`\nError: Encountered some unknown error: ${kafkaErrorName(whole.code)}`);
+    } else print(`\nError: Encountered some unknown error: ${kafkaErrorName(firstError.code)}`);
   }
   const rows = [...outcomes.values()].sort((a, b) => byTopicAndPartition(a.at, b.at));
   const widths = [

@@ -111,11 +111,11 @@ async function offsetRows(admin: Admin, group: GroupDescription): Promise<Offset
     .filter(({ partitions }) => partitions.length > 0)
     .sort((a, b) => b.partitions.length - a.partitions.length);
   const taken = new Set(assigned.flatMap(({ partitions }) => partitions.map(keyOf)));
-  const left = [...committed.values()].filter((at) => !taken.has(keyOf(at))).sort(byTopicAndPartition);
+  const unassigned = [...committed.values()].filter((at) => !taken.has(keyOf(at))).sort(byTopicAndPartition);
   const nobody = { memberId: NONE, host: NONE, clientId: NONE };
   const all = [
     ...assigned.flatMap(({ member, partitions }) => partitions.map((at) => ({ at, member }))),
-    ...left.map((at) => ({ at, member: nobody })),
+    ...unassigned.map((at) => ({ at, member: nobody })),
   ];
   const ends = await admin.offsetsFor(
     all.map(({ at }) => ({ topic: at.topic, partition: at.partition, timestamp: "latest" })),
@@ -159,12 +159,12 @@ function printMembers(tool: ToolRun, group: GroupDescription): void {
   }));
   const width = (least: number, of: (member: (typeof rows)[number]) => string): number =>
     widthOf(least, shown ? rows.map(of) : []);
-  const static_ = shown && rows.some(({ instance }) => instance !== "");
+  const hasStaticMembers = shown && rows.some(({ instance }) => instance !== "");
   const migrating = rows.some(({ upgraded }) => upgraded === true) && rows.some(({ upgraded }) => upgraded === false);
   const widths = [
     widthOf(WIDTH_MIN, shown ? [groupId] : []),
     width(WIDTH_MIN, ({ memberId }) => memberId),
-    ...(static_ ? [width(17, ({ instance }) => instance)] : []),
+    ...(hasStaticMembers ? [width(17, ({ instance }) => instance)] : []),
     width(WIDTH_MIN, ({ host }) => host),
     width(WIDTH_MIN, ({ clientId }) => clientId),
     15,
@@ -172,7 +172,7 @@ function printMembers(tool: ToolRun, group: GroupDescription): void {
   const moreWidths = [15, width(20, ({ current }) => current), 15, width(20, ({ target }) => target)];
   const line = (cells: readonly (string | number)[], more: readonly (string | number)[]): string =>
     `${row(cells, widths)} ${verbose ? row(more, moreWidths) : ""}\n`;
-  const instance = (text: string): string[] => (static_ ? [text] : []);
+  const instance = (text: string): string[] => (hasStaticMembers ? [text] : []);
   const upgraded = (text: string): string[] => (migrating ? [text] : []);
   write("\n");
   write(
@@ -197,7 +197,7 @@ function printMembers(tool: ToolRun, group: GroupDescription): void {
   }
 }
 
-/** `orders:0,1;payments:3`. */
+/** Formats an assignment as `orders:0,1;payments:3`. */
 function assignmentText(assignment: Member["assignment"]): string {
   const topics = assignment
     .filter(({ partitions }) => partitions.length > 0)

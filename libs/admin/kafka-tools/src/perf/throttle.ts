@@ -6,8 +6,8 @@ export function throttleTo(tool: ToolRun, perSecond: number): (done: number) => 
   const startMs = terminal.nowMs();
   return async (done) => {
     if (perSecond <= 0) return;
-    const early = (done / perSecond) * 1000 - (terminal.nowMs() - startMs);
+    const aheadMs = (done / perSecond) * 1000 - (terminal.nowMs() - startMs);
     // Shorter pauses are not worth a timer.
-    if (early >= 2) await terminal.sleep(early, terminal.interrupted());
+    if (aheadMs >= 2) await terminal.sleep(aheadMs, terminal.interrupted());
   };
 }

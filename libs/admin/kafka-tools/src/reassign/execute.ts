@@ -74,7 +74,7 @@ export async function execute(tool: ToolRun): Promise<void> {
   }, settings);
 }
 
-/** From version 1 of the request on, the cluster checks this itself; this check works with every Kafka. */
+/** Checks on the client, because only clusters with version 1 of AlterPartitionReassignments can do this check themselves. */
 function rejectFactorChange(
   partitions: readonly { topic: string; partition: number; replicas: readonly number[] }[],
   current: ReadonlyMap<string, readonly number[]>,

@@ -119,14 +119,14 @@ async function verify(
   const answers = new Map(partitions.map((at) => [at, [] as ReplicaAnswer[]]));
   await Promise.all(
     [...new Set(partitions.flatMap(({ replicas }) => replicas))].map(async (brokerId) => {
-      const mine = partitions.filter(({ replicas }) => replicas.includes(brokerId));
+      const onBroker = partitions.filter(({ replicas }) => replicas.includes(brokerId));
       // Wait for a broker that is down: its replicas are compared when it is back.
-      const told = await admin.replicaBatches(brokerId, mine, limits).catch((error: unknown) => {
+      const fetched = await admin.replicaBatches(brokerId, onBroker, limits).catch((error: unknown) => {
         if (!isKafkaClientError(error)) throw error;
         return [];
       });
-      for (const at of mine) {
-        const found = told.find(({ topic, partition }) => topic === at.topic && partition === at.partition);
+      for (const at of onBroker) {
+        const found = fetched.find(({ topic, partition }) => topic === at.topic && partition === at.partition);
         const { highWatermark, batches } = found?.error === null ? found : { highWatermark: -1, batches: [] };
         answers.get(at)!.push({ brokerId, highWatermark, batches });
       }

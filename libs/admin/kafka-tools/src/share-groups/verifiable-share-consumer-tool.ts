@@ -92,7 +92,7 @@ async function run(tool: ToolRun): Promise<void> {
       const records = await consumer.poll(POLL_MS, maxRecords);
       if (records.length > 0) report(records, event, options.has("verbose"));
       for (const record of records) acknowledge(consumer, record, pattern);
-      // A failure has its own event.
+      // `reportOutcomes` prints an event for a failed commit.
       if (mode === "sync") await consumer.commit().catch(() => undefined);
       reportOutcomes();
       await tool.flush();
@@ -156,7 +156,7 @@ function summaryOf(outcomes: readonly AcknowledgementOutcome[]) {
   return { count: records.length, partitions: byPartition(records), ackTypeCounts };
 }
 
-/** The tool reads one topic. */
+/** Groups the offsets by partition only, because the tool reads a single topic. */
 function byPartition(records: readonly Pick<ShareRecord, "topic" | "partition" | "offset">[]) {
   return [...new Set(records.map(({ partition }) => partition))].map((partition) => {
     const offsets = records.filter((each) => each.partition === partition).map(({ offset }) => offset);

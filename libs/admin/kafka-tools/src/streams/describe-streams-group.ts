@@ -90,7 +90,7 @@ function printMembers(tool: ToolRun, group: StreamsGroupDescription): void {
   printTable(tool, columns, rows);
 }
 
-/** `ACTIVE: 0:[0,1]; 1:[0]; STANDBY: 1:[1]; `. */
+/** Formats an assignment as `ACTIVE: 0:[0,1]; 1:[0]; STANDBY: 1:[1]; `. */
 function tasksText(assignment: StreamsAssignment, prefix: string): string {
   return (["active", "standby", "warmup"] as const)
     .filter((role) => assignment[role].length > 0)

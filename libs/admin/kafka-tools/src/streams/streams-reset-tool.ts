@@ -98,7 +98,7 @@ async function isAtBeginning(admin: Admin, groupId: string, topics: readonly str
   return committed.every(({ offset }, index) => offset <= starts[index]!.offset);
 }
 
-/** `--internal-topics` overrides the inference. */
+/** Leaves out input topics and the topics of other applications, unless `--internal-topics` names the topics to delete. */
 async function withoutForeignTopics(
   tool: ToolRun,
   admin: Admin,

@@ -19,8 +19,8 @@ export async function otherOwners(
     for (const topic of topics) {
       if (own.has(topic) || !topic.startsWith(`${id}-`)) continue;
       // An internal topic has a name between the application id and its suffix.
-      const isCloser = id.length > application.length && topic.slice(id.length + 1).includes("-");
-      if (named.has(topic) || isCloser) owners.set(topic, id);
+      const isLongerPrefix = id.length > application.length && topic.slice(id.length + 1).includes("-");
+      if (named.has(topic) || isLongerPrefix) owners.set(topic, id);
     }
   }
   return owners;

@@ -43,7 +43,7 @@ export async function describeTopics(
     const minIsr = Number(config.find(({ name }) => name === "min.insync.replicas")?.value ?? 1);
     for (const partition of partitions) {
       const move = moving(partition);
-      if (reports.length === 0 || reports.some((report) => isTrue(report, partition, { move, minIsr, live }))) {
+      if (reports.length === 0 || reports.some((report) => matchesReport(report, partition, { move, minIsr, live }))) {
         lines.push(partitionLine(topic.name, partition, move));
       }
     }
@@ -64,11 +64,11 @@ async function ongoing(admin: Admin): Promise<Map<string, Reassignment>> {
 /** Replicas that are being added do not count. The reassignment may have ended since it was fetched. */
 function replicationFactor({ replicas }: Partition, move: Reassignment | undefined): number {
   const changing = new Set([...(move?.adding ?? []), ...(move?.removing ?? [])]);
-  const under = move !== undefined && replicas.some((id) => changing.has(id));
-  return under ? move.replicas.length - move.adding.length : replicas.length;
+  const isReassigning = move !== undefined && replicas.some((id) => changing.has(id));
+  return isReassigning ? move.replicas.length - move.adding.length : replicas.length;
 }
 
-function isTrue(
+function matchesReport(
   report: string,
   partition: Partition,
   { move, minIsr, live }: { move: Reassignment | undefined; minIsr: number; live: ReadonlySet<number> },
