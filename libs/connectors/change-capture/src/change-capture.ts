@@ -31,7 +31,7 @@ import { protectingKeys, unmatchedPatterns } from "./unmatched-patterns";
 export interface ChangeCaptureOptions {
   readonly config: ChangeCaptureConfig;
   readonly properties: Properties;
-  /** Without it, nothing is logged or stored. */
+  /** Without a context, nothing is logged or stored. */
   readonly context?: Partial<StatesContext>;
   /** The result of `sourceSchema`. */
   readonly sourceSchema: StructSchema;
@@ -69,7 +69,7 @@ export class ChangeCapture {
   private time = eventTime(0);
   private heartbeatDueMs = 0;
 
-  /** @throws ConfigError, so `validate` calls it too */
+  /** `validate` also calls this constructor, to check the configuration. @throws ConfigError */
   constructor(private readonly options: ChangeCaptureOptions) {
     const { config, properties, namespaceKind } = options;
     const snapshotKey = "snapshot.include.collection.list";
@@ -94,10 +94,10 @@ export class ChangeCapture {
     this.overrides = snapshotOverrides(config["snapshot.select.statement.overrides"], properties);
   }
 
-  /** It runs regular expressions, so keep the result for each table. */
+  /** Whether the table is captured. This runs regular expressions, so keep the result for each table. */
   captures(table: TableId): boolean {
     if (this.isSignalTable(table)) return true;
-    // It describes this database as the target of a copy, and the next copy's target has its own.
+    // These tables describe this database as the target of a copy. The target of a further copy has its own.
     if ([COPIES_TABLE, REMOVED_ROWS_TABLE, VIEW_OFFSETS_TABLE].includes(table.name)) return false;
     if (table.name.startsWith(REBUILD_PREFIX)) return false;
     const { includes, options } = this;
@@ -136,7 +136,7 @@ export class ChangeCapture {
     return chosen.size > 0 ? [...chosen] : table.primaryKey;
   }
 
-  /** What is wrong with the captured tables as a whole. */
+  /** Returns the warnings that concern the set of captured tables: shared topics, and a missing signal table. */
   warningsFor(tables: readonly TableId[]): string[] {
     const warnings = [...new Set(sharedTopics(this.config, tables).values())];
     const signals = this.config["signal.data.collection"];
@@ -176,7 +176,10 @@ export class ChangeCapture {
     return this.overrides.get(qualifiedName(table));
   }
 
-  /** Call it again when the table's columns change. @throws ConfigError if two columns get the same field name */
+  /**
+   * Returns the builder of the table's events. Call it again when the columns change.
+   * @throws ConfigError if two columns get the same field name
+   */
   table(table: Table): TableEvents {
     const { config } = this;
     const name = qualifiedName(table);

@@ -9,7 +9,7 @@ import { withoutSalt } from "./unmatched-patterns";
 export interface MappedColumn {
   readonly schema: Schema;
   readonly map?: ((value: Value) => Value) | undefined;
-  /** Replaces that of the column. */
+  /** Replaces the placeholder of the column. */
   readonly placeholder?: Value;
 }
 

@@ -13,7 +13,10 @@ export function tableTopic(config: ChangeCaptureConfig, { namespace, name }: Tab
   return parts.join(config["topic.delimiter"]).replace(/[^A-Za-z\d.-]/g, escape);
 }
 
-/** Returns a remedy for each table whose topic has another table too, such as one whose name has as many letters outside ASCII. */
+/**
+ * Returns a warning for each table that shares its topic with another table. That happens if names differ only in characters
+ * that topic names do not allow.
+ */
 export function sharedTopics(config: ChangeCaptureConfig, tables: Iterable<TableId>): Map<string, string> {
   const firstByTopic = new Map<string, string>();
   const texts = new Map<string, string>();

@@ -4,7 +4,7 @@ export interface TableId {
   /** The schema in PostgreSQL, the database in MySQL. */
   readonly namespace: string;
   readonly name: string;
-  /** The partitioned tables above a partition, whose exclusions and masks apply to it too. */
+  /** The partitioned tables above a partition. Their exclusions and masks also apply to the partition. */
   readonly ancestors?: readonly TableId[] | undefined;
 }
 

@@ -25,7 +25,7 @@ export function withoutSalt(key: string): string {
   return key.replace(/(?<=\.with\.salt\.).*/, "SALT");
 }
 
-/** Returns warnings. */
+/** Returns a warning for each pattern that matches no known name. */
 export function unmatchedPatterns(keys: readonly [string, string[]][], known: KnownNames): string[] {
   return keys.flatMap(([key, patterns]) => {
     const subject = key.slice(0, key.indexOf("."));

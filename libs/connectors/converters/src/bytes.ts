@@ -12,7 +12,7 @@ export function textOf(bytes: Uint8Array, start = 0, end = bytes.length): string
   throw new DataError(`The bytes are not UTF-8 text.${registryHint(bytes)}`);
 }
 
-/** The usual reason for bytes that are not text. */
+/** Returns a hint if the bytes begin like a record with a schema ID, which is the usual reason for bytes that are not text. */
 export function registryHint(bytes: Uint8Array): string {
   return bytes[0] === 0 && bytes.length > 4
     ? " They begin with a schema id: use AvroConverter, ProtobufConverter or JsonSchemaConverter."

@@ -81,7 +81,7 @@ export function asDecimal(value: Value, scale: number): Decimal {
     if (isDecimal(value)) return value.withScale(scale);
     if (typeof value === "number" || typeof value === "bigint") return Decimal.of(value).withScale(scale);
   } catch {
-    // It would have to be rounded.
+    // The value would have to be rounded, which the error below reports.
   }
   throw unexpected(`a decimal number of scale ${scale}`, value);
 }
@@ -105,7 +105,10 @@ export function substituteOf(schema: Schema, replacesNull: boolean): Value {
   throw missing();
 }
 
-/** A connector that gives no schemas gives none for any record, so this is not the record's fault. */
+/**
+ * Throws a ConfigError if there is no schema. A connector that omits schemas does so for all records, so no single record is at
+ * fault.
+ */
 export function requireSchema(schema: Schema | undefined, converterName: string): Schema {
   if (schema !== undefined) return schema;
   throw new ConfigError(

@@ -119,7 +119,10 @@ function parseSchema(text: string): AvroType {
  */
 function randomOf(seed: number, index: number): Random {
   let state = mix(mix(seed ^ Math.floor(index / 2 ** 32)) + index);
-  return () => mix((state = (state + 0x9e3779b9) | 0)) / 2 ** 32;
+  return () => {
+    state = (state + 0x9e3779b9) | 0;
+    return mix(state) / 2 ** 32;
+  };
 }
 
 function mix(value: number): number {

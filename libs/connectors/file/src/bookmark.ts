@@ -1,4 +1,5 @@
-// Recognizes a file under any name. An inode alone would not do: it is reused, and survives a truncation.
+// A bookmark is a position in a file, with a checksum that recognizes the file under any name. An inode alone would not do,
+// because it can be reused, and it survives a truncation.
 import type { FileHandle } from "node:fs/promises";
 import { crc32 } from "node:zlib";
 import type { Position } from "@moldau/connect";
@@ -43,7 +44,9 @@ export function offsetOf(bookmarks: readonly Bookmark[]): Position {
   return { position: bookmarks.at(-1)!.position, __state: files };
 }
 
-/** None if the offset has only a position, or if a user has changed that. */
+/**
+ * Returns the bookmarks in an offset. There are none if the offset has only a position, or if a user has changed the position.
+ */
 export function bookmarksOf({ position, __state: files }: Position): Bookmark[] {
   const bookmarks = [...String(files).matchAll(/(-?\d+):(\d+):(\d+)/g)].map((parts) => ({
     inode: parts[1]!,

@@ -40,7 +40,8 @@ export const fileSink = defineSink({
           if (bytesWritten < bytes.length) throw new Error("the disk is full");
           await file.datasync();
         } catch (cause) {
-          // The batch comes again. With other tasks, the end of the file may be theirs.
+          // The batch will be retried, so its partial write is removed. That is unsafe if other tasks may have appended lines
+          // meanwhile.
           if (taskCount === 1 && !isReplay) await file.truncate(size).catch(() => undefined);
           throw new RetriableError(`${config.file} cannot be written: ${(cause as Error).message}.`, { cause });
         }

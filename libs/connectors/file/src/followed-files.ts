@@ -7,7 +7,7 @@ import { type Bookmark, bookmarksOf, offsetOf } from "./bookmark";
 import { type Line, LineReader } from "./line-reader";
 import { siblingsOf, successorsOf } from "./rotated-files";
 
-/** Without a line, only the offset has changed. */
+/** One line with the offset after it. A step without a line only changes the offset. */
 export interface Step {
   readonly line?: Line;
   readonly offset: Position;

@@ -30,7 +30,7 @@ export class LineReader {
   private position: number;
   /** When the last read returned bytes. */
   activeMs = performance.now();
-  /** When the last read found the end of the file, if it did. */
+  /** When the last read reached the end of the file, or -Infinity if it did not. */
   endReachedMs = -Infinity;
 
   private constructor(
@@ -73,7 +73,10 @@ export class LineReader {
     return this.file.close();
   }
 
-  /** Returns undefined at the end of the file. It is overwritten if it no longer has the bytes that were read. */
+  /**
+   * Returns the next lines, or undefined at the end of the file. "overwritten" means that the file no longer has the bytes that
+   * were read.
+   */
   async read(): Promise<Line[] | "overwritten" | undefined> {
     this.encoding ??= await this.detectEncoding();
     const { buffer, bytesRead } = await this.file.read(Buffer.allocUnsafe(CHUNK_BYTES), 0, CHUNK_BYTES, this.position);
@@ -84,7 +87,7 @@ export class LineReader {
       head: base === 0 ? data.subarray(0, Math.min(end, SAMPLE_BYTES)) : head,
       tail: data.subarray(Math.max(0, end - SAMPLE_BYTES), end),
     });
-    // It is compared after the read, so that no bytes of a new file are taken for the rest of the old one.
+    // The checksum is compared after the read, so that bytes of a new file are not mistaken for the rest of the old one.
     if (checksumOf(await sampleAt(this.file, this.position)) !== checksumOf(sampleBefore(this.position - base)))
       return "overwritten";
     if (bytesRead === 0 || !this.encoding) {
@@ -99,7 +102,7 @@ export class LineReader {
     const lines: Line[] = [];
     let start = Math.max(tail.length, markBytes - base);
     for (let at = data.indexOf(newline, start); at >= 0; at = data.indexOf(newline, at + 1)) {
-      // In UTF-16, the two bytes can also be the halves of neighbouring characters.
+      // In UTF-16, the two bytes can also be the halves of neighboring characters.
       if ((at - start) % newline.length !== 0) continue;
       const bytes = data.subarray(start, at);
       start = at + newline.length;

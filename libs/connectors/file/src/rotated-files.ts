@@ -23,7 +23,7 @@ export async function siblingsOf(file: string, access: Access): Promise<Sibling[
       const suffix = name.slice(stem.length);
       if (status.isFile()) siblings.push({ path, suffix, inode: String(status.ino), modifiedNs: status.mtimeNs });
     } catch {
-      // It was just removed, or it is a link to a folder that is not allowed.
+      // The file was just removed, or it is a link to a folder that is not allowed.
     }
   }
   return siblings.sort((a, b) => Number(a.modifiedNs - b.modifiedNs) || byName(a, b));

@@ -62,7 +62,7 @@ export const apiKeys = {
   ...proxyKeys("http.proxy."),
 } as const;
 
-/** The worker retries without a limit. */
+/** The keys that have no effect. Those for retries are among them, because the worker retries without a limit. */
 export const ignoredApiKeys = [
   "max.retries",
   "retry.backoff.*",
@@ -200,7 +200,10 @@ export class ApiClient {
   }
 }
 
-/** The worker knows only whole settings as secrets, and neither one header of several nor a token from an issuer. */
+/**
+ * Returns the secrets in a request. The worker hides only whole settings, so it knows neither one header of several nor an
+ * issued token.
+ */
 function credentialsOf({ headers = {}, url }: HttpRequest): string[] {
   return [...Object.entries(headers), ...url.searchParams].flatMap(
     ([name, value]) => (mayBeSecretField(name) && value.replace(/^\w+ /, "")) || [],

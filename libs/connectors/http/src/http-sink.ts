@@ -179,7 +179,10 @@ export const httpSink = defineSink({
   },
 });
 
-/** A wrong URL makes every resource missing, so by default that is a record's fault only where its dead letter keeps it. */
+/**
+ * Returns the statuses of a missing resource if they count as a record's fault. A wrong URL makes every resource missing, so by
+ * default they do only if a dead-letter topic keeps the record.
+ */
 function deadLetterStatusesOf({ config, properties }: Context<Settings>): number[] {
   const namesResource = /\$\{(?!topic\})/.test(config["http.api.url"]);
   const keepsRecord =
@@ -195,7 +198,7 @@ function headersOf(config: Settings): Record<string, string> {
   };
 }
 
-/** Neighbouring records with the same URL share a request. */
+/** Neighboring records with the same URL share a request. */
 function requestsOf(records: readonly SinkRecord[], { config, log }: Context<Settings>) {
   const requests: { url: URL; method: string; batchKey: string; records: SinkRecord[] }[] = [];
   const onNull = config["behavior.on.null.values"];

@@ -28,7 +28,7 @@ const BYTES_MAX = 32 << 20;
 const FINGERPRINTS_MAX = 5000;
 
 export class OrderedChain {
-  /** A shorter page is not cut off. */
+  /** The size of the largest page so far. A shorter page cannot have been cut off by the API's page limit. */
   private pageSizeMax = 0;
   /** The latest records have changed without a new time. If that repeats, they have a field that changes with each request. */
   private isVolatile = false;
@@ -74,7 +74,10 @@ export class OrderedChain {
     });
   }
 
-  /** Unique ids in ascending order need none of this, and an API may also use the offset to walk into the past. */
+  /**
+   * Whether the offsets need the overlapping requests of this class. Unique IDs in ascending order do not, and neither does an
+   * API that uses the offset to walk into the past.
+   */
   private async isOrdered(items: readonly Item[], { offset, from }: PagePosition): Promise<boolean> {
     const order = this.settings["http.offset.order"];
     if (order !== "auto") return order === "increasing";

@@ -15,7 +15,10 @@ import { textOf } from "./templates";
 type Kind = "result" | "error";
 
 const DEFAULT_TOPICS = { result: "${connector}-success", error: "${connector}-error" };
-/** Even as JSON, a report then fits a topic's default limit. One that did not would make its request repeat without end. */
+/**
+ * With this limit, a report fits a topic's default size limit even as JSON. A report that did not fit would make its request
+ * repeat forever.
+ */
 const REPORT_LENGTH_MAX = 100_000;
 const RETRY_MS = 60_000;
 /** Only an administrator can resolve these. After any other error, the task restarts and writes the report. */

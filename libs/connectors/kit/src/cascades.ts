@@ -9,7 +9,7 @@ export interface ForeignKey {
   readonly columns: readonly string[];
   readonly parent: string;
   readonly parentColumns: readonly string[];
-  /** The members of `columns` whose collation ignores case. Only MySQL and MariaDB have it. */
+  /** The members of `columns` whose collation ignores case. Only MySQL and MariaDB set this field. */
   readonly caseless?: readonly string[] | undefined;
   readonly onDelete?: ReferentialAction | undefined;
   readonly onUpdate?: ReferentialAction | undefined;
@@ -29,7 +29,7 @@ export function cascadesHeader(keys: readonly ForeignKey[]): Header {
   return { key: HEADER, value: JSON.stringify(keys), schema: Schemas.string() };
 }
 
-/** The default converter of headers parses JSON. */
+/** Returns the foreign keys in the record's header. The default header converter may already have parsed their JSON. */
 export function announcedCascades({ headers }: ConnectRecord): readonly ForeignKey[] | undefined {
   const value: unknown = headers?.find(({ key }) => key === HEADER)?.value;
   return (typeof value === "string" ? JSON.parse(value) : value) as ForeignKey[] | undefined;

@@ -103,7 +103,9 @@ function literalOf(dialect: Dialect, column: SummedColumn, text: string): string
   return `_utf8mb4 x'${Buffer.from(text).toString("hex")}'`;
 }
 
-/** MariaDB uses no index for a comparison of row constructors. */
+/**
+ * Compares the key columns with `key`. For MySQL it is spelled out, because MariaDB uses no index to compare row constructors.
+ */
 function boundOf({ dialect, keys }: SummedTable, operator: ">" | "<=", key: readonly string[]): string {
   const literals = keys.map((column, at) => literalOf(dialect, column, key[at]!));
   if (dialect === "postgresql")
@@ -116,7 +118,7 @@ function boundOf({ dialect, keys }: SummedTable, operator: ">" | "<=", key: read
   return `(${alternatives.join(" OR ")})`;
 }
 
-/** Returns undefined for the whole table. */
+/** Returns the SQL condition for the range, or undefined if the range is the whole table. */
 export function rangeCondition(table: SummedTable, { after, last }: KeyRange): string | undefined {
   const bounds = [after && boundOf(table, ">", after), last && boundOf(table, "<=", last)];
   return bounds.filter(Boolean).join(" AND ") || undefined;

@@ -28,7 +28,7 @@ export interface HttpRequest {
 
 const RESPONSE_BYTES_MAX = 32 << 20;
 
-/** Connects only to addresses that the worker's operator allows. */
+/** An HTTP client that connects only to addresses that the worker's operator allows. */
 export class ConnectorHttp {
   private readonly client: HttpClient;
   private readonly bytesMax: number;

@@ -9,7 +9,7 @@ export interface Conversion {
   convert(this: void, value: Value): Value;
 }
 
-/** Undefined keeps the field as it is. The conversion never receives null, and may throw a `ValueError`. */
+/** Returns undefined to keep the field as it is. The conversion never receives null, and may throw a `ValueError`. */
 export type TypeRule = (type: LogicalType, schema: Schema) => Conversion | undefined;
 
 /** A conversion of whole records. Its `convert` throws a `DataError` that names the field. */

@@ -4,7 +4,7 @@ import { type ConnectRecord, type Header, Schemas, type Struct } from "@moldau/c
 const HEADER = "__moldau.source";
 const FIELDS = ["connector", "name", "db", "schema", "table"];
 
-/** `source` is that field of the delete event. */
+/** Returns the header that names a tombstone's table. `source` is the `source` field of the delete event. */
 export function originHeader(source: Struct): Header {
   const fields = FIELDS.flatMap((name) => (source[name] === undefined ? [] : [[name, source[name]] as const]));
   return { key: HEADER, value: JSON.stringify(Object.fromEntries(fields)), schema: Schemas.string() };

@@ -1,4 +1,5 @@
-// The rows that a reader of change events ends up with, although the table's columns have changed between the events.
+// Computes the rows that a reader of change events ends up with, even if the table's columns have changed between the events. A
+// cell is a column's value as comparable text, or one of the two placeholders below.
 import { cachedBySchema, type ConnectRecord, type Field, isStruct, type Schema, type Struct } from "@moldau/connect";
 import { comparableText } from "./comparable-text";
 
@@ -34,11 +35,11 @@ export function columnSchemasOf(record: ConnectRecord): ReadonlyMap<string, Sche
 
 export class TopicRows {
   readonly columns: readonly string[];
-  /** For each column, its default in the first event that has it, by partition. Readers give it to the older rows. */
+  /** For each column, its default in the first event that has it, by partition. Readers give that default to the older rows. */
   private readonly firstDefaults: Map<number | undefined, Cell>[];
   private readonly schemas: ReadonlyMap<string, Schema>;
 
-  /** `original` is a row of the table as the connector makes it, and `received` the same as a reader gets it. */
+  /** `original` is a row of the table as the connector produces it, and `received` is that row as a reader receives it. */
   constructor(private readonly sample: Record<"original" | "received", ConnectRecord>) {
     this.schemas = columnSchemasOf(sample.original);
     this.columns = [...this.schemas.keys()].filter((name) => Object.hasOwn(rowOf(sample.received) ?? {}, name));
@@ -50,7 +51,7 @@ export class TopicRows {
     return this.columns.map((name) => this.cellOf(record, name));
   }
 
-  /** Call it for the events of each partition in their order. Undefined for a deletion. */
+  /** Returns the cells of an event, or undefined for a deletion. Call it for the events of each partition in their order. */
   follow(record: ConnectRecord): Cell[] | undefined {
     const row = rowOf(record);
     return (
@@ -78,7 +79,10 @@ export class TopicRows {
     return cell === OLDER && this.settle(cell, index) !== null ? UNKNOWN : this.settle(cell, index);
   }
 
-  /** Without a schema, the table's says which texts are JSON or times. MySQL spells them differently in a snapshot. */
+  /**
+   * If the record has no schema, the table's schema shows which texts are JSON or times. MySQL formats those differently in a
+   * snapshot.
+   */
   private cellOf(record: ConnectRecord, name: string): Cell {
     const value = rowOf(record)![name] ?? null;
     const [own, current] = [columnSchemasOf(record).get(name), this.schemas.get(name)!];

@@ -1,4 +1,5 @@
-// For a sink that writes whole records, and so has no earlier value that could take the place of an unavailable one.
+// Handles the placeholders of unavailable values for a sink that writes whole records. Such a sink has no earlier value to use
+// instead.
 import { BoundedMap } from "@moldau/base";
 import {
   cachedBySchema,

@@ -8,8 +8,9 @@ import type { TaskOptions } from "./sink-task";
 const FILES_IN_FLIGHT_MAX = 8;
 
 /**
- * Writes dead letters. The commit records already cover their offsets and belong to the running tasks, so each batch
- * goes to files with names of their own. A replay that is interrupted can write a record twice.
+ * Returns the task that replays records from a dead-letter topic. The commit records already cover their offsets and belong to
+ * the running tasks, so each batch goes to files with names of their own. A replay that is interrupted can write a record
+ * twice.
  */
 export function replayTask(sink: Sink, { reject, nowMs }: TaskOptions): SinkTask {
   const { config, layout, contentsOf, store } = sink;

@@ -9,7 +9,10 @@ import { forEachLimited } from "@moldau/connectors-kit";
 import { PartitionWriter, type Sink } from "./commit/partition-writer";
 
 const PARTITIONS_IN_FLIGHT_MAX = 16;
-/** Writing down to this share of the budget lets several partitions be written at once. */
+/**
+ * When the budget is exceeded, files are written until this share of it is in use, so that several partitions are written at
+ * once.
+ */
 const BUDGET_SHARE_AFTER_EVICTION = 0.75;
 
 export interface TaskOptions {

@@ -60,7 +60,7 @@ async function* readWithSlot(task: TaskScope, stored: Offset | undefined, server
     } catch (error) {
       if (!config.capture || !isPublicationLost(error, config)) throw error;
     }
-    // That is what the restore of a dump leaves behind, even though it creates the publication again.
+    // Restoring a dump leaves the slot unusable in this way, even though it creates the publication again.
     context.log.warn(`The publication ${config["publication.name"]} was dropped, so the capture replaces its slot.`);
     await Connection.use(context, "replication", (replication) => dropSlot(replication, config, { waits: true }));
     await Connection.use(context, "sql", (connection) => untilRestored(scope, connection));

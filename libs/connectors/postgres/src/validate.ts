@@ -51,7 +51,7 @@ export async function validate(context: Context<PostgresConfig>): Promise<void> 
         );
         if (statement && !(await mayPublish(connection, config, tables))) throw publicationDenied(statement);
 
-        // It is no error, because a configuration is validated while the connector that it replaces still runs.
+        // A conflict is only a warning, because a configuration is validated while the connector that it replaces still runs.
         const conflict = await slotConflict(connection, config);
         if (conflict) log.warn(conflict);
         const expected = expectedPublication(scope, publication, all);
@@ -76,7 +76,10 @@ export async function validate(context: Context<PostgresConfig>): Promise<void> 
   }
 }
 
-/** A capture of all tables goes on without those of other owners, unless it would then have none. */
+/**
+ * Returns the OIDs of other owners' tables that the role may not publish. A capture of all tables continues without them,
+ * unless it would then have none.
+ */
 async function omittedForeignTables(
   connection: Connection,
   config: PostgresConfig,

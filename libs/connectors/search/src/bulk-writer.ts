@@ -5,7 +5,7 @@ import { type Failure, failureOf, verdictOf } from "./failures";
 import type { Operation } from "./operations";
 import { errorOf, notSearch, type SearchClient } from "./search-client";
 
-/** An operation needs no further attempt. */
+/** The outcome of an operation that needs no further attempt. `document` means that the cluster has rejected the document. */
 export type Outcome =
   | { readonly kind: "applied" }
   | { readonly kind: "document" | "conflict"; readonly failure: Failure };
@@ -80,7 +80,7 @@ export class BulkWriter {
 
   private settle(operations: readonly Operation[], { items }: BulkResponse): void {
     if (items?.length !== operations.length) throw notSearch();
-    // A later change of such a document has overtaken the one that failed, so it must be repeated after it.
+    // The documents with an operation that must be repeated. Their later operations must be repeated too, to keep the order.
     const unsettled = new Set<string>();
     let error: Error | undefined;
     operations.forEach((operation, index) => {
@@ -117,7 +117,7 @@ function outcomeOf({ action }: Operation, failure: Failure): Outcome | undefined
   }
 }
 
-/** Lanes run concurrently, so all operations on a document are in one lane. */
+/** Divides the operations into lanes. Lanes run concurrently, so all operations on one document are in the same lane. */
 function lanesOf(operations: readonly Operation[], count: number): (readonly Operation[])[] {
   if (count <= 1) return [operations];
   const lanes = Array.from({ length: count }, (): Operation[] => []);

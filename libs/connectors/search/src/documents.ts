@@ -42,7 +42,7 @@ export function documentOf(
 ): Fit & { readonly document: Value } {
   const fit: Fit = { missing: [], losses: [] };
 
-  /** Null is walked too, because its schema gives the mapping. */
+  /** Null values are visited too, because their schemas determine the mapping. */
   function convert(value: Value, schema: Schema | undefined, place: Place): Value {
     if (place.path.length > DEPTH_MAX) throw new DataError(`The document has more than ${DEPTH_MAX} levels.`);
     const logical = schema && typeOf(schema).logical;

@@ -18,7 +18,7 @@ export interface Failure {
 export type Verdict = "retry" | "document" | "conflict" | "setup";
 
 const REASON_LENGTH_MAX = 400;
-/** These have a status below 500, but they pass without a change of the connector. */
+/** These errors have a status below 500, but they end without a change to the connector. */
 const TRANSIENT_TYPES = ["cluster_block_exception", "index_closed_exception", "index_create_block_exception"];
 const SHARD_LIMIT = /this action would add \[\d+\] (total )?shards/;
 const DOCUMENT_TYPES = [

@@ -67,7 +67,10 @@ export function mappingOfSchema(schema: Schema, logical: LogicalType | undefined
   }
 }
 
-/** The cluster infers all else. From a price of 10 it would infer integers, and from 10.5 floats of 32 bits. */
+/**
+ * Returns the mapping for a number without a usable schema. The cluster infers the other types, but it would map a price of 10
+ * as an integer, and 10.5 as a 32-bit float.
+ */
 export function mappingOfNumber({ value, schema }: Scalar): Mapping | undefined {
   if (schema?.type.startsWith("int")) return undefined;
   if (typeof value === "bigint") return numeric("long");

@@ -19,9 +19,9 @@ interface Partition extends TopicPartition {
   receivedMs: number;
 }
 
-/** The record with that version may have been filtered or compacted. */
+/** A conflict is due after this idle time, because the record with the document's version may have been filtered or compacted. */
 const IDLE_MS = 10_000;
-/** Beyond this, all are written. The documents of a long replay then pass through their earlier values. */
+/** Beyond this size, all held operations are written. The documents of a long replay then pass through their earlier values. */
 const CHARACTERS_MAX = 8 << 20;
 
 export class HeldConflicts {
@@ -61,7 +61,7 @@ export class HeldConflicts {
     return [...new Set([...this.held.values()].map(({ operation }) => this.partitionOf(operation.record)!))];
   }
 
-  /** `endOffsets` has the objects of `waiting` as its keys. */
+  /** Returns the conflicts that must be written now. The keys of `endOffsets` are the objects that `waiting` has returned. */
   due(endOffsets: ReadonlyMap<TopicPartition, number | undefined>, nowMs: number): Conflict[] {
     return [...this.held.values()].filter(({ operation, version }) => {
       const partition = this.partitionOf(operation.record)!;

@@ -63,7 +63,11 @@ export class Indices {
     if (!index?.mapping || this.done.has(`${name} forbidden`)) return false;
     const isFirst = hasSchema && index.mapping.properties === undefined;
     const missing = isFirst ? fit.missing : withoutTemplated(fit.missing, index.mapping);
-    if (missing.length === 0 || (!isFirst && (index.hasPipeline ??= await this.hasPipeline(name)))) return false;
+    if (missing.length === 0) return false;
+    if (!isFirst) {
+      index.hasPipeline ??= await this.hasPipeline(name);
+      if (index.hasPipeline) return false;
+    }
     const body = JSON.stringify(additionOf(missing, index.mapping));
     const attempt = `${name} ${createHash("sha256").update(body).digest("base64")}`;
     if (this.done.has(attempt)) return false;
@@ -84,7 +88,10 @@ export class Indices {
     return true;
   }
 
-  /** A new column gives older rows its default without events. Call it before the first document with that field is written. */
+  /**
+   * Warns if older documents lack a new field with a default, which the source's older rows receive without events. Call it
+   * before the first document with that field is written.
+   */
   async reviewDefaults({ target: { name }, fit, action, hasOwnId }: Operation): Promise<void> {
     if (hasOwnId || action === "create" || !this.known.get(name)?.mapping?.properties) return;
     for (const field of fit.missing.flatMap(({ path, hasDefault }) => (hasDefault ? path.join(".") : []))) {
@@ -130,7 +137,7 @@ export class Indices {
     if (response.failure && !isForbidden(response.failure)) throw errorOf(`Reading the mapping of ${name}`, response);
     if (response.failure && this.isNew(`${name} hidden`))
       this.log.warn(`The user may not read the mapping of ${name}, so the connector neither creates nor maps it.`);
-    // A rollover gives the index that is written the highest number.
+    // After a rollover, the write index is the one with the highest number.
     const mapping = response.failure ? undefined : response.body[Object.keys(response.body).sort().at(-1)!]?.mappings;
     this.known.set(name, { mapping, readMs: performance.now() });
     return true;

@@ -14,7 +14,7 @@ export interface Operation {
   readonly id: string;
   /** The index and the ID. Operations on one document must stay in order. */
   readonly document: string;
-  /** The ID is the record's position. */
+  /** Whether the ID is the record's topic, partition and offset instead of its key. */
   readonly hasOwnId: boolean;
   /** The action and its source, each with a newline. */
   readonly lines: string;
@@ -27,7 +27,7 @@ const ID_BYTES_MAX = 512;
 /** Another task can update the same document, if records of several partitions have its key. */
 const UPDATE_RETRIES = 5;
 
-/** Undefined if the record is ignored. `version` replaces its offset. @throws DataError */
+/** Returns undefined if the record is ignored. `version` is used instead of its offset. @throws DataError */
 export type OperationOf = (record: SinkRecord, version?: number) => Operation | undefined;
 
 /** @throws ConfigError */

@@ -27,7 +27,7 @@ export interface SearchRequest {
   readonly path: string;
   readonly body?: string;
   readonly contentType?: string;
-  /** The request continues their traces. */
+  /** The records whose traces the request continues. */
   readonly records?: readonly SinkRecord[];
 }
 
@@ -127,7 +127,8 @@ export class SearchClient {
 
   /** Round robin, with the nodes that have just failed at the end. */
   private nodesInOrder(): SearchClient["nodes"] {
-    const first = (this.nextNode = (this.nextNode + 1) % this.nodes.length);
+    this.nextNode = (this.nextNode + 1) % this.nodes.length;
+    const first = this.nextNode;
     const isPaused = ({ failedMs }: { failedMs: number }) => Number(performance.now() - failedMs < NODE_PAUSE_MS);
     return [...this.nodes.slice(first), ...this.nodes.slice(0, first)].sort((a, b) => isPaused(a) - isPaused(b));
   }

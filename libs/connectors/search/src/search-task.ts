@@ -15,7 +15,7 @@ import { reviewTakenIds } from "./taken-ids";
 import { mappedNames, targetsOf } from "./targets";
 
 const CONFLICT_WARNING_INTERVAL_MS = 60_000;
-/** A key that changes during each round is soon written again anyway. */
+/** Limits the rounds of `followMovedKeys`. A key that changes during each round will soon be written again anyway. */
 const REWRITE_ROUNDS_MAX = 10;
 const CONFLICT_WARNINGS = {
   Skipped: "That is expected for repeated records, and for older records of a key that has moved to another partition.",

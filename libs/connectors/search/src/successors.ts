@@ -1,5 +1,6 @@
-// The newer record of a key that has moved to another partition may be written by another task, and with a lower version.
-// A task therefore reads ahead in that partition: before it writes the older record, and again afterwards.
+// The newer record of a key that has moved to another partition may be written by another task, and with a lower version. A
+// task therefore reads ahead in that partition for such records, its successors: before it writes the older record, and again
+// afterwards.
 import { errorKindOf, reportIncident, type SinkContext, type SinkRecord } from "@moldau/connect";
 import { incident } from "@moldau/problems";
 import type { Operation, OperationOf } from "./operations";
@@ -21,7 +22,7 @@ interface Successor {
 const DOCUMENTS_MAX = 200_000;
 /** The characters of all paths that are kept. */
 const PATHS_LENGTH_MAX = 8 << 20;
-/** One `put` reads no more, so that it ends in time. */
+/** The most records that are read ahead at once, so that `put` ends in time. */
 const RECORDS_MAX = 1_000_000;
 
 export class Successors {

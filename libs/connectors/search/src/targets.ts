@@ -5,7 +5,7 @@ import type { SearchConfig } from "./config";
 export interface Target {
   readonly name: string;
   readonly isDataStream: boolean;
-  /** The user has created it, and the connector must not. */
+  /** The user creates the index or data stream, and the connector must not. */
   readonly isExternal: boolean;
 }
 

@@ -3,11 +3,14 @@ import { fieldOf, formatJson, isLiteral, literalHeader, type SourceRecord, type 
 import { announcedCascades, lacksField } from "@moldau/connectors-kit";
 import type { Chunk } from "./chunks";
 
-/** Holds a chunk until the stream has reached the time of its reading. A row must not follow an event that is newer. */
+/**
+ * Holds a chunk until the stream has reached the log position at which the chunk was read. Rows for which the stream delivers
+ * an event in the meantime are dropped, because a row of the chunk must not follow a newer event.
+ */
 export class ChunkWindow {
   /** The table's key has changed, so events cannot be matched with rows. */
   isOutdated = false;
-  /** Most chunks meet no event of their table, and need no index. */
+  /** The rows by ID. The index is built on demand, because most chunks meet no event of their table. */
   private index: Map<string, SourceRecord[]> | undefined;
 
   constructor(readonly chunk: Chunk) {}
@@ -20,7 +23,10 @@ export class ChunkWindow {
     return (this.index ??= groupBy(this.chunk.records, (record) => this.idOf(record)));
   }
 
-  /** Gives up the rows if the event sets off a cascade into their table. Written after it, they would undo that. */
+  /**
+   * Removes and returns the rows if the event triggers a cascade into their table. They must be written before the event, or
+   * they would undo the cascade.
+   */
   takeBefore(event: SourceRecord): readonly SourceRecord[] {
     if (this.isOutdated || !announcedCascades(event)?.some(({ table }) => table === this.chunk.source.table)) return [];
     const { records } = this;

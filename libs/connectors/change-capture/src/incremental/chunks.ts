@@ -57,7 +57,8 @@ export interface ChunkSource<P> {
   /** The captured tables. */
   tables(): Promise<TableId[]>;
   /**
-   * The rows must include every change that the stream has delivered. Undefined if that is not possible yet.
+   * Reads a chunk, which must include every change that the stream has delivered. Returns undefined if that is not possible
+   * yet.
    * @throws ConfigError or DataError if the table cannot be read
    */
   read(request: ChunkRequest): Promise<Chunk | undefined>;
@@ -66,7 +67,10 @@ export interface ChunkSource<P> {
   isLocked?(table: TableId): Promise<boolean>;
 }
 
-/** After a chunk of large rows, the server need not produce rows that would be discarded. */
+/**
+ * Returns the row limit for the next chunk. It is lower after a chunk of large rows, so that the server does not produce rows
+ * that would be discarded.
+ */
 export function rowsAfter({ records }: Chunk, rowsMax: number): number {
   return Math.min(rowsMax, 2 * records.length + 1);
 }

@@ -30,7 +30,7 @@ type Phase<P> =
   | { readonly name: "holding"; readonly until: P; readonly window: ChunkWindow };
 
 type Progress = Partial<Pick<ChunkRequest, "after" | "rowsMax">> & { readonly rows: number };
-/** `resumesAt` is the progress with which it starts when it becomes the first request. */
+/** A requested snapshot of one table. `resumesAt` is the progress with which it starts when it reaches the head of the queue. */
 type Request = Pick<ChunkRequest, "table" | "filter" | "kind"> & { readonly resumesAt?: Progress | undefined };
 type SnapshotContext = Pick<
   SourceContext<ChangeCaptureConfig>,
@@ -42,7 +42,7 @@ const STATE = "incremental-snapshots";
 /** Attempts to read locked tables take at most a quarter of the time of the stream. */
 const REST_PER_ATTEMPT = 3;
 const PROGRESS_EVERY_MS = 10_000;
-/** The worker reviews a capture's topics between its batches, so an idle one must have some too. */
+/** The worker reviews a capture's topics between batches, so an idle capture must also yield batches. */
 const IDLE_CHECKPOINT_MS = 2_000;
 
 export class IncrementalSnapshots<P> {
@@ -58,7 +58,10 @@ export class IncrementalSnapshots<P> {
   private readDueMs = 0;
   /** What a capture's comparisons have found and its snapshots have yet to repair, by table. */
   private readonly differences = new Map<string, TopicDifference & { showsColumns: boolean }>();
-  /** A restart can repeat events, or continue within a transaction. No commit is marked until the stream has passed `until`. */
+  /**
+   * Set after a restart, which can repeat events or continue within a transaction. No commit is marked until the stream has
+   * passed `until`.
+   */
   private replay: { until?: P } | undefined;
 
   constructor(
@@ -122,7 +125,7 @@ export class IncrementalSnapshots<P> {
       (await this.context.openSignals?.({ kafka, onSignal: () => this.onSignal() })) ?? this.takeSignals;
   }
 
-  /** With `after`, the rows up to that key have been written. */
+  /** Requests a snapshot of the table. If `after` is given, the rows up to that key have already been written. */
   request(
     { namespace, name }: TableId,
     { filter, kind, after }: Pick<ChunkRequest, "filter" | "kind" | "after"> = {},
@@ -179,7 +182,9 @@ export class IncrementalSnapshots<P> {
       if ((await this.checks.advance(hasReached)) || signals.length > 0) yield [checkpoint];
       const { phase } = this;
       const [request] = work.requests;
-      if (request === undefined || work.isPaused || ("until" in phase && !hasReached(phase.until))) return;
+      if (request === undefined || work.isPaused) return;
+      const awaitsStream = "until" in phase && !hasReached(phase.until);
+      if (awaitsStream) return;
       switch (phase.name) {
         case "idle":
           this.phase = { name: "catching-up", until: await source.endOfLog() };
@@ -194,7 +199,7 @@ export class IncrementalSnapshots<P> {
           break;
         case "ready":
           if (performance.now() < this.readDueMs || !(await this.readChunk(request))) return;
-          // An idle database causes no other offset, with which the end of a failed snapshot would be stored.
+          // The end of a failed snapshot is stored with an offset, and an idle database would cause no other offset.
           if (work.requests[0] !== request) yield [checkpoint];
           else if (request.kind === "replacement" && work.progress.after === undefined)
             yield [...this.truncation(), checkpoint];
@@ -246,14 +251,16 @@ export class IncrementalSnapshots<P> {
     yield [checkpoint];
   }
 
-  /** It precedes the events that take the place of rows of the first chunk. */
+  /**
+   * Returns the truncate event with which a replacement begins. It precedes the events that supersede rows of the first chunk.
+   */
   private truncation(): SourceItem[] {
     const out: SourceItem[] = [];
     if (this.phase.name === "holding") this.phase.window.chunk.events.truncate(out, this.phase.window.chunk.source);
     return out;
   }
 
-  /** False if it must be tried again later. */
+  /** Reads the next chunk. Returns false if the read must be tried again later. */
   private async readChunk(request: Request): Promise<boolean> {
     const { source, context, work } = this;
     if (work.progress.after === undefined && isWhole(request)) this.capture.states.noteSnapshotStart(request.table);
@@ -388,6 +395,7 @@ export class IncrementalSnapshots<P> {
   }
 }
 
+/** Whether the request reads all rows of its table. */
 function isWhole({ filter, kind }: Request): boolean {
   return filter === undefined && kind !== "sample";
 }

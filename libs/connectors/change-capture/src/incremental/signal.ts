@@ -68,7 +68,10 @@ function conditionOf(filter: unknown): string {
   if (typeof filter === "string" && !filter.includes("\\")) {
     const bare = filter.replace(/'[^']*'|"[\w ]*"|`[\w ]*`/g, "x");
     let depth = 0;
-    const isNested = (bare.match(/[()]/g) ?? []).every((each) => (depth += each === "(" ? 1 : -1) >= 0);
+    const isNested = (bare.match(/[()]/g) ?? []).every((each) => {
+      depth += each === "(" ? 1 : -1;
+      return depth >= 0;
+    });
     if (isNested && depth === 0 && !/['"`;$#]|--|\/\*/.test(bare)) return filter;
   }
   throw new ConfigError("A filter must be one SQL condition, without comments, backslashes and dollar quotes.");

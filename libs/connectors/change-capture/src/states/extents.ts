@@ -1,8 +1,8 @@
-// What is known of the causes of a capture's suspicions, so that a check need not read the whole table. It is not stored: after a
-// restart, each table under suspicion is compared as a whole.
+// Tracks the causes of a capture's suspicions (see table-states.ts). The causes determine the extent, which is the part of a
+// table that a check must read. They are not stored: after a restart, each table under suspicion is compared as a whole.
 //
-// A deleted parent puts all tables under suspicion that its foreign keys reach. Only for its children is it known which rows to
-// look for. The check of a child finds those for the grandchildren, which wait for it.
+// The deletion of a parent row puts all tables that its foreign keys reach under suspicion. At first, the rows to look for are
+// known only for the child tables. The check of a child finds the rows for the grandchildren, whose checks wait for it.
 import type { Extent, Reference, Struct, Value } from "@moldau/connect";
 
 /** A foreign key with an action. Tables have their qualified names. */
@@ -20,7 +20,7 @@ export type Cause =
       readonly kind: "references";
       /** Absent if only a check of the parent can tell. */
       readonly reference?: Reference;
-      /** All that the action can follow, at any depth. */
+      /** All foreign keys that the action can follow, at any depth. */
       readonly links: readonly Link[];
       readonly depth: number;
     };
@@ -39,7 +39,7 @@ const VALUES_MAX = 10_000;
 const DEPTH_MAX = 15;
 
 export class Extents {
-  /** The causes that no check has begun with, and those of the check that has, by table. */
+  /** The causes by table. `pending` has those that no check covers yet, and `begun` has those of the running check. */
   private readonly pending = new Map<string, Causes>();
   private readonly begun = new Map<string, Causes>();
 
@@ -58,7 +58,10 @@ export class Extents {
     );
   }
 
-  /** Call it when a check begins. An earlier one may have been given up. Undefined stands for the whole table. */
+  /**
+   * Begins a check, which takes over the causes of an abandoned earlier check. Returns undefined if the whole table must be
+   * compared.
+   */
   begin(name: string): Extent | undefined {
     const added = this.pending.get(name);
     const causes = causesIn(this.begun, name, added?.kind ?? this.begun.get(name)?.kind ?? "unknown");

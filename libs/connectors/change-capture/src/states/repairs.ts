@@ -1,4 +1,5 @@
-// The states of a capture's tables. Every suspicion ends with a comparison, and every difference with a repair.
+// The part of the table states (see table-states.ts) that only a capture has. A capture keeps its topics equal to its tables:
+// every suspicion ends with a comparison, and every difference ends with a repair.
 import { type Extent, reportIncident, type Struct, type TopicDifference } from "@moldau/connect";
 import { incident, incidentKeyOf } from "@moldau/problems";
 import { sharedTopics, tableTopic } from "../names";
@@ -71,7 +72,10 @@ export class Repairs {
       if (this.states.topicsOfTables().has(name)) this.states.suspect(name, cascadeSuspicion(parent, name), cause);
   }
 
-  /** The tables that their topics do not give now, each with the cause. Undefined until the first snapshot is planned. */
+  /**
+   * Returns the tables whose topics may not match them now, each with the cause. Returns undefined until the first snapshot is
+   * planned.
+   */
   staleTables(): Map<string, string> | undefined {
     const unread = this.states.unreadTables();
     if (unread === undefined) return undefined;
@@ -88,7 +92,7 @@ export class Repairs {
     return stale;
   }
 
-  /** No repair makes a topic give two tables, so these are stale until they have their own. */
+  /** Returns the tables that share a topic. No repair can fix that, so they are stale until each has its own topic. */
   sharingTables(): ReadonlyMap<string, string> {
     const topics = this.states.topicsOfTables();
     if (this.shared.of !== topics) {
@@ -104,7 +108,7 @@ export class Repairs {
     this.states.suspect(table, { cause, reach: "changed" }, { kind: "new-columns" });
   }
 
-  /** Call it for the first event of each version of a table. Compaction takes keys with different schemas for different keys. */
+  /** Call it for the first event of each version of a table. Compaction treats keys with different schemas as different keys. */
   noteKeySchema(table: TableId, text: string): void {
     const { state } = this.context;
     const name = qualifiedName(table);
@@ -118,7 +122,7 @@ export class Repairs {
     for (const name of this.states.topicsOfTables().keys()) this.states.suspect(name, { cause, reach: "removed" });
   }
 
-  /** What a comparison has found is not stored, so a capture's next task compares the tables again whose repair has not ended. */
+  /** The result of a comparison is not stored, so a capture's next task compares each table with an unfinished repair again. */
   suspectUnrepaired(): void {
     for (const [name, { staleBecause, hasSurplus, hasBadRow }] of this.entries.all) {
       const cause =
@@ -151,7 +155,7 @@ export class Repairs {
     return this.entries.get(name)?.needsAllRows ?? false;
   }
 
-  /** Call it after `judge`. */
+  /** Ends a check, and puts the tables that its findings affect under suspicion. Call it after `judge`. */
   endCheck(
     name: string,
     { extent, referring }: { extent: Extent | undefined; referring: readonly Struct[] | undefined },
@@ -176,7 +180,7 @@ export class Repairs {
     return found && { table, kind: "difference" };
   }
 
-  /** A capture's topic equals its table. That also ends the incidents from the time before its adoption. */
+  /** Notes that the topic equals its table. That also resolves incidents from before the connector was adopted as a capture. */
   noteRepaired(name: string): void {
     if (this.hasBadRow(name)) return;
     this.entries.resolve(name);

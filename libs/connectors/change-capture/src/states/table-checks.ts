@@ -1,4 +1,4 @@
-// Settles the suspicions of tables one at a time, while the stream goes on.
+// Compares the tables under suspicion (see table-states.ts) with their topics, one at a time, while the stream goes on.
 //
 //   idle → catching-up          a table is under suspicion
 //   catching-up → comparing     the stream has passed that time, and with it the updates with which a migration fills a column
@@ -15,9 +15,10 @@ interface Check<P> {
   readonly name: string;
   suspicion: Suspicion;
   readonly until: P;
-  /** The comparisons that a later suspicion has made worthless. */
+  /** The number of earlier comparisons that a later suspicion has invalidated. */
   readonly repeats: number;
   extent?: Extent | undefined;
+  /** Undefined until the comparison begins, and "pending" while it runs. */
   result?:
     | "pending"
     | { readonly found?: TopicComparison | undefined; readonly difference?: TopicDifference | undefined };
@@ -32,10 +33,10 @@ const LOCK_TEST_MS = 1000;
 
 export class TableChecks<P> {
   private check: Check<P> | undefined;
-  /** The start of the comparison whose repair has not ended, and the end of the rest that follows, by table. */
+  /** By table: when the comparison with an unfinished repair started, and when the rest period after that repair ends. */
   private readonly startedMs = new Map<string, number>();
   private readonly restedMs = new Map<string, number>();
-  /** The tables that were locked at their turn. They get another when no other table is under suspicion. */
+  /** The tables that were locked at their turn. They get another turn when no other table is under suspicion. */
   private readonly passedOver = new Set<string>();
   private lockTestDueMs = 0;
 
@@ -46,7 +47,7 @@ export class TableChecks<P> {
     private readonly listener: { onResult(): void; onRepair(repair: Repair, difference?: TopicDifference): void },
   ) {}
 
-  /** A comparison waits for the stored offset, so that must follow the log closely. */
+  /** Whether a check is running. A comparison waits for the stored offset, so that offset must then follow the log closely. */
   get isRunning(): boolean {
     return this.check !== undefined;
   }
@@ -71,7 +72,7 @@ export class TableChecks<P> {
         break;
       }
       if (isDue) this.compare(check);
-      if (typeof check.result !== "object") break;
+      if (check.result === undefined || check.result === "pending") break;
       states.list(await source.tables());
       if (states.repairs) this.concludeDifference(check, check.result.difference);
       else await this.conclude(check, check.result.found);

@@ -11,10 +11,11 @@ export type StatesContext = Pick<
   "connectorName" | "config" | "properties" | "log" | "state" | "reportTables" | "compareTable" | "tableTopics"
 >;
 
+/** A reason to believe that rows of a table have changed without events. */
 export interface Suspicion {
   /** A sentence without its period. */
   readonly cause: string;
-  /** What may have happened. Each includes those before it in `REACHES`. */
+  /** What may have happened. Each value includes those before it in `REACHES`. */
   readonly reach: "changed" | "added" | "removed";
   /** Routine maintenance looks the same, so it takes a comparison to make it an incident. */
   readonly isUnlikely?: boolean | undefined;
@@ -22,20 +23,26 @@ export interface Suspicion {
   readonly wasEmptied?: boolean | undefined;
   /** Nothing but a removal has happened, so every row that the table has now has its event. */
   readonly isOnlyRemoval?: boolean | undefined;
-  /** Ordinary writes cause it, so the table rests between its comparisons. */
+  /** Ordinary writes cause this suspicion, so there is a pause between the comparisons of the table. */
   readonly isFrequent?: boolean | undefined;
 }
 
-/** Stored as JSON. A table that is in sync has none. */
+/** The state of one table, stored as JSON. A table that is in sync has no entry. */
 export interface Entry {
   suspicion?: Suspicion | undefined;
   staleBecause?: string | undefined;
-  /** Its incident ends with an acknowledgement, of which the task does not learn, so this lasts until the next snapshot. */
+  /**
+   * The topic has rows that the table no longer has. The task does not learn when a user acknowledges the incident, so this
+   * flag lasts until the next snapshot.
+   */
   hasSurplus?: true | undefined;
   hasHistory?: true | undefined;
   /** A snapshot of the whole table has begun since the last suspicion. */
   isCovered?: true | undefined;
-  /** A capture has deleted the rows with an earlier key, which in a copy can be the same as those with the present one. */
+  /**
+   * The table's key has changed, and a capture has deleted the rows with the old key. In a copy, those can be the same rows as
+   * the ones with the new key, so all rows must be written again.
+   */
   needsAllRows?: true | undefined;
   /** A capture has skipped a row. The next comparison finds it again, unless it was corrected. */
   hasBadRow?: true | undefined;

@@ -16,7 +16,10 @@ import { type Repair, Repairs } from "./repairs";
 import { badRowText, type StatesContext, type Suspicion, TableEntries } from "./table-entries";
 
 const REACHES: readonly Suspicion["reach"][] = ["changed", "added", "removed"];
-/** The connector has noted the tables with events since its first start, which earlier releases and Debezium have not. */
+/**
+ * This state key is set if the connector has recorded since its first start which tables have events. Earlier releases and
+ * Debezium did not record that.
+ */
 const KNOWS_EVENTS = "knows-events";
 /** An application usually writes a new column soon. */
 const NEW_COLUMN_GRACE_MS = 30_000;
@@ -26,13 +29,15 @@ export class TableStates {
   readonly repairs: Repairs | undefined;
   private tables = new Map<string, TableId>();
   private readonly entries: TableEntries;
-  /** The rows that the initial snapshot has read of its unfinished tables, and likewise for incremental snapshots. */
+  /** The number of rows read so far, by unfinished table: `unread` for the initial snapshot, `requested` for incremental ones. */
   private unread = new Map<string, number>();
   private requested: ReadonlyMap<string, number> = new Map();
   /** The tables that have no events, unless this task's snapshot finds rows in them. */
   private presumed = new Set<string>();
   private readonly skipped = new Set<string>();
+  /** The tables whose changes the database does not send, each with the reason. */
   private unstreamed: ReadonlyMap<string, string> = new Map();
+  /** The unstreamed tables that will be streamed without any action by the user. */
   private waiting: ReadonlySet<string> = new Set();
   /** The tables whose first snapshot is an incremental one that has not ended. */
   private initial: readonly string[] = [];
@@ -88,11 +93,11 @@ export class TableStates {
     for (const name of this.entries.all.keys()) if (!this.tables.has(name)) this.noteAbsent(name);
   }
 
-  /** Shows the states from now on. The initial snapshot has yet to read `unread`, and to store its first offset. */
+  /** Starts to report the states. `unread` lists the tables of the initial snapshot, which has not stored an offset yet. */
   publish(unread: readonly TableId[] = []): void {
     this.unread = new Map(unread.map((table) => [qualifiedName(table), 0]));
     this.isPublished = true;
-    // Their rows can reach Kafka without another offset.
+    // Rows of these tables can reach Kafka before another offset is stored, so the tables are presumed to have events.
     this.presumed = new Set([...this.unread.keys()].filter((name) => this.hasEvents(name) === false));
     for (const name of this.presumed) this.context.state?.set(`has-events:${name}`, "true");
     this.context.reportTables?.(() =>
@@ -149,7 +154,7 @@ export class TableStates {
       this.entries.update(name, { hasHistory: hasHistory || undefined });
   }
 
-  /** Undefined if that is unknown. */
+  /** Whether the connector has written events of the table, or undefined if that is unknown. */
   hasEvents(table: TableId | string): boolean | undefined {
     const { state } = this.context;
     if (state?.get(`has-events:${nameOf(table)}`)) return true;
@@ -199,7 +204,7 @@ export class TableStates {
     else this.reportSurplus(name, { message: `${cause}.` });
   }
 
-  /** A sink learns of a column only from a record that has it. */
+  /** Notes a column that copies still lack. A sink learns of a column only from a record that has it. */
   noteNewColumn(table: TableId, column: string, { hasValues }: { hasValues: boolean }): void {
     const name = qualifiedName(table);
     const { columns = [], warnAtMs = hasValues ? Date.now() + NEW_COLUMN_GRACE_MS : undefined } =
@@ -216,7 +221,7 @@ export class TableStates {
     this.entries.update(qualifiedName(table), { lacking: columns.length > 0 ? { ...lacking, columns } : undefined });
   }
 
-  /** What is known of the `cause` lets a capture read less of the table. */
+  /** Puts the table under suspicion. A known `cause` lets a capture read less of the table. */
   suspect(table: TableId | string, suspicion: Suspicion, cause: Cause = UNKNOWN): void {
     if (this.repairs?.noteCause(nameOf(table), cause) ?? true) this.renewSuspicion(nameOf(table), suspicion);
   }
@@ -234,7 +239,7 @@ export class TableStates {
     });
   }
 
-  /** The first one whose table is not being read, and is not resting from frequent ones. */
+  /** Returns the first suspicion whose table is not being read, and is not resting after a frequent suspicion. */
   nextSuspicion(
     isResting: (name: string) => boolean = () => false,
     isExcepted: (name: string) => boolean = () => false,
@@ -249,7 +254,7 @@ export class TableStates {
     return this.requested.has(name);
   }
 
-  /** Each call of `suspect` makes it another object. Undefined while the table is being read. */
+  /** Returns the table's suspicion, or undefined while the table is being read. Each call of `suspect` replaces the object. */
   suspicionOf(name: string): Suspicion | undefined {
     return this.requested.has(name) ? undefined : this.entries.get(name)?.suspicion;
   }
@@ -261,6 +266,7 @@ export class TableStates {
     this.entries.update(name, { suspicion: undefined });
     // A topic can lack rows for other reasons, such as snapshot.mode, and a routine change of a column is not the cause of that.
     const outdated = isUnlikely && reach === "changed" ? (found?.different ?? found?.stale) : found?.stale;
+    // The counts of stale rows and of surplus rows in the topic. Undefined means that a count is unknown.
     const [stale, surplus] = [outdated ?? (isOnlyRemoval ? 0 : undefined), found?.surplus];
     if (stale === undefined && !surplus && isUnlikely && !this.repairsItself)
       return void log.warn(`${cause}. To read its rows again, run: ${snapshotCommand(this.context, name)}`);
@@ -286,7 +292,10 @@ export class TableStates {
     return this.repairsItself ? { table, kind: isReplaced ? "replacement" : undefined } : undefined;
   }
 
-  /** Returns the snapshots that bring new columns to the copies, or else warns of those that they have lacked for long. */
+  /**
+   * Returns the snapshots that bring new columns to the copies. If repairs are off, it warns of columns that copies have lacked
+   * for long.
+   */
   reviewNewColumns(): Repair[] {
     const repairs: Repair[] = [];
     for (const [name, { lacking, suspicion, staleBecause }] of this.entries.all) {
@@ -306,7 +315,7 @@ export class TableStates {
     return repairs;
   }
 
-  /** Call these two for a snapshot of the whole table. */
+  /** Call this and `noteSnapshotEnd` only for a snapshot of the whole table. */
   noteSnapshotStart(table: TableId): void {
     this.entries.update(qualifiedName(table), { isCovered: true });
   }

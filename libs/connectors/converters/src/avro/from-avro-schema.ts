@@ -29,7 +29,7 @@ type NonUnion = Exclude<AvroSchema, UnionSchema>;
 const same = (json: Value) => json;
 
 export class AvroBindings {
-  /** Undefined while the schema is being bound. */
+  /** The bindings by schema. An entry is undefined while its schema is being bound, which reveals recursion. */
   private readonly known = new Map<AvroSchema, AvroBinding | undefined>();
 
   constructor(private readonly options: AvroOptions) {}

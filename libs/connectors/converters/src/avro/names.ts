@@ -1,4 +1,4 @@
-// The names with which Confluent's AvroData.java carries in a schema what Avro or Connect lacks.
+// The names that Confluent's AvroData.java uses to represent what Avro or Connect lacks in a schema.
 import { type AvroSchema, fullName, isNamed } from "@moldau/avro";
 
 export const NAMESPACE = "io.confluent.connect.avro";

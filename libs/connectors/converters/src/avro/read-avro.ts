@@ -9,13 +9,16 @@ import type { AvroBindings } from "./from-avro-schema";
 
 type Read = (input: ByteReader) => Value;
 
-/** Records that share their types can have more values than a schema has text. */
+/** Limits the compiled code. Records that share their types can expand to far more values than the schema's text suggests. */
 const VALUES_MAX = 5_000;
 const REPEATED_TEXT_MAX = 100;
 
 class Unsupported extends Error {}
 
-/** Returns undefined if the schema needs the general way. The result returns undefined for a payload that does. */
+/**
+ * Returns a fast decoder, or undefined if the schema needs the general way. The decoder returns undefined for a payload that
+ * needs the general way.
+ */
 export function avroDecoder(
   avro: AvroSchema,
   bindings: AvroBindings,
@@ -39,7 +42,10 @@ export function avroDecoder(
   };
 }
 
-/** Many fields repeat their value, such as those of an event's `source`. Finding that out is faster than creating a string. */
+/**
+ * Returns a reader that reuses the previous string if the bytes are equal. Many fields repeat their value, such as those of an
+ * event's `source`, and comparing is faster than creating a string.
+ */
 function textReader(): Read {
   let last = "";
   return (input) => {
@@ -54,14 +60,16 @@ function textReader(): Read {
         return last;
       }
     }
-    const text = bytes.toString("utf8", input.takeText(length), input.at);
+    const start = input.takeText(length);
+    const text = bytes.toString("utf8", start, input.at);
     if (length <= REPEATED_TEXT_MAX) last = text;
     return text;
   };
 }
 
 function readBytes(input: ByteReader): Uint8Array {
-  return input.bytes.subarray(input.take(input.int()), input.at);
+  const start = input.take(input.int());
+  return input.bytes.subarray(start, input.at);
 }
 
 /** Checks a boolean, or the branch of a union of two. */

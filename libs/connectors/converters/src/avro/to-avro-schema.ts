@@ -33,7 +33,10 @@ export function avroSchemaText(schema: Schema, options: AvroOptions): string {
 }
 
 class AvroSchemaBuilder {
-  /** Avro defines a name once. The values are the Connect schemas as text. */
+  /**
+   * The named types that are already defined, because Avro allows one definition for each name. The values are their contents
+   * as text.
+   */
   private readonly defined = new Map<string, string>();
   private readonly generatedNames = new Map<string, string>();
 

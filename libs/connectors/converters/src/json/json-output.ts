@@ -7,7 +7,7 @@ import { quoted } from "../java-text";
 /** @throws DataError */
 export type Write = (out: JsonOutput, value: Value) => void;
 
-/** Text that many records share. Both arrays have the same memory, which is padded to whole words. */
+/** Text that many records share. Both arrays view the same memory, which is padded to whole 32-bit words. */
 export interface Piece {
   readonly bytes: Uint8Array;
   readonly words: Int32Array;
@@ -23,7 +23,7 @@ const BACKSLASH = 0x5c;
 const MINUS = 0x2d;
 const ZERO = 0x30;
 
-/** Cuts records from large buffers. Node's own pool has 8 KB, which is three records with their JSON schema. */
+/** Writes records into large shared buffers (slabs). Node's own pool has 8 KB, which is three records with their JSON schema. */
 export class JsonOutput {
   private buffer = Buffer.alloc(0);
   /** Reading `buffer.buffer` is a call into V8's runtime. */
@@ -47,7 +47,7 @@ export class JsonOutput {
     return record;
   }
 
-  /** What `write` appends, which is then removed from the record. */
+  /** Returns a copy of what `write` appends, and removes those bytes from the record. */
   copyOf(write: () => void): Piece {
     const length = this.end - this.start;
     write();
@@ -72,7 +72,7 @@ export class JsonOutput {
     this.end += bytes.length;
   }
 
-  /** Text that is JSON already. */
+  /** Appends text that is already JSON. */
   text(text: string): void {
     const { length } = text;
     if (length > LOOPED_CHARACTERS_MAX) return this.encode(text);

@@ -10,6 +10,7 @@ const KEPT_LENGTH_MAX = 256;
 /** A field that has varied counts as constant again after this many records. */
 const TEMPLATE_RECORDS = 4096;
 
+// A template divides a struct's fields into constant and variable ones, and holds the JSON text of the constant ones.
 class Template {
   readonly isVariable: boolean[];
   /** The values of the constant fields. */

@@ -21,7 +21,7 @@ export const ONE_OF = "io.confluent.connect.json.OneOf";
 export function jsonWriters(dialect: JsonDialect): (schema: Schema) => Write {
   const structWriterOf = cachedBySchema((schema: StructSchema) => structWriter(schema, writerOf));
 
-  /** The commonest values take no further call, because V8 cannot inline one that all types share. */
+  /** Strings and integers are written without a further call, because V8 cannot inline a call that all types share. */
   function writerOf(schema: Schema): Write {
     const write = nonNullWriter(schema);
     const writeAny: Write = (out, value) => {

@@ -1,5 +1,5 @@
 // With `exact.schemas`, a Protobuf schema also holds what Protobuf's types lack: names, parameters and defaults are in the
-// `params` of a field, and a list or an element that may be null is in a message of its own.
+// `params` of a field, and a list or an element that may be null is wrapped in a message of its own, which is called a box.
 import type { DescField, DescMessage } from "@bufbuild/protobuf";
 import { DataError, isStruct, parseJson, type Schema, Schemas, type StructSchema } from "@moldau/connect";
 import { fieldParametersOf } from "@moldau/schema-codecs";

@@ -22,13 +22,13 @@ export const UNION = "io.confluent.connect.protobuf.Union";
 /** The field cannot tell its zero value from an absent one. */
 const IMPLICIT_PRESENCE = 2;
 
-/** A map whose keys or values Protobuf's own maps cannot hold. */
+/** Whether the message is an entry of a map whose keys or values Protobuf's own maps cannot hold. */
 export function isEntry({ name, fields }: DescMessage): boolean {
   return name.endsWith("Entry") && fields.map((field) => field.name).join() === "key,value";
 }
 
 export class MessageReaders {
-  /** Undefined while the message is being bound. */
+  /** The readers by message. An entry is undefined while its reader is being built, which reveals recursion. */
   private readonly known = new Map<DescMessage, Reader | undefined>();
 
   constructor(private readonly options: ProtobufOptions) {}

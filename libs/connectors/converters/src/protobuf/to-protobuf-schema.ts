@@ -19,7 +19,7 @@ export interface ProtobufOptions {
   readonly scrubsNames: boolean;
   readonly replacesNull: boolean;
   readonly isExact: boolean;
-  /** This option applies to reading. The default is 3. */
+  /** The fractional digits of a second that are read from times. The default is 3. */
   readonly timeDigits?: TimeDigits;
   onDroppedDigits?(fieldName: string): void;
 }

@@ -13,7 +13,7 @@ import { type RegistryConfig, SUBJECT_STRATEGIES } from "./registry-keys";
 
 interface Writing {
   readonly encode: (value: Value) => Uint8Array;
-  /** The latest version of a subject can change. */
+  /** Set if the subject's latest version is used, because that can change. */
   readonly validUntilMs: number | undefined;
 }
 
@@ -23,7 +23,7 @@ interface Reading {
   readonly decoders: Map<Codec, (payload: Uint8Array) => SchemaAndValue>;
 }
 
-/** The records decide how many schemas and topics there are. */
+/** The caches are bounded, because the records decide how many schemas and topics there are. */
 const CACHED_MAX = 1_000;
 const NO_SCHEMA = {};
 /** Keys without a schema are usually of these types. */

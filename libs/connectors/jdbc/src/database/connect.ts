@@ -50,7 +50,7 @@ export const ignoredConnectionKeys = [
   "dialect.name",
 ];
 
-/** Each matches a row on a replica. */
+/** Statements that return a row if the server is read-only, as a replica is. */
 const READ_ONLY = {
   postgresql: "SELECT WHERE current_setting('transaction_read_only')::bool",
   mysql: "SELECT 1 FROM DUAL WHERE @@read_only",
@@ -58,7 +58,7 @@ const READ_ONLY = {
 
 export type ConnectionContext = Context<ConfigOf<typeof connectionKeys>>;
 
-/** Loads the driver on first use. Of several hosts, one that `writes` takes the first that is not read-only. */
+/** Connects, and loads the driver on first use. With `writes` and several hosts, it uses the first host that is not read-only. */
 export async function connect(
   { config, access, signal, log }: ConnectionContext,
   { writes = false } = {},

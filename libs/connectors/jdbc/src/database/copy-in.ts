@@ -17,7 +17,7 @@ export function copyCell(cell: Cell): string {
   return SPECIAL.test(cell) ? cell.replace(/[\\\t\n\r]/g, (character) => ESCAPES[character]!) : cell;
 }
 
-/** Pass it to `client.query`. The driver calls its methods. */
+/** A COPY statement with its data. Pass it to `client.query`, and the driver calls its methods. */
 export class CopyIn implements Submittable {
   constructor(
     private readonly sql: string,

@@ -71,14 +71,14 @@ export interface UniqueIndex {
   readonly columns: readonly string[];
 }
 
-/** What ties the rows of a table to other rows. */
+/** A table's ties: the indexes, foreign keys, triggers and parent tables through which a write can affect other rows. */
 export interface Ties {
   readonly uniqueIndexes: readonly UniqueIndex[];
-  /** In PostgreSQL, that includes the keys that refer to it. */
+  /** In PostgreSQL, foreign keys that refer to the table also count. */
   readonly hasForeignKeys: boolean;
-  /** Triggers that do not fire while foreign keys are not checked. */
+  /** Whether the table has triggers that do not fire while the checks of foreign keys are off. */
   readonly hasTriggers: boolean;
-  /** COPY does what an INSERT would, because it is a table without rules, row security and triggers. */
+  /** Whether COPY has the same effect as an INSERT, because the table has no rules, row security or triggers. */
   readonly acceptsCopy?: boolean;
   /** In PostgreSQL, the OID of the table, followed by those of the tables of which it is a partition. */
   readonly lineage?: readonly string[];
@@ -147,10 +147,10 @@ export interface Database {
   rows(sql: string): Promise<Cell[][]>;
   /** Reads a result in batches, in a read-only transaction. */
   select(sql: string, batchSize: number): AsyncIterable<Rows>;
-  /** Empty if the table does not exist. */
+  /** Returns the table's columns, or none if the table does not exist. */
   describe(table: TableName): Promise<Column[]>;
   ties(table: TableName): Promise<Ties>;
-  /** Those within one namespace. */
+  /** Returns the foreign keys within one namespace. */
   foreignKeys(namespace: string | undefined): Promise<ForeignKey[]>;
   /** Turns the checks and actions of foreign keys on or off for this connection. */
   checkForeignKeys(isOn: boolean): Promise<void>;

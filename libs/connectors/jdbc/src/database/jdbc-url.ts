@@ -6,7 +6,7 @@ import { type TlsFiles, type TlsMode, tlsModeNamed } from "@moldau/connectors-ki
 
 export interface JdbcUrl {
   readonly dialect: "postgresql" | "mysql";
-  /** They are tried in this order. */
+  /** The servers, in the order in which they are tried. */
   readonly servers: readonly { readonly host: string; readonly port: number }[];
   /** Empty if the URL names none. */
   readonly database: string;
@@ -121,7 +121,7 @@ function tlsFilesOf(take: (name: string) => string | undefined): TlsFiles {
     const path = place?.startsWith("file:/") ? fileURLToPath(place) : place?.replace(/^file:/, "");
     return { key: "connection.url", path, password };
   };
-  // A store's content tells its type.
+  // The type parameters are consumed and ignored, because a store's type is detected from its content.
   first("trustcertificatekeystoretype", "clientcertificatekeystoretype", "truststoretype", "keystoretype");
   return {
     trustStore: file(

@@ -2,7 +2,7 @@ import type { FieldPacket } from "mysql2";
 import { type Column, type ColumnKind, type ColumnType, integerRange } from "./database";
 
 export const SCALE_MAX = 30;
-/** InnoDB's limit for an index entry, and the most that a key column of a fixed size takes of it. */
+/** `max` is InnoDB's limit for an index entry. `fixed` is the most that a key column of a fixed size uses of that limit. */
 const KEY_BYTES = { max: 3072, fixed: 144 };
 const NOT_NULL = 1;
 const UNSIGNED = 32;
@@ -25,7 +25,7 @@ const NAMES: Readonly<Record<Exclude<ColumnKind, "decimal">, string>> = {
   time: "TIME(6)",
   zonedTime: "VARCHAR(32)",
   timestamp: "DATETIME(6)",
-  // TIMESTAMP ends in 2038.
+  // The range of TIMESTAMP ends in 2038.
   instant: "DATETIME(6)",
   interval: "VARCHAR(100)",
   array: "JSON",

@@ -18,15 +18,15 @@ import { CONNECT_TIMEOUT_MS, KEEP_ALIVE_MS, type Login } from "./login";
 import { columnOfField, SCALE_MAX, typeNameOf, typeOfName } from "./mysql-types";
 
 /**
- * Strict mode rejects values that would be cut. The mode also excludes NO_BACKSLASH_ESCAPES, which `literal` relies on.
- * A paused source reads nothing, and the server would end its result after a minute.
+ * Strict mode rejects values that would be cut. The mode also excludes NO_BACKSLASH_ESCAPES, which `literal` relies on. The
+ * write timeout is raised, because a paused source reads nothing, and the server would end the result after a minute.
  */
 const SESSION =
   "SET NAMES utf8mb4, time_zone = '+00:00', sql_mode = 'STRICT_ALL_TABLES,NO_AUTO_VALUE_ON_ZERO', net_write_timeout = 2147483";
 const NUMBER = /^-?\d+(\.\d+)?$/;
 const DATE_KINDS = new Set(["date", "timestamp", "instant"]);
 
-/** Errors of values that have no SQLSTATE of class 22 or 23: wrong text, a check, a name, a signal. */
+/** Errors that a value causes, but whose SQLSTATE is not of class 22 or 23: invalid text, a check, a name, a SIGNAL. */
 const DATA_ERRORS = new Set([1265, 1366, 1300, 3819, 4025, 1059, 1166, 1644, 1153, 3988]);
 const CONSTRAINTS = new Map(
   Object.entries({
@@ -84,7 +84,7 @@ class Mysql implements Database {
   readonly name: string;
   scaleMax = SCALE_MAX;
   private isMariadb = false;
-  /** Fails the running statement, because the driver does not after `destroy`, or while it streams. */
+  /** Fails the running statement. The driver does not do that after `destroy`, or while it streams a result. */
   private interrupt: ((error: Error) => void) | undefined;
 
   constructor(
@@ -143,7 +143,7 @@ class Mysql implements Database {
 
   async *select(sql: string, batchSize: number): AsyncIterable<Rows> {
     await this.query("START TRANSACTION READ ONLY");
-    // A prepared statement returns floats exactly, and the text protocol with six digits.
+    // A prepared statement returns floats exactly, while the text protocol returns six digits.
     const stream = this.client.execute(sql).stream({ highWaterMark: batchSize });
     this.interrupt = (error) => stream.destroy(error);
     let columns: Column[] = [];

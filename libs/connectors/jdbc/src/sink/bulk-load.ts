@@ -11,7 +11,10 @@ import type { TargetTable } from "./target-table";
 const ROWS_MIN = 100;
 const CHUNK_CHARACTERS = 1 << 15;
 
-/** Each failure is an error in the server's log. The sink replaces a table's object when it reads the definition again. */
+/**
+ * The tables that have rejected a COPY. It is not tried again, because each failure is an error in the server's log. An entry
+ * ends when the sink reads the table's definition again, which replaces the object.
+ */
 const rejecting = new WeakSet<TargetTable>();
 
 /** Call it in a transaction, with the changes of one table. It writes all of them, or returns false and writes none. */
@@ -37,7 +40,10 @@ export async function load(changes: readonly Change[], { table, mode }: Statemen
   }
 }
 
-/** Only the primary key makes COPY fail for every row that an upsert would update. */
+/**
+ * Whether the changes are snapshot rows of which the first is not in the table yet. They must be keyed by the primary key,
+ * because only that makes COPY fail for every row that an upsert would update.
+ */
 async function areLikelyNew(changes: readonly Change[], table: TargetTable): Promise<boolean> {
   if (!changes.every(({ event }) => event?.op === "r")) return false;
   const primary = table.ties.uniqueIndexes.find(({ isPrimary }) => isPrimary)?.columns ?? [];

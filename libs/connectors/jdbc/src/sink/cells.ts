@@ -171,7 +171,7 @@ function plainCell(value: NonNullable<Value>, schema: Schema | undefined, target
   return target.keepsEncodings ? formatJson(value, schema) : formatJson(withoutSchema(value, schema));
 }
 
-/** JSON has no schema that would explain a number of days. */
+/** Replaces values of logical types with readable ones, because JSON has no schema that would explain a number of days. */
 function withoutSchema(value: Value, schema: Schema | undefined): Value {
   if (value === null || schema === undefined) return value;
   const { logical } = fieldTypeOf(schema);
@@ -208,7 +208,7 @@ function isUnmapped({ dialect, type }: CellTarget): boolean {
   );
 }
 
-/** Such as 20250113, which is too large for a number of days. */
+/** Whether the value is a date written as a number, such as 20250113, which is too large for a number of days. */
 function isCalendarNumber(value: Value): boolean {
   return typeof value === "number" && /^[12]\d{7}$/.test(String(value));
 }

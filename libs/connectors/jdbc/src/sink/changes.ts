@@ -33,7 +33,7 @@ export interface FieldValue {
   readonly name: string;
   readonly schema: Schema | undefined;
   readonly value: Value;
-  /** The value that a new row gets, if the key lacks the trailing zeros of its decimal. */
+  /** The value to insert into a new row. It is set if the record's key lacks the trailing zeros of its decimal. */
   readonly exact?: Value;
 }
 
@@ -55,7 +55,7 @@ export interface Change {
   readonly newKey?: readonly FieldValue[] | undefined;
   /** Set for the deletes with which a capture removes all rows of a former key, before it writes them with the present one. */
   readonly hasFormerKey?: boolean | undefined;
-  /** Set if the record lacks values, which the existing row keeps. After `superseded`, another record deletes the row. */
+  /** Set if the record lacks values, which the existing row keeps. `superseded` means that a later record deletes the row. */
   readonly partial?: "current" | "superseded" | undefined;
   /** A field that is left out only because its value equals the placeholder. No header says whether that value is real. */
   readonly presumedUnavailable?: string | undefined;
@@ -70,7 +70,7 @@ const COORDINATES = [
 /** A record that changes nothing. */
 export interface Skip {
   readonly kind: "skip";
-  /** The setting that is off, if the table thereby differs from its source. */
+  /** The disabled setting that causes the skip. It is set only if the skip makes the table differ from its source. */
   readonly because?: "delete.enabled" | "truncate.enabled";
 }
 
@@ -102,7 +102,9 @@ export function fieldsWithParameters({ keys, others, valueSchema }: Change): Fie
   return [...keys.map((key) => ({ ...key, schema: fieldSchema(row, key.name) ?? key.schema })), ...others];
 }
 
-/** A write without values, which has the definition that a delete event shows. It has no key if the delete has a former one. */
+/**
+ * Returns a write without values that has the table definition of a delete event. It has no key if the delete has a former key.
+ */
 export function exampleOfDelete(change: Change): Change {
   const row = fieldSchema(change.valueSchema, "after");
   const keys = change.hasFormerKey ? [] : change.keys;
@@ -133,6 +135,7 @@ export function changeOf(
     // Only a capture's tombstone names its source table. Otherwise, the delete event before it does.
     const source =
       event || !settings["table.name.format"].includes("${source.") ? undefined : (tombstoneOrigin(record) ?? null);
+    // Null means that the table's name needs a source, and the tombstone has none.
     if (source === null) return { kind: "skip" };
     const header = record.headers?.find(({ key }) => key === "__debezium.newkey");
     const newKey = header && (fieldsOf(header.value, record.keySchema) ?? []);
@@ -154,7 +157,7 @@ export function changeOf(
   const selected = fields.filter(
     ({ name }) => !hasField(keys, name) && (selectsAll || isSelected(name, record.topic, settings)),
   );
-  // Debezium and earlier releases write no headers, but these events never have a placeholder.
+  // Debezium and earlier releases write no headers, but snapshot rows and MySQL events never have a placeholder.
   const isComplete = event?.op === "r" || isFromMysql({ event });
   const others =
     isComplete && !record.headers?.length
@@ -289,9 +292,14 @@ function namePartOf(text: string): NamePart {
 function tableOf({ topic }: Pick<SinkRecord, "topic">, event: Struct | undefined, settings: SinkSettings): string {
   const format = settings["table.name.format"];
   let parts = formats.get(format);
-  if (!parts) formats.set(format, (parts = format.split(/(\$\{(?:topic|source\.\w+)\})/).map(namePartOf)));
+  if (!parts) {
+    parts = format.split(/(\$\{(?:topic|source\.\w+)\})/).map(namePartOf);
+    formats.set(format, parts);
+  }
   let name = "";
   for (const part of parts) name += part(topic, event, settings);
-  // The sink compares and looks up the name many times, which is fastest for the same string.
-  return name === lastName ? lastName : (lastName = name);
+  // Reuse the previous string if it is equal. The sink compares and looks up the name many times, and identical strings are
+  // fastest.
+  if (name !== lastName) lastName = name;
+  return lastName;
 }

@@ -14,7 +14,7 @@ import { SCALE_MAX } from "../database/mysql-types";
  */
 export type Effect = "rounds" | "must-round" | "cuts" | "converts";
 
-/** The column would change the value. */
+/** The error for a value that its column would change. */
 export class Misfit extends DataError {
   constructor(
     message: string,
@@ -48,7 +48,7 @@ const NOT_FINITE = /^(NaN|-?Infinity)$/i;
 const UUID = /^\{?([\da-f]{4}-?){8}\}?$/i;
 const TEXT: ColumnType = { kind: "string" };
 
-/** `scaleMax` is that of the database. */
+/** Returns the error if the column would change the cell. `scaleMax` is the database's largest scale of a decimal. */
 export function misfitOf(cell: string, origin: Origin, column: ColumnType, scaleMax?: number): Misfit | undefined {
   const { kind, length = Infinity } = column;
   if (column.scale !== undefined || kind === "decimal" || kind === "float32" || kind === "float64")
@@ -128,7 +128,7 @@ function floatMisfit(cell: string, { type }: Origin, { kind, digits }: ColumnTyp
   return fits ? undefined : new Misfit(problem, { kind: "float64" }, "rounds");
 }
 
-/** The nearest double, and the one that MySQL stores. It adds the rounded fraction, so 1.14 becomes 1.1400000000000001. */
+/** The nearest double, and the one that MySQL stores. MySQL adds the rounded fraction, so 1.14 becomes 1.1400000000000001. */
 function roundings(double: number, digits: number): number[] {
   const whole = Math.floor(double);
   return [Number(double.toFixed(digits)), whole + Math.round((double - whole) * 10 ** digits) / 10 ** digits];

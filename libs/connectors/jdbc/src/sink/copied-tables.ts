@@ -17,12 +17,15 @@ export interface CopiedTable {
   readonly source: string;
   /** Qualified and quoted. */
   readonly target: string;
-  /** This copy has found it without rows of other writers. A copy with the same name on an unrelated cluster is another one. */
+  /**
+   * The table had no rows of other writers when this copy examined it. A copy with the same name on an unrelated cluster counts
+   * as another writer.
+   */
   readonly isOwn: boolean;
   readonly isPending: boolean;
-  /** Its last repair, or its first row, was that of another cluster or term. */
+  /** Another cluster, or this one in an earlier term, made the table's last repair or wrote its first row. */
   readonly isTakenOver: boolean;
-  /** Changes whenever changes are left out. Empty after a repair. */
+  /** A random token that is replaced whenever the sink leaves changes out. It is empty after a repair. */
   readonly token: string;
 }
 
@@ -31,7 +34,10 @@ interface Owner extends Readonly<Record<"connectorName" | "namespace" | "writer"
   readonly clusters: readonly string[];
 }
 
-/** A sink without offsets may be a new copy with the same name, and the tables may have had other writers in between. */
+/**
+ * Marks the connector's tables as not its own. A sink without offsets may be a new copy with the same name, and the tables may
+ * have had other writers in between.
+ */
 export async function disownTables(database: Database, connectorName: string): Promise<void> {
   if ((await database.describe({ name: COPIES_TABLE })).length === 0) return;
   await database.execute(
@@ -40,8 +46,8 @@ export async function disownTables(database: Database, connectorName: string): P
 }
 
 /**
- * Another copy or source table whose rows are in the table. In PostgreSQL, that includes its partitions.
- * The asking sink need not be listed itself, as when its source's table has never had a row.
+ * Returns another copy or source table whose rows are in the table. In PostgreSQL, that includes its partitions. The asking
+ * sink need not be listed itself, as when its source's table has never had a row.
  */
 export async function otherWriterOf(
   { database, name: { namespace, name } }: TargetTable,
@@ -70,7 +76,7 @@ async function defaultNamespaceOf(database: Database): Promise<string> {
 }
 
 export class CopiedTables {
-  /** Call it outside a transaction. Undefined if the account may not have the list. */
+  /** Returns undefined if the account cannot create or update the list. Call it outside a transaction. */
   static async open(
     database: Database,
     { connectorName, log }: Pick<Context<unknown>, "connectorName" | "log">,
@@ -141,7 +147,7 @@ export class CopiedTables {
     await this.database.execute(`UPDATE ${COPIES_TABLE} SET pending = '${randomUUID()}' ${this.where(source)}`);
   }
 
-  /** False if changes have been left out since the entry was read. */
+  /** Marks the table as in sync. Returns false instead if changes have been left out since the entry was read. */
   async markRepaired({ source, token, isOwn }: CopiedTable, { hasExtraRows }: { hasExtraRows: boolean }) {
     const values = `pending = '', writer = ${this.text(this.own.writer)}, is_own = ${Number(isOwn || !hasExtraRows)}`;
     const sql = `UPDATE ${COPIES_TABLE} SET ${values} ${this.where(source)} AND pending = ${this.text(token)}`;

@@ -1,11 +1,12 @@
-// Most values have the type of their column, which then cannot change them. `cellOf` takes many times as long to find that out.
+// The fast path of `cellOf`. Most values have the type of their column, which then cannot change them. `cellOf` takes many
+// times as long to find that out.
 import { isDecimal, type Schema, type Value } from "@moldau/connect";
 import { logicalTypeOf } from "@moldau/rows";
 import type { ColumnType, Database } from "../database/database";
 import { formatTimestamp } from "../database/times";
 import { nativeFormats } from "./native-cells";
 
-/** Undefined for a value that needs `cellOf`. */
+/** Returns the cell's text, or undefined for a value that needs `cellOf`. */
 export type DirectCell = (value: Value) => string | undefined;
 
 const UUID = /^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/;

@@ -9,7 +9,7 @@ const TEXT: ColumnType = { kind: "string" };
 
 type Owner = Pick<Context<unknown>, "connectorName" | "log">;
 
-/** It lasts as long as its connection, so a fenced task that retries learns of a new term. */
+/** A fence lasts as long as its connection, so a fenced task that retries learns of a new term. */
 export class Fence {
   /** Call it outside a transaction. */
   static async open(database: Database, owner: Owner, cluster: WritingCluster): Promise<Fence> {
@@ -50,7 +50,10 @@ export class Fence {
     );
   }
 
-  /** A table that belongs to the account of another connector counts as absent. */
+  /**
+   * Returns whether the table of fences exists, and in PostgreSQL takes the shared lock. A table of another connector's account
+   * counts as absent.
+   */
   private async lockAndFind(): Promise<boolean> {
     const { database } = this;
     if (database.dialect === "mysql") {

@@ -19,7 +19,7 @@ const postgis = ofStruct((shape) => {
   return `${shape.srid && !hasSrid ? `SRID=${Number(shape.srid)};` : ""}${wkb.toString("hex")}`;
 });
 
-/** The server's own format is the SRID and then plain WKB. */
+/** MySQL's internal format is the SRID, followed by plain WKB. */
 const mysqlShape = ofStruct((shape) => {
   const wkb = wkbOf(shape);
   const hasSrid = wkb[0] === 1 && wkb.readUInt32LE(1) & EWKB_HAS_SRID;

@@ -21,7 +21,7 @@ export class Reports {
   /** An earlier task may have left the incident open. */
   private mayHaveReportedWaiting = true;
 
-  /** It writes each warning once. */
+  /** A log that writes each warning once. */
   readonly log: Log = {
     debug: (message) => this.context.log.debug(message),
     info: (message) => this.context.log.info(message),
@@ -30,7 +30,7 @@ export class Reports {
 
   constructor(private readonly context: TaskContext<unknown>) {}
 
-  /** A loss that the user has selected is no incident. */
+  /** Opens an incident for a skipped record, unless the user has explicitly chosen the setting that skips it. */
   skipped({ because: key }: Skip, topic: string): void {
     if (key === undefined || this.context.properties[key] !== undefined) return;
     this.open(incident(key === "delete.enabled" ? "skipped-deletes" : "skipped-truncations", { subject: topic }));
@@ -49,14 +49,14 @@ export class Reports {
     this.open(incident("attached-partition", { subject: partition, table }));
   }
 
-  /** The incident also calls for the repair, which has resolved any earlier one if the postponement `isNew`. */
+  /** The incident also triggers the repair. If the postponement `isNew`, a repair has resolved any earlier incident. */
   postponed(subject: string, error: string, { isNew }: { isNew: boolean }): void {
     const raised = incident("pending-repair", { subject, error });
     if (isNew) this.openedMs.delete(raised.key);
     this.open(raised);
   }
 
-  /** The incident also calls for the worker, which ends it. */
+  /** The incident also notifies the worker, which resolves it. */
   suspension(subject: string, { isSuspended }: { isSuspended: boolean }): void {
     if (isSuspended) this.open(incident("rebuilding-copy", { subject }));
     else this.openedMs.delete(incidentKeyOf("rebuilding-copy", { subject }));

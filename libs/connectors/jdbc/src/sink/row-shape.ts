@@ -1,4 +1,4 @@
-// Neighbouring changes usually have the same fields, so their columns and conversions are looked up once.
+// Neighboring changes usually have the same fields, so their columns and conversions are looked up once.
 import { DataError, errorKindOf, type Schema } from "@moldau/connect";
 import { ValueError } from "@moldau/rows";
 import type { Cell } from "../database/database";

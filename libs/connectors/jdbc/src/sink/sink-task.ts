@@ -44,12 +44,13 @@ export class JdbcSinkTask implements SinkTask {
   private readonly accepted = new Map<string, PartitionOffset | undefined>();
   /** For each partition, the offset of its latest delete event. */
   private readonly lastDeletes = new Map<string, number>();
-  /** A record that is kept after its `put` can no longer go to the dead-letter topic. */
+  /** Whether records may be held after their `put` has returned. Such a record can no longer go to the dead-letter topic. */
   private readonly mayKeepRecords: boolean;
-  /** Whether the changes of a table that rejects one are left to a repair. The worker's own ways with bad records come first. */
+  /** Whether the changes of a table that rejects one are left to a repair. The worker's `errors.*` settings take precedence. */
   private readonly postponesRejections: boolean;
   private waiting = new WaitingRows();
   private target: Target | undefined;
+  /** Opened on first use, and again after partitions are revoked. */
   private progress: ProgressTable | undefined;
   /** The rows come from a database that has checked their constraints. */
   private isCopy: boolean;
@@ -245,7 +246,7 @@ export class JdbcSinkTask implements SinkTask {
     return omitted.size === 0 ? fresh : { ...fresh, changes: fresh.changes.filter((change) => !omitted.has(change)) };
   }
 
-  /** Undefined if the error is remedied. */
+  /** Tries to remedy the error. Returns undefined if that has succeeded, and otherwise the error to report. */
   private async obstacleAfter(
     target: Target,
     error: Error,
@@ -260,7 +261,10 @@ export class JdbcSinkTask implements SinkTask {
     }
   }
 
-  /** @throws the error, unless a repair will write the rows of the table */
+  /**
+   * Leaves the failed table to a repair, and returns the other changes. Throws `error` if no repair will write the table's
+   * rows.
+   */
   private async withoutFailedTable(target: Target, fresh: NewChanges, error: Error): Promise<NewChanges> {
     const isOfTable = ({ table }: Change): boolean => table === this.failed[0]?.table;
     const own = [...this.waiting.changes, ...fresh.changes].filter(isOfTable);
@@ -270,7 +274,10 @@ export class JdbcSinkTask implements SinkTask {
     return { ...fresh, changes: fresh.changes.filter((change) => !isOfTable(change)) };
   }
 
-  /** Only the repair may be able to free their unique values, and it begins when their offsets are committed. */
+  /**
+   * Leaves the waiting rows of pending tables to their repair. It may be the only thing that can free their unique values, and
+   * it begins when their offsets are committed.
+   */
   private async leaveWaitingRowsToRepairs(target: Target): Promise<void> {
     for (const rows of byTable(this.waiting.changes)) {
       const { table } = rows[0]!;
@@ -282,7 +289,9 @@ export class JdbcSinkTask implements SinkTask {
     this.reports.waiting(this.waiting);
   }
 
-  /** Only cascades that have no events make repeats harmful. */
+  /**
+   * Removes the changes that have already been written, where that matters: only cascades without events make repeats harmful.
+   */
   private async withoutRepeats(target: Target, changes: readonly Change[]): Promise<NewChanges> {
     const mode = this.settings["constraint.handling.mode"];
     if (this.context.isReplay || mode === "target") return { changes };
@@ -338,7 +347,10 @@ export class JdbcSinkTask implements SinkTask {
       );
   }
 
-  /** In PostgreSQL, that also turns off the table's triggers, which only `source` permits. */
+  /**
+   * Whether the table is written without foreign key checks. In PostgreSQL, that also turns off its triggers, which only
+   * `constraint.handling.mode=source` permits.
+   */
   private async ignoresForeignKeys(target: Target, name: string): Promise<boolean> {
     const table = target.table(name);
     const { hasForeignKeys, hasTriggers } = table.ties;

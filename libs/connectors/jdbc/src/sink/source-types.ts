@@ -30,7 +30,7 @@ export function sourceSizeOf({ parameters = {} }: Schema): Record<"length" | "sc
   return { length: read("length"), scale: read("scale") };
 }
 
-/** `atttypmod`. */
+/** Returns the type's modifier, as PostgreSQL stores it in `atttypmod`. -1 means that it has none. */
 function modifierOf(name: string, schema: Schema): number {
   const { length, scale } = sourceSizeOf(schema);
   const isBounded = length > 0 && length <= LENGTH_MAX;

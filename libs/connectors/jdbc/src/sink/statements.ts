@@ -1,4 +1,4 @@
-// Turns the changes of one table into statements, in order. Neighbouring changes with the same columns share a statement.
+// Turns the changes of one table into statements, in order. Neighboring changes with the same columns share a statement.
 import { DataError } from "@moldau/connect";
 import { LiteralError } from "../database/database";
 import type { Change, FieldValue } from "./changes";
@@ -70,7 +70,8 @@ export function statementsOf(changes: readonly Change[], options: StatementOptio
       group.rows.size === ROWS_MAX ||
       group.characters + part.row.length > CHARACTERS_MAX
     ) {
-      statements.push((group = { ...part, rows: new Map(), characters: 0 }));
+      group = { ...part, rows: new Map(), characters: 0 };
+      statements.push(group);
     }
     group.rows.set(part.id ?? group.rows.size, part.row);
     group.characters += part.row.length;

@@ -43,7 +43,7 @@ export class TargetTable {
   readonly zone: Zone;
   readonly evolves: boolean;
   ties: Ties = NO_TIES;
-  /** Its key and its NOT NULL constraints follow the source too. */
+  /** Whether the table's key and NOT NULL constraints also follow the source. */
   private readonly followsSource: boolean;
   private readonly sourceTypes: SourceTypes | undefined;
   /** The SQL for the source's types of the columns that `adapt` is adding, by field. */
@@ -97,7 +97,7 @@ export class TargetTable {
     return this.columns.map((column) => ({ ...column, quoted: this.database.quote(column.name) }));
   }
 
-  /** Whether a new column gets the very type of the change's source. */
+  /** Whether a new column gets exactly the type that it has in the change's source. */
   hasSourceTypes(change: Change): boolean {
     const isExact = this.settings["exact.schema.enabled"] && this.database.dialect === "mysql" && isFromMysql(change);
     return isExact || this.sourceTypes !== undefined;
@@ -118,7 +118,7 @@ export class TargetTable {
     return this.exists && keys.every(fits) && others.every(fits) && (kind === "delete" || !this.hasOtherKey(keys));
   }
 
-  /** False for a key from before or after a migration that is no number or no UUID, while its column is. */
+  /** Whether the table can have a row with this key. Around a migration, a key may not fit its numeric or UUID column. */
   mayHave({ keys }: Change): boolean {
     return keys.every((field) => {
       const column = this.columnOf(field.name);
@@ -191,7 +191,10 @@ export class TargetTable {
     this.columnsByField.clear();
   }
 
-  /** MySQL's upsert matches rows through every unique index. */
+  /**
+   * Returns a unique index other than the key through which an upsert could match a row. MySQL's upsert uses every unique
+   * index.
+   */
   otherUpsertIndex({ keys, others }: Change): string | undefined {
     if (this.database.dialect !== "mysql") return undefined;
     const isIn = (columns: readonly string[]) => (field: FieldValue) =>
@@ -261,7 +264,10 @@ export class TargetTable {
     }
   }
 
-  /** A table that already has rows keeps its types, so that a running sink does not stop at digits that it has always lost. */
+  /**
+   * Lets the column round values if the table has rows, and returns whether it may. Such a table keeps its types, so that a
+   * running sink does not stop at digits that it has always lost.
+   */
   async acceptRounding({ name }: Column): Promise<boolean> {
     if ((await this.database.execute(`SELECT 1 FROM ${this.quoted} LIMIT 1`)) > 0) this.rounding.add(name);
     return this.rounding.has(name);
@@ -279,7 +285,10 @@ export class TargetTable {
     return true;
   }
 
-  /** A loss that is unavoidable, or that a setting selects, is a warning and no incident. */
+  /**
+   * Whether the value is written although the column changes it. A loss that is unavoidable, or that a setting selects, causes
+   * only a warning.
+   */
   private accepts(column: string, { effect, message }: Misfit): boolean {
     const { settings } = this;
     const warn = (reason: string): true => {

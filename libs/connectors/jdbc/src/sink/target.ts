@@ -66,7 +66,7 @@ export class Target {
     return table;
   }
 
-  /** Those with actions in the namespace of a table. That table has the given name in them. */
+  /** Returns the foreign keys with actions in the table's namespace. They refer to that table as `formattedName`. */
   async foreignKeys(formattedName: string): Promise<ForeignKey[]> {
     const { namespace, name: own } = this.table(formattedName).name;
     if (!this.keys.has(namespace))

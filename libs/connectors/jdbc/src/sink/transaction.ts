@@ -26,7 +26,7 @@ export interface TransactionOptions {
   readonly retriesWaiting: boolean;
   /** Changes that are known to follow. */
   readonly later: readonly Change[];
-  /** Set for the rows of a repair, which belong to one table. It is asked when they are locked. */
+  /** Set for the rows of a repair, which belong to one table. It is called before the commit, while the rows are locked. */
   readonly mayCommit?: (() => Promise<boolean>) | undefined;
   onUnmatched(this: void, problem: NonNullable<Statement["unmatched"]>["problem"], table: string): void;
   /** These changes of one table include the cause of the error that ends the transaction. */
@@ -63,7 +63,7 @@ export class Transaction {
     }
     await this.writeAll(changes.slice(start));
     if (retriesWaiting) for (const rows of byTable(waiting.changes)) await this.retry(rows);
-    // A successor must not take a waiting row for written.
+    // Progress is not stored while rows wait, or a later task would treat them as written.
     if (progressSql && waiting.size === 0) await target.database.execute(progressSql);
     if (!this.isChecking) await target.database.checkForeignKeys(true);
     await commit(target, mayCommit);
@@ -72,7 +72,8 @@ export class Transaction {
   /** The changes of a table share statements, unless foreign keys make the order among tables matter. */
   private async writeAll(changes: readonly Change[]): Promise<void> {
     const tables = byTable(changes);
-    for (const run of tables.some(([first]) => this.isBound(first!.table)) ? runsOf(changes) : tables) {
+    const needsOrder = tables.some(([first]) => this.isBound(first!.table));
+    for (const run of needsOrder ? runsOf(changes) : tables) {
       await this.useChecksOf(run[0]!.table);
       await (this.options.isolatesConflicts ? this.writeIsolating(run) : this.write(run)).catch((error: unknown) => {
         this.options.onFailure(run);
@@ -81,14 +82,17 @@ export class Transaction {
     }
   }
 
+  /** Whether the database checks the table's foreign keys during this transaction. */
   private isBound(name: string): boolean {
     return this.options.target.table(name).ties.hasForeignKeys && !this.options.unchecked.has(name);
   }
 
   private async useChecksOf(table: string): Promise<void> {
     const { target, unchecked } = this.options;
-    if (this.isChecking === unchecked.has(table))
-      await target.database.checkForeignKeys((this.isChecking = !this.isChecking));
+    const needsChecks = !unchecked.has(table);
+    if (this.isChecking === needsChecks) return;
+    this.isChecking = needsChecks;
+    await target.database.checkForeignKeys(needsChecks);
   }
 
   private async write(changes: readonly Change[]): Promise<void> {
@@ -122,7 +126,7 @@ export class Transaction {
     await this.writeIsolating(changes.slice(changes.length >> 1));
   }
 
-  /** Writes all changes, or none. */
+  /** Writes all changes. If one violates a unique index, it writes none and returns that error. */
   private async conflictOf(changes: readonly Change[]): Promise<Error | undefined> {
     const { database } = this.options.target;
     await database.execute("SAVEPOINT attempt");
@@ -149,7 +153,7 @@ export class Transaction {
 /** In PostgreSQL, the sink's DELETE would not wait for a row that the repair has inserted, and so would miss it. */
 export async function lockForRepair({ database, quoted }: TargetTable): Promise<void> {
   if (database.dialect !== "postgresql") return;
-  // All later writers wait too, while it waits for a long transaction.
+  // The wait is limited, because all later writers queue behind this lock while it waits for a long transaction.
   await database.execute("SET LOCAL lock_timeout = '30s'");
   await database.execute(`LOCK TABLE ${quoted} IN SHARE ROW EXCLUSIVE MODE`);
 }
@@ -165,6 +169,7 @@ export function byTable(changes: readonly Change[]): Change[][] {
   return [...tables.values()];
 }
 
+/** Splits the changes into runs of consecutive changes of one table. */
 function runsOf(changes: readonly Change[]): Change[][] {
   const runs: Change[][] = [];
   for (const change of changes) {

@@ -13,7 +13,10 @@ export interface Origin {
   readonly topic: string;
   /** What follows FROM. */
   readonly from: string;
-  /** The first is written. Versions of the Java connector have used the others. */
+  /**
+   * The source partitions under which an offset may be stored. The task writes the first; versions of the Java connector used
+   * the others.
+   */
   readonly partitions: readonly Position[];
 }
 

@@ -92,7 +92,7 @@ export class Poller {
     }
     if (isOutdated) return yield* this.poll();
     if (!layout.incrementing && this.offset !== offsetAtStart) yield [{ sourcePartition, sourceOffset: this.offset }];
-    // A query can be expensive, and its rows can appear for other reasons.
+    // Only tables are counted again. A query can be expensive, and its rows can appear for other reasons than a late commit.
     if (config.mode === "bulk" || !this.origin.table) return;
     for (const range of this.ranges.add({ from: offsetAtStart, to: this.offset, rows: count }, performance.now()))
       await this.countAgain(range, layout);

@@ -18,7 +18,7 @@ import { shapeComparer } from "./shapes";
 
 type Stored = string | Uint8Array;
 
-/** Both sides give the same text if and only if the copy has the source's value. Neither gets a null. */
+/** `ofValue` and `ofCell` return the same text if and only if the copy has the source's value. Neither receives a null. */
 export interface Comparer {
   /** SQL for the cell, if that is not the column itself. */
   select?(column: string): string;
@@ -180,7 +180,7 @@ function timestampOf(text: string): string {
   );
 }
 
-/** What cannot be read in the source's type differs from any value that can. */
+/** Returns the text unchanged if `read` fails. Text that is invalid in the source's type then differs from every valid value. */
 function orAsItIs(text: string, read: () => string): string {
   try {
     return read();

@@ -16,7 +16,7 @@ export async function openRepair(
   context: SinkContext<ConnectionContext["config"]>,
   settings: SinkSettings,
 ): Promise<CopyRepair> {
-  // That also fences the former cluster, which could otherwise change rows after their comparison.
+  // Opening the target also fences the former cluster, which could otherwise change rows after their comparison.
   const target = await openTarget(context, settings, context.log);
   const { database, copied } = target;
   const task = new JdbcSinkTask(context, settings);

@@ -14,7 +14,10 @@ const COLUMNS = {
 /** The types of MySQL whose values are not text. */
 const BINARY = /blob$|binary$|^bit$|^geom|point$|linestring$|polygon$|^vector$/;
 
-/** Call it outside a transaction. Returns a clause if the account may not have the table. */
+/**
+ * Creates the table. If the account cannot create or write it, the result is a clause for a message. Call it outside a
+ * transaction.
+ */
 export async function createRemovedRows(database: Database): Promise<string | undefined> {
   const create = `CREATE TABLE IF NOT EXISTS ${REMOVED_ROWS_TABLE} (${COLUMNS[database.dialect]})`;
   const exists = async () => (await database.describe({ name: REMOVED_ROWS_TABLE })).length > 0;

@@ -9,7 +9,10 @@ interface SummedCopy {
   from(range: KeyRange): string;
 }
 
-/** Undefined if the table lacks a column, if a row can lack its key and so be in no range, or if no index finds a range. */
+/**
+ * Returns the checksums of a copy's table. The result is undefined if the table lacks a column, if a row can lack its key and
+ * so be in no range, or if no index finds a range.
+ */
 export function summedCopy(
   table: TargetTable,
   fields: Record<"keys" | "others", readonly FieldValue[]>,

@@ -5,7 +5,7 @@ import { connectionKeys } from "../database/connect";
 export const STATUS_VIEW = "moldau_view_status";
 export const NAME_BYTES_MAX = 63;
 
-/** The sink takes a dot for the end of a schema's name. */
+/** A name must have no dot, because the sink reads a dot as the end of a schema name. */
 function checkName(name: string): string | undefined {
   if (name !== "" && !name.includes(".") && Buffer.byteLength(name) <= NAME_BYTES_MAX) return undefined;
   return `${JSON.stringify(name)} must have 1 to ${NAME_BYTES_MAX} bytes, and no dot.`;

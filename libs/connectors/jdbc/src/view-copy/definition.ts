@@ -9,9 +9,12 @@ import type { TargetTable } from "../sink/target-table";
 import { NAME_BYTES_MAX } from "./config";
 import type { StoredView } from "./offsets-table";
 
-/** A type becomes a part of statements. */
+/** The types that are accepted. A type is checked because it becomes part of SQL statements. */
 const TYPE = /^[a-z]+(?: precision| with(?:out)? time zone)?(?:\(\d+(?:,\d+)?\))?(?:\[\])?$/;
-/** Later readers queue behind a waiting ALTER TABLE. It is below `deadlock_timeout`, so that no reader is chosen as a victim. */
+/**
+ * Later readers queue behind a waiting ALTER TABLE. This limit is below `deadlock_timeout`, so that no reader is chosen as a
+ * victim.
+ */
 const LOCK_TIMEOUT_MS = 500;
 
 const keyOf = (columns: readonly ViewColumn[]) => columns.filter(({ isKey }) => isKey);
@@ -22,7 +25,7 @@ export function keepsRows(stored: StoredView, columns: readonly ViewColumn[]): b
   return stored.columns.every(isKept) && keyOf(stored.columns).length === keyOf(columns).length;
 }
 
-/** Call it in a transaction, which must also load the table unless it keeps its rows. */
+/** Creates or alters the table. Call it in a transaction, which must also load the table unless `keepsRows` is true. */
 export async function define(table: TargetTable, stored: StoredView, columns: readonly ViewColumn[]): Promise<void> {
   if (stored.isIntact && isDeepStrictEqual(stored.columns, columns)) return;
   const { database, quoted } = table;

@@ -10,10 +10,10 @@ import { STATUS_VIEW, type ViewCopyContext } from "./config";
 export interface StoredView {
   /** Undefined if the table must be loaded. */
   readonly position: ViewPosition | undefined;
-  /** Those that the connector has created. */
+  /** The columns that the connector has created. */
   readonly columns: readonly ViewColumn[];
   readonly exists: boolean;
-  /** It has the index for its key, and all these columns. */
+  /** The table has the index for its key, and all of `columns`. */
   readonly isIntact: boolean;
 }
 
@@ -34,7 +34,10 @@ export class OffsetsTable {
     this.names = views.map((name) => this.text(name)).join(", ");
   }
 
-  /** It changes nothing. @throws ConfigError if a table belongs to an application or to another connector, or cannot be created */
+  /**
+   * Checks that the connector may use the tables, and changes nothing.
+   * @throws ConfigError if a table belongs to an application or to another connector, or cannot be created
+   */
   async checkOwnership(): Promise<void> {
     const { database, schema, names } = this;
     const remedy = "Drop it, or choose another schema.";
@@ -107,7 +110,7 @@ export class OffsetsTable {
     });
   }
 
-  /** `ageMs` ago, this commit was the latest one of the views. */
+  /** Stores the offsets of a commit. `ageMs` is the time since it was last known to be the latest commit of the views. */
   async record(views: readonly CommittedView[], ageMs: number): Promise<void> {
     const rows = views.map(({ name, end, columns, warning }) => ({ name, ...end, columns, warning }));
     await this.database.execute(`

@@ -1,4 +1,4 @@
-// The client of the SQL server, which knows the commits of the views and spells their rows for PostgreSQL.
+// The client of the SQL server, which knows the commits of the views and formats their rows for PostgreSQL.
 import { ConfigError, RetriableError } from "@moldau/connect";
 import { basicAuthorization, ConnectorHttp, tlsOf } from "@moldau/connectors-kit";
 import { VIEW_CHANGES_PATH, VIEW_COMMIT_PATH } from "@moldau/extensions";

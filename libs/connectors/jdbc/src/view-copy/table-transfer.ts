@@ -40,7 +40,7 @@ export class TableTransfer {
     return this.phase.kind === "loading";
   }
 
-  /** Undefined if the table has reached `end`. */
+  /** Returns the offsets that remain to be read, or undefined if the table has reached `end`. */
   rangeUpTo({ end }: CommittedView): ViewRange | undefined {
     const { name, columns } = this.view;
     return this.offset < end.offset ? { name, columnCount: columns.length, from: this.offset, to: end } : undefined;

@@ -1,6 +1,6 @@
 // Reads the changes of all views up to one commit, and writes them to their tables.
 //
-// Compaction removes a record in favour of a later one, which may belong to a later commit. After reading compacted offsets, the
+// Compaction removes a record in favor of a later one, which may belong to a later commit. After reading compacted offsets, the
 // transfer therefore continues to a commit that it requests afterwards, until it has reached one without meeting compaction.
 import { setTimeout as delay } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
@@ -16,7 +16,7 @@ const RETRY_MS = 100;
 
 export interface Commit {
   readonly views: readonly CommittedView[];
-  /** When it was the latest one, by `performance.now()`. */
+  /** When this commit was last known to be the latest, by `performance.now()`. */
   readonly latestMs: number;
 }
 

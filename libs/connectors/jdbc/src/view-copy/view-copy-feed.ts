@@ -46,7 +46,10 @@ export class ViewCopyFeed implements SinkFeed {
   private written: Commit | undefined;
   private transfers: readonly TableTransfer[] = [];
   private waiting: Wait | undefined;
-  /** Undefined at first, because an earlier task may have left its incident open. */
+  /**
+   * The message of the open incident, or null if none is open. It is undefined at first, because an earlier task may have left
+   * one open.
+   */
   private reportedProblem: string | null | undefined;
   private readonly startedMs = performance.now();
   private dueMs = 0;
@@ -111,7 +114,8 @@ export class ViewCopyFeed implements SinkFeed {
     const { config, log } = this.context;
     await target.database.execute(BEGIN);
     const stored = await offsets.lock(this.writer);
-    const transfers: TableTransfer[] = (this.transfers = []);
+    const transfers: TableTransfer[] = [];
+    this.transfers = transfers;
     for (const [index, view] of first.views.entries())
       transfers.push(
         await TableTransfer.begin(target.table(`${config.schema}.${view.name}`), stored[index]!, view, log),

@@ -63,7 +63,7 @@ function formatValue(document: Buffer, type: number, at: number): string {
   }
 }
 
-/** A count, a size, an entry for each key, and an entry for each value. Offsets are relative to the count. */
+/** A container has a count, a size, an entry for each key, and an entry for each value. Offsets are relative to the count. */
 function formatContainer(document: Buffer, type: number, start: number): string {
   const width = type === Type.largeObject || type === Type.largeArray ? 4 : 2;
   const isObject = type <= Type.largeObject;
@@ -90,7 +90,10 @@ function formatContainer(document: Buffer, type: number, start: number): string 
 function sizedBytes(document: Buffer, at: number): Buffer {
   const reader = new ByteReader(document, at);
   let length = 0;
-  for (let factor = 1, byte = 0x80; byte & 0x80; factor *= 128) length += ((byte = reader.byte()) & 0x7f) * factor;
+  for (let factor = 1, byte = 0x80; byte & 0x80; factor *= 128) {
+    byte = reader.byte();
+    length += (byte & 0x7f) * factor;
+  }
   return reader.bytes(length);
 }
 

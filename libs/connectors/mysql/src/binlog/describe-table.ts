@@ -8,7 +8,7 @@ import { FieldType, type MappedColumn, type TableMap } from "./table-map";
 
 export interface Sources {
   readonly map: TableMap;
-  /** The table may have changed or disappeared since the event. */
+  /** The catalog's present definition. The table may have changed or disappeared since the event. */
   readonly current: TableDefinition | undefined;
   readonly charsets: ReadonlyMap<number, Charset>;
 }

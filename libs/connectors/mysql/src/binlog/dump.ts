@@ -11,7 +11,10 @@ import { MysqlGtidSet, parseGtidSet } from "./gtids";
 import { markRollbacks } from "./rollbacks";
 
 export interface DumpStart extends BinlogPosition {
-  /** If the server has GTIDs, they take precedence, because they are valid on every server of a replica set. */
+  /**
+   * If the server has GTIDs, they take precedence over the file position, because they are valid on every server of a replica
+   * set.
+   */
   readonly gtids?: string | undefined;
 }
 
@@ -67,7 +70,8 @@ export async function* dumpBinlog(
   function* eventsOf(packets: readonly Buffer[]): Generator<BinlogEvent> {
     try {
       for (const packet of packets) {
-        if ((hasEnded = isEnd(packet))) return;
+        hasEnded = isEnd(packet);
+        if (hasEnded) return;
         const event = decoder.decode(packet, 1);
         hasStarted ||= event.type === EventType.tableMap || event.type === EventType.heartbeat;
         if (event.type === EventType.transactionPayload) yield* payloadEvents(event, decompress!);

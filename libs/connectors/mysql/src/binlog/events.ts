@@ -132,7 +132,7 @@ export interface RowsEventType {
   readonly operation: "create" | "update" | "delete";
   readonly hasExtraData?: boolean;
   readonly isCompressed?: boolean;
-  /** It holds differences between JSON documents (`binlog_row_value_options`). */
+  /** The event holds differences between JSON documents (`binlog_row_value_options`). */
   readonly isPartial?: boolean;
 }
 

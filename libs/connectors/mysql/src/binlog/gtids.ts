@@ -61,7 +61,7 @@ function parseTagged(reader: ByteReader): GtidEvent {
   return { gtid, commitMicros: Number(original ?? 0) || undefined, isBegin: false };
 }
 
-/** The lowest bits that are set count the bytes after the first. */
+/** Reads a variable-length integer. The number of consecutive low bits that are set gives the number of bytes after the first. */
 function varint(reader: ByteReader): bigint {
   const first = reader.byte();
   if (first === 0xff) return reader.uint64();
@@ -95,7 +95,7 @@ function invalid(entry: string, product: string): Error {
 }
 
 export class MysqlGtidSet implements GtidSet {
-  /** Inclusive, ascending, and with gaps between them. */
+  /** The transaction numbers by origin. The intervals are inclusive and ascending, with gaps between them. */
   private readonly intervals = new Map<string, [first: bigint, last: bigint][]>();
 
   constructor(text: string) {

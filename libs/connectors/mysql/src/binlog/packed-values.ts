@@ -8,7 +8,10 @@ const BYTES_FOR_DIGITS = [0, 1, 1, 2, 2, 3, 3, 4, 4, 4];
 /** The microseconds of a unit, by the number of bytes of a fraction. */
 const MICROS_PER_UNIT = [0, 10_000, 100, 1];
 
-/** Groups of nine digits start at the decimal point. The first bit is inverted, and all bits of a negative number. */
+/**
+ * Groups of nine digits start at the decimal point. The first bit is inverted. A negative number also has all its bits
+ * inverted.
+ */
 export function decimalReader({
   precision,
   scale,

@@ -6,11 +6,11 @@ import { parseGtidEvent } from "./gtids";
 type Batches = AsyncIterable<Iterable<BinlogEvent>>;
 
 export interface RollbackOptions {
-  /** Another dump, which finds the outcome of a transaction that is too large to hold. */
+  /** Opens another dump, to find the outcome of a transaction that is too large to hold. */
   readAhead(this: void, start: BinlogPosition): Batches;
-  /** The binlog has no outcome for a prepared XA transaction yet. */
+  /** Called while the binlog has no outcome for a prepared XA transaction. */
   onWaiting(this: void, xid: string, prepared: BinlogEvent): void;
-  /** An XA transaction commits that was prepared before the first event. */
+  /** Called for the commit of an XA transaction that was prepared before the first event. */
   onUnseenCommit(this: void, xid: string): void;
   readonly heldBytesMax?: number;
 }
@@ -25,7 +25,7 @@ class Outcome {
   /** The number of its events so far. */
   length = 0;
   xid = "";
-  /** Ranges of indexes of events, ascending and without overlaps. */
+  /** The indexes of the events that were rolled back, as ascending ranges without overlaps. */
   private readonly undone: { readonly start: number; readonly end: number }[] = [];
   private savepoints: Map<string, number> | undefined;
   private released = 0;
@@ -45,7 +45,7 @@ class Outcome {
     else if (event.type === EventType.xaPrepare) this.state = event.body[0] ? "decided" : "prepared";
   }
 
-  /** Call it with each of its events in turn, once it is decided. */
+  /** Returns the event, with `isUndone` if it was rolled back. Call it for each event in order, once the outcome is decided. */
   release(event: BinlogEvent): BinlogEvent {
     const index = this.released++;
     if (this.undone[0]?.end === index) this.undone.shift();

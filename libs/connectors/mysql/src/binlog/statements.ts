@@ -12,7 +12,7 @@ export interface TableChange {
   readonly isConditional?: boolean;
   /** MariaDB's CREATE OR REPLACE TABLE. */
   readonly isReplacing?: boolean;
-  /** It defines a foreign key that changes the table's rows. */
+  /** The statement defines a foreign key whose action changes the table's rows. */
   readonly cascades?: boolean;
 }
 

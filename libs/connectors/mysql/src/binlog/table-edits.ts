@@ -33,7 +33,7 @@ export type TableEdit =
    */
   | { readonly kind: "rows" | "unicode" | "unknown" };
 
-/** They are reserved, so none is the name of a column. */
+/** These words are reserved, so none is the name of a column. */
 const NOT_COLUMNS = ["INDEX", "KEY", "UNIQUE", "FULLTEXT", "SPATIAL", "FOREIGN", "CHECK", "PARTITION"];
 /** The first two words of MariaDB's clauses that start like a column. */
 const NOT_DEFINITIONS = /^(PERIOD (FOR|IF)|VECTOR (INDEX|KEY|\()|SYSTEM VERSIONING)$/i;

@@ -53,9 +53,24 @@ export interface MappedColumn {
 
 export interface TableMap {
   readonly columns: readonly MappedColumn[];
-  /** Indexes of columns. */
+  /** The indexes of the primary key's columns. */
   readonly primaryKey: readonly number[];
 }
+
+/** The optional fields at the end of the event (Table_map_event::Optional_metadata_field_type). */
+const Optional = {
+  signedness: 1,
+  defaultCharset: 2,
+  columnCharset: 3,
+  columnName: 4,
+  setMembers: 5,
+  enumMembers: 6,
+  geometryType: 7,
+  primaryKey: 8,
+  primaryKeyWithPrefix: 9,
+  enumAndSetDefaultCharset: 10,
+  enumAndSetColumnCharset: 11,
+} as const;
 
 const T = FieldType;
 const NUMERIC: number[] = [T.tinyint, T.smallint, T.mediumint, T.int, T.bigint, T.float, T.double, T.decimal, T.year];
@@ -96,41 +111,41 @@ export function parseTableMap(body: Buffer, flavor: Flavor): TableMap {
     const id = reader.byte();
     const field = new ByteReader(reader.bytes(reader.packed()));
     const bytes = (): Buffer => field.bytes(field.packed());
-    // Table_map_event::Optional_metadata_field_type
     switch (id) {
-      case 1:
+      case Optional.signedness:
         ofTypes(...NUMERIC).forEach((column, index) => (column.unsigned = isSet(field.buffer, index, "highest")));
         break;
-      case 2:
-      case 10: {
-        const subset = id === 2 ? characterColumns : ofTypes(T.enum, T.set);
+      case Optional.defaultCharset:
+      case Optional.enumAndSetDefaultCharset: {
+        const subset = id === Optional.defaultCharset ? characterColumns : ofTypes(T.enum, T.set);
         const usual = field.packed();
         for (const column of subset) column.collationId = usual;
         while (field.remaining > 0) subset[field.packed()]!.collationId = field.packed();
         break;
       }
-      case 3:
-      case 11:
-        for (const column of id === 3 ? characterColumns : ofTypes(T.enum, T.set)) column.collationId = field.packed();
+      case Optional.columnCharset:
+      case Optional.enumAndSetColumnCharset:
+        for (const column of id === Optional.columnCharset ? characterColumns : ofTypes(T.enum, T.set))
+          column.collationId = field.packed();
         break;
-      case 4:
+      case Optional.columnName:
         for (const column of columns) column.name = bytes().toString();
         break;
-      case 5:
-      case 6:
-        for (const column of ofTypes(id === 5 ? T.set : T.enum)) {
+      case Optional.setMembers:
+      case Optional.enumMembers:
+        for (const column of ofTypes(id === Optional.setMembers ? T.set : T.enum)) {
           column.members = Array.from({ length: field.packed() }, bytes);
         }
         break;
-      case 7:
+      case Optional.geometryType:
         for (const column of ofTypes(T.geometry)) column.geometryType = field.packed();
         break;
-      case 8:
-      case 9:
+      case Optional.primaryKey:
+      case Optional.primaryKeyWithPrefix:
         while (field.remaining > 0) {
           primaryKey.push(field.packed());
           // The length of the indexed prefix.
-          if (id === 9) field.packed();
+          if (id === Optional.primaryKeyWithPrefix) field.packed();
         }
     }
   }

@@ -13,7 +13,7 @@ import type { Offset, TransactionProgress } from "./offset";
 export interface Group {
   readonly gtid: Gtid | undefined;
   readonly commitTime: EventTime | undefined;
-  /** Set by BEGIN. */
+  /** The transaction's id. It is undefined before BEGIN, and for a statement outside a transaction. */
   id: string | undefined;
   thread: number | null;
   query: string | null;
@@ -52,7 +52,7 @@ export class BinlogProgress {
     };
   }
 
-  /** How many rows of the current event are already written. It is infinite if the whole event is. */
+  /** Returns how many rows of the current event an earlier task has written. Infinity means the whole event. */
   rowsWritten(event: BinlogEvent): number {
     const { written, group } = this;
     if (written === undefined || group?.id === undefined) return 0;
@@ -60,6 +60,11 @@ export class BinlogProgress {
     if (index !== written.events) return index < written.events ? Infinity : 0;
     // Debezium's offset for the END record of a transaction points at its commit.
     return event.type === EventType.xid && written.id === undefined ? Infinity : written.rows;
+  }
+
+  /** Whether an earlier task has written the whole event. */
+  isWritten(event: BinlogEvent): boolean {
+    return this.rowsWritten(event) === Infinity;
   }
 
   /** Follows a rotation or a heartbeat, which state where the binlog continues. */
@@ -70,9 +75,10 @@ export class BinlogProgress {
   announce(event: BinlogEvent, { gtid, commitMicros }: Partial<GtidEvent>): Group {
     const commitTime = commitMicros === undefined ? undefined : eventTime(commitMicros);
     this.position = event;
-    // A set with a gap would not describe the position.
+    // An anonymous transaction has no GTID, so from here on the set would not describe the position.
     if (event.type === EventType.anonymousGtid) this.gtids = undefined;
-    return (this.group = { gtid, commitTime, id: undefined, thread: null, query: null, events: 0 });
+    this.group = { gtid, commitTime, id: undefined, thread: null, query: null, events: 0 };
+    return this.group;
   }
 
   /** Returns the id of the transaction. */

@@ -20,7 +20,10 @@ export class Cascades {
     this.referencedIndexes = columns.flatMap((column, index) => (referenced.includes(column.name) ? index : []));
   }
 
-  /** `out[at]` is the first record of the change, if that has any. A session that checks no keys takes no actions. */
+  /**
+   * Adds the header to `out[at]`, which is the change's first record if it has any. A session that checks no foreign keys
+   * triggers no actions.
+   */
   announce(
     out: SourceItem[],
     at: number,

@@ -26,7 +26,7 @@ import { appendChange, decodeChanges, type RowChange } from "./row-changes";
 import type { Selection } from "./selection";
 import type { Provenance } from "./source-info";
 
-/** While a snapshot is unfinished, it leaves out the changes of rows that the snapshot has yet to read. */
+/** A filter that leaves out the changes of rows that an unfinished snapshot has yet to read. */
 export interface ChangeFilter {
   passes(table: TableId): "all" | "some" | "none";
   /** Filters the changes of a table of which some changes pass. The result has one element for each change. */
@@ -63,7 +63,7 @@ export class ChangeStream {
   private checkpoint = { json: "", atMs: 0 };
   /** Whether a record has been produced since the last checkpoint that ended a transaction. */
   private hasUncommitted = false;
-  /** The version as of the start of the current group, like the offset's position. */
+  /** The version of the schema history at the start of the current group (see binlog-progress.ts), like the offset's position. */
   private schemaVersion: string | undefined;
   private readonly warnedAtMs = new Map<string, number>();
 
@@ -83,7 +83,8 @@ export class ChangeStream {
       let hasEnded = false;
       try {
         for (const event of events) {
-          if ((hasEnded = end !== undefined && !this.progress.group && comparePositions(event, end) >= 0)) break;
+          hasEnded = end !== undefined && !this.progress.group && comparePositions(event, end) >= 0;
+          if (hasEnded) break;
           const pending = this.handle(event);
           if (pending) await pending;
           this.progress.count(event);
@@ -275,7 +276,7 @@ export class ChangeStream {
     if (mapped === null) return;
     const { table } = mapped;
     const passes = filter?.passes(table.definition) ?? "all";
-    const isWritten = this.progress.rowsWritten(event) === Infinity;
+    const isWritten = this.progress.isWritten(event);
     // With transaction metadata, the changes that are already written have to be counted again.
     if (passes === "none" || (isWritten && !selection.capture.transaction)) return;
 
@@ -312,9 +313,9 @@ export class ChangeStream {
     }
   }
 
-  /** The records of an event that is already written are discarded. */
+  /** Returns the array for the event's records. If the event is already written, that is a new array, which discards them. */
   private outFor(event: BinlogEvent): SourceItem[] {
-    return this.progress.rowsWritten(event) === Infinity ? [] : this.out;
+    return this.progress.isWritten(event) ? [] : this.out;
   }
 
   private timeOf(event: BinlogEvent) {

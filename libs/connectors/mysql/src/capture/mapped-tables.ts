@@ -25,7 +25,7 @@ export interface MappedTable {
 }
 
 interface Known {
-  /** The table map from the names on. */
+  /** The bytes of the table map, from the names on. */
   readonly description: Buffer;
   /** Null for a table that is not captured. */
   readonly mapped: MappedTable | null;

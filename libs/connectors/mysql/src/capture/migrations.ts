@@ -102,7 +102,10 @@ export function noteStatement(
   }
 }
 
-/** Every change of a column is compared. After these, a table that cannot be compared gets a warning instead of an incident. */
+/**
+ * Whether the edit rarely changes values. The table is still compared, but if that is impossible, it gets a warning instead of
+ * an incident.
+ */
 function rarelyChangesValues(edit: TableEdit, remembered: readonly string[]): boolean {
   if (edit.kind !== "column") return edit.kind === "unicode";
   const { name, from, type, isKey, isGenerated } = edit;

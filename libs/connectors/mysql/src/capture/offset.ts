@@ -31,11 +31,11 @@ export interface Offset extends DumpStart {
   readonly seconds?: number | undefined;
   readonly transaction?: TransactionProgress | undefined;
   readonly snapshot?: SnapshotProgress | undefined;
-  /** The mark of the schema history, if there is one. */
+  /** The version of the schema history as `EPOCH:VERSION` (see outline-store.ts), if there is a history. */
   readonly schemaVersion?: string | undefined;
 }
 
-/** Its table sorts before all others. */
+/** The progress of a snapshot that has not begun. Its table sorts before all others. */
 export const NOTHING_READ: SnapshotProgress = { table: { namespace: "", name: "" } };
 
 export function formatOffset({ seconds, file, pos, gtids, transaction, snapshot, schemaVersion }: Offset): Position {

@@ -16,7 +16,10 @@ import type { ReadContext } from "../config";
 import type { Dependent } from "../server/catalog";
 import type { Selection } from "./selection";
 
-/** Reports each table once that a delete or a new primary key in `parent` reaches. Undefined if there is no such table. */
+/**
+ * Returns a function that reports, once for each child table, that a delete or a new primary key in `parent` has reached it.
+ * The result is undefined if there is no such table.
+ */
 export function cascadeReporter(
   { log, config }: Pick<ReadContext, "log" | "config">,
   parent: TableDefinition,

@@ -1,5 +1,6 @@
-// The outlines of tables, in the task's state. The state can be ahead of the stored offset after a crash, so each entry has a
-// version, which counts DDL statements, and the offset names the version that belongs to it.
+// Stores the outlines of tables (see outline.ts) in the task's state. The state can be ahead of the stored offset after a
+// crash, so each entry has a version, which counts DDL statements, and the offset names the version that belongs to it. That
+// name, `EPOCH:VERSION`, is called a mark.
 import { randomBytes } from "node:crypto";
 import type { SourceState } from "@moldau/connect";
 import type { TableId } from "@moldau/connectors-change-capture";

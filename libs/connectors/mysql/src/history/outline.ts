@@ -1,4 +1,5 @@
-// What a table map lacks with binlog_row_metadata=MINIMAL.
+// An outline is what a table map lacks with binlog_row_metadata=MINIMAL: the names of the columns, the members of ENUM and SET,
+// and the primary key.
 import type { TableEdit } from "../binlog/table-edits";
 import { FieldType, type TableMap } from "../binlog/table-map";
 import type { TableDefinition } from "../columns/definition";
@@ -19,8 +20,8 @@ export function outlineOf({ columns, primaryKey, hiddenColumns }: TableDefinitio
 }
 
 /**
- * Undefined if the result cannot be derived. As in the server's mysql_prepare_alter_table, all edits refer to the old names
- * of columns, and positions to the new ones.
+ * Returns the outline after a statement, or undefined if it cannot be derived. As in the server's mysql_prepare_alter_table,
+ * all edits refer to the old names of columns, and positions to the new ones.
  */
 export function applyEdits(outline: Outline, edits: readonly TableEdit[]): Outline | undefined {
   if (edits.some(({ kind }) => kind === "unknown")) return undefined;

@@ -73,7 +73,7 @@ export class SchemaHistory {
       // A table that is not captured can be renamed to one that is, as online schema changes do.
       if ((state && selection.hasDatabase(table.namespace)) || store.get(table) !== "absent") store.set(table, entry);
     }
-    // The longer this waits, the more likely is another statement.
+    // The catalog is read at once, because a delay makes it more likely that another statement alters the table.
     const unknown = changes
       .map(({ table }) => table)
       .filter((id) => selection.hasTable(id) && store.get(id) === "unknown");
@@ -108,7 +108,10 @@ export class SchemaHistory {
     return (typeof base === "object" && applyEdits(base, edits)) || "unknown";
   }
 
-  /** The catalog is read first, so that the binlog has every statement whose effect it shows. */
+  /**
+   * Stores the catalog's outline for each table that is unaltered since `position`. The catalog is read before the binlog, so
+   * that the binlog has every statement whose effect the catalog shows.
+   */
   private async learn(tables: readonly TableId[], position: DumpStart) {
     const unaltered = new Map<string, TableDefinition>();
     const altered = new Map<string, TableId>();

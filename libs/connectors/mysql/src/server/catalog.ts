@@ -32,7 +32,7 @@ export interface TableCatalog {
   /** Returns the character sets, by the id of a collation. */
   charsets(): Promise<ReadonlyMap<number, Charset>>;
   foreignKeys(database: string): Promise<ForeignKey[]>;
-  /** It lacks the columns of `foreignKeys`, but takes only one query. */
+  /** Unlike `foreignKeys`, this method returns no columns, but it takes only one query. */
   dependents(database: string): Promise<Dependent[]>;
 }
 
@@ -118,7 +118,10 @@ export class Catalog implements TableCatalog {
     return this.table(id);
   }
 
-  /** In a transaction, the table's definition then stays. False if a migration or LOCK TABLES holds or awaits the table. */
+  /**
+   * Takes the table's metadata lock, so that its definition cannot change during the transaction. Returns false if a migration
+   * or LOCK TABLES holds or awaits the table.
+   */
   async holdTable(id: TableId): Promise<boolean> {
     const select = `SELECT 1 FROM ${quoteTable(id)} LIMIT 0`;
     try {
@@ -132,7 +135,10 @@ export class Catalog implements TableCatalog {
     }
   }
 
-  /** False also for a table that is gone or may not be read, which its reader then reports. */
+  /**
+   * Whether a reader would have to wait. It is false for a table that is gone or may not be read, which the reader then
+   * reports.
+   */
   isLocked(id: TableId): Promise<boolean> {
     return this.holdTable(id).then(
       (isHeld) => !isHeld,

@@ -7,8 +7,8 @@ import { Errno, hasErrno } from "./packets";
 import { tlsOptions } from "./tls-options";
 
 /**
- * Values do not depend on the server's time zone and SQL mode. The timeouts are the largest that Windows servers accept: a
- * paused task reads nothing.
+ * These settings make values independent of the server's time zone and SQL mode. The timeouts are the largest that Windows
+ * servers accept: a paused task reads nothing.
  */
 const SESSION_SETTINGS = [
   "SET NAMES utf8mb4, time_zone = '+00:00', sql_mode = '', autocommit = 1, sql_select_limit = 18446744073709551615,",
@@ -94,5 +94,5 @@ function explain(cause: Error, config: MysqlConfig): Error {
   }
 }
 
-/** The server may be back soon, so a running task does not blame its configuration. Validation does. */
+/** The server cannot be reached. It may be back soon, so only validation turns this into an error of the configuration. */
 export class UnreachableError extends Error {}

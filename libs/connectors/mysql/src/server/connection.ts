@@ -40,7 +40,8 @@ export class Connection {
     const onClose = (): void => wake();
     const onData = (chunk: Buffer): void => {
       chunks.push(chunk);
-      if ((bufferedBytes += chunk.length) >= BUFFERED_BYTES_MAX) socket.pause();
+      bufferedBytes += chunk.length;
+      if (bufferedBytes >= BUFFERED_BYTES_MAX) socket.pause();
       wake();
     };
 

@@ -33,7 +33,7 @@ export async function positionOfReadView(connection: Connection): Promise<DumpSt
   return withMariadbGtids(connection, await filePositionOfReadView(connection));
 }
 
-/** Without the GTIDs, for which the server reads the binlog file. */
+/** Returns the position without GTIDs, because the server would have to read the binlog file to find them. */
 export async function filePositionOfReadView(connection: Connection): Promise<DumpStart> {
   const rows = await connection.query("SHOW STATUS LIKE 'binlog_snapshot_%'");
   const status = (name: string): string => rows.find((row) => row.Variable_name!.endsWith(name))!.Value!;

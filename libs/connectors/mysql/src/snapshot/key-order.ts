@@ -20,7 +20,7 @@ export type SelectedRow = RawRow & { readonly memberNumbers?: readonly string[] 
 
 interface KeyType {
   format(this: void, value: RawValue, column: ColumnDefinition): string;
-  /** It compares with other literals as the column's values do. */
+  /** Returns a literal that compares with other literals as the column's values do. */
   literal(text: string, column: ColumnDefinition): string;
 }
 
@@ -45,8 +45,8 @@ const keyTypes: Partial<Record<Kind, KeyType>> = {
     literal: (text) => numberOf(text, /^-?\d+(\.\d+)?(e[+-]\d+)?$/).replace(/^[^e]*$/, "$&e0"),
   },
   bit: { ...number, format: (value) => String(BigInt(`0x0${(value as Buffer).toString("hex")}`)) },
-  // These two sort by their numbers, and 0 is the empty text, which replaces an invalid value. If a text is unclear, the result
-  // is the least number that it can have.
+  // ENUM and SET sort by their numbers, and 0 is the empty text, which replaces an invalid value. If a text is unclear, the
+  // result is the least number that it can have.
   enum: { ...number, format: (value, { members }) => String(value ? members!.indexOf(value as string) + 1 : 0) },
   set: {
     ...number,
@@ -129,7 +129,7 @@ export class KeyOrder {
     private readonly indexes: readonly number[],
   ) {}
 
-  /** It changes when the order of rows does. */
+  /** A text that changes whenever the order of the rows does. */
   get description(): string {
     return this.columns.map((column) => `${column.name} ${orderOf(column)}`).join(", ");
   }

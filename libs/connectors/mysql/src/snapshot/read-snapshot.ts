@@ -119,7 +119,10 @@ async function isMigrated({ catalog }: Task, id: TableId, error: unknown): Promi
   return isRejection(error) && (await catalog.table(id)) === undefined;
 }
 
-/** It is not the default, because consumers may wait for the event that is marked as the last of the snapshot. */
+/**
+ * Whether the first snapshot is incremental. That is not the default, because consumers may wait for the event that is marked
+ * as the snapshot's last.
+ */
 function choosesIncremental({ context }: Task): boolean {
   const isWanted = context.config["snapshot.initial.incremental"];
   if (!context.tableTopics) {
@@ -165,7 +168,10 @@ export async function* describeTables({ selection, catalog }: Task, view: ReadVi
   }
 }
 
-/** Undefined unless a table is partly read, and its rows are still in the same order. */
+/**
+ * Returns the order in which a partly read table continues. It is undefined if there is no such table, or if its order has
+ * changed.
+ */
 async function orderToContinue(task: Task, { table, key }: SnapshotProgress) {
   const definition = key && (await task.catalog.table(table));
   if (definition === undefined) return undefined;
@@ -204,7 +210,7 @@ async function* readTable(
   task: Task,
   options: {
     connection: Connection;
-    /** Only a capture has it. */
+    /** Only a capture manages its locks. */
     locks: TableLocks | undefined;
     id: TableId;
     after: readonly string[] | undefined;

@@ -9,7 +9,10 @@ import type { Task } from "../capture/task";
 import { compareTables } from "../server/catalog";
 import { endOfBinlog } from "../server/positions";
 
-/** Call this for such a table that has just been read. If its records have keys, a repeated change leaves a copy equal. */
+/**
+ * Opens an incident if such a table has changed during its snapshot and its records have no keys. With keys, a repeated change
+ * does no harm. Call it after the table has been read.
+ */
 export async function reportRepeatedChanges(task: Task, id: TableId, viewPosition: DumpStart): Promise<void> {
   const { context, catalog, selection } = task;
   const definition = await catalog.table(id);

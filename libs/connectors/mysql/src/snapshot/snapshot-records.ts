@@ -38,7 +38,7 @@ export class SnapshotRecords {
   private current: SnapshotTable | undefined;
   /** The last row of the current table that has a record and no checkpoint. */
   private lastRow: RawRow | undefined;
-  /** The rows of one batch share it. */
+  /** The `source` field, which the rows of one batch share. */
   private source: Struct | undefined;
   private progress: SnapshotProgress | undefined;
 
@@ -91,7 +91,7 @@ export class SnapshotRecords {
     return this.out.splice(0);
   }
 
-  /** The last batch in this read view, and the offset from which another one continues. That one reads the held row again. */
+  /** The last batch in this read view, and the offset from which the next view continues. That view reads the held row again. */
   interrupt(): { readonly items: SourceItem[]; readonly offset: Offset } {
     // A table without an order has been read completely, and would have to start again.
     if (this.current && !this.current.order) {
@@ -117,7 +117,8 @@ export class SnapshotRecords {
   private release(marker: SnapshotMarker): void {
     const { context, selection, position } = this.options;
     const { table } = this.current!;
-    const row = (this.lastRow = this.heldRow!);
+    const row = this.heldRow!;
+    this.lastRow = row;
     if (this.source?.snapshot !== marker) {
       this.source = selection.source.of(table.definition, snapshotProvenance(position, marker));
     }

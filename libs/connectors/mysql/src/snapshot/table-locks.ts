@@ -16,7 +16,10 @@ import { quoteTable } from "../server/sql";
 export interface TableLocks {
   /** Whether the transaction has been ended for the sake of another session. */
   readonly hasGivenWay: boolean;
-  /** The transaction lasts until `release` if the table cannot be continued in another one. */
+  /**
+   * Notes that the transaction has locked a table. If another transaction could not continue the table, this one does not give
+   * way before `release`.
+   */
   noteLocked(id: TableId, options: { readonly canContinue: boolean }): void;
   /** Call it when the connection has no statement running. */
   release(): Promise<void>;
@@ -54,7 +57,10 @@ export async function lockTable(connection: Connection, id: TableId): Promise<vo
   await connection.query(`SELECT 1 FROM ${quoteTable(id)} LIMIT 0`);
 }
 
-/** It has a connection and a timer of its own, so it also works while the task is paused or waits for Kafka. */
+/**
+ * Ends the transaction when another session waits for one of its tables. It has its own connection and timer, so it also works
+ * while the task is paused or waits for Kafka.
+ */
 class WatchedLocks implements TableLocks {
   hasGivenWay = false;
   private mayGiveWay = true;

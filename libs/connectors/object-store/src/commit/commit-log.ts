@@ -1,3 +1,5 @@
+// A commit record is a small JSON document in the store, not a Kafka record. It states how far one topic partition has been
+// written. partition-writer.ts describes the protocol.
 import { randomUUID } from "node:crypto";
 import { ConfigError } from "@moldau/connect";
 import type { FileStore } from "../stores/file-store";
@@ -22,7 +24,10 @@ export interface Commit {
 
 interface Document extends Commit {
   readonly version: 1;
-  /** With `sequence`, it makes each document differ from all others, because a store's version can be a hash. */
+  /**
+   * A random ID of the writing task. With `sequence`, it makes each document differ from all others, because a store's version
+   * can be a hash.
+   */
   readonly writer: string;
   readonly sequence: number;
 }

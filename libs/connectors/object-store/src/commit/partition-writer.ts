@@ -20,7 +20,7 @@ import { checkRepeated, reviewRepetition, rewoundKey, type Surroundings } from "
 import type { Rotation, Span } from "./rotation";
 
 const FILES_IN_FLIGHT_MAX = 4;
-/** A commit, and its recovery, must end before the worker takes the task for hung. */
+/** The limit keeps a commit, and its recovery, short enough that the worker does not consider the task hung. */
 const OPEN_FILES_MAX = 5000;
 /** A record is compared with this many open files of its folder. */
 const SCHEMAS_MAX = 64;
@@ -61,7 +61,7 @@ export class PartitionWriter {
     this.timestampMsMax = recovered.timestampMsMax;
   }
 
-  /** `first` is the first record that the task has received. */
+  /** Creates the writer from the partition's commit record. `first` is the first record that the task has received. */
   static async recover(sink: Sink, first: PartitionOffset): Promise<PartitionWriter> {
     const id = { topic: first.topic, partition: first.partition };
     const commitLog = new CommitLog(sink.store, sink.layout.commitKey(id));
@@ -88,7 +88,7 @@ export class PartitionWriter {
     return this.sealed.length > 0;
   }
 
-  /** Ignores a record that it has already handled. `reject` receives a bad record's error, and may throw it. */
+  /** Buffers a record, unless this writer has already handled it. `reject` receives a bad record's error, and may throw it. */
   add(record: SinkRecord, nowMs: number, reject: (record: SinkRecord, error: Error) => void): void {
     const { offset, timestampMs = -1 } = record;
     if (offset < (this.position ?? 0)) return;
@@ -160,7 +160,8 @@ export class PartitionWriter {
     this.sealIfDue(nowMs);
     if (this.span && rotation.endsBefore(this.span, { timeMs, opensFolder: !this.receivers.has(folder) })) this.seal();
     this.append(record, folder, folder);
-    const span = (this.span ??= rotation.open(nowMs));
+    this.span ??= rotation.open(nowMs);
+    const { span } = this;
     span.recordCount++;
     span.appendedMs = nowMs;
     span.firstTimeMs ??= timeMs;
@@ -191,6 +192,7 @@ export class PartitionWriter {
 /** @throws DataError */
 export function isWritten({ value }: SinkRecord, config: SinkConfig): boolean {
   const behavior = config["behavior.on.null.values"];
-  if (value !== null || behavior !== "fail") return value !== null || behavior === "write";
+  if (value !== null) return true;
+  if (behavior !== "fail") return behavior === "write";
   throw new DataError("The record is a tombstone. Set behavior.on.null.values to ignore or write.");
 }

@@ -21,7 +21,10 @@ export function rewoundKey({ topic, partition }: TopicPartition): string {
   return incidentKeyOf("rewound", { subject: `${topic}-${partition}` });
 }
 
-/** Call this for a task that starts before the end of the commit. @throws ConfigError */
+/**
+ * Checks and reports the offsets that will be skipped. Call it for a task that starts before the end of the commit.
+ * @throws ConfigError
+ */
 export async function reviewRepetition(sink: Surroundings, commit: Commit, first: PartitionOffset): Promise<void> {
   const { topic, partition, offset } = first;
   const { nextOffset, last, pending } = commit;
@@ -36,7 +39,10 @@ export async function reviewRepetition(sink: Surroundings, commit: Commit, first
   reportIncident(sink.log, incident("rewound", { subject: `${topic}-${partition}`, skipped: message, advice: repair }));
 }
 
-/** Call this for each record before the end of the commit. @throws ConfigError */
+/**
+ * Checks by its timestamp that a skipped record is one that was written. Call it for each record before the end of the commit.
+ * @throws ConfigError
+ */
 export function checkRepeated(sink: Surroundings, commit: Commit, record: SinkRecord): void {
   const { originalTopic: topic, partition, offset, timestampMs = -1 } = record;
   const isOtherLast = offset === commit.nextOffset - 1 && commit.last && timestampMs !== commit.last.timestampMs;

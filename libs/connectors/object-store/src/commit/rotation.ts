@@ -1,4 +1,4 @@
-// When the open files of a topic partition are complete. The memory budget is the task's concern.
+// Decides when the open files of a topic partition are complete. The memory budget is handled in sink-task.ts.
 import { DAY_MS, type Zone } from "@moldau/rows";
 import type { SinkConfig } from "../config";
 

@@ -3,7 +3,7 @@ import { isConnectType, type Schema, Schemas } from "@moldau/connect";
 import type { Conversion, TypeRule } from "@moldau/connectors-kit";
 import { AVRO_LOGICAL_TYPE, DAY_NANOS, exactUnits, logicalText, type LogicalType, ValueError } from "@moldau/rows";
 
-/** The most that DuckDB, Spark and Trino read as a decimal. */
+/** The highest precision that DuckDB, Spark and Trino read as a decimal. */
 export const DECIMAL_PRECISION = 38;
 const AVRO_DEFAULT_PRECISION = 64;
 export const UNITS = { 3: "MILLIS", 6: "MICROS", 9: "NANOS" } as const;

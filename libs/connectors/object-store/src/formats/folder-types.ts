@@ -1,5 +1,5 @@
 // A query fails, or misreads a column, if the files of a table disagree on its type. Logical types are therefore converted only
-// for a topic whose folder began that way, which a marker in the store records.
+// for a topic whose folder began that way, which is recorded by a marker file in the store (TOPIC.types).
 import { BoundedMap } from "@moldau/base";
 import type { SinkRecord } from "@moldau/connect";
 import type { Layout } from "../layout/layout";

@@ -88,7 +88,7 @@ class RowGroups implements FileWriter<Row> {
     const { rows, mapping } = this;
     const file = (this.file ??= this.create());
     const columnData = mapping.columnNames.map((name, index) => ({ name, data: rows.map((row) => row[index]) }));
-    // It returns a promise only for a writer that does I/O.
+    // `write` returns a promise only for a writer that does I/O, and this one writes to memory.
     void file.write({ columnData, rowGroupSize: rows.length });
     this.rows = [];
     this.rowBytes = 0;

@@ -79,7 +79,10 @@ export class Layout {
     return `${this.commitFolder}${portableName(topic)}/`;
   }
 
-  /** It describes the topic's folder, so it outlasts the connector's offsets. */
+  /**
+   * Returns the key of the topic's marker file (see folder-types.ts). That file describes the folder, so it outlasts the
+   * connector's offsets.
+   */
   typesKey(topic: string): string {
     return joined(this.root, STATE_FOLDER, `${portableName(topic)}.types`);
   }

@@ -6,7 +6,7 @@ import type { ConnectorHttp, HttpResponse } from "@moldau/connectors-kit";
 export interface Operation {
   readonly method: "GET" | "PUT" | "DELETE";
   readonly op: string;
-  /** Absolute. */
+  /** The absolute path in HDFS. */
   readonly path: string;
   readonly parameters?: Readonly<Record<string, string>>;
   readonly body?: Uint8Array;
@@ -20,7 +20,10 @@ export interface Outcome {
   readonly exception?: string;
 }
 
-/** HDFS reports most conditions with status 403, also those that pass, such as safe mode or a full disk. */
+/**
+ * HDFS reports most conditions with status 403, including temporary ones such as safe mode or a full disk. Only these
+ * exceptions are permanent.
+ */
 const PERMANENT = [
   "AccessControlException",
   "AuthorizationException",

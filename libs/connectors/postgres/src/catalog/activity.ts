@@ -25,7 +25,10 @@ export async function isLocked(connection: Connection, { namespace, name }: Tabl
   return rows.length > 0;
 }
 
-/** A dump contains the publication and its tables, and its restore fails if the capture has recreated either. */
+/**
+ * Whether a dump is being restored. A dump contains the publication and its tables, and its restore fails if the capture has
+ * recreated either.
+ */
 export async function isRestoring(connection: Connection, { includesScripts = false } = {}): Promise<boolean> {
   const sessions = await connection.query(
     `SELECT FROM pg_stat_activity WHERE datname = current_database() AND (application_name = 'pg_restore'

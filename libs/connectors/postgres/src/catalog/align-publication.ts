@@ -10,7 +10,10 @@ import { type ListedTable, listTables } from "./tables";
 import { chooseIdentities } from "./unique-identities";
 
 const DENIED = "42501";
-/** Another session has created the publication, added or removed the table, dropped it, or made it unlogged. */
+/**
+ * The SQLSTATEs which mean that another session has created the publication, added or removed the table, dropped it, or made it
+ * unlogged.
+ */
 const OVERTAKEN = ["42710", "23505", "42704", "42P01", "3F000", "22023"];
 
 /** `first-start` precedes the snapshot of all tables. */
@@ -40,7 +43,7 @@ export async function alignPublication(
   for (const oid of identities.waitingOids) waitingOids.add(oid);
   if (identities.hasChanged) all = await listTables(connection, config);
   if (existing === undefined) {
-    // A capture that has run before goes on without tables.
+    // A capture that has run before can continue with a publication that has no tables.
     const whole =
       config.capture && occasion === "restart" ? creation(scope) : publicationStatement(scope, undefined, all)!;
     if ((await attempt(connection, creation(scope))) === "denied") throw publicationDenied(whole);

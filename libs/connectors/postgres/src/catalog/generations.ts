@@ -11,8 +11,8 @@ export interface Generation {
 }
 
 /**
- * Only the expressions that use nothing but built-in functions and types. Any other would run a table owner's code with the
- * connector's permissions, and need not give the stored value. A partition can have its own expression since PostgreSQL 16.
+ * Returns only the expressions that use nothing but built-in functions and types. Any other would run a table owner's code with
+ * the connector's permissions, and need not give the stored value. A partition can have its own expression since PostgreSQL 16.
  * Before version 15, the dependencies belong to the column instead of its default.
  */
 export function describeGenerations(connection: Connection, oid: number): Promise<Generation[]> {

@@ -24,9 +24,10 @@ export class IdentityWatch {
   private pauseMs = PAUSE_MS_MIN;
   private timer: NodeJS.Timeout | undefined;
   private isDue = false;
+  /** The OIDs of the tables whose updates the server would reject, as of the last look. Undefined if there are none. */
   private rejecting: string | undefined;
 
-  /** `wake` makes the stream return, even if the server is idle. */
+  /** `wake` makes the stream's wait return, even if the server is idle. */
   constructor(
     private readonly scope: TableScope,
     private readonly ports: { open(): Promise<Connection>; wake(): void },
@@ -63,7 +64,10 @@ export class IdentityWatch {
   }
 }
 
-/** What it cannot remove stays an incident, and the next review tries again. */
+/**
+ * Removes the tables whose updates the server would reject from the publication. A table that cannot be removed remains an
+ * incident, and the next review tries again.
+ */
 export async function withdrawRejecting(
   { config }: TableScope,
   connection: Connection,
@@ -71,7 +75,7 @@ export async function withdrawRejecting(
 ): Promise<void> {
   const managesTables = config.capture && config["publication.autocreate.mode"] === "filtered";
   if (!managesTables || publication === undefined || !isOwnPublication(config, publication)) return;
-  // A table would return without its column list and its row filter.
+  // A restricted table is not removed, because it would later be added again without its column list and its row filter.
   const isRemovable = (oid: number) =>
     publication.memberOids.includes(oid) && !publication.restrictedOids.includes(oid);
   for (const table of all.filter(({ oid, rejection }) => rejection && isRemovable(oid))) {
@@ -84,7 +88,10 @@ export async function withdrawRejecting(
   }
 }
 
-/** `omitted` are the captured tables that the publication lacks. Those without any event have no copies that could be outdated. */
+/**
+ * Reports the withdrawn tables. `omitted` lists the captured tables that the publication lacks. Tables without any event have
+ * no copies that could be outdated.
+ */
 export function reportWithdrawn(
   { config, capture, context: { log, state } }: TableScope,
   omitted: readonly ListedTable[],

@@ -42,7 +42,10 @@ export async function reviewPublication(
   return report(scope, connection, alignment, occasion);
 }
 
-/** The server has sent nothing of these tables so far. */
+/**
+ * Requests a snapshot of each table that has just joined the publication, because the server has not sent its earlier changes.
+ * It only warns if the configuration allows no snapshot.
+ */
 export function readAddedTables(
   { config, capture, context }: TableScope,
   tables: readonly TableId[],
@@ -94,7 +97,8 @@ async function report(
   const settled = new Set(occasion === "first-start" ? streamed : added);
   const review = () =>
     reviewStorage(scope, connection, { all, streamed, settled, publishesAllTables: publication.hasAllTables });
-  // The first review is the baseline for all others. A later one that meets a lock is made up for by the next.
+  // The first review is the baseline for all others, so it waits for locks. A later review is skipped, and the next one catches
+  // up.
   await (occasion === "first-start" ? review() : connection.unlessLocked(review));
   return added;
 }
@@ -151,7 +155,7 @@ function rejectedUpdates(publication: Publication, all: readonly ListedTable[]):
   }));
 }
 
-/** Only the application sees its statements fail, and a table can lose its key after it was published. */
+/** Opens or resolves the incident for rejected updates. Otherwise only the application would see its statements fail. */
 function reportRejectedUpdates(
   { context: { log, state } }: TableScope,
   rejected: ReturnType<typeof rejectedUpdates>,
@@ -194,7 +198,7 @@ export function unmatchedPatterns(
   return capture.unmatchedPatterns(describe, ["pg_catalog", "information_schema"]);
 }
 
-/** What a user would otherwise notice only through missing events or failing statements. */
+/** Returns warnings about problems that a user would otherwise notice only through missing events or failing statements. */
 export function publicationWarnings(
   scope: TableScope,
   publication: Publication,

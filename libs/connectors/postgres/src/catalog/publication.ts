@@ -12,7 +12,7 @@ export interface Publication {
   /** Whether changes of partitions are reported as changes of the partitioned table. */
   readonly isViaRoot: boolean;
   readonly tableOids: readonly number[];
-  /** The tables that it names. A partitioned table stands for its partitions, also for future ones. */
+  /** The tables that the publication names. A partitioned table stands for its partitions, including future ones. */
   readonly memberOids: readonly number[];
   /** The members with a column list or a row filter. */
   readonly restrictedOids: readonly number[];
@@ -63,7 +63,7 @@ export async function findPublication(
   return publication;
 }
 
-/** Whether no reader of another slot can be expected to use it. */
+/** Whether only this connector can be expected to use the publication. */
 export function isOwnPublication(config: PostgresConfig, { mayBeShared }: Publication): boolean {
   return config["publication.name"] === config["slot.name"] || !mayBeShared;
 }
@@ -88,7 +88,10 @@ export function capturedTables(
   return reportedTables(all, publication, config).filter((table) => capture.captures(table));
 }
 
-/** Publishing a table without a usable replica identity would make the application's updates fail. */
+/**
+ * Whether `skip.tables.without.key` leaves the table out. Publishing a table without a usable replica identity would make the
+ * application's updates fail.
+ */
 export function isSkipped(config: PostgresConfig, publication: Publication | undefined, table: ListedTable): boolean {
   if (!config["skip.tables.without.key"]) return false;
   if (!table.hasReplicaIdentity) return true;
@@ -98,7 +101,10 @@ export function isSkipped(config: PostgresConfig, publication: Publication | und
   return table.rejection !== undefined && choosesTables && !publication?.tableOids.includes(table.oid);
 }
 
-/** What a filtered publication names. A partitioned table replaces its partitions if all of them are captured. */
+/**
+ * Returns the tables that a filtered publication should name. A partitioned table replaces its partitions if all of them are
+ * captured.
+ */
 function wantedMembers(
   scope: TableScope,
   existing: Publication | undefined,

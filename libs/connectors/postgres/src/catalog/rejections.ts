@@ -8,7 +8,7 @@ export interface Rejection {
   readonly table: TableId;
 }
 
-/** `subject` follows "has" or "have". */
+/** The texts for each cause. In a message, `subject` follows "has" or "have". */
 export const REJECTIONS = {
   "no-key": { subject: "no primary key", remedy: "Add a primary key, or run `ALTER TABLE … REPLICA IDENTITY FULL`." },
   "unusable-key": {

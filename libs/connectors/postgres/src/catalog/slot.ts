@@ -60,13 +60,13 @@ export async function slotConflict(connection: Connection, config: PostgresConfi
   );
 }
 
-/** It waits until the transactions that are writing have ended. */
+/** Creates the slot. The server first waits until the transactions that are writing have ended. */
 export function createSlot(replication: Connection, config: PostgresConfig): Promise<ExportedSnapshot> {
   const options = config["slot.failover"] ? "(SNAPSHOT 'export', FAILOVER)" : "EXPORT_SNAPSHOT";
   return create(replication, `${identifier(config["slot.name"])} LOGICAL pgoutput ${options}`);
 }
 
-/** Only a new slot relates a snapshot to an exact position. The server drops this one with the connection. */
+/** Creates a slot that ends with the connection. It is needed because only a new slot ties a snapshot to an exact position. */
 export function createTemporarySlot(replication: Connection): Promise<ExportedSnapshot> {
   return create(replication, `moldau_${randomBytes(8).toString("hex")} TEMPORARY LOGICAL pgoutput EXPORT_SNAPSHOT`);
 }

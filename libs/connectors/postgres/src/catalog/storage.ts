@@ -47,7 +47,10 @@ export interface Arrival {
 /** No statement alters the system column `ctid`, so its row in pg_attribute dates from the table's creation. */
 const WITH_CREATION = "pg_class c JOIN pg_attribute creation ON creation.attrelid = c.oid AND creation.attnum = -1";
 
-/** It takes no locks, unlike pg_partition_tree, so a migration that is running does not hold up the stream. */
+/**
+ * Describes the storage of the tables. Unlike pg_partition_tree, the query takes no locks, so a running migration does not
+ * delay the stream.
+ */
 export function describeStorage(
   connection: Connection,
   oids: readonly number[],

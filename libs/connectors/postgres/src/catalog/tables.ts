@@ -16,7 +16,7 @@ export interface ListedTable extends TableId {
   readonly isReadable: boolean;
   readonly isOwned: boolean;
   readonly hasReplicaIdentity: boolean;
-  /** It has a primary key, or an index as its replica identity, without generated columns. */
+  /** The table has a primary key or a replica identity index that contains no generated column. */
   readonly hasPlainKey: boolean;
   /** Why the server rejects UPDATE and DELETE on the table while the connector's publication includes it. */
   readonly rejection: Rejection | undefined;
@@ -51,7 +51,7 @@ export interface TableDefinition {
   readonly location: (TableId & { readonly isPartitioned: boolean; readonly fileNumber: number }) | undefined;
   readonly columns: readonly CatalogColumn[];
   readonly unpublished: readonly CatalogColumn[];
-  /** The generated ones among `columns` that the stream lacks. Only a capture has any. */
+  /** The generated columns among `columns` that the stream lacks. Only a capture has any. */
   readonly unsent: readonly CatalogColumn[];
   /** An SQL condition. */
   readonly rowFilter: string | null;
@@ -135,7 +135,10 @@ export async function listTables(connection: Connection, config: PostgresConfig)
   return rows.map(({ cause: _, ...table }) => ({ ...table, rejection: rejections.get(table.oid) }));
 }
 
-/** A table that has been dropped has no columns. Only a row filter needs its lock, because a default names no column. */
+/**
+ * Describes a table. A dropped table has no columns. Only reading the row filter locks the table, because a default names no
+ * column.
+ */
 export async function describeTable(
   scope: TableScope,
   connection: Connection,

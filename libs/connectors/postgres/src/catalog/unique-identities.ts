@@ -42,7 +42,10 @@ export async function usableIndexes(
   return new Map(indexes.map(({ oid, name }) => [tables.find((table) => table.oid === oid)!, name]));
 }
 
-/** A table that gets a primary key later returns to the default, because its deletes would lack that key. */
+/**
+ * Sets the replica identities. A table that has since received a primary key returns to DEFAULT, because its deletes would lack
+ * that key.
+ */
 export async function chooseIdentities(
   scope: TableScope,
   connection: Connection,

@@ -17,7 +17,7 @@ const CONNECT_TIMEOUT_MS = 15_000;
 const LOCK_TIMEOUT_MS = 100;
 const LOCK_PAUSE_MS = 400;
 
-/** They override the settings of the role and the database, on which the text of values would otherwise depend. */
+/** These settings override the settings of the role and the database, on which the text of values would otherwise depend. */
 const SESSION_SETTINGS = [
   "DateStyle=ISO",
   "IntervalStyle=iso_8601",
@@ -106,7 +106,10 @@ export class Connection {
     this.client.on("error", () => (this.isOpen = false));
   }
 
-  /** Outside a transaction, it is repeated until it gets its locks. A replication connection takes no parameters. */
+  /**
+   * Runs a statement. Outside a transaction, it is repeated until it gets its locks. A replication connection takes no
+   * parameters.
+   */
   async query<Row>(sql: string, parameters?: unknown[]): Promise<Row[]> {
     return (await this.repeating(sql, () => this.client.query(sql, parameters))).rows as Row[];
   }
@@ -137,7 +140,7 @@ export class Connection {
     }
   }
 
-  /** It does not wait for the server, which may be unreachable. */
+  /** Closes the connection without waiting for the server, which may be unreachable. */
   async close(): Promise<void> {
     offAbort(this.context.signal, this.abort);
     const ended = this.client.end();

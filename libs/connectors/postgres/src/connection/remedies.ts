@@ -63,7 +63,9 @@ export function taskError(cause: unknown, config: PostgresConfig): unknown {
 
 class MissingPublicationError extends ConfigError {}
 
-/** The slot has a change from a time without the publication, which it can never decode. */
+/**
+ * Whether the slot has a change from a time at which the publication did not exist. The server can never decode such a change.
+ */
 export function isPublicationLost(error: unknown, config: PostgresConfig): boolean {
   if (error instanceof MissingPublicationError) return true;
   return codeOf(error) === "42704" && (error as Error).message.includes(config["publication.name"]);

@@ -10,7 +10,10 @@ type TaskContext = SourceContext<PostgresConfig>;
 const CHECK_MS = 3000;
 const CANNOT_CONNECT_NOW = "57P03";
 
-/** While the worker takes no records, it tests whether the server is shutting down, and then ends all connections of `read`. */
+/**
+ * Runs `read`. While the worker takes no records, a timer tests whether the server is shutting down, and if so ends the
+ * connections of `read`.
+ */
 export async function* yieldingToShutdown(
   context: TaskContext,
   read: (context: TaskContext) => AsyncGenerator<SourceItem[]>,

@@ -38,7 +38,7 @@ export interface MappedColumn {
 const SERIAL_NAMES = new Map(Object.entries({ int2: "smallserial", int4: "serial", int8: "bigserial" }));
 
 export class CapturedTable {
-  /** It is replaced when a column becomes optional, so read it after converting the rows of a change. */
+  /** This field is replaced when a column becomes optional, so read it after converting the rows of a change. */
   events: TableEvents;
   /** The positions in a tuple of the columns of record keys, and of all columns that records contain. */
   readonly keyIndexes: readonly number[];
@@ -65,7 +65,7 @@ export class CapturedTable {
   }
 
   /**
-   * With `isKeyOnly`, null stands for a column outside the replica identity.
+   * Converts a tuple. With `isKeyOnly`, null stands for a column outside the replica identity.
    * @throws DataError
    */
   row(tuple: Tuple, isKeyOnly = false): Row {

@@ -22,7 +22,10 @@ interface KnownTable {
 
 const DROPPED_MAX = 100;
 
-/** Call it before the first record of each version. With `isReadAgain`, all rows follow, so there is nothing to report. */
+/**
+ * Compares a version of a table with the previous one. Call it before the version's first record. With `isReadAgain`, all rows
+ * follow, so there is nothing to report.
+ */
 export function noteVersion(
   { context, capture, config }: TableScope,
   captured: CapturedTable,
@@ -103,7 +106,10 @@ function changeOfIdentity({ known, now }: Record<"known" | "now", KnownTable>): 
   return { cause: `The key of ${now.name} has changed from (${known.key}) to (${now.key})`, reach: "removed" };
 }
 
-/** Django drops the default of a new column at once, so only the catalog shows that all rows have received a value. */
+/**
+ * Whether the only change is new columns with an initial value. Django drops the default of a new column at once, so only the
+ * catalog shows that all rows have received a value.
+ */
 function hasOnlyNewColumns(captured: CapturedTable, { known, now }: Record<"known" | "now", KnownTable>): boolean {
   const count = known.columns.length;
   return (

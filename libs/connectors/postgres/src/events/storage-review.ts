@@ -142,7 +142,7 @@ export interface Comparison {
   readonly now: StoredTable;
   /** Undefined if the table was not streamed at the previous review. */
   readonly known: KnownStorage | undefined;
-  /** Its new parts that have rows. */
+  /** The new parts that have rows. A part is the table itself, or one of its partitions. */
   readonly filled: readonly Arrival[];
   /** The names of the partitions that have had changes although the previous review lacked them, by OID. */
   readonly changedParts: Readonly<Record<string, string>>;
@@ -155,7 +155,10 @@ export function replacement(name: string): Suspicion {
   return { cause: `${name} was replaced by another table`, reach: "removed" };
 }
 
-/** A wider type changes values only through a rewrite, which is noticed by itself. A capture does not rely on that. */
+/**
+ * Returns the suspicion for a change of type. A wider type changes values only through a rewrite, which is detected separately,
+ * so only a capture suspects a widening.
+ */
 export function retyping(
   subject: string,
   { from, to, capture }: Record<"from" | "to", string> & { capture: boolean },
@@ -241,7 +244,7 @@ function causeOfRewrite(comparison: Comparison): string | undefined {
   return `${name} was rewritten and its ${subject} altered, which may have changed its values`;
 }
 
-/** The first file of a table has the table's OID as its number. */
+/** Returns the OID of a part whose file has changed. The first file of a table has the table's OID as its number. */
 function rewrittenPart({ now, known, filled }: Comparison): string | undefined {
   if (known === undefined && filled.length === 0) return undefined;
   return Object.keys(now.parts).find((oid) => now.parts[oid]![1] !== (known?.parts[oid]?.[1] ?? Number(oid)));

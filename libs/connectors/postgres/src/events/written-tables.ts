@@ -29,7 +29,10 @@ export function forgetWritten({ context }: TableScope, oid: number): void {
   context.state?.set(entryOf(oid), null);
 }
 
-/** Reports each difference once. With `isSettled`, the rows will be read anyway. */
+/**
+ * Compares the columns of the table's latest row with the catalog, and reports each difference once. With `isSettled`, the rows
+ * will be read anyway.
+ */
 export async function reviewWritten(
   scope: TableScope,
   connection: Connection,

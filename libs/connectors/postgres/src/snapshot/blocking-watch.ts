@@ -6,7 +6,7 @@ import type { TaskScope } from "../events/task-scope";
 
 const CHECK_MS = 150;
 
-/** It has a connection and a timer of its own, so it also works while the task is paused or waits for Kafka. */
+/** The watch has its own connection and timer, so it also works while the task is paused or waits for Kafka. */
 export class BlockingWatch {
   static async start({ context }: TaskScope, watched: Connection): Promise<BlockingWatch> {
     const [session] = await watched.query<{ pid: number }>("SELECT pg_backend_pid() AS pid");
@@ -19,7 +19,7 @@ export class BlockingWatch {
     return watch;
   }
 
-  /** Whether it has ended the watched session for the sake of another. */
+  /** Whether the watch has ended the snapshot's session because another session was waiting for it. */
   hasGivenWay = false;
   private readonly stopping = new AbortController();
 

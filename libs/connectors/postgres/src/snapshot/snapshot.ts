@@ -149,14 +149,20 @@ export class Snapshot {
     }
   }
 
-  /** Call it for an error of the transaction. It throws that unless the watch has ended the transaction. */
+  /**
+   * Handles an error of the transaction. If the watch has ended the transaction, the remaining rows are left to incremental
+   * snapshots. Otherwise the error is thrown.
+   */
   private async giveWay(error: unknown): Promise<void> {
     if (!this.watch?.hasGivenWay) throw error;
     this.scope.context.log.info("A migration waits for the snapshot, so the remaining rows are read incrementally.");
     await this.postpone([...this.unread.values()].map(({ table }) => table));
   }
 
-  /** @throws if a table cannot be read in parts, so that the next task continues the snapshot */
+  /**
+   * Leaves the tables to incremental snapshots. It throws if a table cannot be read in parts, so that the next task continues
+   * the snapshot.
+   */
   private async postpone(tables: readonly ListedTable[]): Promise<void> {
     if (tables.length === 0) return;
     const { scope } = this;
@@ -240,7 +246,8 @@ export class Snapshot {
       let last: Tuple | undefined;
       for (const tuple of tuples) {
         if (held) {
-          append(out, (last = held), source);
+          last = held;
+          append(out, held, source);
           source = middle;
         }
         held = tuple;

@@ -79,7 +79,7 @@ export class TableChunks implements ChunkSource<Lsn> {
     if (!(await this.side.untilVisible())) return undefined;
     const connection = await this.side.open();
     try {
-      // The SELECT locks the table, so that its definition stays.
+      // The SELECT locks the table, so that its definition cannot change.
       await connection.query(
         `BEGIN ISOLATION LEVEL READ COMMITTED READ ONLY; SELECT FROM ${tableIdentifier(request.table)} LIMIT 0`,
       );

@@ -15,7 +15,7 @@ type Transaction = Provenance & { readonly txId: number };
 
 const NO_TABLE = { namespace: "", name: "" };
 
-/** What an event can lack, and why. */
+/** The ends of the warnings about incomplete events: what an event lacks, and why. */
 const GAPS = {
   large:
     "a large value that an update did not change. If every event must be complete, set the table's REPLICA IDENTITY to FULL.",
@@ -135,7 +135,8 @@ export class ChangeTranslator {
   }
 
   /**
-   * A capture finds the deleted row by a comparison. Such deletes occur until a table with a new primary key has its identity.
+   * Handles a delete that lacks a key column. A capture finds the deleted row by a comparison. Such deletes occur until a table
+   * with a new primary key has its identity.
    * @throws DataError in other connectors
    */
   private noteUnknownDelete({ table }: CapturedTable, column: string): void {
@@ -208,7 +209,10 @@ function withRecordKey({ keyIndexes }: CapturedTable, { before, after, isKeyOnly
   return before!.map((text, index) => text ?? (keyIndexes.includes(index) ? after[index] : null));
 }
 
-/** A required column that the replica identity lacks would get an invented value, which can be the key of another row. */
+/**
+ * Returns the name of a required key column that the replica identity lacks. That column would get an invented value, which can
+ * be the key of another row.
+ */
 function lackingKeyOf({ table, keyIndexes }: CapturedTable, { before, isKeyOnly }: RowChange): string | undefined {
   const missing = keyIndexes.find((index) => isKeyOnly && before![index] === null && table.columns[index]!.isRequired);
   return missing === undefined ? undefined : table.columns[missing]!.name;

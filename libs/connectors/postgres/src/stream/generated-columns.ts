@@ -13,7 +13,7 @@ interface Formula {
   /** The positions in a tuple of the result and of the inputs. */
   readonly index: number;
   readonly inputs: readonly number[];
-  /** Its parameters are the numbers of the rows, and the texts of each input. */
+  /** The statement that computes the column. Its parameters are the numbers of the rows, and the texts of each input. */
   readonly select: string;
 }
 
@@ -22,9 +22,9 @@ const NOT_COMPUTABLE = /^(0A|22|3F|42|54)/;
 
 /** The generated columns of one version of a table. */
 export class GeneratedColumns {
-  /** With the generated columns in their places, so that the events have the schema of a snapshot. */
+  /** The server's relation with the generated columns inserted, so that the events have the schema of a snapshot. */
   readonly relation: Relation;
-  /** For each column, its position in the server's tuples, or -1. */
+  /** For each column, its position in the server's tuples, or -1 if the server does not send it. */
   private readonly origins: readonly number[];
   private readonly formulas: readonly Formula[];
 
@@ -49,7 +49,7 @@ export class GeneratedColumns {
     });
   }
 
-  /** The generated values of the result are unavailable until `compute` has set them. */
+  /** Inserts the generated columns into the change's tuples. Their values are unavailable until `compute` has set them. */
   widen(change: RowChange): RowChange {
     const { before, after, isKeyOnly } = change;
     const widened = (tuple: Tuple, missing: null | undefined): Tuple =>
@@ -85,7 +85,10 @@ export class GeneratedColumns {
   }
 }
 
-/** An input is missing if it is a large value that an update did not change. */
+/**
+ * Whether the tuple lacks the formula's result and has all inputs. An input is missing if it is a large value that an update
+ * did not change.
+ */
 function applies({ index, inputs }: Formula, tuple: Tuple): boolean {
   return tuple[index] === undefined && inputs.every((each) => tuple[each] !== undefined);
 }

@@ -13,7 +13,7 @@ export class LockedTables {
     return performance.now() < (this.dueMs.get(oid) ?? 0);
   }
 
-  /** Undefined if the table is locked. */
+  /** Runs `work`, or returns undefined if the table is locked. */
   async attempt<T>(connection: Connection, oid: number, work: () => Promise<T>): Promise<T | undefined> {
     if (this.isResting(oid)) return undefined;
     for (let attempts = this.dueMs.delete(oid) ? 1 : FIRST_ATTEMPTS; attempts > 0; attempts--) {

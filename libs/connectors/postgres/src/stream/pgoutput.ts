@@ -22,7 +22,7 @@ export interface RowChange {
   /** Counts the changes with this LSN, from 1. */
   readonly ordinal: number;
   readonly relation: Relation;
-  /** An update has it only if the replica identity is FULL, or if the identity's columns changed or are large. */
+  /** The old row. An update has one only if the replica identity is FULL, or if the identity's columns changed or are large. */
   readonly before: Tuple | undefined;
   /** Whether `before` has only the columns of the replica identity. */
   readonly isKeyOnly: boolean;

@@ -12,6 +12,8 @@ import { EPOCH_MICROS, PgoutputDecoder, type WalMessage } from "./pgoutput";
 const XLOG_DATA = 0x77;
 const XLOG_HEADER_BYTES = 25;
 const KEEPALIVE = 0x6b;
+/** The byte of a keepalive that is 1 if the server requests a reply. */
+const REPLY_REQUESTED_AT = 17;
 
 /** Each status update requests a response. A server that is busy decoding responds within `wal_sender_timeout`. */
 const SILENCE_MS_MAX = 180_000;
@@ -103,7 +105,7 @@ export class ReplicationStream {
     this.receivedLsn = lsn;
     // A server that is shutting down waits until the flush position reaches its own. Without a flush position, it
     // compares the write position instead (WalSndDone), so it need not wait for the next commit of offsets.
-    if (message[17] === 1) this.sendStatus(0);
+    if (message[REPLY_REQUESTED_AT] === 1) this.sendStatus(0);
     return { kind: "KEEPALIVE", lsn };
   }
 

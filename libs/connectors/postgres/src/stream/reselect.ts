@@ -10,7 +10,7 @@ import type { TableScope } from "../events/task-scope";
 import type { RowChange } from "./pgoutput";
 import { currentColumns } from "./relation-table";
 
-/** Each row can have megabytes. */
+/** The most rows that are read at once. The limit is low because a row can have megabytes. */
 export const LOOKUPS_MAX = 32;
 
 export function needsLookup(scope: TableScope, table: CapturedTable, change: RowChange): boolean {
@@ -26,7 +26,10 @@ function lacksValues({ config }: TableScope, table: CapturedTable, { after }: Ro
   );
 }
 
-/** In `SET id = id + 1`, a row takes a key before another gives it up. The delete event would then erase the wrong row. */
+/**
+ * Whether the change gives up a deferrable key. In `SET id = id + 1`, a row takes a key before another gives it up. The delete
+ * event would then erase the wrong row.
+ */
 export function vacatesDeferrableKey({ table, keyIndexes }: CapturedTable, { before, after }: RowChange): boolean {
   return (
     table.current.isKeyDeferrable &&

@@ -39,6 +39,8 @@ const REVIEW_INTERVALS = 3;
 export async function* streamChanges(scope: StreamScope, options: StreamOptions): AsyncGenerator<SourceItem[]> {
   const { context, config, capture, side, snapshots } = scope;
   const { from, untilLsn = Infinity } = options;
+  // A catch-up stream ends at the position of a snapshot. Any other stream runs until the task stops.
+  const isCatchUp = untilLsn < Infinity;
   const tables = new StreamTables(scope, side);
   const translator = new ChangeTranslator(scope, from, (relation) => tables.of(relation));
   const filter = async (messages: WalMessage[]) => options.filter?.(messages) ?? messages;
@@ -49,7 +51,7 @@ export async function* streamChanges(scope: StreamScope, options: StreamOptions)
   if (stored) stream.confirm(Math.min(parseOffset(stored).lsn, from.lsn));
   context.onCommitted((offset) => stream.confirm(offset.lsn_commit as Lsn));
 
-  if (untilLsn === Infinity) capture.states.publish();
+  if (!isCatchUp) capture.states.publish();
   let checkpoint = { lsn: -1, dueMs: 0 };
   let reviewedMs = Date.now();
   // An idle server responds to each status update.
@@ -86,7 +88,7 @@ export async function* streamChanges(scope: StreamScope, options: StreamOptions)
       await snapshots.observe(out);
       if (out.length > 0) yield out;
       if (isComplete) return;
-      if (!sourceOffset || untilLsn < Infinity) continue;
+      if (!sourceOffset || isCatchUp) continue;
       const isUrgent = identities && (await identities.hasChanged(translator.lsn));
       if (isUrgent || Date.now() - reviewedMs >= REVIEW_INTERVALS * config["status.update.interval.ms"]) {
         readAddedTables(scope, await reviewPublication(scope, await side.open(), "review"), snapshots);
@@ -111,7 +113,7 @@ export async function* streamChanges(scope: StreamScope, options: StreamOptions)
   }
 }
 
-/** The message must be outside a transaction. */
+/** Whether the message lies beyond the position at which the stream ends. The message must be outside a transaction. */
 function isBeyond(message: WalMessage, lsn: Lsn): boolean {
   if (message.kind === "BEGIN") return message.commitLsn >= lsn;
   return message.kind === "KEEPALIVE" ? message.lsn >= lsn : message.lsn > lsn;

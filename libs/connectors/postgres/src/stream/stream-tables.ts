@@ -61,7 +61,8 @@ export class StreamTables {
         if (table && message.partition) noteChanged(this.scope, message.relation, message.partition);
         const generated = this.generated.get(message.relation);
         if (generated) {
-          const change = (waiting[count - 1] = generated.widen(message));
+          const change = generated.widen(message);
+          waiting[count - 1] = change;
           addTo(widened, generated, change);
           if (change.after && !generated.completes(change.after, table!.usedIndexes)) lookups++;
         } else if (table && needsLookup(this.scope, table, message)) {

@@ -13,7 +13,7 @@ const convert: typeof plain.convert = (text) => {
 export const exactNumeric: Representation<string> & Pick<Column, "asKey"> = {
   schema: { ...plain.schema, parameters: { [KEEPS_SCALE]: "true" } },
   convert,
-  // The database takes 1.5 and 1.50 for one key, so compaction and repairs must do so too.
+  // The database treats 1.5 and 1.50 as the same key, so compaction and repairs must do so too.
   asKey: { schema: plain.schema, map: (value) => value && convert(withoutTrailingZeros(logicalText(logical, value))) },
 };
 

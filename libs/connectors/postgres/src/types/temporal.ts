@@ -19,7 +19,7 @@ type Mode = PostgresConfig["time.precision.mode"];
 
 const MICROS_PER_DAY = 86_400e6;
 
-/** Debezium's values for `infinity` and `-infinity`, which come from the JDBC driver. */
+/** Debezium's values for `infinity` (first) and `-infinity` (second), which come from the JDBC driver. */
 const INFINITIES = {
   days: [2_146_033_979, -2_147_472_691],
   millis: [9_223_372_036_825_200_000n, -9_223_372_036_832_400_000n],

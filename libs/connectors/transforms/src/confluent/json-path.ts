@@ -37,7 +37,10 @@ export function childOf(parent: Value | undefined, step: string | number): Value
   return isStruct(parent) && Object.hasOwn(parent, step) ? parent[step] : undefined;
 }
 
-/** A missing field matters only if no other operand decides the result. */
+/**
+ * Combines operands as OR (`decisive` is true) or AND (false). A missing field, which is undefined, matters only if no other
+ * operand decides the result.
+ */
 function decidedBy(decisive: boolean, results: readonly (boolean | undefined)[]): boolean | undefined {
   if (results.includes(decisive)) return decisive;
   return results.includes(undefined) ? undefined : !decisive;
@@ -164,7 +167,8 @@ class Parser {
   }
 
   private take(pattern: RegExp): RegExpExecArray | null {
-    const match = pattern.exec((this.rest = this.rest.trimStart()));
+    this.rest = this.rest.trimStart();
+    const match = pattern.exec(this.rest);
     this.rest = this.rest.slice(match?.[0].length ?? 0);
     return match;
   }

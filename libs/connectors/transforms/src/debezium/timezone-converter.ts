@@ -28,7 +28,7 @@ function zoned(pattern: string, date: string): Convert {
   };
 }
 
-/** Returns a converter for timestamps without a zone. A timestamp without a zone is taken for a local time of the zone. */
+/** Returns a converter for timestamps without a zone. It reads them as local times of the target zone. */
 function local(unitsPerMs: bigint): Convert {
   return (value, zone) => {
     const units = BigInt(value as number);
@@ -89,7 +89,8 @@ export const timezoneConverter = defineTransform({
       for (const { name: part, schema } of envelope.schema.fields) {
         const given = value[part];
         if ((part !== "before" && part !== "after") || !isStruct(given)) continue;
-        const row = (value[part] = { ...given } as Record<string, Value>);
+        const row = { ...given } as Record<string, Value>;
+        value[part] = row;
         for (const { name, schema: type } of timesOf(schema)) {
           const time = fieldOf(row, name);
           if (time !== null && isSelected(name)) setField(row, name, CONVERSIONS.get(type.name)!(time, zone));

@@ -18,7 +18,7 @@ export interface RowEdit {
 
 export interface CascadeOptions {
   readonly target: Target;
-  /** Their tables have the names that changes have. */
+  /** The foreign keys. They name their tables in the same way as `Change.table`. */
   readonly keys: readonly ForeignKey[];
   readonly waiting: WaitingRows;
   survivors(reference: Reference, parent: string): readonly Row[];
@@ -56,7 +56,10 @@ function pairsOf(row: Row, table: TargetTable): string[] {
   return literalsOf(row, table).map(({ column, literal }) => `${column.quoted} = ${literal}`);
 }
 
-/** Conditions for the rows that the source's collation matches, which the copy's columns need not have. */
+/**
+ * Returns the conditions for the referring rows. They follow the source's collation, which may differ from that of the copy's
+ * columns.
+ */
 function referringTo({ before, after }: RowEdit, table: TargetTable, { caseless }: ForeignKey): string[] {
   const exact = (text: string): string =>
     table.database.dialect === "mysql" ? `CONVERT(${text} USING utf8mb4) COLLATE utf8mb4_bin` : text;
@@ -77,7 +80,10 @@ function referringTo({ before, after }: RowEdit, table: TargetTable, { caseless 
   return [...conditions, `NOT (${edited.join(" AND ")})`];
 }
 
-/** `edit` has only the columns of the foreign key. */
+/**
+ * Applies a foreign key's action to the referring rows, and to their descendants. `edit` has only the columns of the foreign
+ * key.
+ */
 async function editChildren(
   table: TargetTable,
   edit: RowEdit,

@@ -14,7 +14,7 @@ export interface Cascade {
 }
 
 export class ForeignKeys {
-  /** The last change that was written to each table, and the last one whose actions have reached it. */
+  /** By table: the last change that was written to it, and the last change whose actions have reached it. */
   private readonly written = new Map<string, Change>();
   private readonly reached = new Map<string, Change>();
   private readonly reported = new Set<string>();
@@ -78,7 +78,10 @@ export class ForeignKeys {
     reportIncident(this.context.log, incident("unordered-cascade", { subject: table }));
   }
 
-  /** PostgreSQL logs the actions, so only the tables that the sink does not copy need them. */
+  /**
+   * Returns the copy's foreign keys whose actions the sink must repeat. PostgreSQL logs the rows that actions change, so with
+   * that source only the tables that the sink does not copy need them.
+   */
   private async keysOfCopy(target: Target, change: Change): Promise<ForeignKey[]> {
     const all = await target.foreignKeys(change.table);
     if (isFromMysql(change)) return cascadesFrom(change.table, all);

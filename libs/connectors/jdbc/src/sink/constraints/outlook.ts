@@ -1,5 +1,6 @@
-// When a delete repeats, rows of the copy can refer to a later parent with the same key. Their own events would restore them
-// after a cascade, but not the rows that refer to them. The events that follow show which rows those are.
+// Looks ahead in the events to find the rows that a cascade must spare. When a delete is repeated, rows of the copy can refer
+// to a later parent with the same key. Their own events would restore them after the cascade, but would not restore their
+// children.
 import { addTo } from "@moldau/base";
 import { type Change, type FieldValue, rowIdOf } from "../changes";
 

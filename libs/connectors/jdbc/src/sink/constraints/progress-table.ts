@@ -20,7 +20,10 @@ export interface NewChanges {
   onCommitted?(this: void): void;
 }
 
-/** When its offsets are changed, the sink is meant to write records again. Without `partitions`, all are reset. */
+/**
+ * Rewinds the stored progress, because a change of offsets is meant to write records again. Without `partitions`, all are
+ * reset.
+ */
 export async function rewindProgress(
   database: Database,
   owner: Owner,
@@ -54,7 +57,10 @@ function upsertOf(database: Database, { connectorName }: Owner, all: ReadonlyMap
 }
 
 export class ProgressTable {
-  /** A task may start at a tombstone, which does not show where it comes from, so the table must say whether it applies. */
+  /**
+   * Checks whether the table has rows of this connector. The records may not show that progress is kept, because a task may
+   * start at a tombstone, which does not name its source database.
+   */
   static async open(target: Target, owner: Owner): Promise<ProgressTable> {
     const [{ database }, table] = [target, new ProgressTable(target, owner)];
     if ((await database.describe(TABLE)).length === 0) return table;
@@ -68,7 +74,7 @@ export class ProgressTable {
   }
 
   private readonly known = new Map<string, Progress>();
-  /** All partitions, as they were when this task last began one. */
+  /** The stored progress of all partitions. It is loaded again whenever this task meets a new partition. */
   private stored = new Map<string, Progress>();
   private readonly reported = new Set<string>();
   private exists: boolean | undefined;
@@ -83,7 +89,7 @@ export class ProgressTable {
     return this.exists === true;
   }
 
-  /** Call it outside a transaction. */
+  /** Removes the changes that have already been written. Call it outside a transaction. */
   async withoutRepeats(all: readonly Change[]): Promise<NewChanges> {
     const { database } = this.target;
     if (all.length === 0 || !(this.exists ??= await this.create())) return { changes: all };
@@ -119,7 +125,10 @@ export class ProgressTable {
     };
   }
 
-  /** A copy that is filled again from the start of a topic needs every event, however its offsets were reset. */
+  /**
+   * Whether the tables are empty and are being filled from the start. A copy that is filled again from the start of a topic
+   * needs every event, however its offsets were reset.
+   */
   private async wasEmptied(changes: readonly Change[]): Promise<boolean> {
     const { target } = this;
     for (const name of new Set(changes.map(({ table }) => table))) {

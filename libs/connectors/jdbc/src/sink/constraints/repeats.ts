@@ -9,14 +9,14 @@ interface BinlogPlace {
   readonly file: string;
   readonly pos: number;
   readonly gtid: string;
-  /** The latest time of any event so far. It exposes a binlog that was reset. */
+  /** The latest time of any event so far. It reveals a binlog that was reset. */
   readonly timeMs: number;
 }
 
 /** How far one partition has been written. It is stored as JSON. */
 export interface Progress {
   offset: number;
-  /** The latest time at which the source connector made an event. It exposes a topic that was recreated. */
+  /** The latest time at which the source connector created an event. It reveals a topic that was recreated. */
   madeMs: number;
   place?: BinlogPlace;
   /** A digest of the last event of each row that changed at that place. A compressed transaction has only one place. */
@@ -32,18 +32,18 @@ export interface Progress {
 interface Rewind extends Pick<Progress, "offset" | "madeMs"> {
   /** All partitions were moved. */
   readonly isOfAll: boolean;
-  /** The first event since. */
+  /** The first event after the rewind. */
   start?: Pick<Progress, "offset" | "madeMs">;
 }
 
-/** A rows event has at most 8 KiB by default. */
+/** The most rows that are stored for one place in the binlog. A rows event has at most 8 KiB by default. */
 export const ROWS_MAX = 2000;
 
 export function noProgress(): Progress {
   return { offset: -1, madeMs: 0, rows: {} };
 }
 
-/** Advances `progress`, and returns whether the change is new. In doubt, it is. */
+/** Advances `progress`, and returns whether the change is new. In case of doubt, the change counts as new. */
 export function advance(progress: Progress, change: Change): boolean {
   const { event, position } = change;
   if (event === undefined)
@@ -83,7 +83,10 @@ function advanceInBinlog(progress: Progress, change: Change, source: Struct): bo
   return true;
 }
 
-/** Positions go back after a failover, and GTIDs on a parallel replica, so both must agree. */
+/**
+ * Whether `a` is certainly before `b`. Positions can go back after a failover, and GTIDs on a parallel replica, so both must
+ * agree.
+ */
 function precedes(a: BinlogPlace, b: BinlogPlace): boolean {
   if (a.server !== b.server || a.timeMs !== b.timeMs) return false;
   if (a.gtid !== b.gtid && !hasLowerNumber(a.gtid, b.gtid)) return false;

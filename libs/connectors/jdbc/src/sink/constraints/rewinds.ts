@@ -1,6 +1,6 @@
 // After a change of its offsets, the sink writes events again, which restores rows that cascades have deleted or changed since.
 // A repeated cascade corrects them if it refers to them directly. It cannot follow a row in between that is already gone.
-// The whole history has those rows too, so it is safe to repeat.
+// Repeating the whole history is safe, because that also restores the rows in between.
 import type { Change } from "../changes";
 import type { Cascade } from "./foreign-keys";
 import { noProgress, type Progress } from "./repeats";
@@ -25,7 +25,10 @@ export function rewind({ offset, madeMs, reached, rewound }: Progress, { isOfAll
   return { ...noProgress(), reached, rewound: { offset: end.offset, madeMs: end.madeMs, isOfAll } };
 }
 
-/** Call it for each change that is written. `others` is the progress of the other partitions. */
+/**
+ * Whether writing the change again may undo a cascade. Call it for each change that is written. `others` is the progress of the
+ * other partitions.
+ */
 export function mayUndoCascade(own: Progress, change: Change, others: () => readonly Progress[]): boolean {
   const { rewound } = own;
   const here = { offset: change.position.offset, madeMs: Number(change.event?.ts_ms) };

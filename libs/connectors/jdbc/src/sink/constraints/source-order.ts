@@ -48,7 +48,10 @@ export class SourceOrder {
     this.ticks++;
   }
 
-  /** The changes that no earlier one is expected for. They are held until `release`. */
+  /**
+   * Returns the changes that are ready to write, because no earlier change is expected. They stay queued until `release` is
+   * called.
+   */
   due(): { changes: Change[]; later: Change[]; release(): void } {
     const cursors = [...this.queues.values()].map((queue) => ({ queue, at: 0 }));
     const excess = cursors.reduce((sum, { queue }) => sum + queue.length, -HELD_MAX);

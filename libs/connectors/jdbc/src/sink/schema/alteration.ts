@@ -41,7 +41,10 @@ export async function withShortLockWaits(database: Database, work: () => Promise
   }
 }
 
-/** A default goes with the family of its type. `quoted` may be an empty table with the same definition. */
+/**
+ * Alters the columns. A column loses its default if its type moves to another family. `quoted` may name an empty table with the
+ * same definition.
+ */
 export async function alterColumns(
   table: TargetTable,
   retypes: readonly Retype[],
@@ -77,7 +80,7 @@ function postgresqlClause(database: Database, retype: Retype): string {
   return isSameFamily(from, to) ? change : `ALTER ${column} DROP DEFAULT, ${change}`;
 }
 
-/** MODIFY replaces the whole definition. */
+/** MODIFY replaces the whole definition, so each clause repeats the attributes that the column keeps. */
 async function mysqlClauses(table: TargetTable, retypes: readonly Retype[]): Promise<string[]> {
   const { database } = table;
   const [[, creation]] = (await database.rows(`SHOW CREATE TABLE ${table.quoted}`)) as [[string, string]];

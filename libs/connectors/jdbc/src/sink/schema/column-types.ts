@@ -8,9 +8,9 @@ export interface Retype {
 }
 
 export interface ColumnTypes {
-  /** What the target has. */
+  /** The column's present type in the target. */
   readonly present: string;
-  /** What a new copy would get. */
+  /** The type that the column would get in a new copy. */
   readonly wanted: string;
 }
 
@@ -29,7 +29,7 @@ const INTEGER = /^(tiny|small|medium|big)?int(eger)?( unsigned)?$/;
 const GENERIC =
   /^(smallint|integer|(tiny|big)?int|real|float|double( precision)?|numeric|decimal\(65,\d+\)|boolean|tinyint\(1\)|(long)?text|uuid|char\(36\)|json|bytea|longblob|date|time(stamp)?( with time zone)?|(date)?time\(6\)|interval)(\[])?$/;
 
-/** The same for each spelling of a type, without its character set and its collation. */
+/** Returns one form for all spellings of a type, without its character set and its collation. */
 export function canonical(type: string): string {
   const list = /^(enum|set)\(.*\)/s.exec(type)?.[0];
   if (list !== undefined || type.includes('"')) return list?.replaceAll("\\'", "''") ?? type;
@@ -65,8 +65,8 @@ function familyOf(type: string): string {
 }
 
 /**
- * After a migration, for a column that a new copy would have given the type `former`. A type that a user has chosen instead
- * stays for as long as it suits the values.
+ * Whether a migration changes the column's type. `former` is the type that a new copy would have had before the migration. A
+ * type that a user has chosen instead stays for as long as it suits the values.
  */
 export function followsMigration({ present, wanted, former }: ColumnTypes & { readonly former: string }): boolean {
   if (canonical(wanted) === canonical(former) || canonical(wanted) === canonical(present)) return false;

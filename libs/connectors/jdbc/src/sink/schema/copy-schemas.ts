@@ -1,4 +1,4 @@
-// What the worker does to the tables of a copy with the definitions from the source's catalog.
+// The operations with which the worker adapts the tables of a copy to the definitions in the source's catalog.
 import { ConfigError, type CopySchemas, errorKindOf, type SinkContext, type SinkRecord } from "@moldau/connect";
 import type { ConnectionContext } from "../../database/connect";
 import { displayName, type TableName } from "../../database/database";
@@ -37,7 +37,10 @@ export function copySchemas(
     });
   }
 
-  /** Those that the source has had, and that the user wants dropped. A column that the user has added is not among them. */
+  /**
+   * Returns the columns that the source has dropped, if `exact.schema.enabled` is set. Columns that the user has added are
+   * never included.
+   */
   function droppedColumns(table: TargetTable, { keys, others }: Change, { columns }: SchemaRecord): string[] {
     if (!settings["exact.schema.enabled"]) return [];
     const present = new Set([...keys, ...others].map(({ name }) => table.columnOf(name)?.quoted));
@@ -61,7 +64,10 @@ export function copySchemas(
     await table.describe();
   }
 
-  /** No row needs the table or the column yet. The first one that does is rejected, which reaches health. */
+  /**
+   * Turns a rejected change of the schema into a warning, because no row needs the table or the column yet. The first row that
+   * does is rejected, and health reports that.
+   */
   async function tolerating<T>({ table }: Change, work: () => Promise<T>): Promise<T | undefined> {
     try {
       return await work();

@@ -1,4 +1,5 @@
-// The definition of a source's table, as the schema of an event has it from the catalog of that time.
+// Identifies the definition of a source table (its column types and its key), as an event's schema shows it for the time of the
+// event.
 import { createHash } from "node:crypto";
 import { cachedBySchema, type Schema } from "@moldau/connect";
 import type { Change } from "../changes";
@@ -7,7 +8,7 @@ export function digestOf(text: string): string {
   return createHash("sha256").update(text).digest("hex").slice(0, 16);
 }
 
-/** Covers what decides the type of a column. A default and NOT NULL do not. */
+/** Returns a digest of the parts of a schema that decide a column's type. The default and optionality are not among them. */
 export const signatureOf: (schema: Schema) => string = cachedBySchema((schema: Schema): string => {
   const parameters = Object.entries(schema.parameters ?? {}).sort(([a], [b]) => (a < b ? -1 : 1));
   return digestOf(JSON.stringify([schema.type, schema.name, parameters, partsOf(schema)]));
@@ -27,7 +28,7 @@ function partsOf(schema: Schema): unknown {
   return schema.type === "struct" && schema.fields.map(({ name, schema }) => [name, signatureOf(schema)]);
 }
 
-/** Undefined for a change that shows no definition. The same for all events of one version of a table. */
+/** Returns a text that is equal for all events of one version of a table, or undefined if the change shows no definition. */
 export function definitionOf({ kind, event, valueSchema, keys }: Change): string | undefined {
   if (kind !== "write" || event === undefined || valueSchema === undefined) return undefined;
   return `${signatureOf(valueSchema)} ${keyNamesOf(keys)}`;
@@ -41,7 +42,7 @@ export function keyNamesOf(keys: Change["keys"]): string {
   return keys.map(({ name }) => name).join();
 }
 
-/** Cuts the changes before each one that has another definition than the previous one of its table. */
+/** Splits the changes before each write whose definition differs from that of the previous write to its table. */
 export function byDefinition(changes: readonly Change[]): Change[][] {
   const parts: Change[][] = [[]];
   const latest = new Map<string, Change>();

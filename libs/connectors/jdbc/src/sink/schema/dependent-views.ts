@@ -9,14 +9,17 @@ interface View {
   readonly kind: "VIEW" | "MATERIALIZED VIEW";
   readonly creation: string;
   readonly owner: string;
-  /** What follows once it has its owner and no grants. */
+  /** The statements to run after the view's owner is set and its default grants are revoked. */
   readonly statements: readonly string[];
 }
 
 const GRANTEE = "CASE WHEN grantee = 0 THEN 'PUBLIC' ELSE grantee::regrole::text END";
 const GRANT_OPTION = "CASE WHEN is_grantable THEN ' WITH GRANT OPTION' END";
 
-/** Call it in a transaction. @throws ConfigError that names a view which cannot be kept */
+/**
+ * Runs `work` while the views that use the columns are dropped. Call it in a transaction.
+ * @throws ConfigError that names a view which cannot be kept
+ */
 export async function withoutViews(
   table: TargetTable,
   columns: readonly string[],
@@ -46,7 +49,7 @@ async function create(database: Database, { name, kind, creation, owner, stateme
   for (const statement of statements) await database.execute(statement);
 }
 
-/** Each view follows those that it uses. */
+/** Returns the views that depend on the columns. Each view comes after the views that it uses. */
 async function dependentViews({ database, quoted }: TargetTable, columns: readonly string[]): Promise<View[]> {
   const rows = await database.rows(`
     WITH RECURSIVE tables (id) AS (

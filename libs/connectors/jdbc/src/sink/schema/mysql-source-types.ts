@@ -8,7 +8,7 @@ const NUMBER = /^((?:tiny|small|medium|big)?int|decimal|float|double)( unsigned)
 const SIZED = /^((var)?(char|binary)|bit|time|datetime|timestamp)$/;
 const PLAIN =
   /^((tiny|medium|long)?(text|blob)|date|year|json|geometry|(multi)?(point|linestring|polygon)|geom(etry)?collection)$/;
-/** In utf8mb4, which holds the text of every character set. */
+/** The length limits in utf8mb4, which holds the text of every character set. */
 const CHARACTERS_MAX = { column: 16_383, key: 768 };
 
 /** `generic` is the type that the field would get otherwise. Its collation keeps the keys apart that differ only in case. */

@@ -1,4 +1,4 @@
-// Limits how long the applications of a target wait for a swap.
+// Limits how long the applications of a target wait for the swap of a rebuilt table (see swap.ts).
 import { setTimeout as delay } from "node:timers/promises";
 import { ConfigError } from "@moldau/connect";
 import type { Database } from "../../database/database";
@@ -14,8 +14,9 @@ export interface BlockingLimit {
 }
 
 /**
- * For PostgreSQL, in a transaction. The work may take any time while no application waits for its locks.
- * @throws ConfigError if it has been canceled for the sake of one
+ * Runs `work`, and cancels it if an application waits too long. Call it in a PostgreSQL transaction. The work may take any time
+ * while no application waits for its locks.
+ * @throws ConfigError if the work has been canceled
  */
 export async function givingWay(database: Database, limit: BlockingLimit, work: () => Promise<void>): Promise<void> {
   const { timeoutMs } = limit;
@@ -23,7 +24,7 @@ export async function givingWay(database: Database, limit: BlockingLimit, work: 
   await database.execute(`SET LOCAL idle_in_transaction_session_timeout = ${Math.max(timeoutMs, IDLE_MS_MIN)}`);
   const pid = Number((await database.rows("SELECT pg_backend_pid()"))[0]![0]);
   const watcher = await limit.connect();
-  // The sink waits too, but it would also wait for the next attempt.
+  // The sink's own sessions do not count as waiting, because they would also have to wait for the next attempt.
   const waiters = `SELECT FROM pg_locks JOIN pg_stat_activity USING (pid)
     WHERE CASE WHEN NOT granted AND application_name <> 'moldau-connect' THEN ${pid} = ANY (pg_blocking_pids(pid)) END`;
   const state = { isWorking: true, hasGivenWay: false };
@@ -35,7 +36,7 @@ export async function givingWay(database: Database, limit: BlockingLimit, work: 
       if (state.hasGivenWay && state.isWorking) await watcher.execute(`SELECT pg_cancel_backend(${pid})`);
     }
   }
-  // A swap without its watch goes on, because the lost connection usually ends both.
+  // The swap continues if the watcher fails, because a lost connection usually ends both.
   const watching = watch().catch(() => undefined);
   try {
     await work();

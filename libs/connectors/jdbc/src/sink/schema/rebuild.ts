@@ -1,4 +1,4 @@
-// Builds a table beside that of a copy, and swaps the two.
+// Rebuilds a table of a copy: it writes the source's rows to a staging table, and then swaps the two (see swap.ts).
 import { ConfigError, type SinkContext, type SinkRecord, type TableRebuild } from "@moldau/connect";
 import { REBUILD_PREFIX } from "@moldau/connectors-kit";
 import { connect, type ConnectionContext } from "../../database/connect";
@@ -18,7 +18,7 @@ export interface RebuildOptions {
   readonly context: SinkContext<ConnectionContext["config"]>;
   readonly settings: SinkSettings;
   readonly target: Target;
-  /** The table has a column for each of its fields. */
+  /** A change with the wanted definition. The table already has a column for each of its fields. */
   readonly example: Change;
   readonly retypes: readonly Retype[];
   /** Runs the swap, and stores its result. The swap may leave rows in the table `saved`. */
@@ -34,7 +34,7 @@ export async function beginRebuild(options: RebuildOptions): Promise<TableRebuil
   const lock = rebuildLockOf(database, table.quoted);
   if (!(await lock.take({ waits: false }))) throw new Error(`${displayName(table.name)} is already being rebuilt.`);
 
-  // The names recur, so that a rebuild removes what an interrupted one has left.
+  // Each rebuild of a table uses the same names, so that a rebuild removes what an interrupted one has left.
   const nameOf = (role: string) => ({ ...table.name, name: `${REBUILD_PREFIX}${role}_${digestOf(table.name.name)}` });
   const savedName = nameOf(`saved_${Date.now().toString(36)}`);
   const staged = target.table(displayName(nameOf("rows")));
@@ -100,7 +100,10 @@ export async function beginRebuild(options: RebuildOptions): Promise<TableRebuil
   };
 }
 
-/** It has no constraints but its key, because its rows are from different times until it has caught up. */
+/**
+ * Returns the statement that creates the staging table. Its only constraint is the key, because its rows are from different
+ * times until it has caught up.
+ */
 function creationOf(quoted: string, { target, example, retypes }: RebuildOptions): string {
   const table = target.table(example.table);
   const columnsOf = (fields: Change["keys"]) => fields.flatMap(({ name }) => table.columnOf(name) ?? []);

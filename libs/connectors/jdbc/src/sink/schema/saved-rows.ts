@@ -1,5 +1,6 @@
-// Saves the values of applications that a migration would destroy. A note in the target precedes each saving, and stays until
-// the worker has stored the incident, so that a crash cannot leave saved rows unreported.
+// Saves values that other applications have written to a copy, and that a migration would destroy. A note is stored in the
+// target before rows are saved, and stays until the worker has stored the incident, so that a crash cannot leave saved rows
+// unreported.
 import { ConfigError, type SavedRows } from "@moldau/connect";
 import { REMOVED_ROWS_TABLE } from "@moldau/connectors-kit";
 import { type Database, displayName, quoteTable, type TableName } from "../../database/database";
@@ -32,7 +33,7 @@ export function rebuildLockOf(database: Database, quoted: string): SessionLock {
 }
 
 /**
- * Call it in the table's turn, before the first change with a new definition.
+ * Saves the rows with endangered values. Call it within `inTurn`, before the first change with a new definition.
  * @throws ConfigError if the account cannot save the rows
  */
 export async function saveOwnValues(
@@ -53,7 +54,10 @@ export async function saveOwnValues(
   await saveRows(table, { connectorName: records.connectorName, condition });
 }
 
-/** Those that a new field takes over, and all that the source lacks if the capture will delete the rows under their former keys. */
+/**
+ * Returns the columns whose values would be lost: those that a new field takes over, and, if the capture will delete the rows
+ * under their former keys, all columns that the source lacks.
+ */
 function endangeredColumns(table: TargetTable, change: Change, { known, done }: Migration): string[] {
   const { keys, others } = change;
   if (known === undefined || known.definition === done.definition) return [];

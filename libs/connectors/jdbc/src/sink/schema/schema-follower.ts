@@ -23,7 +23,7 @@ const ROWS_IN_STREAM_MAX = 200_000;
 /** What a table needs for a definition. */
 export interface Plan {
   readonly retypes: readonly Retype[];
-  /** The record once they are done. */
+  /** The record to store once the columns have their new types. */
   readonly done: SchemaRecord;
 }
 
@@ -44,7 +44,7 @@ export class SchemaFollower {
   constructor(
     readonly records: SchemaRecords,
     private readonly log: Log,
-    /** It throws if another cluster has taken the copy over. */
+    /** Throws if another cluster has taken the copy over. */
     private readonly checkWriter: () => Promise<void> | undefined,
   ) {}
 
@@ -52,7 +52,10 @@ export class SchemaFollower {
     this.followed.clear();
   }
 
-  /** The sink calls this method outside a transaction. False if it must leave out the writes that have the definition of this one. */
+  /**
+   * Adapts the table to the change's definition. Returns false if the sink must leave out the writes with that definition. The
+   * sink calls it outside a transaction.
+   */
   async admits(table: TargetTable, change: Change): Promise<boolean> {
     const definition = definitionOf(change);
     if (definition === undefined || this.followed.get(change.table) === definition) return true;
@@ -104,7 +107,7 @@ export class SchemaFollower {
     return true;
   }
 
-  /** The worker calls this method, which also tries what the sink has left to it. */
+  /** Adapts the table on behalf of the worker. It also attempts the changes that the sink has deferred. */
   follow(table: TargetTable, example: Change): Promise<Outcome> {
     return this.records.inTurn(sourceTableOf(example)!, () => this.advance(table, example, { isInStream: false }));
   }
@@ -117,6 +120,7 @@ export class SchemaFollower {
     if (!table.exists) await table.adapt(change);
     const plan = await planOf(table, change, { known, log: this.log });
     const { retypes, done } = plan;
+    // `keep` returns a record with the new definition and the former columns, for a table that has not been altered.
     const keep = (phase: SchemaRecord["phase"]): SchemaRecord => ({
       ...done,
       columns: known!.columns,
@@ -133,7 +137,7 @@ export class SchemaFollower {
       await saveOwnValues(table, change, { known, done, records: this.records });
     } catch (error) {
       if (errorKindOf(error) !== "config") throw error;
-      // The record keeps the former definition, so the next attempt saves them.
+      // The record keeps the former definition, so the next attempt saves the values.
       const outcome = await end({ ...known!, phase: "suspended", needsComparison: true }, error as Error);
       return { ...outcome, isBlocked: true };
     }
@@ -160,7 +164,10 @@ export function keepsFamilies(retypes: readonly Retype[]): boolean {
   return retypes.every(({ from, to }) => isSameFamily(from, to));
 }
 
-/** It creates the enums and labels that the definition needs. Without a record, only a resync changes a type. */
+/**
+ * Plans the changes of types, and creates the enums and labels that the definition needs. Without a stored record (`known`),
+ * only a resync changes a type.
+ */
 export async function planOf(
   table: TargetTable,
   change: Change,

@@ -1,10 +1,11 @@
-// What a copy knows of the columns of each source table. Only with that can it tell a migration from a type that a user has chosen.
+// A schema record stores what a copy knows of the columns of one source table. The copy needs that to distinguish a migration
+// from a type that a user has chosen. A record has these phases:
 //
 //   current → current              the columns are altered at once
 //   current → outdated             they cannot be altered now, and the sink goes on with the former types
 //   current, outdated → suspended  the former types cannot hold the new values, so the sink leaves the table's writes out
 //   outdated, suspended → current  the worker has altered or rebuilt the table
-//   suspended → outdated           it can do neither
+//   suspended → outdated           the worker can do neither
 //
 // The records are rows of the list of copied tables, under a name that no connector has. A table of their own would need a
 // permission that the accounts of existing copies may lack.
@@ -17,14 +18,14 @@ interface KnownColumn {
   readonly name: string;
   /** The signature of the field's schema. */
   readonly signature: string;
-  /** What a new copy would have got for it. */
+  /** The type that the column would have had in a new copy. */
   readonly type: string;
 }
 
 export interface SchemaRecord {
   /** The latest definition that has arrived. */
   readonly definition: string;
-  /** Those that the table has followed. They include dropped ones, which the copy keeps. */
+  /** The source's columns that the table has followed. They include dropped columns, which the copy keeps. */
   readonly columns: readonly KnownColumn[];
   readonly phase: "current" | "outdated" | "suspended";
   /** Values were converted, or writes left out, since the last comparison with the source. */
@@ -36,7 +37,7 @@ export interface SchemaRecord {
 /** Where rows have been saved for which no incident is stored yet. */
 export interface SavedNote {
   readonly hasRemovedRows?: boolean;
-  /** A swap may have ended without creating its table. */
+  /** The tables in which swaps may have saved rows. A swap may have ended without creating its table. */
   readonly tables?: readonly TableName[];
 }
 
@@ -88,7 +89,10 @@ export class SchemaRecords {
     );
   }
 
-  /** The sink's tasks and the worker change a table and its record in turns. */
+  /**
+   * Runs `work` under a lock for the source table, so that only one task or the worker changes a table and its record at a
+   * time.
+   */
   async inTurn<T>(source: string, work: () => Promise<T>): Promise<T> {
     const { database } = this;
     const lock = new SessionLock(database, `${this.owner} ${source}`);
@@ -105,7 +109,7 @@ export class SchemaRecords {
   }
 }
 
-/** It ends with its connection. A server without such locks, such as a node of Galera, goes without. */
+/** An advisory lock that ends with its connection. On a server without such locks, such as a Galera node, it does nothing. */
 export class SessionLock {
   private readonly key: string;
 
@@ -117,7 +121,7 @@ export class SessionLock {
     this.key = database.dialect === "mysql" ? `'moldau ${digest}'` : String(BigInt(`0x${digest.slice(1)}`));
   }
 
-  /** False if another session has it. */
+  /** Returns false if another session holds the lock. */
   async take({ waits }: { waits: boolean }): Promise<boolean> {
     const { key } = this;
     const postgresql = waits ? `1 FROM pg_advisory_lock(${key})` : `pg_try_advisory_lock(${key})::int`;

@@ -1,4 +1,4 @@
-// What a user has attached to a table, and a swap would lose or set off.
+// Finds what a user has attached to a table, and what a swap (see swap.ts) would lose or trigger.
 import { ConfigError } from "@moldau/connect";
 import { PERMISSION_REMEDY } from "../reports";
 import type { Target } from "../target";

@@ -15,7 +15,7 @@ import { checkSwap } from "./swap-obstacles";
 export interface SwapOptions {
   readonly target: Target;
   readonly table: TargetTable;
-  /** It has the source's columns and rows. */
+  /** The staging table, which has the source's columns and rows. */
   readonly staged: TargetTable;
   /** The names of the key's columns. */
   readonly key: readonly string[];
@@ -26,7 +26,7 @@ export interface SwapOptions {
   catchUp(this: void): Promise<void>;
 }
 
-/** It leaves the table `names.saved` only if the new types reject or change rows that the source does not have. */
+/** Swaps the rows. The table `names.saved` remains only if the new types reject or change rows that the source does not have. */
 export async function swap(options: SwapOptions): Promise<void> {
   const { database } = options.table;
   if (database.dialect === "mysql") return withoutReadLocks(database, () => swapByName(options));
@@ -127,17 +127,18 @@ async function repeatChanges({ table, names, key }: SwapOptions, layout: Layout)
   );
 }
 
-/** In its conditions, `f` is a former row, and `s` a staged one. */
+/** The columns and SQL conditions of a swap. In the conditions, `f` is a former row, and `s` a staged one. */
 interface Layout {
   readonly retypes: readonly Retype[];
   /** The columns that get their values from the source, and those that only the copy has. */
   readonly copied: readonly TargetColumn[];
   readonly own: readonly TargetColumn[];
   readonly isSameRow: string;
+  /** The former row has no staged row, so the source does not have it. */
   readonly isExtra: string;
   /** The conversion has changed none of the row's values. */
   readonly isExact: string;
-  /** Quoted. */
+  /** The quoted name of the key's first column. */
   readonly firstKey: string;
 }
 
