@@ -95,7 +95,8 @@ export function filtersOf(options: AclOptions, match: boolean): AclFilter[] {
     match && resource.patternType === "literal" ? { ...resource, patternType: "match" } : resource,
   ) as AclFilter[];
   const principals = options.user?.map((name) => ({ principal: principalOf(name) })) ?? [{}];
+  const hosts = options.host?.map((host) => ({ host })) ?? [{}];
   return (resources.length === 0 ? [{}] : resources).flatMap((resource) =>
-    principals.map((person) => ({ ...resource, ...person })),
+    principals.flatMap((principal) => hosts.map((host) => ({ ...resource, ...principal, ...host }))),
   );
 }

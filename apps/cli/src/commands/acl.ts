@@ -2,7 +2,7 @@ import { KafkaError } from "@moldau/base";
 import type { Acl, Admin } from "@moldau/client";
 import type { Command } from "commander";
 import { CliError, examples, hasCode, plural, printable, type Session, table, usageError } from "@moldau/admin-kit";
-import { type AclOptions, aclsOf, declareResources, declareRights, filtersOf } from "../access/acl-options";
+import { type AclOptions, aclsOf, declareResources, declareRights, filtersOf, resourcesOf } from "../access/acl-options";
 import { rulesOf } from "../access/describe-acl";
 import { tenantWarnings } from "../tenants/ineffective-acls";
 
@@ -80,7 +80,8 @@ async function remove(
   const named = aclsOf({ ...options, host: options.host ?? ["*"] });
   const isAll = !(options.producer || options.consumer || options.allow || options.deny);
   const filters = isAll ? filtersOf(options, false) : named;
-  if (filters.some((filter) => Object.keys(filter).length === 0) || filters.length === 0) {
+  const namesNothing = options.user === undefined && resourcesOf(options).length === 0;
+  if (namesNothing || filters.length === 0) {
     throw usageError("name a user or a resource: --user, --topic, --group, --transactional-id or --cluster");
   }
   const removed = await withAclAdmin(session, async (admin) => {
