@@ -182,6 +182,7 @@ function timestampOf({ schema, value }: Datum): number | undefined {
   if (value === null) return undefined;
   const units = unitsPerMs.get(schema?.name ?? "");
   const timestampMs = typeof value === "string" ? Date.parse(value) : units && Number(BigInt(value as number) / units);
-  if (!timestampMs) throw new DataError("table.field.event.timestamp must name a timestamp column.");
+  if (timestampMs === undefined || Number.isNaN(timestampMs))
+    throw new DataError("table.field.event.timestamp must name a timestamp column.");
   return timestampMs;
 }
