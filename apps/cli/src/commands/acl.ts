@@ -2,7 +2,14 @@ import { KafkaError } from "@moldau/base";
 import type { Acl, Admin } from "@moldau/client";
 import type { Command } from "commander";
 import { CliError, examples, hasCode, plural, printable, type Session, table, usageError } from "@moldau/admin-kit";
-import { type AclOptions, aclsOf, declareResources, declareRights, filtersOf, resourcesOf } from "../access/acl-options";
+import {
+  type AclOptions,
+  aclsOf,
+  declareResources,
+  declareRights,
+  filtersOf,
+  resourcesOf,
+} from "../access/acl-options";
 import { rulesOf } from "../access/describe-acl";
 import { tenantWarnings } from "../tenants/ineffective-acls";
 

@@ -39,7 +39,8 @@ export async function openUnlessStandby(
     });
     if (heldBy === undefined) return false;
     const text = `This cluster is a standby: mirror ${heldBy} copies ${topic}. The service starts after a promotion or failover.`;
-    if (text !== reason) log?.("info", (reason = text));
+    if (text !== reason) log?.("info", text);
+    reason = text;
     return true;
   }
 

@@ -99,7 +99,10 @@ class Supervisor implements IsolatedServer {
     if (this.isStopped) throw new Error("it is stopping");
     const { memoryMb = defaultMemoryMb(), memorySetting, tracing } = this.isolation;
     const { log, crashes } = this;
-    const onWork = (hasWork: boolean): void => this.isolation.onWork?.((this.hasWork = hasWork));
+    const onWork = (hasWork: boolean): void => {
+      this.hasWork = hasWork;
+      this.isolation.onWork?.(hasWork);
+    };
     const probation = crashes.nextProbation();
     const server = (this.process = new ServerProcess({
       options,

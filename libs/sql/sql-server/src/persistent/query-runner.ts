@@ -68,7 +68,9 @@ export class QueryRunner {
       const stopped = Promise.all(gone.map((hosted) => hosted.terminate()));
       this.lastRelease = this.lastRelease.then(() => stopped).then(() => this.release(sequence));
     }
-    if (this.hasWork !== queries.size > 0) this.services.settings.onWork?.((this.hasWork = queries.size > 0));
+    const hadWork = this.hasWork;
+    this.hasWork = queries.size > 0;
+    if (this.hasWork !== hadWork) this.services.settings.onWork?.(this.hasWork);
   }
 
   /** Whether a view lacks its first result. Unless it records that, this is known only if it was created while this server ran. */
