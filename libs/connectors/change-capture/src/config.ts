@@ -182,7 +182,8 @@ export const changeCaptureConfig = {
     default: 1024,
     min: 1,
     importance: "low",
-    documentation: "The most rows that an incremental snapshot reads at once.",
+    documentation:
+      "The most rows that an incremental snapshot reads at once. Unless it is set, the repairs of a PostgreSQL capture read up to 4,096.",
   },
   capture: {
     type: "boolean",

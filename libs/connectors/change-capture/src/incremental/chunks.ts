@@ -54,6 +54,8 @@ export interface SummedSource extends Omit<SummedTable, "keys"> {
 
 /** `P` is a position in the database's log. */
 export interface ChunkSource<P> {
+  /** Whether `read` locks no rows, so that a larger chunk delays no application. */
+  readonly locksNoRows?: boolean;
   /** The captured tables. */
   tables(): Promise<TableId[]>;
   /**

@@ -208,3 +208,64 @@ it("accepts only one condition as a filter", () => {
   for (const filter of ["a; SELECT 1", "a) OR (b", "a = '(') OR (b = ')'", "a -- b", "a = 'b", "a = $$b$$", "a = '\\'"])
     expect(parse(filter)).toThrow("one SQL condition");
 });
+
+it.each<{ name: string; locksNoRows: boolean; readMs: number; keys: Record<string, string>; sizes: number[] }>([
+  { name: "grow", locksNoRows: true, readMs: 10, keys: {}, sizes: [1024, 2049, 4096, 4096] },
+  { name: "stay small if they are slow", locksNoRows: true, readMs: 500, keys: {}, sizes: [1024, 1024, 1024, 1024] },
+  { name: "stay small if they lock rows", locksNoRows: false, readMs: 10, keys: {}, sizes: [1024, 1024, 1024, 1024] },
+  {
+    name: "keep the user's size",
+    locksNoRows: true,
+    readMs: 10,
+    keys: { "incremental.snapshot.chunk.size": "9" },
+    sizes: [9, 9, 9, 9],
+  },
+])("the chunks of a repair $name", async ({ locksNoRows, readMs, keys, sizes }) => {
+  let nowMs = 0;
+  jest.spyOn(performance, "now").mockImplementation(() => nowMs);
+  const properties = { "topic.prefix": "p", ...keys };
+  const config = requireConfig({ config: changeCaptureConfig }, properties);
+  async function* nothing(): AsyncGenerator<never> {
+    // The topic has no surplus row.
+  }
+  const tableTopics = {
+    watch() {},
+    compare: async () => ({
+      isEqual: false,
+      hasNewKey: false,
+      includes: async () => true,
+      outdatedKeys: nothing,
+      surplusRows: nothing,
+    }),
+  };
+  const log = { debug() {}, info() {}, warn() {} };
+  const context = { connectorName: "c", config, properties, log, tableTopics };
+  const sourceSchema = Schemas.struct({});
+  const capture = new ChangeCapture({ context, config, properties, sourceSchema, namespaceKind: "schema" });
+  capture.states.list([table]);
+  const columns = [{ name: "id", schema: Schemas.int32(), typeName: "int4" }];
+  const events = capture.table({ ...table, columns, primaryKey: ["id"] });
+  const requested: number[] = [];
+  const snapshots = new IncrementalSnapshots<number>(context, capture, {
+    locksNoRows,
+    tables: async () => [table],
+    endOfLog: async () => 0,
+    async read({ rowsMax }) {
+      nowMs += readMs;
+      const records: SourceRecord[] = [];
+      for (let id = 0; id < rowsMax; id++) events.read(records, [id], {});
+      const next = requested.push(rowsMax) < sizes.length ? { order: "id", values: [] } : undefined;
+      return { events, source: {}, records, next };
+    },
+  });
+  const advance = async () => {
+    for await (const _ of snapshots.advance({ sourceOffset: {} }, () => true));
+  };
+  const compared = new Promise<void>((resolve) => (snapshots.onSignal = resolve));
+  capture.states.suspect(table, { cause: "It was altered", reach: "changed" });
+  await advance();
+  await compared;
+  await advance();
+  jest.restoreAllMocks();
+  expect(requested).toEqual(sizes);
+});

@@ -36,11 +36,13 @@ type SnapshotContext = Pick<
   SourceContext<ChangeCaptureConfig>,
   "connectorName" | "config" | "log" | "state" | "openSignals" | "compareTable" | "tableTopics"
 > &
-  Partial<Pick<SourceContext<ChangeCaptureConfig>, "offset">>;
+  Partial<Pick<SourceContext<ChangeCaptureConfig>, "offset" | "properties">>;
 
 const STATE = "incremental-snapshots";
 /** Attempts to read locked tables take at most a quarter of the time of the stream. */
 const REST_PER_ATTEMPT = 3;
+/** Each chunk costs several queries of the catalog, so those of a repair grow while they are read this quickly. */
+const GROWING_CHUNKS = { rowsMax: 4096, readMsMax: 100 };
 const PROGRESS_EVERY_MS = 10_000;
 /** The worker reviews a capture's topics between batches, so an idle capture must also yield batches. */
 const IDLE_CHECKPOINT_MS = 2_000;
@@ -56,6 +58,8 @@ export class IncrementalSnapshots<P> {
   private reportedMs = Date.now();
   private checkpointDueMs = 0;
   private readDueMs = 0;
+  /** How long the stream has waited for the last chunk. */
+  private lastReadMs = 0;
   /** What a capture's comparisons have found and its snapshots have yet to repair, by table. */
   private readonly differences = new Map<string, TopicDifference & { showsColumns: boolean }>();
   /**
@@ -277,6 +281,7 @@ export class IncrementalSnapshots<P> {
         this.postpone(request);
         return false;
       }
+      this.lastReadMs = performance.now() - startedMs;
       this.capture.states.repairs?.noteChunkRead(qualifiedName(request.table));
       this.phase = { name: "holding", window: new ChunkWindow(chunk), until: await source.endOfLog() };
     } catch (error) {
@@ -293,13 +298,23 @@ export class IncrementalSnapshots<P> {
     return true;
   }
 
+  private rowsMaxOf({ kind }: Request): number {
+    const { config, properties } = this.context;
+    const mayGrow =
+      kind === "difference" &&
+      this.source.locksNoRows === true &&
+      properties?.["incremental.snapshot.chunk.size"] === undefined &&
+      this.lastReadMs <= GROWING_CHUNKS.readMsMax;
+    return mayGrow ? GROWING_CHUNKS.rowsMax : config["incremental.snapshot.chunk.size"];
+  }
+
   private recordProgress(request: Request, { chunk }: ChunkWindow): void {
-    const { config, log } = this.context;
+    const { log } = this.context;
     const rows = this.work.progress.rows + chunk.records.length;
     this.work.progress = {
       rows,
       after: chunk.next,
-      rowsMax: rowsAfter(chunk, config["incremental.snapshot.chunk.size"]),
+      rowsMax: rowsAfter(chunk, this.rowsMaxOf(request)),
     };
     if (chunk.next === undefined && isWhole(request)) this.capture.states.noteSnapshotEnd(request.table);
     if (chunk.next === undefined || request.kind === "sample") this.remove((each) => each === request);

@@ -35,6 +35,7 @@ import { chunkOrder, describeScan } from "./table-scan";
 const LOCK_PAUSE_MS = 400;
 
 export class TableChunks implements ChunkSource<Lsn> {
+  readonly locksNoRows = true;
   /** Converters cache their work by the identity of a schema, so an unchanged table keeps its schemas. */
   private previous: CapturedTable | undefined;
 
