@@ -187,7 +187,7 @@ function warnOfTypes(columns: readonly Column[], { fields, isTyped }: Fields, { 
   );
 }
 
-/** Those of the newest record, or else of the subject's latest schema. */
+/** Returns the fields of the subject's latest schema or, without one, the fields of the sampled records. */
 async function fieldsOf(
   capture: Capture,
   role: Role,
@@ -233,7 +233,10 @@ async function fieldsOf(
   return undefined;
 }
 
-/** A replacement keeps the places of the columns that exist, wherever the database has added others. A dropped column stays, as NULL. */
+/**
+ * Orders the columns of a replaced table: existing columns keep their positions, and new ones follow. A column that the database
+ * has dropped stays, and is NULL.
+ */
 export function afterColumnsOf(old: Source, columns: readonly Column[]): Column[] {
   const kept = old.columns.map((column) => columns.find(({ name }) => name === column.name) ?? column);
   return [...kept, ...columns.filter((column) => !kept.includes(column))];

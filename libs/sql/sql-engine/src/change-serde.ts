@@ -1,4 +1,4 @@
-// The keys or values of a source with a CHANGE_FORMAT.
+// The serde that reads the keys or values of a source with a CHANGE_FORMAT as rows. It cannot write them.
 import { columnReader, ConnectDecoder, type ConnectRow, indexOfField } from "@moldau/row-formats";
 import { type Field, type Row, ValueError } from "@moldau/rows";
 import { absentColumns, type Source, SqlError } from "@moldau/sql";
@@ -24,7 +24,7 @@ export function decoderOf(
   });
 }
 
-/** The result returns the names of the columns for which a record has no field. */
+/** Returns a function that lists the columns for which a record has no field. */
 function absenceFinder(columns: readonly Field[]): (decoded: ConnectRow, values: Row) => readonly string[] {
   const names = columns.map(({ name }) => name);
   const byType = new WeakMap<object, readonly string[]>();
@@ -39,7 +39,7 @@ function absenceFinder(columns: readonly Field[]): (decoded: ConnectRow, values:
   };
 }
 
-/** A key with a further column would merge the rows that differ only in that column. */
+/** Returns a field of the key that is not declared. Ignoring it would merge the rows that differ only in that field. */
 function addedColumnIn({ type, row }: ConnectRow, columns: readonly Field[]): string | undefined {
   if ((type?.fields ?? Object.keys(row!)).length <= columns.length) return undefined;
   const names = type?.fields.map(({ name }) => name) ?? Object.keys(row!);

@@ -179,7 +179,10 @@ export async function draftInsert(
   };
 }
 
-/** A new query knows nothing of the rows in its topic, so it would never delete those that only the former definition has. */
+/**
+ * Rejects a new definition of a table that has rows. A new query knows nothing of the rows in its topic, so it would never delete
+ * those that only the former definition has.
+ */
 async function checkHasNoRows(table: Source, { name, query }: CreateAsSelect, { ports }: Session): Promise<void> {
   if (table.kind !== "TABLE" || (await ports.topics.sample(table.topic)).length === 0) return;
   const former = parseStatement(splitScript(table.statement)[0]!.text);

@@ -74,7 +74,8 @@ export async function draftView(statement: StatementOf<"createView">, text: stri
   const canFollow = readsCapture(sources) && obstacle === undefined;
   const isRepeated = existing !== undefined && materializerOf(catalog, name.text)?.select === select;
   const fitsFormerFormat = (isRepeated || !existing) && !plan.hasLaterForms() && !isExtended;
-  // A capture is a later form. The commits of another connector are only estimated, which is not worth the end of a rollback.
+  // A service with a capture already needs release 0.6. The commits of any other connector are only estimated, and following them
+  // is not worth losing the rollback to release 0.5.
   const keepsFormat = canFollow && fitsFormerFormat && (await keepsEarlierFormat(session, 4));
   const isShared = canFollow && !keepsFormat && (await session.canShare?.({ select, sources, topic: found && topic }));
   const view = {
@@ -140,7 +141,10 @@ function retypedColumnOf(plan: ViewPlan, sources: readonly Source[], stored: rea
   return undefined;
 }
 
-/** Whether the same statement now follows commits, leaves the shared graph, has a corrected plan or input, or has further columns because `*` reads a source that has gained some. */
+/**
+ * Whether running an unchanged statement again improves the view: it now follows commits, leaves the shared graph, has a
+ * corrected plan or input, or has more columns because `*` reads a source that has gained some.
+ */
 function hasGain(existing: Source, next: Source, isCorrected: boolean): boolean {
   const [before, after] = [columnsOf(existing, "value"), columnsOf(next, "value")];
   const fits =

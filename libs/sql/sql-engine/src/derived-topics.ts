@@ -11,7 +11,7 @@ function keptMsOf({ values }: TopicConfigs): number {
   return values["cleanup.policy"] === "compact" ? Infinity : durationOf(Number(values["retention.ms"] ?? 0));
 }
 
-/** The statement needs no permission to describe configs. */
+/** An entry is undefined if the topic's configs cannot be read, because a statement does not require that permission. */
 async function configsOf(sources: readonly Source[], { ports }: Session): Promise<(TopicConfigs | undefined)[]> {
   return Promise.all(sources.map(({ topic }) => ports.topics.configs(topic).catch(() => undefined)));
 }
@@ -45,7 +45,7 @@ export async function inheritedConfigs(
   };
 }
 
-/** SQL changes no topic that exists. */
+/** Warns if an existing output topic deletes records too early. SQL never changes the configs of an existing topic. */
 export async function warnOfShortLife(sink: Source, sources: readonly Source[], session: Session): Promise<void> {
   const [own, ...inputs] = await configsOf([sink, ...streamsOf(sources)], session);
   if (own?.values["retention.ms"] === undefined) return;

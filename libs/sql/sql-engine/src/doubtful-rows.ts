@@ -5,7 +5,7 @@ import { abbreviate, columnsOf, type Source } from "@moldau/sql";
 
 type Check = (row: Row, bytes: Uint8Array) => void;
 
-/** Undefined if nothing needs a check. `columns` are those that are read. */
+/** Returns a check that warns of such rows, or undefined if none is needed. `columns` are the columns that the query reads. */
 export function doubtsOf(
   source: Source,
   role: "key" | "value",
@@ -53,7 +53,10 @@ function remedyFor(json: object): string {
     : "PRINT shows the fields of the records.";
 }
 
-/** Beyond the year 11,000, or in those weeks of 1970 whose milliseconds are the seconds of 2001 to 2096. */
+/**
+ * Guesses the real unit of an implausible time. A time beyond the year 11,000 suggests microseconds. A time in early 1970
+ * suggests seconds if it then falls between 2001 and 2096.
+ */
 function otherUnitOf(timeMs: number): string | undefined {
   if (Math.abs(timeMs) > 3e14 && Math.abs(timeMs) < 8e15) return "microseconds";
   return timeMs > 1e9 && timeMs < 4e9 ? "seconds" : undefined;

@@ -56,7 +56,7 @@ export interface StorageOptions {
   readonly at: Span;
 }
 
-/** Checks a source's topic and schemas. The result creates them, and returns the source with their properties. */
+/** Checks a source's topic and schemas. The returned function creates them, and returns the source with their properties. */
 export async function planStorage(
   source: Source,
   session: Session,

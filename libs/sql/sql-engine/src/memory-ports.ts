@@ -41,7 +41,7 @@ export class MemoryTopics implements TopicPort {
   }
 }
 
-/** It checks no compatibility between versions. */
+/** A schema registry in memory. It does not check the compatibility of versions. */
 export class MemoryRegistry implements RegistryPort {
   private readonly schemas = new Map<number, RegisteredSchema>();
   private readonly subjects = new Map<string, RegisteredSchema>();

@@ -1,5 +1,6 @@
-// Release 0.5 read a captured uuid, json, citext, inet or timetz as text, and an interval as a number. A statement that is valid only
-// in that reading gets it, with a warning. A persistent query stores its sources as it has read them, so every release plans it alike.
+// Release 0.5 read a captured uuid, json, citext, inet or timetz as text, and an interval as a number. A column's "meaning" is such a
+// database type, and a "plain" type is one without it. A statement that is valid only with plain types gets them, with a warning.
+// A persistent query stores its sources with the types that it has used, so every release plans it in the same way.
 import { usesFormerDefault } from "@moldau/base";
 import type { DatabaseMeaning } from "@moldau/rows";
 import { MeaningError, type Source, SqlError, withoutMeanings } from "@moldau/sql";

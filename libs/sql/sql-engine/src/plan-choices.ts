@@ -2,7 +2,7 @@
 import { hasPlacedKeys, type PlanChoices, planPersistent, type Query, type Source } from "@moldau/sql";
 import { contextOf, dialectOf, type Session } from "./session";
 
-/** That of a query whose command records none. */
+/** The plan choices of a query whose command records none. */
 export const FIRST_PLAN: PlanChoices = { version: 1 };
 
 /** With the value `murmur2`, the user declares that the keys of all sources are where Kafka's Java producer would put ours. */

@@ -1,4 +1,6 @@
-// Chooses the meanings of a new view. It gets the current ones, unless only those of an earlier release are valid or can be stored.
+// Chooses the semantics of a new view. It gets the current semantics, unless it is valid, or can be stored, only with those of an
+// earlier release. "Former meanings" are the text formats and time zones of release 0.5. "Extended forms" are the constructs that
+// release 0.6 lacks or evaluates differently.
 import { usesFormerDefault } from "@moldau/base";
 import { MeaningError, planView, type Source, SqlError, type StatementOf, type ViewPlan } from "@moldau/sql";
 import { keepsEarlierFormat } from "./command-formats";

@@ -252,7 +252,7 @@ class RegistrySerde implements RowSerde {
   }
 }
 
-/** Whether a schema of this type has a place for every column, so that writing with it loses nothing. */
+/** Whether a schema with these fields has a place for every column, so that writing with it loses nothing. */
 export function hasAllColumns(fields: readonly Field[], columns: readonly Field[]): boolean {
   return columns.every(({ name, type }) => {
     const field = fields[indexOfField(fields, name)];

@@ -8,7 +8,7 @@ import { sourceCodec, type SourceRecord } from "./source-codec";
 
 type Context = Pick<Session, "ports" | "warn">;
 
-/** A warning is not worth the failure of a statement, so whatever cannot be read is left to the query. */
+/** Decodes the sampled records at one end of a topic. Read errors are ignored, because a warning must not fail a statement. */
 async function recordsAt(
   end: TopicEnd,
   source: Source,
@@ -71,7 +71,7 @@ export async function warnOfNewerTables(
   }
 }
 
-/** For a query that starts at the beginning, and has not chosen how long its store keeps windows. */
+/** Warns if old windows will expire from the store of a query that starts at the beginning and sets no RETENTION. */
 export async function warnOfShortRetention(
   { window }: Query,
   source: Source,

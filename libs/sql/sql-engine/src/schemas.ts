@@ -15,7 +15,7 @@ import {
 import { type RegisteredSchema, type RegistryPort, subjectOf } from "./ports";
 import { codecOf, formatOfRole, hasAllColumns, requireRegistry, type Role } from "./row-serde";
 
-/** A role of a source's records, and the place of errors about it. */
+/** The keys or the values of a topic, and the position in the statement at which errors about their schema are reported. */
 export interface SchemaUse {
   readonly topic: string;
   readonly role: Role;

@@ -51,7 +51,7 @@ const environment: Environment = {
 
 const WARNINGS_MAX = 20;
 
-/** Every later record of a topic may repeat a warning. */
+/** Logs each warning only once, because every later record of the topic may repeat it. */
 function warnOnce(log: (entry: LogEntry) => void, topic: string): Warn {
   const logged = new Set<string>();
   return (message, details) => {
@@ -101,7 +101,7 @@ export function planContext(
   };
 }
 
-/** That of new push and persistent queries. */
+/** The dialect of new push and persistent queries. Undefined stands for ksqlDB's dialect. */
 export function dialectOf({ properties }: Pick<Session, "properties">): Dialect {
   return properties?.["moldau.sql.dialect"] === "standard" ? "standard" : undefined;
 }
@@ -111,7 +111,10 @@ export function contextOfView(session: Session, hasFormerMeanings: boolean): Pla
   return planContext(session, catalog.types, ports.registry, { dialect: "standard", hasFormerMeanings });
 }
 
-/** Without `dialect`, it is for a query with ksqlDB's plan, whose stored form has no version for later meanings. */
+/**
+ * Without `dialect`, the context is for a query with ksqlDB's plan. Such a query keeps the semantics of release 0.5, because its
+ * stored form cannot record later ones.
+ */
 export function contextOf(session: Session, dialect?: Dialect): PlanContext {
   const options = dialect ? { dialect } : { dialect: dialectOf(session), hasFormerMeanings: true };
   return planContext(session, session.catalog.types, session.ports.registry, options);

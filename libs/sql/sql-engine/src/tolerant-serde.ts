@@ -1,4 +1,4 @@
-// A column or a field that a query does not use cannot cost it a row.
+// A serde that does not skip a record because of an invalid value in a column or field that the query does not use.
 import { type DataType, type Field, type Row, Types, typesEqual, ValueError } from "@moldau/rows";
 import { fieldsWithin, type Source, type UsedColumns } from "@moldau/sql";
 import { isPromise } from "@moldau/topology";

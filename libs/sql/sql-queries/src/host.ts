@@ -60,7 +60,7 @@ export interface QueryHost {
   runningQueryOf(table: string): RunningTable | undefined;
   /** Undefined if no query writes the view. */
   progressOf(view: string): ViewProgress | undefined;
-  /** For views that follow commits, and run on this server. */
+  /** Calls a function while the given views are at the same database commit. They must follow commits and run on this server. */
   readonly atOneCut: StreamsRuntime["atOneCut"];
   /** The plans of the persistent queries from whose output these topics are derived, if they keep the order of time. */
   upstreamPlansOf(topics: readonly string[]): TopologyPlan[];

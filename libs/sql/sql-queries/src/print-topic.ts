@@ -42,7 +42,8 @@ export function preparePrint(statement: StatementOf<"print">, session: Session, 
           const bytes = record[part];
           if (bytes === null) continue;
           const { format, text } = (await withSchema(record, part)) ?? guess(bytes);
-          if (format !== formats[part]) lines.push(`${label} format: ${(formats[part] = format)}`);
+          if (format !== formats[part]) lines.push(`${label} format: ${format}`);
+          formats[part] = format;
           texts[part] = text;
         }
         const time = `${formatTimestamp(record.timestampMs).replaceAll("-", "/").replace("T", " ")} Z`;

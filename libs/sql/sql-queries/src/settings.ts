@@ -7,7 +7,7 @@ export interface Limits {
   readonly pullQueriesMax: number;
   /** For the sort, the groups, the state and the unsent rows of one query. */
   readonly queryBytesMax: number;
-  /** The same for all queries together. */
+  /** The limit of that memory for all queries together. */
   readonly totalBytesMax: number;
   /** The memory limit for the copies of tables that no query materializes. */
   readonly tableCacheBytesMax: number;

@@ -148,7 +148,7 @@ export class TransientQueries {
     metrics.counter("fetched_records_total", "Records fetched for push and pull queries.", () => reads.recordCount);
   }
 
-  /** Resolves with its warnings. */
+  /** Inserts one row, and returns the warnings. */
   async insertValues(
     statement: StatementOf<"insertValues">,
     caller: Caller,
@@ -222,27 +222,28 @@ export class TransientQueries {
     const {
       sql,
       statement,
-      properties: given,
+      properties: requestedProperties,
       commandSequenceNumber,
     } = await this.bodies.withBody(request, parseQueryRequest);
-    const { accepted: properties, warnings } = host.acceptProperties(given);
+    const { accepted: properties, warnings } = host.acceptProperties(requestedProperties);
     if (warnings.length > 0) addWarningHeader(response, warnings.join(" "));
     const sessionFor = (query: Query | ViewQuery | undefined) => {
       const names = query ? sourceNamesOf(query).map(({ text }) => text) : [];
       return this.session(caller, properties, { names, commandSequenceNumber });
     };
-    const select = { path, request, response, sql, caller };
-    const overViews = async (error: unknown): Promise<void> => {
+    const exchange = { path, request, response, sql, caller };
+    // Rethrows the error, unless the query needs the standard dialect and reads only views.
+    const retryInStandardDialect = async (error: unknown): Promise<void> => {
       const query = needsStandardDialect(error) && !response.headersSent ? asStandardQuery(sql) : undefined;
       if (query === undefined) throw error;
       const session = await sessionFor(query);
       const sources = sourceNamesOf(query).map(({ text }) => session.catalog.sources.get(text));
       if (!sources.every((source): source is Source => source?.view !== undefined)) throw error;
-      await this.select({ ...select, session, sources: [...new Set(sources)], isPull: true }, (given) =>
-        prepareOverViews(query, given, services),
+      await this.select({ ...exchange, session, sources: [...new Set(sources)], isPull: true }, (authorized) =>
+        prepareOverViews(query, authorized, services),
       );
     };
-    if (statement instanceof SqlError) return overViews(statement);
+    if (statement instanceof SqlError) return retryInStandardDialect(statement);
     const session = await sessionFor(statement.kind === "query" ? statement : undefined);
     if (statement.kind === "print") {
       const topics = [await printedTopic(statement, session)];
@@ -256,10 +257,10 @@ export class TransientQueries {
     }
     const prepare = statement.emit ? preparePush : preparePull;
     const sources = await resolveSources(statement, session);
-    await this.select({ ...select, session, sources, isPull: !statement.emit }, (given) => ({
-      ...prepare(statement, given, services),
+    await this.select({ ...exchange, session, sources, isPull: !statement.emit }, (authorized) => ({
+      ...prepare(statement, authorized, services),
       limit: statement.limit,
-    })).catch(overViews);
+    })).catch(retryInStandardDialect);
   }
 
   private async select(
@@ -376,7 +377,7 @@ export class TransientQueries {
       const run = new QueryRun(result, limit, memory, control.signal, this.slices, errors);
       run.staleness.push(...stale);
       const warn = (): void => result.warn(run.errors.takeWarning());
-      // A push query may never end.
+      // A push query may never end, so it sends a warning as soon as an error occurs.
       if (query.kind === "push") run.errors.onFirst = warn;
       warn();
       if (limit > 0) await query.execute(run);
@@ -387,10 +388,15 @@ export class TransientQueries {
     } catch (thrown) {
       const error: unknown = control.signal.aborted ? control.signal.reason : thrown;
       if (!(error instanceof QueryClosed)) {
-        if (!result.fail(error)) throw error;
-      } else if (query.kind === "push") finish("Query Completed");
-      // The rows of a pull query are incomplete, which its client must notice.
-      else if (!result.fail(new HttpError(400, "The query was closed."))) response.destroy();
+        const isReported = result.fail(error);
+        if (!isReported) throw error;
+      } else if (query.kind === "push") {
+        finish("Query Completed");
+      } else {
+        // The rows of a pull query are incomplete, which its client must notice.
+        const isReported = result.fail(new HttpError(400, "The query was closed."));
+        if (!isReported) response.destroy();
+      }
     } finally {
       response.off("close", onClose);
       release();

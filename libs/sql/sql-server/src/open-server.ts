@@ -147,7 +147,7 @@ async function openPostgres(node: SqlNode, host: QueryHost, queries: TransientQu
   });
 }
 
-/** Their code is loaded with the first request. */
+/** The routes that serve copies of views. Their code is loaded with the first request. */
 function viewCopyRoutes({ store: { admin }, forwarder }: SqlNode, queries: QueryHost): Route[] {
   let loaded: Promise<ViewCopyRoutes> | undefined;
   const load = async () => new (await import("@moldau/sql-postgres")).ViewCopyRoutes({ queries, admin, forwarder });

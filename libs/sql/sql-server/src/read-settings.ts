@@ -142,7 +142,7 @@ async function connectOf(properties: Properties, client: ClientOptions): Promise
   return { url: full, tls, timeoutMs: declared.get("ksql.connect.request.timeout.ms") };
 }
 
-/** The server's own certificate would give callers its permissions in Connect. */
+/** Keeps only the trusted CAs, because the server's own certificate would give callers its permissions in Connect. */
 function trustOf({ tls }: ClientOptions): Pick<ClientOptions, "tls"> {
   return { tls: typeof tls === "object" ? { ca: tls.ca } : tls };
 }

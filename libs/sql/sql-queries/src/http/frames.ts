@@ -15,7 +15,9 @@ export function writeFrames(response: ServerResponse, text: string, signal: Abor
         signal.removeEventListener("abort", onAbort);
         return error || signal.aborted ? reject((signal.reason ?? error) as Error) : resolve();
       }
-      const line = text.slice(start, (start = text.indexOf("\n", start) + 1 || text.length));
+      const end = text.indexOf("\n", start) + 1 || text.length;
+      const line = text.slice(start, end);
+      start = end;
       response.write(line, next);
     };
     const onAbort = (): void => next();

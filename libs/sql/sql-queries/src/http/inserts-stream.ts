@@ -85,7 +85,7 @@ async function inserterOf(firstLine: string, caller: Caller, host: QueryHost): P
   return (line) => host.send(caller, write(read(line)));
 }
 
-/** The result throws `ValueError`, also for a name that is not a column, whose value would be lost. */
+/** Returns a parser of rows. It throws `ValueError` for an invalid value, and for an unknown column, whose value would be lost. */
 function valuesReader({ name: sourceName, columns }: Source): (line: string) => Map<string, Value> {
   const fields: Field[] = [...columns, { name: "ROWTIME", type: Types.BIGINT }];
   const readers = fields.map(({ type }) => parsedJsonReader(type, { rejectsFractions: true }));

@@ -35,7 +35,7 @@ const PinnedViewsBody = Type.Object({ views: Type.Array(Type.String(), { minItem
 
 export interface StatementRequest {
   readonly sql: string;
-  /** The error, if only the standard dialect may have such a query. */
+  /** The parsed statement, or the parser's error if the text may still be a valid query in the standard dialect. */
   readonly statement: Statement | SqlError;
   readonly properties: Readonly<Record<string, string>>;
   readonly commandSequenceNumber: number | undefined;

@@ -53,7 +53,7 @@ export function resultFormat(
   return isV1 && query.kind === "push" ? asEndlessArray(contentType, items) : asArray(contentType, items);
 }
 
-/** ksqlDB has no such item, so only a client that asks for it receives it. It needs a format of lines. */
+/** Adds warnings as items between the rows of a delimited response. ksqlDB has no such item, so a client must request it. */
 export function withWarnings(format: ResultFormat): ResultFormat {
   if (format.contentType !== DELIMITED) return format;
   return { ...format, warning: (warning) => `${JSON.stringify({ warning })}\n` };

@@ -35,7 +35,7 @@ export class ResultStream implements RowSink {
     return this.text.length >= BUFFER_LENGTH || this.control.signal.aborted;
   }
 
-  /** One input record can yield many rows. An operator would mistake an exception for a bad record, so it aborts. */
+  /** Aborts the query instead of throwing, because the calling operator would mistake an exception for a bad record. */
   add(row: Row, isTombstone: boolean): void {
     if (this.control.signal.aborted) return;
     try {
@@ -70,7 +70,7 @@ export class ResultStream implements RowSink {
     });
   }
 
-  /** Call it before `end`, which would send the remaining rows together. */
+  /** Sends the buffered rows in separate HTTP/2 frames. Call it before `end`, which would send them together. */
   sendFrames(): Promise<void> | undefined {
     return this.isFramed ? this.flush() : undefined;
   }

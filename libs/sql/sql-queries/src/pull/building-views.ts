@@ -40,7 +40,7 @@ export async function untilBuilt(sources: readonly Source[], host: Host, signal:
     if (isBuilding(source, host)) await untilComputed(source, host, signal, () => !isBuilding(source, host));
 }
 
-/** A replaced view has the rows of its former query meanwhile. */
+/** Whether the view has no result yet. A replaced view does not count, because it still has the rows of its former query. */
 export function isBuilding({ name, view }: Source, host: Host): boolean {
   return view !== undefined && !view.generation && host.progressOf(name)?.isNew === true;
 }

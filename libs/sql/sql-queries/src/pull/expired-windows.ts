@@ -7,6 +7,7 @@ import type { RowScan } from "./row-scan";
 const TABLES_MAX = 1000;
 const REFRESH_MS = 5000;
 
+/** The times of the earliest and of the latest window in a table's topic. Each is undefined if there is no record. */
 type Ends = readonly (number | undefined)[];
 
 export class ExpiredWindows {

@@ -14,15 +14,16 @@ import type { Pinned } from "./view-snapshots";
 /** How long a query waits for a view that has not reached the commit of the others. */
 const ALIGNMENT_MS_MAX = 2_000;
 
+/** The snapshots that a query holds until `close`. They are aligned if all of them show the same commit. */
 interface Pin {
   readonly pinned: Pinned | undefined;
   readonly isAligned: boolean;
-  /** Those of the server that computes the views, as of the snapshots. Only that server knows their lag and their failures. */
+  /** The staleness warnings of the server that computes the views. Only that server knows their lag and their failures. */
   readonly warnings: readonly string[];
   close(): void;
 }
 
-/** `work` must read with the services that it receives. */
+/** Runs `work` while the views among `sources` are pinned. `work` must read through the services that it receives. */
 export async function atOneCommit<T>(
   sources: readonly Source[],
   request: QueryRequest,
@@ -87,6 +88,7 @@ async function pinAnywhere(
   });
   if (places.some(({ isLocal, activeHost }) => !isLocal && activeHost === undefined))
     throw new HttpError(503, "a view is moving");
+  // The empty string stands for this server. Views can be pinned only if all of them run on one server.
   const [url, other] = new Set(places.map(({ isLocal, activeHost }) => (isLocal ? "" : activeHost!)));
   if (url === undefined || other !== undefined)
     return { pinned: undefined, isAligned: false, warnings: [], close() {} };

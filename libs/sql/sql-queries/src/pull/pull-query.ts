@@ -113,10 +113,10 @@ export async function readRows(
   await reader.scan(spans, run, each);
 }
 
-/** Long enough for a small view that was just replaced. */
+/** How long a query waits for a replaced view before it reads the topic. A small view is computed within this time. */
 const REPLACEMENT_MS_MAX = 1_000;
 
-/** Without a result in its store, the view's topic has the last one, unless it has never had any. */
+/** Reads a view from its store. While the store has no result, it reads the previous result from the view's topic, or waits. */
 function readView(scan: RowScan, request: QueryRequest, services: Services, run: QueryRun, visit: RowVisitor) {
   const { source } = scan;
   const { host, reader, tables } = services;

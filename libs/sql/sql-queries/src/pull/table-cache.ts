@@ -120,14 +120,14 @@ function byKey(a: Entry, b: Entry): number {
 }
 
 interface Copy {
-  /** The definition and the topic id from which it was made. */
+  /** The topic id and the table definition from which the copy was made. */
   readonly origin: string;
   /** Undefined if the table is too large. */
   rows: TableRows | undefined;
   /** The next offset to apply, by partition. */
   readonly offsets: Map<number, number>;
   usedMs: number;
-  /** Every query that reads the copy reports them. */
+  /** The errors of skipped records. Every query that reads the copy reports them. */
   readonly errors: RecordErrors;
 }
 
@@ -190,8 +190,12 @@ export class TableCache {
     if (rows === undefined) return undefined;
     const missing = spans.map((span) => ({ ...span, from: Math.max(span.from, offsets.get(span.partition) ?? 0) }));
     if (missing.every(({ from, to }) => from >= to)) return copy;
-    const claim = ({ partition, offset }: IncomingRecord): boolean =>
-      offset >= (offsets.get(partition) ?? 0) && Boolean(offsets.set(partition, offset + 1));
+    // Advances the copy past a record. Returns false if another query has already applied it.
+    const claim = ({ partition, offset }: IncomingRecord): boolean => {
+      if (offset < (offsets.get(partition) ?? 0)) return false;
+      offsets.set(partition, offset + 1);
+      return true;
+    };
     const onTruncated = ifOrdered(source, (record) => void (claim(record) && rows.clear()));
     const apply = decoding(source, { host: this.host, errors: copy.errors, used, onTruncated }, (decoded, record) => {
       if (claim(record) && rows.apply(decoded, record) > 0) this.makeRoom(copy);

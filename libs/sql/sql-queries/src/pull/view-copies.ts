@@ -16,7 +16,7 @@ const CHANGED_BYTES_MAX = 16 << 20;
 
 interface Copy {
   readonly rows: SortedRows;
-  /** It is open only to learn which keys change. */
+  /** A snapshot that stays open only to track which keys change after the copy was made. */
   readonly since: StoreSnapshot;
   /** The keys that had already changed when `since` was taken. */
   readonly outdated: readonly Iterable<unknown>[];
@@ -135,7 +135,7 @@ export class ViewCopies {
     return this.bytes <= this.bytesMax();
   }
 
-  /** `rows` are those of the snapshot. */
+  /** Stores `rows`, which must be the rows of `snapshot`, as the view's copy. */
   private keep({ materialization, topology }: RunningTable, snapshot: StoreSnapshot, rows: SortedRows): void {
     if (snapshot.problem !== undefined) return;
     const since = topology.snapshot(materialization.store);

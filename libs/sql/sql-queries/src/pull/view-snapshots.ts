@@ -10,7 +10,10 @@ export type Pinned =
   | { readonly local: ReadonlyMap<string, StoreSnapshot>; readonly remote?: undefined }
   | { readonly local?: undefined; readonly remote: { readonly url: string; readonly id: string } };
 
-/** A scan pauses between its entries, and its task may stop meanwhile. */
+/**
+ * Yields the entries, and throws 503 once the snapshot is lost. A scan pauses between entries, and the view's task may stop
+ * meanwhile.
+ */
 export function* whileReadable<T>(snapshot: StoreSnapshot, entries: () => Iterable<T>): Iterable<T> {
   const check = (): void => {
     if (snapshot.problem !== undefined) throw new HttpError(503, snapshot.problem);

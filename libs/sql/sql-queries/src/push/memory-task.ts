@@ -37,7 +37,10 @@ export class MemoryTask {
   private readonly looped: InputRecord[] = [];
   private loopedCount = 0;
   private wake: (() => void) | undefined;
-  /** A task reports errors of its stores as its own, so the limit is applied between records. */
+  /**
+   * The growth of the stores since the last `charge`. The memory limit is applied between records, because the task would report
+   * an exception from a store as its own failure.
+   */
   private readonly uncharged = { bytes: 0 };
 
   static async start(

@@ -31,7 +31,10 @@ export class PushResults {
   private isLoading: boolean;
   /** Whether the client has no row that a tombstone could delete. */
   private isClientEmpty: boolean;
-  /** A task would mistake an exception for a bad record, so the limit is applied between records. */
+  /**
+   * Memory that `settle` has yet to charge. The limit is applied between records, because a task would mistake an exception for a
+   * bad record.
+   */
   private unchargedBytes = 0;
 
   constructor(
@@ -61,7 +64,7 @@ export class PushResults {
     this.unchargedBytes += change;
   }
 
-  /** Call it after each record. */
+  /** Charges the memory, and flushes the cache if it is full or overdue. Call it after each record. */
   settle(): Promise<void> | undefined {
     const { unchargedBytes } = this;
     this.unchargedBytes = 0;

@@ -52,7 +52,7 @@ export class Cursor implements PageReceiver {
     this.offset = this.page!.records[this.index++]!.offset + 1;
   }
 
-  /** It has passed all records before this offset. */
+  /** The cursor has passed all records before this offset. */
   get position(): number {
     return this.offset;
   }

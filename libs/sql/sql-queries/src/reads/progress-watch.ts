@@ -15,9 +15,9 @@ type Counts = ReadonlyMap<string, number>;
 /** A task of a persistent query, as the writer of a topic. */
 export interface Writer {
   readonly id: number;
-  /** Its watermark for the topic. */
+  /** The task's watermark for the topic. */
   readonly timeMs: number;
-  /** The records before these offsets need not wait for it, because it has processed all input that preceded them. */
+  /** The records before these offsets need not wait for this task, because it has processed all input that preceded them. */
   readonly idleOffsets: Offsets;
 }
 
@@ -27,7 +27,7 @@ export interface Progress {
   /** The records before these offsets had existed for the idle time when `ends` was requested. */
   readonly settledOffsets: Offsets;
   readonly partitionCounts: Counts;
-  /** The writers, by topic. It applies to a reader that has reached `ends`. */
+  /** The writers, by topic. Their state is valid only for a reader that has reached `ends`. */
   readonly writers: ReadonlyMap<string, readonly Writer[]>;
 }
 

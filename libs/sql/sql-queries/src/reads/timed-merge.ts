@@ -32,14 +32,15 @@ interface TimedPorts extends Pick<TimeOrder, "timeOf" | "wrongClocks"> {
 interface Partition {
   readonly span: PartitionSpan;
   readonly name: string;
-  /** The first one has the records whose writer has no track, such as those of other producers. */
+  /** The first track has the records whose writer has no track of its own, such as those of other producers. */
   readonly tracks: Track[];
   readonly byWriter: Map<number, Track>;
-  /** These are copied from the latest sample. */
+  /** `endOffset` and `hasWriters` are copied from the latest sample. */
   endOffset: number;
   hasWriters: boolean;
 }
 
+/** A cursor through a partition that returns only the records of one writer, and skips all others. */
 interface Track {
   readonly partition: Partition;
   readonly cursor: Cursor;
@@ -48,7 +49,7 @@ interface Track {
   /** The offset and time of the next record; the offset is Infinity without one, and the time is undefined while it is decoded. */
   headOffset: number;
   headMs: number | undefined;
-  /** The highest time that it has passed. */
+  /** The highest time among the records that the track has returned. */
   timeMs: number;
 }
 
@@ -56,7 +57,7 @@ export class TimedMerge implements Merge {
   readonly cursors: Cursor[] = [];
   private readonly partitions: Partition[] = [];
   private progress: Progress | undefined;
-  /** It is adopted by `next`, because that opens cursors, which a query that has ended would not close. */
+  /** A sample that `next` has yet to adopt. Adopting opens cursors, which would never be closed if the query had ended meanwhile. */
   private sampled: Progress | undefined;
   private isSampling = false;
   private waitingSinceMs: number | undefined;
@@ -184,7 +185,10 @@ export class TimedMerge implements Merge {
   }
 }
 
-/** A record without a known writer may update a row of any writer, so it neither overtakes nor is overtaken. */
+/**
+ * Returns the track of a partition whose record is next. A record without a known writer may update a row of any writer, so it
+ * neither overtakes nor is overtaken.
+ */
 function firstOf(tracks: readonly Track[]): Track | undefined {
   const rest = tracks[0]!;
   let first: Track | undefined;

@@ -109,7 +109,8 @@ export class TopicReader {
     // A new partition is read from its beginning.
     const extend = (topic: string, partitionCount: number): void => {
       for (let last = lastSpans.get(topic)!; last.partition + 1 < partitionCount; wake()) {
-        lastSpans.set(topic, (last = { ...last, partition: last.partition + 1, from: 0, to: 0 }));
+        last = { ...last, partition: last.partition + 1, from: 0, to: 0 };
+        lastSpans.set(topic, last);
         merge.add(last);
       }
     };

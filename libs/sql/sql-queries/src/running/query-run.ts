@@ -22,6 +22,7 @@ export class QueryRun {
 
   constructor(
     private readonly sink: RowSink,
+    /** The number of rows that LIMIT still allows. */
     private remaining: number,
     readonly memory: MemoryAccount,
     readonly signal: AbortSignal,
@@ -34,6 +35,7 @@ export class QueryRun {
     return this.remaining <= 0;
   }
 
+  /** Whether the query must pause, because its output buffer is full or its time slice has ended. */
   get isDue(): boolean {
     return this.sink.isFull || this.slices.isOver;
   }

@@ -27,7 +27,7 @@ const ARITHMETIC = /^(?:INTEGER|BIGINT|DECIMAL|DOUBLE)$/;
 /** The last three are the operators `&&`, `@>` and `<@`. */
 const SAME_TYPES = /^(?:COALESCE|NULLIF|GREATEST|LEAST|ARRAYOVERLAP|JSONB_CONTAINS|JSONB_CONTAINED)$/;
 
-/** `isOpen` tells the nodes that stand for parameters without a type. Some may be missing in the result. */
+/** `isOpen` identifies the nodes that are parameters without a type. The result omits those whose type cannot be inferred. */
 export function expectedTypes(
   root: ViewNode,
   context: QueryContext,

@@ -28,7 +28,7 @@ import { isKeyOrder } from "./key-order";
 
 /** What may narrow a scan. */
 interface ScanHints {
-  /** It will be applied to the visited rows. */
+  /** A condition that the caller applies to the visited rows, so the scan may skip the rows that fail it. */
   readonly condition?: Expression;
   readonly firstRows?: FirstRows;
 }

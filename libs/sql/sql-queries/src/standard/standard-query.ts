@@ -26,7 +26,7 @@ export type Input =
 export class StandardQuery {
   readonly columns: readonly Field[];
   readonly limit: number;
-  /** The views, tables and streams that it reads. */
+  /** The views, tables and streams that the query reads. */
   readonly sources: readonly Source[];
   private readonly root: ViewNode;
   private readonly offset: number;

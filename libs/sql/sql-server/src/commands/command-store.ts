@@ -50,7 +50,7 @@ export class CommandStore {
   readonly changed = new Condition();
   /** Rejects when the server cannot continue. */
   failed!: Promise<never>;
-  /** Records that were read before it is set cause no events. */
+  /** The listeners. Records that were read before this field was set cause no events. */
   events: StoreEvents | undefined;
   private topics!: TopicStore<"commands">;
   private readonly producer: Producer;
@@ -194,7 +194,10 @@ export class CommandStore {
     return record.kind === "command";
   }
 
-  /** It precedes this server's own record, which would count as that of a later release. */
+  /**
+   * Writes the origin record if a server of release 0.5 has run. It must precede this server's own record, which would count as
+   * evidence of a later release.
+   */
   private async recordOrigin(): Promise<void> {
     if (this.hasOrigin || Math.min(...this.serverVersions) > FORMER_VERSION) return;
     const hasFormerMeanings = Math.max(this.state.highestVersion, ...this.serverVersions) <= FORMER_VERSION;
@@ -212,7 +215,10 @@ export class CommandStore {
     setOrDelete(this.servers, name, server);
   }
 
-  /** The number is taken before the command is decided. If a former leader uses it meanwhile, this command is ignored. */
+  /**
+   * The sequence number is chosen before the command is decided. If a former leader uses that number meanwhile, this command is
+   * ignored.
+   */
   private appendWith(write: Write): Append {
     const sequence = this.state.sequence + 1;
     return async (record) => {

@@ -25,7 +25,7 @@ export function formatLimitsOf(
       const feature = FINALIZING_FEATURES[version];
       if (feature === undefined || store.state.highestVersion >= version) return false;
       const { supported, finalized } = await store.admin.describeFeatures();
-      // Apache Kafka does not know when an upgrade of the servers has ended, so the variable says that.
+      // Apache Kafka does not know when an upgrade of the servers has ended, so MOLDAU_COMPATIBILITY decides.
       if (!supported.some(({ name }) => name.startsWith("moldau.")))
         return usesFormerDefault("laterStatements", process.env);
       return !finalized.some(({ name, max }) => name === feature && max > 0);

@@ -104,7 +104,10 @@ export function incidentKey(applicationId: string, kind: IncidentKind): string {
   return `incident/${applicationId}/${kind}`;
 }
 
-/** Its record has the last loss in a topic or partition as its message. It remains when the incident is dismissed. */
+/**
+ * The key of the record that identifies the last loss in a topic or partition (`place`). That record remains when the incident is
+ * dismissed.
+ */
 export function causeKey(applicationId: string, place: string): string {
   return `incident/${applicationId}/cause/${place}`;
 }

@@ -58,7 +58,7 @@ export class ServiceState {
     }
   }
 
-  /** Marks the captured tables and views that have been declared so far. */
+  /** Makes the captured tables and views that have been declared so far keep the semantics of release 0.5. */
   keepFormerMeanings(): void {
     const marked = (source: Source): Source =>
       source.changeFormat || source.view ? { ...source, hasFormerMeanings: true } : source;

@@ -1,4 +1,4 @@
-// CREATE TABLES FROM CAPTURE runs one CREATE TABLE for each topic that the capture's last mark lists.
+// CREATE TABLES FROM CAPTURE runs one CREATE TABLE for each topic that the capture's last commit mark lists.
 import { commitsTopicOf, type CommitMark, parseCommitMark } from "@moldau/extensions";
 import { parseStatement, quoteName, SqlError, type StatementOf } from "@moldau/sql";
 import { runCommand } from "../statements/run-command";
@@ -63,7 +63,10 @@ export function noCaptureText(name: string): string {
   return `There is no capture ${quoteName(name)}, or it has not started yet. moldau capture list shows them.`;
 }
 
-/** By its name or its prefix, in any case. It reads with the caller's permissions, and needs no Connect worker. */
+/**
+ * Finds a capture by its name or topic prefix, ignoring case. It reads with the caller's permissions, and needs no Connect
+ * worker.
+ */
 export async function findCapture(
   text: string,
   { node, caller }: Pick<StatementContext, "node" | "caller">,
@@ -82,7 +85,10 @@ export async function findCapture(
   return undefined;
 }
 
-/** A table has its name in the database. Tables with one name in several schemas have the schema before it, except for `public`. */
+/**
+ * Maps table names to topics. A table keeps its name in the database. If several schemas have that name, the schema becomes a
+ * prefix, except for `public`.
+ */
 export function tableNamesOf(topics: readonly string[], prefix: string): Map<string, string> {
   const tables = topics.toSorted().map((topic) => {
     const [schema = "", ...rest] = topic

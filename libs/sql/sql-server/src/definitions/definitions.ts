@@ -90,7 +90,7 @@ export function isDefinedBy(source: Source, statement: Statement): boolean {
   return stored === given;
 }
 
-/** What the caller may see, each with its session properties and the statement that removes it. */
+/** Lists the definitions that the caller may see, each with its session properties and the statement that removes it. */
 export async function listDefinitions({ store, authorizer, settings }: SqlNode, caller: Caller): Promise<object[]> {
   await store.refresh();
   const { sources, types } = store.state.catalog;

@@ -3,7 +3,7 @@ import type { Culprit } from "../options";
 export interface Crash {
   readonly reason: string;
   readonly uptimeMs: number;
-  /** The persistent query that was on trial. */
+  /** The persistent query that was on trial: the one that had been started last while queries started one at a time. */
   readonly trial: string | undefined;
   /** Whether a push or pull query was running, which may have been the cause. */
   readonly hadTransientQuery: boolean;

@@ -17,7 +17,7 @@ export type HostMessage =
       readonly probation: Pick<Probation, "culprit"> | undefined;
     }
   | { readonly kind: "watch"; readonly isWatched: boolean }
-  /** It comes with the socket of a PostgreSQL client. */
+  /** This message carries the socket of a PostgreSQL client. */
   | { readonly kind: "connection" }
   | { readonly kind: "stop" };
 
@@ -32,5 +32,5 @@ export type ServerMessage =
 
 export const HEARTBEAT_MS = 1_000;
 
-/** Of a relayed request: the secret, the caller's address, and the address that the caller has connected to. */
+/** The header of a relayed request. It holds the secret, the caller's address, and the address to which the caller has connected. */
 export const RELAY_HEADER = "moldau-relay";

@@ -53,7 +53,7 @@ async function copyResponse(incoming: IncomingMessage, response: ServerResponse,
   response.end();
 }
 
-/** An error line can follow each chunk of the result. */
+/** Yields chunks that end at a line break, so that an error line can follow any of them. */
 async function* wholeLines(chunks: AsyncIterable<Buffer>): AsyncIterable<Buffer> {
   let partial: Buffer[] = [];
   for await (const chunk of chunks) {

@@ -9,7 +9,7 @@ const SWEEP_MS = 60_000;
 const RELEASE_POLL_MS = 1_000;
 
 /**
- * The random end keeps a query from finding the state of an earlier one after the command topic was deleted. The name
+ * The random suffix keeps a query from finding the state of an earlier one after the command topic was deleted. The name
  * has no `-`, so the id is the part of an internal topic's name up to the first `-` after the prefix.
  */
 export function newApplicationId(prefix: string, queryId: string): string {

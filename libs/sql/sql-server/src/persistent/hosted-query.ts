@@ -98,25 +98,27 @@ export function requireExactlyOnce({ runtime }: NodeSettings): void {
 
 export class HostedQuery {
   running: RunningQuery | undefined;
-  /** Whether it waits for an operator to set its offsets, which a member of its group would prevent. */
+  /** Whether the query waits for an operator to set its offsets, which a member of its group would prevent. */
   lacksOffsets = false;
+  /** Why the query must not run, such as a permission that its owner has lost. */
   private objection: string | undefined;
   private isTerminated = false;
   private errors: QueryError[] = [];
   private retries = 0;
+  /** The timer of the backoff after a failure. */
   private waiting: NodeJS.Timeout | undefined;
   private hasFailed = false;
-  /** How far it has come since its last start: whether its tasks have run, and have processed the input that they found. */
+  /** How far the query has come since its last start: whether its tasks have run, and have processed the input that they found. */
   private progress: "starting" | "catching up" | "caught up" = "starting";
   private wasCaughtUp = false;
-  /** When a view was checked, unless it has been stopped or paused since. */
+  /** When `checkView` last ran. -Infinity, after a start or a pause, makes the next check due at once. */
   private checkedMs = -Infinity;
   private restarts = 0;
   private failedRecords = 0;
   private readonly dropped: Partial<Record<DropReason, number>> = {};
   private measured = { atMs: -Infinity, backlog: 0 };
   private readonly tracer = new QueryTracer();
-  /** That of its last start. */
+  /** The topology plan of the query's last start. */
   plan: ReturnType<Planned["topology"]["plan"]> | undefined;
   private lastChange: Promise<void> = Promise.resolve();
 
@@ -217,7 +219,7 @@ export class HostedQuery {
     return records;
   }
 
-  /** Whether it has committed the results of the input that it found at one of its starts on this server. */
+  /** Whether the query has committed the results of the input that it found at one of its starts on this server. */
   hasCaughtUp(): boolean {
     return (this.wasCaughtUp ||= this.isCaughtUp());
   }
@@ -249,6 +251,7 @@ export class HostedQuery {
     for (const { message, cause } of await checkTopicIds(this.services.admin, this.query)) this.onLoss(message, cause);
   }
 
+  /** Counts a record error, writes it to the processing log, and opens an incident if the result may now be wrong. */
   private drop(entry: LogEntry, reason = reasonOf(entry)): void {
     const { id, kind, sources, sink } = this.query;
     const { incidents } = this.services;
@@ -272,6 +275,7 @@ export class HostedQuery {
     this.services.processingLog.write(id, { ...entry, reason }, inputs);
   }
 
+  /** Queues a step that starts, stops, pauses or resumes the query, so that it matches its stored state. */
   private converge(): void {
     this.lastChange = this.lastChange.then(() => this.step()).catch((error: Error) => this.onFailed(error));
   }
@@ -435,7 +439,10 @@ export class HostedQuery {
     }, timerMs(pauseMs));
   }
 
-  /** If that fails, or this server is not the leader, the next start finds the same cause. */
+  /**
+   * Requests that the view is computed again. If that fails, or this server is not the leader, the next start finds the same
+   * cause.
+   */
   private requestRebuild({ message, followsCommits }: OutdatedView): void {
     this.report(`The view is computed again, because ${message}.`, "USER");
     this.services

@@ -1,5 +1,5 @@
-// The reasons why the result of a query may be wrong for good. They are stored in the command topic, so every server warns of them,
-// also after a restart.
+// An incident is a reason why the result of a query may be permanently wrong. Incidents are stored in the command topic,
+// so every server warns of them, also after a restart.
 import { Condition } from "@moldau/services-kit";
 import type { CommandStore } from "../commands/command-store";
 import { causeKey, incidentKey, type IncidentKind, type IncidentRecord } from "../commands/records";
@@ -13,14 +13,14 @@ const COMMIT_DELAY_MS_MAX = 5_000;
 export interface Cause {
   /** A topic or a partition. */
   readonly place: string;
-  /** It differs for a further loss in that place. */
+  /** Distinguishes this loss from a later one in the same place. */
   readonly identity: string;
 }
 
 export class Incidents {
-  /** Those of this server that it has not read back yet, by key. */
+  /** The incidents that this server has written but not yet read back from the topic, by key. */
   private readonly unconfirmed = new Map<string, IncidentRecord>();
-  /** The times of those that this server has ended, until it has read that back. */
+  /** The timestamps of the incidents that this server has ended, by key, until it has read their deletion from the topic. */
   private readonly ended = new Map<string, number>();
   private readonly writing = new Set<IncidentRecord>();
   private readonly written = new Condition();
@@ -57,7 +57,7 @@ export class Incidents {
     this.erase(key);
   }
 
-  /** Whether a server has already reported it, even if the incident has been dismissed since. */
+  /** Whether a server has already reported this cause, even if the incident has been dismissed since. */
   knows({ applicationId }: StoredQuery, { place, identity }: Cause): boolean {
     const key = causeKey(applicationId, place);
     return [this.store.incidents.get(key), this.unconfirmed.get(key)].some((each) => each?.message === identity);
@@ -81,7 +81,10 @@ export class Incidents {
     }
   }
 
-  /** A commit waits for this, because a query does not meet the cause of an incident again afterwards. */
+  /**
+   * Waits for the writes in flight. A commit calls it first, because a query never sees the cause of an incident again after the
+   * commit.
+   */
   async flush(): Promise<void> {
     if (this.writing.size > 0) await this.written.until(() => this.writing.size === 0, COMMIT_DELAY_MS_MAX);
   }

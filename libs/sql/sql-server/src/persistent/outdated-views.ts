@@ -6,7 +6,7 @@ import { describeExisting } from "./start-offsets";
 /** The checks are minutes apart, so a view is outdated a little before its first unread tombstone can be removed. */
 const SAFE_SHARE = 0.9;
 
-/** The message is a clause. */
+/** A view must be computed again. The message is a clause that follows "because". */
 export class OutdatedView extends Error {
   constructor(
     reason: string,

@@ -7,7 +7,7 @@ import type { SqlNode } from "../sql-node";
 import type { HostedQuery } from "./hosted-query";
 
 const POLL_MS = 100;
-/** It outlasts the session of the crashed process, whose tasks the first query waits for. */
+/** The longest trial outlasts the group session of the crashed process, whose tasks the first query waits for. */
 const TRIAL_POLLS_MAX = 150;
 /** A task can have read all its input before it has processed and committed it. */
 const SETTLED_POLLS = 5;

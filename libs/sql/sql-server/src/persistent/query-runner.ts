@@ -73,7 +73,10 @@ export class QueryRunner {
     if (this.hasWork !== hadWork) this.services.settings.onWork?.(this.hasWork);
   }
 
-  /** Whether a view lacks its first result. Unless it records that, this is known only if it was created while this server ran. */
+  /**
+   * Whether a view lacks its first result. Without `recordsFirstBuild`, that is known only for a view that was created while this
+   * server ran.
+   */
   isBuilding(query: StoredQuery): boolean {
     const hosted = this.queries.get(query.id);
     if (!query.recordsFirstBuild || query.hasMoved)
@@ -135,7 +138,7 @@ export class QueryRunner {
     }
   }
 
-  /** The brokers would create a deleted log without its limits. */
+  /** Recreates a deleted processing log. Automatic topic creation would omit its retention limits. */
   private async repairProcessingLog(): Promise<void> {
     const { processingLog, settings } = this.services;
     if (!processingLog.isTopicMissing) return;
@@ -144,6 +147,7 @@ export class QueryRunner {
       .catch(({ message }: Error) => settings.log("warn", `cannot create the processing log: ${message}`));
   }
 
+  /** Deletes the local state of the queries that commands up to `sequence` have ended, and announces that they have stopped here. */
   private async release(sequence: number): Promise<void> {
     const { log } = this.services.settings;
     const { terminated, queries } = this.store.state;

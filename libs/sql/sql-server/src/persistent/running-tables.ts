@@ -30,7 +30,10 @@ function hasEntry(topology: RunningTopology, { store, key }: { store: string; ke
   return isPresent;
 }
 
-/** The shared graph and the topologies take their cuts separately, so they agree only if they read different captures. */
+/**
+ * Calls `read` when the views are at the same cut (the source offsets of one database commit), or after `waitMs`. The shared
+ * graph and the topologies take their cuts separately, so they count as aligned only if they read different captures.
+ */
 export async function atOneCut<T>(
   node: SqlNode,
   applicationIds: readonly string[],

@@ -62,7 +62,7 @@ export async function collectStatus({
   };
 }
 
-/** Every server reports the incidents of a query. */
+/** Removes duplicates, which occur because every server reports the incidents of a query. */
 function distinct(errors: readonly QueryError[]): QueryError[] {
   return [...new Map(errors.map((error) => [`${error.timestamp} ${error.errorMessage}`, error])).values()];
 }

@@ -36,7 +36,7 @@ export class AclWatch {
     this.sequence = sequence;
   }
 
-  /** ACLs that are older than a query may lack those that have allowed it. */
+  /** Whether the ACLs were read after the query was created. Older ACLs may lack the entries that have allowed the query. */
   knows(query: StoredQuery): boolean {
     return query.grants.length === 0 || query.sequence <= this.sequence;
   }

@@ -20,7 +20,7 @@ import { analyzeJoins, type Joins, type KeyColumn } from "./joins";
 import { References } from "./references";
 import { type Selected, selectListOf } from "./select-list";
 
-/** All expressions have qualified columns. */
+/** A SELECT whose names are resolved. The columns in all its expressions are qualified with the alias of their source. */
 export interface Analysis {
   readonly query: Query;
   readonly inputs: readonly Input[];
@@ -109,7 +109,7 @@ export function analyze(query: Query, sources: readonly Source[], language: Lang
   return analysis;
 }
 
-/** For the type of an expression, which is never evaluated. */
+/** A scope for finding the type of an expression that is never evaluated. */
 function typingScope(inputs: readonly Input[], language: Language): Scope {
   return {
     ...language,

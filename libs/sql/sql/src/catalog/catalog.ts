@@ -25,15 +25,15 @@ export interface QueryDefinition {
   /** The custom types that the query may use in casts. */
   readonly types: readonly (readonly [name: string, type: DataType])[];
   readonly properties: Readonly<Record<string, string>>;
-  /** Absent: ksqlDB's. */
+  /** Absent for ksqlDB's dialect. */
   readonly dialect?: "standard" | undefined;
   /** Absent: version 1. */
   readonly plan?: PlanChoices | undefined;
   /** The version of a view's semantics. Absent: it has the texts and time zones of release 0.5. */
   readonly viewVersion?: 2 | undefined;
-  /** Of a view that release 0.5 would reject, or compute in another way. */
+  /** Set for a view that release 0.5 would reject, or compute in another way. */
   readonly hasLaterForms?: true | undefined;
-  /** Of a view that release 0.6 would reject, or compute in another way. Any other view has the plan of that release. */
+  /** Set for a view that release 0.6 would reject, or compute in another way. Any other view has the plan of that release. */
   readonly hasExtendedForms?: true | undefined;
   /** How often CREATE OR REPLACE has changed the query's SELECT. */
   readonly revision?: number | undefined;

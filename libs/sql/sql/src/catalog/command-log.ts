@@ -9,7 +9,7 @@ export interface LoggedCommand {
   readonly sequence: number;
   /** ksqlDB's id of a command, such as ``stream/`ORDERS`/create``. */
   readonly commandId: string;
-  /** Of a command that starts a query: its group, and the prefix of its internal topics. */
+  /** Set if the command starts a query. It is the query's group id, and the prefix of its internal topics. */
   readonly applicationId?: string | undefined;
   readonly command: Command;
 }

@@ -46,24 +46,24 @@ export interface Source {
         readonly keySinceMs?: number | undefined;
       }
     | undefined;
-  /** CREATE VIEW. */
+  /** Set if CREATE VIEW has defined the source. */
   readonly view?:
     | {
         /** A topic that the view has created is deleted with it. */
         readonly ownsTopic: boolean;
-        /** It runs as one task, which withholds its results until it has reached a commit of the database. */
+        /** The view runs as one task, which withholds its results until it has reached a commit of the database. */
         readonly followsCommits?: boolean | undefined;
-        /** It follows commits in the service's shared graph, which has no changelogs and computes it again after a restart. */
+        /** The view follows commits in the service's shared graph, which has no changelogs and computes it again after a restart. */
         readonly isShared?: true | undefined;
-        /** How often it was computed again. Its topic then has the rows of the earlier queries. */
+        /** How often the view was computed again. Its topic then has the rows of the earlier queries. */
         readonly generation?: number | undefined;
       }
     | undefined;
   /** Release 0.5 has declared this captured table or view, or one that it reads. Queries on it have that release's texts and time zones. */
   readonly hasFormerMeanings?: true | undefined;
-  /** CREATE SOURCE. */
+  /** Whether the source is read-only, as after CREATE SOURCE. */
   readonly readOnly: boolean;
-  /** It was derived from a topic for one query, and is not in the catalog. */
+  /** The source was derived from a topic for one query, and is not in the catalog. */
   readonly isInferred?: boolean | undefined;
   /**
    * Set if a query has created the topic as its sink: the number of partitions among which our own serializer and partitioner have

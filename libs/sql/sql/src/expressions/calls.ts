@@ -56,7 +56,7 @@ export function bindCall<Bound>(node: Call, variants: readonly Variant<Bound>[],
   return { type, types, constants, bound, args, acceptsNull: variant.acceptsNull ?? false };
 }
 
-/** Adds the marks of the type that the function returns in PostgreSQL. */
+/** Adjusts a result type to PostgreSQL's: REAL stays REAL, and some decimals get a variable scale. */
 function standardResult({ name }: Call, type: DataType, args: readonly (Operand | undefined)[]): DataType {
   const types = args.map((arg) => arg?.type ?? null);
   if (/^(?:ABS|MAX|MIN|NULLIF|SUM)$/.test(name.text) && isReal(types[0]!)) return Types.REAL;

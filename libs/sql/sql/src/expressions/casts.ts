@@ -18,7 +18,7 @@ export function compileCast(node: ExpressionOf<"cast">, context: Context): Opera
   const { at } = node;
   const given = metered(context.compile(node.operand, context), context);
   const type = targetOf(node.type, given, context);
-  // In a stored query, such a text has been NULL, and must remain so.
+  // Only a pull query, which has `startMs`, accepts the extra forms of `asTimeText`. In a stored query they have always been NULL.
   const { isStrict, startMs } = context.scope.environment;
   const operand = isStrict && startMs !== undefined && type.kind.startsWith("TIMESTAMP") ? asTimeText(given) : given;
   const isTime = isTimeColumn(node.operand) && operand.type?.kind === "BIGINT" && isTemporal(type);

@@ -99,11 +99,15 @@ function compilePlain(node: Expression, context: Context): Operand {
   }
 }
 
-/** In PostgreSQL, it turns an instant into a local time, and a local time into an instant. */
+/**
+ * In PostgreSQL, AT TIME ZONE turns an instant into a local time, and a local time into an instant. The standard dialect
+ * (`isStrict`) follows PostgreSQL, unless the query keeps the semantics of release 0.5 (`hasFormerMeanings`). Other queries use
+ * Java's rules.
+ */
 function compileAtTimeZone({ operand, zone, at }: ExpressionOf<"atTimeZone">, context: Context): Operand {
   const { isStrict, hasFormerMeanings, warn, onLaterForm } = context.scope.environment;
   if (isStrict && !hasFormerMeanings) {
-    // Java also chooses another instant for a local time that occurs twice.
+    // Release 0.5 would compute another result for these zones, and for a local time that occurs twice.
     if (onLaterForm && (!isPlainZone(zone) || isLocalTime(context.compile(operand, context).type))) onLaterForm();
     return compileScalarCall(callOf("TIMEZONE", [stringLiteral(zone), operand], at), context);
   }
@@ -132,6 +136,7 @@ function compileCase(node: ExpressionOf<"case">, context: Context): Operand {
   const type = context.scope.environment.isStrict ? unifyWithLiterals(results) : typeOfResults(node, results);
   const values = results.map((result) => coerce(result, type).evaluate);
   const choose = branchChooser(node, context);
+  // If no branch applies, `choose` returns -1, which selects the last value: that of ELSE.
   return { type, evaluate: (row) => values.at(choose(row))!(row), at: node.at };
 }
 

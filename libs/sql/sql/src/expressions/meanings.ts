@@ -1,5 +1,6 @@
-// Expressions on the types of values/meanings.ts. Each either gets PostgreSQL's result or is rejected. The other rules of the
-// compiler never see these marks: they receive plain operands that compare in the right way.
+// Expressions on types with a "meaning": a database type, such as citext or interval, that is stored as a plain STRING or BIGINT
+// (see values/meanings.ts). Each expression either gets PostgreSQL's result or is rejected. The other rules of the compiler never
+// see a meaning: they receive plain operands that compare in the right way.
 import { type DatabaseMeaning, type DataType, Types, type Value, ValueError } from "@moldau/rows";
 import { useExtendedForm } from "../functions/definition";
 import {
@@ -124,6 +125,7 @@ function special(node: Expression, site: Site): Operand | undefined {
   }
 }
 
+/** If there is an operand, records that release 0.5 would reject the query or compute it in another way. */
 function asLaterForm(operand: Operand | undefined, { context }: Site): Operand | undefined {
   if (operand) context.scope.environment.onLaterForm?.();
   return operand;
@@ -245,7 +247,7 @@ function compileCall(node: Call, site: Site): Operand | undefined {
   };
 }
 
-/** The cast to a number says that microseconds are meant. */
+/** A stored interval can be cast to a number, because the cast shows that the user means microseconds. */
 function castOfStoredInterval(node: ExpressionOf<"cast">, { context, operandOf, plain }: Site): Operand | undefined {
   const { type: written } = node;
   const { customTypes } = context.scope;

@@ -16,7 +16,7 @@ export interface Operand {
   readonly evaluate: Evaluate;
   /** The value, if it is known at compile time. */
   readonly constant?: Value;
-  /** Of an ARRAY, MAP (keys and values alternate) or STRUCT constructor, whose literals can still change their type. */
+  /** The operands of an ARRAY, MAP (keys and values alternate) or STRUCT constructor, whose literals can still change their type. */
   readonly parts?: readonly Operand[];
   readonly at: Span;
 }

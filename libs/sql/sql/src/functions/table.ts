@@ -4,7 +4,9 @@ import { checkElements } from "../values/limits";
 import { bound, type TableFunction } from "./definition";
 
 function cube(list: List): List[] {
-  checkElements(list.length * Math.max(list.length, 2 ** list.filter((value) => value !== null).length));
+  const rowCount = 2 ** list.filter((value) => value !== null).length;
+  // Each element copies the rows built so far, so even a list of NULLs, which yields one row, takes quadratic work.
+  checkElements(list.length * Math.max(list.length, rowCount));
   return list.reduce<Value[][]>(
     (rows, value) =>
       rows.flatMap((row) =>

@@ -61,7 +61,10 @@ export function projection(compiler: Compiler, { selected, orderBy, keys, joins,
   const expressions = selected.map(({ expression }) => expression);
   const ids = expressions.map(idOf);
   const sortKeys = orderBy.map(({ expression, descending, nulls }) => {
-    if (!ids.includes(idOf(expression))) ids[expressions.push(expression) - 1] = idOf(expression);
+    if (!ids.includes(idOf(expression))) {
+      expressions.push(expression);
+      ids.push(idOf(expression));
+    }
     return { index: ids.indexOf(idOf(expression)), descending, nulls };
   });
   const compiled = expressions.map((expression) => compiler.value(expression));

@@ -92,7 +92,7 @@ export function isReadByName({ valueFormat: { name } }: Source): boolean {
   return name === "JSON" || formatTraits[name].schemaType !== undefined;
 }
 
-/** A serde without columns would not notice an invalid record. */
+/** Returns the first of `all` if nothing is chosen, because a serde without columns would not notice an invalid record. */
 export function atLeastOne<T>(chosen: readonly T[], all: readonly T[]): readonly T[] {
   return chosen.length > 0 ? chosen : all.slice(0, 1);
 }

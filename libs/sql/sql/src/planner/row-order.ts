@@ -1,5 +1,5 @@
 // Notices that a row of a table replaces a newer one while its key is in several partitions, for queries that have no state on disk.
-// Recent keys are checked exactly. Of the others, only the highest timestamps remain, which show whether a row can be such a row.
+// Recent keys are checked exactly. For older keys, only the highest timestamps are kept, which show whether it may have happened.
 import type { Value } from "@moldau/rows";
 import { inspectKeys } from "@moldau/topology";
 import type { Source } from "../catalog";
@@ -14,7 +14,7 @@ const ENTRY_BYTES = 96;
 
 type Position = Pick<RecordMetadata, "partition" | "timestampMs">;
 
-/** The partition of a key that has had several. */
+/** Replaces the partition number of a key that has been seen in several partitions. */
 const SEVERAL = -1;
 
 export function olderRowEntry({ topic }: Pick<Source, "topic">): LogEntry {

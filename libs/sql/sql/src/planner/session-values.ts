@@ -25,7 +25,7 @@ const setsOf = (state: Row) => state.at(-1) as readonly ValueSet[];
 const sizeOf = (state: Row) => setsOf(state)[0]?.[1] ?? -1;
 const expiryKey = (period: number, id: number) => `x ${String(period).padStart(16, "0")} ${id}`;
 
-/** The tasks of a query share it, because they process a record synchronously. */
+/** All tasks of a query share one instance, which is safe because they process each record synchronously. */
 export class SessionValues {
   /** The calls, by their positions in the state. */
   private readonly calls = new Map<number, RowText & { addValue: NonNullable<DistinctCall["addValue"]> }>();
@@ -51,7 +51,10 @@ export class SessionValues {
     return (value) => this.insert(callIndex, value);
   }
 
-  /** It writes nothing, because the record that joins the sessions may turn out to be late. */
+  /**
+   * Wraps the merge of two sessions. The merge writes nothing, because the record that joins the sessions may turn out to be
+   * late.
+   */
   merging(merge: Step): Step {
     return (key, a, b) => {
       const [larger, smaller] = sizeOf(a!) >= sizeOf(b!) ? [a!, b!] : [b!, a!];

@@ -15,7 +15,7 @@ import { querySteps } from "./query-steps";
 import { keyRowOf, windowOf } from "./record-rows";
 
 export interface SelectResult {
-  /** That of a tombstone has only the key columns. */
+  /** The row of a tombstone has values only in its key columns. */
   readonly row: Row;
   readonly isTombstone: boolean;
   readonly key: Row | null;

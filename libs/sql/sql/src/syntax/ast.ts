@@ -208,7 +208,7 @@ export type SetOperator = `${"UNION" | "EXCEPT" | "INTERSECT"}${"" | " ALL"}`;
 export interface ViewQuery {
   readonly kind: "viewQuery";
   readonly common: readonly NamedQuery[];
-  /** It applies to the terms from left to right. */
+  /** The operator combines the terms from left to right. */
   readonly operator: SetOperator;
   readonly terms: readonly (ViewSelect | ViewQuery)[];
   readonly orderBy: readonly SortKey[];
@@ -306,7 +306,7 @@ export type Statement =
       | CaptureStatement
     >;
 
-/** Declares all tables of a capture. Without its position. */
+/** CREATE TABLES FROM CAPTURE, which declares all tables of a capture. `Statement` adds its position. */
 export interface CaptureStatement {
   kind: "createCapturedTables";
   capture: Name;

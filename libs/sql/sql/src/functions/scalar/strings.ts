@@ -39,16 +39,20 @@ function substring(text: string, position: number, length = Infinity): string {
   return text.slice(start, start + Math.max(0, length));
 }
 
-/** A computed position is rarely below 1, so it is reported only when that first happens. */
+/**
+ * Warns of a start position for which ksqlDB and PostgreSQL disagree. A computed position is checked for each row, and reported
+ * once.
+ */
 function bindSubstring({ constants, environment }: CallSite): Implementation {
-  const departs = (position: number) => position < 0 || (position === 0 && constants.length > 2);
+  const hasLength = constants.length > 2;
+  const differsFromPostgres = (position: number) => position < 0 || (position === 0 && hasLength);
   if (typeof constants[1] === "number") {
-    if (departs(constants[1])) environment.warn?.(DEPARTURES.substringStart);
+    if (differsFromPostgres(constants[1])) environment.warn?.(DEPARTURES.substringStart);
     return substring;
   }
   let isReported = false;
   return (text: string, position: number, length?: number) => {
-    if (!isReported && departs(position)) {
+    if (!isReported && differsFromPostgres(position)) {
       isReported = true;
       environment.report?.(DEPARTURES.substringStart);
     }
@@ -79,7 +83,9 @@ function splitToMap(text: string, entryDelimiter: string, keyDelimiter: string):
 }
 
 function replace(text: string, search: string, replacement: string): string {
-  return joinBounded(search === "" ? ["", ...text.split(""), ...(text ? [""] : [])] : text.split(search), replacement);
+  // As in Java, an empty search matches around every character: REPLACE('ab', '', '-') is '-a-b-'.
+  if (search === "") return joinBounded(["", ...text.split(""), ...(text ? [""] : [])], replacement);
+  return joinBounded(text.split(search), replacement);
 }
 
 function instr(text: Text, search: Text, position: number | null = 1, occurrence: number | null = 1): number {

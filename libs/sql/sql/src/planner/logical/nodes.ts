@@ -70,7 +70,7 @@ export interface JoinNode {
   readonly name: string;
   /** The parts of WHERE that streams have passed before they reach a store. */
   readonly earlyConditions: readonly Expression[];
-  /** Of the result, and of the stores of a join of streams; undefined for all. */
+  /** The columns of the result, and of the stores of a join of streams; undefined for all. */
   readonly columns?: Columns;
 }
 
@@ -106,7 +106,7 @@ export interface AggregateNode {
   readonly sends: "nothing" | "rows" | "states";
   /** Whether the rows of all partitions apply in the order of their timestamps, although there is no window. */
   readonly isMerged?: boolean;
-  /** Whether it may have the stores and states of that version of `PlanChoices`. */
+  /** Whether the aggregate may use the stores and states that version 4 of `PlanChoices` has added. */
   readonly hasVersion4: boolean;
   /** Whether NULL forms a group. In ksqlDB, such a row is skipped. */
   readonly groupsNulls: boolean;
@@ -128,7 +128,7 @@ export type PlanNode =
 export interface LogicalPlan extends Pick<Analysis, "selected"> {
   /** The rows on which the select list is evaluated. */
   readonly root: PlanNode;
-  /** Otherwise, its stores and repartitions are in memory. */
+  /** Whether the query is persistent. The stores and repartitions of any other query are in memory. */
   readonly isPersistent: boolean;
   /** Whether the hash of a key in the query's last store gives its partition. */
   readonly isKeyRouted: boolean;

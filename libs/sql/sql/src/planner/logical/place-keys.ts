@@ -15,8 +15,11 @@ import {
 } from "./nodes";
 
 /**
- * What a query takes for granted about a source. With "unchecked", one task reads all partitions. With "assumed", a key is taken to be in
- * one partition, and in that of its hash if a join needs that. With "hashed", it is known or declared to be in that of its hash.
+ * What a query assumes about the partitions of a source's keys:
+ * - "unknown": nothing, so the source is repartitioned before a stateful step.
+ * - "unchecked": the partitions do not matter, because one task reads all of them.
+ * - "assumed": each key is in one partition, which is the partition of its hash if a join needs that.
+ * - "hashed": each key is known or declared to be in the partition of its hash.
  */
 export type Placement = "unknown" | "unchecked" | "assumed" | "hashed";
 

@@ -17,7 +17,7 @@ import { watchOrigins } from "./watch-origins";
 export interface PlanOptions {
   /** The expressions that the caller will evaluate on the rows. */
   readonly results: readonly Expression[];
-  /** Those of a persistent query. Any other query runs in one task. */
+  /** The plan choices of a persistent query. Undefined for any other query, which runs in one task. */
   readonly choices: PlanChoices | undefined;
 }
 
