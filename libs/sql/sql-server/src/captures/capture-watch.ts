@@ -51,14 +51,14 @@ export class CaptureWatch {
     );
   }
 
-  /** Why a reader that starts at the beginning of the topic may lack rows, in the same form. */
+  /** Why a reader that starts at the beginning of the topic may lack rows, as a sentence that begins in lower case. */
   shortageOf(topic: string): string | undefined {
     if (!this.shortened.has(topic) || this.marks.markOf(topic)) return undefined;
     const command = `moldau capture adopt ${shellWord(this.shortened.get(topic) ?? "CONNECTOR")}`;
     return `retention has deleted records of ${topic}, so rows may be missing. To restore and keep them, run: ${command}`;
   }
 
-  /** Checks the captured tables among these sources now. Resolves with the topics that have a shortage. */
+  /** Checks the captured tables among these sources now. Resolves with the topics from which retention has deleted records. */
   async findShortened(sources: Iterable<Source>): Promise<string[]> {
     const { admin } = this.store;
     const topics = capturedTopicsOf(sources);

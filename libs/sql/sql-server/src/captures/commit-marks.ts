@@ -1,4 +1,5 @@
-// Follows the marks with which captures say where the commits of their databases end, and which of their topics are stale.
+// Reads the commit marks of captures. A mark is a record in a capture's commits topic. It has the end offsets of the capture's
+// topics after a database commit, and names the stale topics, which the capture is still bringing up to date.
 import { hasCode, KafkaError } from "@moldau/base";
 import { type Admin, createPartitionReaders, type PartitionReader, type PartitionReaders } from "@moldau/client";
 import { type CommitMark, commitsTopicsFor, parseCommitMark } from "@moldau/extensions";
@@ -17,9 +18,9 @@ export interface TopicMark {
 interface Followed {
   readonly reader: PartitionReader;
   mark?: CommitMark;
-  /** By this server's clock, except for a mark that was written before the server began to follow. */
+  /** When the latest mark was read, by this server's clock. For a mark that precedes `firstEnd`, it is the record's timestamp. */
   markedMs: number;
-  /** The end of the topic at that time. */
+  /** The end of the commits topic when this server began to read it. */
   readonly firstEnd: number;
   staleSinceMs: ReadonlyMap<string, number>;
 }
@@ -78,7 +79,7 @@ export class CommitMarks {
     await search;
   }
 
-  /** While nothing needs each mark at once, one fetch can return several. */
+  /** Pauses fetching while no view needs each mark at once, so that a later fetch returns several. */
   setPaused(isPaused: boolean): void {
     for (const { reader } of this.followed.values()) reader.isPaused = isPaused;
   }

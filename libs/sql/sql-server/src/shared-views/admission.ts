@@ -12,7 +12,7 @@ import { describeExisting } from "../persistent/start-offsets";
 
 const SHARING_VERSION = 5;
 const CHECK_MS = 10_000;
-/** A view gets the rows of another view before these have a place in a topic. */
+/** In the graph, a view gets the rows of another view before they are written to a topic, so these columns are not known yet. */
 const RECORD_COLUMN = /\bROW(?:TIME|PARTITION|OFFSET)\b/;
 
 interface Candidate {
@@ -75,7 +75,10 @@ export class Admission {
     });
   }
 
-  /** The server must not end a rollback by itself, and Apache Kafka does not know when an upgrade has ended. */
+  /**
+   * Whether views may join the graph. That prevents a rollback, so it waits for finalization. With Apache Kafka, which cannot
+   * tell when an upgrade has ended, it also needs `sharesViews`.
+   */
   private async isOpen(): Promise<boolean> {
     const { store, settings } = this;
     if (settings.sharesViews === false || (await keepsEarlierFormat(formatLimitsOf(store), SHARING_VERSION)))
@@ -107,7 +110,10 @@ export class Admission {
     return names.every((name) => policies?.get(name) === "compact");
   }
 
-  /** A stored view can have rows whose records are gone, from a time before their topic was compacted or recreated. */
+  /**
+   * Whether computing the view again would give all its rows. A view with changelogs can have rows whose input records are gone,
+   * from a time before their topic was compacted or recreated.
+   */
   private async keepsItsRows(query: StoredQuery): Promise<boolean> {
     if (query.pauseReason !== undefined || this.incidents.find(query, "lost_input")) return false;
     if (!(await this.hasFittingTopics({ ...query, topic: query.sink.topic }))) return false;

@@ -1,4 +1,5 @@
-// One graph with its views, and what feeds its tables. All of it can be discarded, and computed again from the topics.
+// One graph with its views, and the feeds that read topics into its tables. All of it can be discarded, and computed again from
+// the topics. `Cut` and `Stage` are defined in view-output.ts.
 import { isNativeError } from "node:util/types";
 import { createPartitionReaders, type IncomingRecord, type PartitionReaders } from "@moldau/client";
 import { type GraphTable, type TableEvent, ViewGraph } from "@moldau/sql";
@@ -98,7 +99,7 @@ export class Computation {
     }
   }
 
-  /** Applies some records of the table that is closest to its target. Returns whether there were any. @throws OverBudget */
+  /** Applies some records of the table that is closest to its target cut. Returns whether there were any. @throws OverBudget */
   async step(): Promise<boolean> {
     this.checkState();
     const feeds = [...this.feeds.values()].sort((a, b) => a.remaining - b.remaining);
@@ -224,6 +225,7 @@ export class Computation {
     if (store === undefined && this.graph.bytes > bytesMax) throw new OverBudget();
   }
 
+  /** Whether the view, or a shared view that it reads, has failed or been removed. */
   private isLost(member: Member): boolean {
     return !this.services.isRunning(member.view) || this.writersOf(member).some((writer) => this.isLost(writer));
   }

@@ -36,7 +36,7 @@ import {
 } from "./topic-watch";
 import { type Cut, ViewOutput } from "./view-output";
 
-/** A transaction costs more than a few changes do. */
+/** The default minimum time between transactions, because a transaction costs more than a few changes do. */
 const COMMIT_INTERVAL_MS = 200;
 /** Fetching resumes this long before the next cut. */
 const FETCH_LEAD_MS = 15;
@@ -49,7 +49,7 @@ const GATHER = { quietMs: 200, msMax: 2_000 };
 const TOPIC_CHECK_MS = 3_000;
 const POLICY_CHECK_MS = 60_000;
 const HEAP_SHARE = 0.5;
-/** The shares of the budget. */
+/** How the memory budget is divided among the graph's state, the published rows, and the keys of a view's first result. */
 const SHARES = { graph: 0.75, published: 0.2, keys: 0.05 };
 
 export interface OwnerServices {
@@ -67,7 +67,7 @@ export interface OwnerServices {
 export class GraphOwner {
   /** The outputs by their topics. */
   readonly outputs = new Map<string, ViewOutput>();
-  /** Resolves with the error that has ended it, or with undefined after `close`. */
+  /** Resolves with the error that has stopped the graph, or with undefined after `close`. */
   readonly ended: Promise<Error | undefined>;
   readonly publisher: Publisher;
   private readonly stopping = new AbortController();
@@ -85,11 +85,12 @@ export class GraphOwner {
   /** The last stable offsets of the sources, as of the last check. */
   private ends = new Map<string, number>();
   private readonly news = new Condition();
-  /** Whether something has happened since the round began, and since its last step. */
+  /** `wake` sets both flags. `hasNews` is cleared at the start of each round, and `hasRecords` before each step. */
   private hasNews = false;
   private hasRecords = false;
+  /** The views that wait to start together: when the first and the last one arrived, and their number. */
   private gathering: { firstMs: number; lastMs: number; count: number } | undefined;
-  /** When the tables last were all at their targets, while one is behind. */
+  /** Since when a table has been behind its target. Undefined if none is. */
   private behindSinceMs: number | undefined;
   private patienceMs = PATIENCE_MS;
   private outputCount = 0;
@@ -330,7 +331,8 @@ export class GraphOwner {
       if (!hasStepped && !this.hasRecords) break;
       if (this.pace.isDue) await this.pace.pause();
     }
-    // The other tables have moved on meanwhile. The next round waits longer, or a view that reads both would never find them at one cut.
+    // While a table was behind, the others have moved on. After it catches up, the next round therefore waits longer. Otherwise a
+    // view that reads a slow and a fast table would never find both at one cut.
     const behindMs = this.isBehind ? 0 : performance.now() - (this.behindSinceMs ?? Infinity);
     this.patienceMs = Math.max(PATIENCE_MS, 4 * behindMs);
     this.behindSinceMs = this.isBehind ? (this.behindSinceMs ?? startMs) : undefined;

@@ -1,4 +1,4 @@
-// A view while the graph computes it, and the records by which its topic follows its result.
+// A member is a view that the graph is computing. It produces the records that bring the view's topic up to date with its result.
 import type { Header, IncomingRecord } from "@moldau/client";
 import { schemaHeaderName } from "@moldau/schema-codecs";
 import type { GraphView } from "@moldau/sql";
@@ -13,14 +13,14 @@ const SWEPT_IN_STEP = 512;
 
 export interface MemberInputs {
   readonly feeds: readonly TopicFeed[];
-  /** The shared views that it reads. */
+  /** The shared views that this view reads. */
   readonly upstream: readonly ViewOutput[];
 }
 
 export class Member {
   /** new → computed → published. */
   phase: "new" | "computed" | "published" = "new";
-  /** Those of its latest input record, which carry a trace to its results. */
+  /** The headers of the view's latest input record, which carry a trace to its results. */
   headers: readonly Header[] = [];
 
   constructor(
@@ -44,7 +44,7 @@ export class Member {
     this.headers = headers.filter(({ name }) => !OWN_HEADERS.has(name));
   }
 
-  /** The newest cut at which all its inputs are. */
+  /** The newest cut that all inputs of the view have reached. */
   reachedCut(current: Cut): Cut | undefined {
     const { feeds, upstream } = this.inputs;
     const candidates = upstream.length > 0 ? [upstream[0]!.latestCut] : [current, ...feeds.map(({ target }) => target)];
@@ -56,7 +56,7 @@ export class Member {
     return candidates.filter(isReached).sort((a, b) => b.number - a.number)[0];
   }
 
-  /** The offsets of its sources. A transaction marker follows the last record of a view. */
+  /** The view's position in each source topic. For an upstream view, it includes the transaction marker after the last record. */
   positions(): Map<string, number> {
     const { feeds, upstream } = this.inputs;
     return new Map([

@@ -26,7 +26,7 @@ export function bytesOf(binary: string): Buffer {
   return Buffer.from(binary, "latin1");
 }
 
-/** For a producer, which writes a string as UTF-8. */
+/** Converts a binary string for a producer, which would encode a string that is not ASCII as UTF-8. */
 export function payloadOf(binary: string): Buffer | string {
   return isAscii(binary) ? binary : bytesOf(binary);
 }
@@ -63,7 +63,7 @@ export class PublishedRows {
     this.store.put(this.prefix + key, value === null ? null : [timestampMs, value].join(" "));
   }
 
-  /** Deletes a row for each element. */
+  /** Deletes all rows, one in each iteration, so that the caller can pause. */
   *clear(): Iterable<void> {
     for (const { key } of this.all()) yield this.store.put(this.prefix + key, null);
   }

@@ -1,4 +1,5 @@
-// Writes the stages of all views in one transaction. Its transactional id is that of the service, so a new owner fences the former one.
+// Writes the staged records of all shared views in one Kafka transaction. The transactional id belongs to the service, so a new
+// owner of the graph fences the former one.
 import { setTimeout as delay } from "node:timers/promises";
 import { backoffMs, hasCode, KafkaError, timerMs } from "@moldau/base";
 import {
@@ -17,7 +18,7 @@ import { metadataOf, type Standing, type ViewOutput } from "./view-output";
 const PENDING_BYTES_MAX = 8 << 20;
 /** Longer than the election of a new partition leader usually takes. */
 const STALL_MS_MAX = 10_000;
-/** Offsets cost two requests for each view, and only show its lag to tools. */
+/** How often offsets are committed. A commit costs two requests for each view, and only serves to show its lag to tools. */
 const OFFSETS_INTERVAL_MS = 5_000;
 const BACKOFF = { firstMs: 50, maxMs: 2_000 };
 /** After this time, the tables are read again, because compaction may remove deletes that they have not seen. */
@@ -72,12 +73,12 @@ export class Publisher {
 
   constructor(private readonly services: PublisherServices) {}
 
-  /** Whether it is not known yet that no other server has owned the graph meanwhile. */
+  /** Whether another server may have owned the graph and written the topics since this one last checked. */
   get isInDoubt(): boolean {
     return this.resolvedDoubts < this.doubts;
   }
 
-  /** Makes the next call of `publish` find that out. */
+  /** Makes the next call of `publish` check whether another server has written the topics. */
   doubt(): void {
     this.doubts++;
   }

@@ -72,7 +72,7 @@ export class SharedViews {
     return cuts.every((cut) => cut !== undefined && cut === cuts[0]);
   }
 
-  /** Resolves as soon as that is so, or after `waitMs`. */
+  /** Resolves as soon as the views have all published the same commit, or after `waitMs`. */
   async untilAligned(queries: readonly StoredQuery[], waitMs: number): Promise<void> {
     if (waitMs > 0) await this.published.until(() => this.areAligned(queries), waitMs);
   }
@@ -94,7 +94,10 @@ export class SharedViews {
     return output?.current?.query.id === id ? output : undefined;
   }
 
-  /** A server that may have been replaced as the leader could show an earlier commit than its successor. */
+  /**
+   * Finds where a view can be read. A server that may have been replaced as the leader serves no rows, because they could be
+   * older than those of its successor.
+   */
   private locate(query: StoredQuery, loaded: ViewOutput["current"]) {
     const { election, servers } = this.services.store;
     this.checkOwnership();

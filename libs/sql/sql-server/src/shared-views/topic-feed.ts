@@ -105,8 +105,9 @@ class Reading {
 
 export class TopicFeed {
   readonly topic: string;
+  /** The cut up to which the feed applies records. */
   target: Cut | undefined;
-  /** The records that it has applied. */
+  /** The number of records that the feed has applied. */
   count = 0;
   timestampMs = 0;
   /** Whether a view has been computed from the table. */
@@ -141,17 +142,17 @@ export class TopicFeed {
     return (this.live.outage ?? this.filling?.outage)?.error;
   }
 
-  /** The offsets up to its target. */
+  /** The number of offsets that remain before the target. */
   get remaining(): number {
     return Math.max(0, this.limit - this.position);
   }
 
-  /** Whether a later cut would let it proceed. */
+  /** Whether a later cut would let the feed proceed. */
   get needsCut(): boolean {
     return this.live.hasRecordBefore(Infinity) || this.position < this.floor;
   }
 
-  /** Call it after views were added. */
+  /** Reads the topic again if views that were just added need further columns. */
   onFields(): void {
     if (this.fieldCount === this.table.fields.length) return;
     this.fieldCount = this.table.fields.length;
@@ -166,7 +167,10 @@ export class TopicFeed {
     if (end !== undefined && (this.remaining === 0 || end < this.limit)) this.target = cut;
   }
 
-  /** `isFirst`: for a view that has yet to be computed from the table. */
+  /**
+   * Whether the table is at the cut. `isFirst` is set for a view that has yet to be computed, which also needs the floor to be
+   * passed.
+   */
   isAt({ ends }: Cut, isFirst: boolean): boolean {
     const end = ends.get(this.topic);
     if (end === undefined || this.live.end > end || this.position < end) return false;
@@ -188,7 +192,7 @@ export class TopicFeed {
     return canStep;
   }
 
-  /** The same for the columns that were added. */
+  /** Like `step`, for the second pass that reads the columns that later views have added. */
   async fill(): Promise<boolean> {
     const { filling, table, position } = this;
     if (filling === undefined) return false;

@@ -56,7 +56,7 @@ export class ViewCodec {
     this.isKey = sink.columns.map(({ role }) => role === "key");
   }
 
-  /** It can read all records that `former` could. */
+  /** Opens a codec that can read all records that `former` could. */
   static async open(sink: Source, registry: RegistryPort | undefined, former?: ViewCodec): Promise<ViewCodec> {
     const codec = new ViewCodec(sink, registry);
     await codec.keys.prepare(former?.keys);

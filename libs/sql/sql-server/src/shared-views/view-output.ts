@@ -8,7 +8,7 @@ import type { Pace } from "./pace";
 import { binaryOf, type PublishedRows, type ViewRecord } from "./published-rows";
 import { ViewCodec } from "./view-codec";
 
-/** The ends of the topics at one commit of their databases. A stale topic has none. */
+/** A cut is the end offsets of the source topics at one commit of their databases. It has no offset for a stale topic. */
 export interface Cut {
   readonly number: number;
   readonly ends: ReadonlyMap<string, number>;
@@ -65,7 +65,7 @@ export class ViewOutput {
   /** Undefined if it is unknown, or if the rows are not those of a commit. */
   cut: Cut | undefined;
   positions: ReadonlyMap<string, number> = new Map();
-  /** What the query's group has. */
+  /** The standing and the positions that are committed in the query's consumer group. */
   stored: Pick<ViewOutput, "standing" | "positions"> = { standing: undefined, positions: new Map() };
   stage: Stage | undefined;
   /** The latest timestamp of the view's input. */

@@ -1,4 +1,5 @@
-// PostgreSQL's `citext`, `jsonb`, `uuid` and `interval` are marks on STRING and BIGINT. Only the standard dialect heeds them.
+// PostgreSQL's `citext`, `jsonb`, `uuid` and `interval` are stored as STRING or BIGINT. The `meaning` of such a type records
+// which database type it stands for. Only the standard dialect uses it.
 import { type DatabaseMeaning, type DataType, excerpt, ValueError } from "@moldau/rows";
 import { type Span, SqlError } from "../syntax";
 import { checkedJson, jsonbText } from "./json-text";
@@ -24,7 +25,7 @@ export function withMeaning(type: DataType, meaning: DatabaseMeaning | undefined
   return meaning ? { kind: type.kind, meaning } : { kind: type.kind };
 }
 
-/** A stored interval is not one, because its months have become days. */
+/** Whether the type is an interval. A `storedInterval` does not count, because its months have been converted to days. */
 export function isInterval(type: DataType | null): boolean {
   return meaningOf(type) === "interval" || meaningOf(type) === "difference";
 }

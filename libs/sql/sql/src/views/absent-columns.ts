@@ -12,7 +12,10 @@ export function followsTruncations({ changeFormat, partitions }: Source): boolea
   return changeFormat?.name === "DEBEZIUM" && partitions === 1;
 }
 
-/** Receives the absent columns of the rows of one partition in their order. Undefined if there is nothing to report. */
+/**
+ * Returns a function that receives the absent columns of each row of one partition, in order. Undefined if there is nothing to
+ * report.
+ */
 export function watchColumns(
   { onColumn, environment }: Pick<QueryContext, "onColumn" | "environment">,
   source: Source,

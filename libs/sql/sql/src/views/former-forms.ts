@@ -1,5 +1,6 @@
 // The views that release 0.5 can run. Their commands keep that release's format, so that its servers can still read the command topic.
-// Both checks list what it has, so that a new form counts as a later one. The compiler reports the rest through `onLaterForm`.
+// Both checks list the constructs that release 0.5 has, so any new construct counts as a "later form". The compiler reports other
+// later forms through `onLaterForm`.
 import { containsType, type DataType } from "@moldau/rows";
 import type { FunctionRegistry } from "../functions";
 import { standardFunction } from "../functions/standard";

@@ -78,7 +78,7 @@ export function planView(
   const uniqueKeys = uniqueKeysOf({ kind: "project", from: node, columns: outputs }).map((ids) =>
     outputs.filter(({ id }) => ids.includes(id)),
   );
-  // A record needs a key and a value, and the two zeros of a double are one key.
+  // A record needs a key and a value, and a DOUBLE cannot be a key, because 0 and -0 are equal but have different bytes.
   const key = uniqueKeys.find(
     (parts) =>
       parts.length < outputs.length && !parts.some(({ type }) => containsType(type, ({ kind }) => kind === "DOUBLE")),

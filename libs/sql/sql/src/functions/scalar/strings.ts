@@ -40,19 +40,19 @@ function substring(text: string, position: number, length = Infinity): string {
 }
 
 /**
- * Warns of a start position for which ksqlDB and PostgreSQL disagree. A computed position is checked for each row, and reported
+ * Warns of a start position for which ksqlDB and standard SQL disagree. A computed position is checked for each row, and reported
  * once.
  */
 function bindSubstring({ constants, environment }: CallSite): Implementation {
   const hasLength = constants.length > 2;
-  const differsFromPostgres = (position: number) => position < 0 || (position === 0 && hasLength);
+  const differsFromStandard = (position: number) => position < 0 || (position === 0 && hasLength);
   if (typeof constants[1] === "number") {
-    if (differsFromPostgres(constants[1])) environment.warn?.(DEPARTURES.substringStart);
+    if (differsFromStandard(constants[1])) environment.warn?.(DEPARTURES.substringStart);
     return substring;
   }
   let isReported = false;
   return (text: string, position: number, length?: number) => {
-    if (!isReported && differsFromPostgres(position)) {
+    if (!isReported && differsFromStandard(position)) {
       isReported = true;
       environment.report?.(DEPARTURES.substringStart);
     }
@@ -122,7 +122,11 @@ function mask(text: string, upper: Text = "X", lower: Text = "x", digit: Text = 
 }
 
 /** Cuts the text `count` characters from one side, and masks the left or the right part. */
-function partialMask(name: string, description: string, countFrom: "left" | "right", masked: "left" | "right") {
+function partialMask(
+  name: string,
+  description: string,
+  { countFrom, masked }: Record<"countFrom" | "masked", "left" | "right">,
+) {
   const run = (text: Text, count: number | null, ...masks: Text[]) => {
     if (text === null || count === null) return null;
     if (count < 0) throw new ValueError("the number of characters cannot be negative");
@@ -227,10 +231,10 @@ export const stringFunctions = [
     "Replaces upper-case letters, lower-case letters, digits and other characters, by default with `X`, `x`, `n` and `-`. A mask of NULL keeps the characters.",
     nullable(`text STRING, ${MASKS}`, "STRING", (text: Text, ...masks: Text[]) => text && mask(text, ...masks)),
   ),
-  partialMask("MASK_LEFT", "As MASK, for the first characters.", "left", "left"),
-  partialMask("MASK_RIGHT", "As MASK, for the last characters.", "right", "right"),
-  partialMask("MASK_KEEP_LEFT", "As MASK, except for the first characters.", "left", "right"),
-  partialMask("MASK_KEEP_RIGHT", "As MASK, except for the last characters.", "right", "left"),
+  partialMask("MASK_LEFT", "As MASK, for the first characters.", { countFrom: "left", masked: "left" }),
+  partialMask("MASK_RIGHT", "As MASK, for the last characters.", { countFrom: "right", masked: "right" }),
+  partialMask("MASK_KEEP_LEFT", "As MASK, except for the first characters.", { countFrom: "left", masked: "right" }),
+  partialMask("MASK_KEEP_RIGHT", "As MASK, except for the last characters.", { countFrom: "right", masked: "left" }),
   scalar(
     "UUID",
     "A random UUID, or the UUID that 16 bytes represent.",

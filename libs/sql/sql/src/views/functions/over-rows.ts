@@ -170,7 +170,13 @@ export function compileCollecting(call: Call, compiler: Compiler): CollectingCal
       const ordered = entries
         .map((entry) => ({ entry, key: start === 0 ? entry : entry.slice(start) }))
         .sort((a, b) => compare(a.key, b.key))
-        .flatMap(({ entry }) => (distinct && seen.size === seen.add(identityOf(entry)).size ? [] : [entry]));
+        .flatMap(({ entry }) => {
+          if (!distinct) return [entry];
+          const identity = identityOf(entry);
+          if (seen.has(identity)) return [];
+          seen.add(identity);
+          return [entry];
+        });
       return collector.result(ordered, (a, b) => compare(a, b) === 0);
     },
   };

@@ -24,7 +24,7 @@ export type TableEvent = Origin &
   (
     | {
         readonly kind: "put";
-        /** It has the table's `fields`. */
+        /** The row has the table's `fields`. */
         readonly row: Row;
         readonly invalidColumns?: readonly string[] | undefined;
         /** The columns for which the record has no field. */

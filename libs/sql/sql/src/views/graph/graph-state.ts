@@ -1,4 +1,4 @@
-// Hands out the areas of a graph's state, which are all in memory or all in one store.
+// Allocates the areas of a graph's state, which are all in memory or all in one store. An area is a part that is dropped as a whole.
 import type { Environment } from "../../functions";
 import { MemoryArea } from "../state/memory-state";
 import type { StateArea } from "../state/state";
@@ -17,7 +17,7 @@ export class GraphState {
   private readonly caches = new RowCaches();
   private opened = 0;
 
-  /** `seed` is that of all hashes. */
+  /** `seed` is the seed of all hashes. */
   constructor(
     private readonly store: OrderedStore | undefined,
     readonly seed: number,

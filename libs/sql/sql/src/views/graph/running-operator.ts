@@ -50,7 +50,7 @@ export class RunningOperator {
     };
   }
 
-  /** The operators before this one have been flushed. */
+  /** Processes the waiting changes. The operators that feed this one must be flushed first. */
   flush(): Iterable<void> {
     const { wakes } = this.operator;
     if (wakes === "withTime" || (wakes === "atStart" && !this.hasStarted)) this.changesOf(NO_KEY);

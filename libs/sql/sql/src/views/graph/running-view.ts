@@ -180,7 +180,7 @@ export class RunningView implements GraphView {
     if (isReplayed) replayed.push(reader);
   }
 
-  /** A table calls into all of its views, so an error must end here. */
+  /** Makes an error fail only this view, because a table calls into all of its views. */
   private guarded(emit: Emit): Emit {
     return (row, weight) => {
       if (this.status.is === "failed") return;
@@ -213,7 +213,10 @@ export class RunningView implements GraphView {
       this.connect(side, running.input(index), kept === undefined || shared[index] !== kept);
   }
 
-  /** The rows of a shared side. The table has each change before the join does, so adding one does nothing. */
+  /**
+   * Presents the rows of a shared table as the bag of a join side. The table has each change before the join does, so `add` does
+   * nothing.
+   */
   private bagOf(side: ViewNode, { table, positions }: SharedSide): Bag {
     let lookUp: Lookup;
     let visitor: Visit;

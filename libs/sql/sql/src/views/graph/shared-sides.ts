@@ -38,7 +38,7 @@ function sharedSideOf(node: ViewNode, key: readonly Expression[], tableOf: Table
     return sharedSideOf(node.from, expressions, tableOf);
   }
   const columns = key.map((part) => node.columns.find(({ id }) => id === idOf(part))!);
-  // A join has one zero, and an index would have two.
+  // A join treats 0 and -0 as equal, but an index would distinguish them.
   if (columns.some(({ type }) => type.kind === "DOUBLE")) return undefined;
   const table = tableOf(node);
   return { table, positions: columns.map(({ reference }) => table.positionOf(reference.name)) };

@@ -25,7 +25,7 @@ export interface TableReader {
   readonly user: TableUser;
   /** The positions of the fields that it uses. */
   readonly positions: readonly number[];
-  /** Receives rows with all fields. It does not throw. */
+  /** Receives rows with all fields of the table. It must not throw. */
   readonly emit: Emit;
 }
 
@@ -48,7 +48,7 @@ interface SharedIndex {
 export class SharedTable implements GraphTable {
   fields: readonly Field[];
   isComplete = false;
-  /** Whether it has omitted a row that a view with other columns could read. */
+  /** Whether the table has omitted a row that a view with other columns could read. */
   hasOmittedRows = false;
   private readonly keyLength: number;
   private readonly holdings: Holdings;

@@ -33,7 +33,7 @@ export function tableDecoder(options: DecoderOptions): Decode {
   const decoders = new Map<string, Decode>();
   const decodeOnly = (columns: readonly Field[], record: InputRecord) => {
     const id = JSON.stringify(columns.map(({ name }) => name));
-    // Records choose the sets of invalid columns.
+    // The cache is bounded, because the records determine which sets of columns are invalid.
     if (decoders.size > 2 * values.length + 8) decoders.clear();
     if (!decoders.has(id)) decoders.set(id, decoderOf(options, columns));
     return decoders.get(id)!(record);
@@ -60,7 +60,7 @@ export function tableDecoder(options: DecoderOptions): Decode {
   };
 }
 
-/** Of the value columns, it reads only `values`. */
+/** Returns a decoder that reads the key and, of the value columns, only `values`. */
 function decoderOf({ source, fields, context, log }: DecoderOptions, values: readonly Field[]): Decode {
   const { topic } = source;
   const [keys, all] = [columnsOf(source, "key"), columnsOf(source, "value")];

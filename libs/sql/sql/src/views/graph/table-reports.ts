@@ -5,7 +5,7 @@ import type { ColumnState, LogEntry, QueryContext } from "../../planner/context"
 import { watchColumns } from "../absent-columns";
 import type { TableEvent } from "./contract";
 
-/** For each class of errors, so that harmless ones do not displace the others. */
+/** How many errors are kept for later views. The limit applies to each class, so that harmless errors do not displace others. */
 const REMEMBERED_MAX = 20;
 const REMEMBERED_BYTES_MAX = 64 * 1024;
 

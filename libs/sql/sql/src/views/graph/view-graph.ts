@@ -16,7 +16,7 @@ export class ViewGraph {
   /** Without a store, the state is in memory. */
   constructor(private readonly options: { readonly store?: OrderedStore | undefined } = {}) {}
 
-  /** A topic can have several, such as after its table was declared again with other columns. */
+  /** The shared tables. A topic can have several, for example after its table was declared again with other columns. */
   get tables(): GraphTable[] {
     return [...this.definitions.keys()];
   }

@@ -1,4 +1,4 @@
-// The steps for the nodes of a plan.
+// Translates the nodes of a view's logical plan into the steps of a Streams topology.
 import { customStep } from "@moldau/topology";
 import { rowFieldsOf, type Source } from "../../catalog";
 import type { Layout } from "../../planner/layout";

@@ -28,7 +28,7 @@ export type ChangeStream = KStream<unknown, readonly Change[]>;
 
 export interface Branch {
   readonly stream: ChangeStream;
-  /** Whether it has passed a repartition topic, and so has the view's number of partitions. */
+  /** Whether the branch has passed a repartition topic, and so has the view's number of partitions. */
   readonly isInternal: boolean;
   /** The ids of the expressions whose hash gives the partition of a row. */
   readonly placedBy?: readonly string[] | undefined;
@@ -51,7 +51,7 @@ export interface NetChange {
 
 export interface KeyChanges {
   readonly key: Row;
-  /** It identifies the key, and has no line break. */
+  /** The text that identifies the key. It has no line break. */
   readonly text: string;
   /** The changes, for each input of the step. */
   readonly inputs: readonly NetChange[][];
@@ -65,7 +65,7 @@ interface KeyedTask {
   emit(row: Row, weight: number): void;
 }
 
-/** `isLast` is set if no further changes precede the barrier that the task has reached. */
+/** `isLast` is set if no further changes precede the barrier that the task has reached, which stands for a database commit. */
 type Open = (task: KeyedTask) => (changes: KeyChanges, isLast: boolean) => void;
 
 interface BatchOptions {
@@ -240,7 +240,8 @@ export class ViewSteps {
       // Steps are created from the last to the first. Flushing them from the first on hides the halves of an update from later steps.
       const flushes = task.shared(flushesOfTask);
       const flushAll = () => flushes.filter((each) => each()).length > 0;
-      if (flushes.unshift(flush) === 1) step.onFlush(flushAll);
+      flushes.unshift(flush);
+      if (flushes.length === 1) step.onFlush(flushAll);
       if (isStarting && tickMs !== undefined) {
         step.schedule(tickMs, "wallClockTime", () => {
           isStarting = true;

@@ -24,7 +24,7 @@ export function withheld(
   { step, store, keys, rows }: Withholding,
   apply: (changes: KeyChanges) => void,
 ): (changes: KeyChanges, isLast: boolean) => void {
-  /** No earlier key is stored. Undefined if none is. */
+  /** A lower bound of the withheld keys in the store. Undefined if nothing is withheld. */
   let next: string | undefined = FIRST_KEY;
   let isWhole = store.get(WHOLE_MARK) !== null;
   const weightsOf = (stored: string) =>
@@ -53,7 +53,11 @@ export function withheld(
   };
   step.task.shared(barrierOfTask).releases.push(() => {
     if (next !== undefined) next = release(next);
-    if (isWhole !== (next === undefined)) store.put(WHOLE_MARK, (isWhole = !isWhole) ? "1" : null);
+    const isAllReleased = next === undefined;
+    if (isWhole !== isAllReleased) {
+      isWhole = isAllReleased;
+      store.put(WHOLE_MARK, isWhole ? "1" : null);
+    }
     return !isWhole;
   });
 

@@ -15,10 +15,10 @@ export class Columns {
   /** The columns that select a bare NULL, whose type a set operation chooses. */
   readonly untyped = new Set<ViewColumn>();
 
-  /** The columns that select a string literal, which a set operation with a `citext` reads as one. */
+  /** The columns that select a string literal, which a set operation with a `citext` column converts to `citext`. */
   readonly literals = new Set<ViewColumn>();
 
-  /** `constants` are columns that no node has. */
+  /** `constants` are columns that no plan node produces, such as the current time. */
   constructor(
     readonly context: QueryContext,
     private readonly constants: readonly ViewColumn[],
@@ -47,7 +47,7 @@ export class Columns {
     return { ...this.declare(undefined, name, type, expression.at), expression };
   }
 
-  /** An expression whose values are identical where those of the given one are equal, as for `citext`. */
+  /** Returns an expression that can be compared byte by byte: values that are equal as `citext`, for example, become identical. */
   readonly comparable = (expression: Expression): Expression =>
     hasLooseEquality(this.typeOf(expression)) ? callOf("COMPARABLE_TEXT", [expression], expression.at) : expression;
 }

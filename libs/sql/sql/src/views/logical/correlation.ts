@@ -1,4 +1,5 @@
-// A subquery that uses columns of an outer query is computed once for all outer rows, with further columns that tell whose row each is.
+// A subquery that uses columns of an outer query is computed once for all outer rows, with further columns that identify the
+// outer row to which each of its rows belongs.
 //
 //   - If it only compares them with `=` in WHERE, the inner sides of those equalities are these columns.
 //   - Otherwise the distinct outer values, its domain, become a table in its FROM. Source: Neumann and Kemper, "Unnesting Arbitrary Queries".
@@ -19,8 +20,9 @@ export interface Correlation {
   readonly keys: readonly { readonly outer: Expression; readonly inner: Expression }[];
   /** Whether the keys are the columns of the domain, in which NULL matches NULL. */
   readonly isByDomain: boolean;
+  /** The columns of outer queries that the subquery uses. */
   readonly free: readonly ViewColumn[];
-  /** Its columns have the ids of `free`. Its input is missing until `withOuterRows` supplies it. */
+  /** The distinct values of `free`, with the same column ids. Its input is missing until `withOuterRows` supplies it. */
   readonly domain: NodeOf<"aggregate">;
 }
 

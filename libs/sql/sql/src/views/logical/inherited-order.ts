@@ -21,7 +21,10 @@ import { nodesOf, type ViewNode } from "./nodes";
 const COUNTS_ROWS = /^(?:ROW_NUMBER|NTILE|LAG|LEAD)$/;
 const PICKS_ROW = /^(?:FIRST|LAST|NTH)_VALUE$/;
 
-/** PostgreSQL does not sort again by a part of the order that the rows have, so the other keys still decide the ties. */
+/**
+ * Appends the inherited keys to `own`. PostgreSQL does not sort again by a part of the order that the rows have, so the other
+ * keys still decide the ties.
+ */
 export function completed(own: readonly SortKey[], order: readonly SortKey[]): readonly SortKey[] {
   const idsOf = (keys: readonly SortKey[]) => new Set(keys.map(({ expression }) => idOf(expression)));
   const [ownIds, inheritedIds] = [idsOf(own), idsOf(order)];

@@ -7,11 +7,11 @@ export interface Named {
   readonly relation?: string | undefined;
   readonly name: string;
   readonly column: ViewColumn;
-  /** `*` leaves it out. */
+  /** Whether `*` omits the column. */
   readonly isHidden?: boolean | undefined;
-  /** USING has merged it with a column of the other side, so it is found only with its relation. */
+  /** Whether USING has merged the column with one of the other side, so that only its qualified name finds it. */
   readonly isMerged?: boolean | undefined;
-  /** Its relation is on a side of an outer join that can lack a row. */
+  /** Whether the column's relation is on a side of an outer join that can lack a row. */
   readonly isOptional?: boolean | undefined;
 }
 

@@ -59,7 +59,7 @@ function numbering({ from, partitionBy, orderBy, rank, at }: NodeOf<"top">): Vie
   return { kind: "window", from, partitionBy, orderBy, calls: [{ ...rank!, expression }] };
 }
 
-/** For the input of a store, which must not keep what only an earlier condition has used. */
+/** Prunes the input of a store, and projects away the columns that only an earlier condition has used. */
 function narrowed(node: ViewNode, needed: Ids): ViewNode {
   const from = pruned(node, needed);
   const columns = outputOf(from).filter(({ id }) => needed.has(id));

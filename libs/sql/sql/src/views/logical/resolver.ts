@@ -21,7 +21,7 @@ import { nodesOf, outputOf, type ViewColumn, type ViewNode } from "./nodes";
 export interface Outer {
   readonly resolver: Resolver;
   readonly scope: readonly Named[];
-  /** Its names are visible, but a plan cannot use them here. */
+  /** Set if the names of the outer query are visible, but using them here is not supported. */
   readonly isOutOfReach?: boolean;
 }
 
@@ -32,9 +32,9 @@ export type PlanSubquery = (
   isCondition: boolean,
 ) => { expression: Expression; derived: Derived };
 
-/** A row is taken back by computing it again, which must give the same values. */
+/** Functions that a view cannot use. A view retracts a row by computing it again, which must give the same values. */
 const VOLATILE = /^(?:RANDOM|UUID|UNIX_DATE|UNIX_TIMESTAMP)$/;
-/** PostgreSQL's. Taken for scalar functions, they would cause an error about GROUP BY. */
+/** Aggregates of PostgreSQL that are not supported. If they were taken for scalar functions, the error would blame GROUP BY. */
 const MISSING_AGGREGATE =
   /^(?:JSONB?_OBJECT_AGG|XMLAGG|RANGE_AGG|BIT_(?:AND|OR|XOR)|EVERY|COVAR_(?:POP|SAMP)|REGR_\w+)$/;
 /** A subquery can repeat the plan of its outer query. */
@@ -64,7 +64,7 @@ export class Resolver {
   /** The columns of outer queries that this SELECT and its subqueries use, by id. */
   readonly free = new Map<string, ViewColumn>();
   private readonly derived = new Map<string, Derived>();
-  /** By their text, so that GROUP BY finds a selected expression again. */
+  /** The planned subqueries and uses of the time, by their text, so that GROUP BY finds a selected expression again. */
   private readonly known = new Map<string, Expression>();
 
   constructor(

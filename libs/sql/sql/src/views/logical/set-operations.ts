@@ -11,7 +11,7 @@ import type { Bound, Named } from "./names";
 import { unchanged, type ViewColumn, type ViewNode } from "./nodes";
 import { firstRows, partitionOf } from "./windows";
 
-/** Each adds an aggregation after the previous one. */
+/** The limit for EXCEPT and INTERSECT, each term of which adds an aggregation after the previous one. */
 const COMPARED_TERMS_MAX = 32;
 
 export function setOperation(operator: SetOperator, terms: readonly Bound[], at: Span, columns: Columns): Bound {

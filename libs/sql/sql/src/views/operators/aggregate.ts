@@ -22,7 +22,7 @@ type Next = (total: Value, key: Row, changes: readonly Change[]) => Value;
 interface Maintained {
   readonly type: DataType;
   readonly initial: Value;
-  /** `place` is that of this call's bag. */
+  /** `place` has the name and the key types of this call's bag. */
   open(state: OperatorState, place: Pick<BagShape, "name" | "key">): Next;
   result(this: void, total: Value): Value;
 }
@@ -95,7 +95,7 @@ function extreme({ name, type, args, filter }: Bound, { at }: Call): Maintained 
 
 const isPlain = (value: Value) => typeof value === "string" || (typeof value === "number" && !Object.is(value, -0));
 
-/** Other values than plain ones can have several forms, so a list with their canonical text stands for them. */
+/** A value that is not plain can have several representations, so a list with its canonical text stands for it. */
 function identityOf(value: Value): Value {
   if (value === 0) return 0;
   return isPlain(value) ? value : [canonicalText(value)];

@@ -53,7 +53,10 @@ export function rowOperatorOf(
       const expansion = compileExpansion(node, compiler);
       const boundedRows = (row: Row): Row[] => {
         const rows: Row[] = [];
-        for (const each of expansion(row)) checkElements(rows.push(each));
+        for (const each of expansion(row)) {
+          rows.push(each);
+          checkElements(rows.length);
+        }
         return rows;
       };
       const rowsOf = compiler.guarded(node.calls[0]!.expression, boundedRows, []);

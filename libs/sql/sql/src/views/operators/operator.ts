@@ -44,7 +44,7 @@ export function keyingOf(compiler: Compiler, by: readonly Expression[]): Keying 
   const parts = by.map((expression) => compiler.value(expression));
   const types = typesOf(parts);
   if (!types.some(({ kind }) => kind === "DOUBLE")) return { by, types, keyOf: projection(compiler, by, parts) };
-  // SQL has one zero.
+  // SQL treats 0 and -0 as one key.
   const keyOf = compiler.row(parts.map(({ evaluate }) => ({ evaluate: (row) => withoutSign(evaluate(row)) })));
   return { by, types, keyOf };
 }
@@ -74,7 +74,7 @@ export function picker(positions: readonly number[]): (row: Row) => Row {
   };
 }
 
-/** Unlike a spread, it reserves no further elements, which would stay in memory with the row. */
+/** Concatenates two rows. Unlike a spread, it reserves no further elements, which would stay in memory with the row. */
 export function joined(left: Row, right: Row): Value[] {
   const row = new Array<Value>(left.length + right.length);
   for (let index = 0; index < left.length; index++) row[index] = left[index]!;

@@ -31,7 +31,7 @@ export class HashTable<Item> {
     return slot === NO_SLOT ? undefined : this.items[slot];
   }
 
-  /** The table has no item with the same key. */
+  /** The table must not already have an item with the same key. */
   insert(hash: number, item: Item): void {
     if (this.size++ === this.heads.length) this.grow();
     let slot = this.free;
@@ -64,7 +64,7 @@ export class HashTable<Item> {
     this.heads[chain] = slot + 1;
   }
 
-  /** No slot is free. */
+  /** Doubles the table. It is called only when no slot is free. */
   private grow(): void {
     const { links, items } = this;
     this.heads = new Int32Array(2 * items.length);

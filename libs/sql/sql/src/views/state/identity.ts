@@ -1,4 +1,4 @@
-// The identity and the size of values in memory. Two values are the same if their stored texts are, so a double has two zeros.
+// The identity and the size of values in memory. Two values are the same if their stored texts are, so 0 and -0 differ.
 import { Decimal, type Row, type Value } from "@moldau/rows";
 
 export function isSameValue(a: Value, b: Value): boolean {

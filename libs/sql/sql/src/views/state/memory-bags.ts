@@ -37,7 +37,10 @@ interface HeldEntry extends Entry {
 }
 
 function textOf(entry: HeldEntry, { print }: BagTexts, heap: Heap): string {
-  if (entry.text === undefined) heap.bytes += heapBytesOf((entry.text = print(entry.row)));
+  if (entry.text === undefined) {
+    entry.text = print(entry.row);
+    heap.bytes += heapBytesOf(entry.text);
+  }
   return entry.text;
 }
 
@@ -185,7 +188,8 @@ export class MemorySortedBag implements SortedBag {
       return 0;
     }
     assert(entry.count + weight >= 0, REMOVES_ONLY_ADDED);
-    if ((entry.count += weight) > 0) return entry.count - weight;
+    entry.count += weight;
+    if (entry.count > 0) return entry.count - weight;
     heap.bytes -= bytesOf(entry);
     page.splice(place, 1);
     if (page.length === 0) pages.splice(number, 1);

@@ -29,7 +29,7 @@ export interface Entry {
   readonly partners: number;
 }
 
-/** It returns false to end a scan. It must not add to the scanned bag. */
+/** Visits an entry, and returns false to end the scan. It must not add to the scanned bag. */
 export type Visit = (entry: Entry) => boolean | void;
 
 /** A multiset of rows for each key. */
@@ -50,7 +50,7 @@ export interface SortedBag extends Pick<Bag, "add" | "scan"> {
 }
 
 export interface BagShape {
-  /** Stored views depend on it. */
+  /** The name is part of the keys in the store, so stored views depend on it. */
   readonly name: string;
   /** Absent if the only key is `NO_KEY`. */
   readonly key?: Types;
@@ -88,7 +88,7 @@ export interface KeyedRows {
   index(positions: readonly number[], area: StateArea): RowIndex;
 }
 
-/** It omits the rows that have NULL in an indexed column, because those equal nothing. */
+/** A secondary index. It omits the rows that have NULL in an indexed column, because NULL equals nothing. */
 export interface RowIndex {
   replace(before: Row | undefined, after: Row | undefined): void;
   scan(key: Row, visit: (row: Row) => void): void;

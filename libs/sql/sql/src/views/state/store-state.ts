@@ -173,7 +173,7 @@ class StoreRows implements KeyedRows {
     };
   }
 
-  /** A map has one zero. */
+  /** A single numeric key is its own id, except for zero, because a `Map` does not distinguish 0 from -0. */
   private cacheIdOf(key: Row): Value {
     const first = key[0];
     return this.keyLength === 1 && typeof first === "number" && first !== 0 ? first : this.printKey(key);

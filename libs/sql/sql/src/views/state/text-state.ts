@@ -31,12 +31,18 @@ export function idOfText(text: string, environment: Environment): string {
   return text.length > KEY_TEXT_MAX ? digestOf(text, environment) : text;
 }
 
-/** An operator passes the same key several times in a row. */
+/** Caches the text of the last key, because an operator passes the same key several times in succession. */
 function keyPrinter(types: Types, environment: Environment): (key: Row) => string {
   const { print } = rowText(types, environment);
   let lastKey: Row | undefined;
   let lastText = "";
-  return (key) => (key === lastKey ? lastText : (lastText = print((lastKey = key))));
+  return (key) => {
+    if (key !== lastKey) {
+      lastKey = key;
+      lastText = print(key);
+    }
+    return lastText;
+  };
 }
 
 export class TextState implements OperatorState {
