@@ -4,7 +4,7 @@ import type { QueryHost, TransientQueries } from "@moldau/sql-queries";
 
 /** What the protocol needs from the SQL server. */
 export interface PostgresHost {
-  /** With it, every session must use TLS. */
+  /** If it is set, every session must use TLS. */
   readonly tls: TlsSettings | undefined;
   readonly log: Log;
   readonly authenticator: Authenticator;

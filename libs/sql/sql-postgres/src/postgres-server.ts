@@ -9,7 +9,7 @@ import { Startup, STARTUP_MS } from "./session/startup";
 import { ConnectionClosed } from "./wire/channel";
 
 const SESSIONS_MAX = 500;
-/** Requests to cancel must still be accepted when no further session is. */
+/** Higher than SESSIONS_MAX, so that cancel requests are still accepted when the limit of sessions is reached. */
 const SOCKETS_MAX = 2 * SESSIONS_MAX;
 const KEEP_ALIVE_MS = 60_000;
 
@@ -73,7 +73,8 @@ export class PostgresServer {
     if (this.sessions.size >= SESSIONS_MAX)
       throw new PostgresError("too_many_connections", `This server has ${SESSIONS_MAX} sessions, which is its limit.`);
     onStarted();
-    const [processId, secret] = [(this.lastProcessId = (this.lastProcessId % (2 ** 31 - 1)) + 1), randomBytes(4)];
+    this.lastProcessId = (this.lastProcessId % (2 ** 31 - 1)) + 1;
+    const [processId, secret] = [this.lastProcessId, randomBytes(4)];
     const { host, kept, errorOf } = this;
     // A token names its own user.
     const name = host.authenticator.required ? identity.caller.principal.replace(/^User:/, "") : user;
@@ -101,7 +102,8 @@ async function encryptionOf(tls: TlsSettings, { log }: PostgresHost): Promise<En
   return {
     encrypt: (socket) =>
       new Promise((resolve, reject) => {
-        // Only a server verifies a client's certificate. One for each connection tells whose handshake has ended.
+        // Only a `tls.Server` verifies client certificates. Each connection gets its own, so that its events concern this socket
+        // alone.
         const server = createServer({
           requestCert: tls.clientAuth !== "none",
           rejectUnauthorized: tls.clientAuth !== "requested",

@@ -33,7 +33,8 @@ export class LiveTable {
     const height = (this.output.stream as { rows?: number } | undefined)?.rows || 24;
     for (const oldest of rows.keys()) {
       if (rows.size <= Math.max(1, height - RESERVED_LINES)) break;
-      this.hasOverflowed = rows.delete(oldest);
+      rows.delete(oldest);
+      this.hasOverflowed = true;
     }
     this.timer ??= setTimeout(() => this.draw(), REDRAW_MS);
   }

@@ -42,7 +42,10 @@ export async function runPrompt(interpreter: Interpreter, client: SqlClient, ses
   };
   // The history holds whole statements instead of lines.
   let recalled: string[] = [];
-  lines.on("history", (list) => (recalled = list).splice(0, list.length, ...entries));
+  lines.on("history", (list) => {
+    recalled = list;
+    list.splice(0, list.length, ...entries);
+  });
   lines.on("close", () => {
     isOpen = false;
     running?.abort();

@@ -7,7 +7,7 @@ import { sourceNamesOf, type Statement, WithClause } from "@moldau/sql";
 import { type MemoryPorts, type Sample, subjectOf } from "@moldau/sql-engine";
 import { integerOf, objectsOf, requiredTextOf, textOf } from "./test-file";
 
-/** It only affects what the catalog reports and checks: all records go to one partition. */
+/** The default partition count. Unless a case is distributed, it only affects the catalog, and all records go to one partition. */
 const PARTITIONS = 4;
 
 export class CaseTopics {

@@ -29,7 +29,7 @@ const RECORDS_MAX = 200_000;
 interface Driver {
   /** Returns the records of the query's sink. */
   process(topic: string, record: TestRecord): Promise<TestRecord[]>;
-  /** The topics to which it has written. */
+  /** The topics to which the query has written. */
   topics(): Iterable<string>;
   close(): void;
 }
@@ -52,7 +52,7 @@ export class LocalEngine {
 
   constructor(private readonly options: EngineOptions) {}
 
-  /** Those of the catalog, and those that queries have inferred from topics. */
+  /** The sources of the catalog, and those that queries have inferred from topics. */
   get sources(): Source[] {
     return [...this.catalog.sources.values(), ...[...this.catalog.queries.values()].flatMap(({ sources }) => sources)];
   }
@@ -112,7 +112,7 @@ export class LocalEngine {
     for (const driver of this.drivers.values()) driver.close();
   }
 
-  /** The records of a source take turns among its partitions, whatever their keys, unless the query may rely on their place. */
+  /** Spreads the records of a source round-robin over its partitions, unless the query's plan relies on the placement of keys. */
   private async startPartitioned(
     { id, sink, plan: choices }: PersistentQuery,
     topology: Topology,

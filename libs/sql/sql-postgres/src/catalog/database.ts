@@ -15,7 +15,7 @@ export interface Relation {
   readonly oid: number;
   readonly name: string;
   readonly source: Source;
-  /** Those that `*` selects. */
+  /** The columns that `*` selects. */
   readonly columns: readonly Field[];
   readonly isReadable: boolean;
 }
@@ -28,7 +28,7 @@ export interface Database {
   readonly settings: Pick<Settings, "get" | "set" | "all">;
 }
 
-/** `sources` are all of the catalog. */
+/** `sources` are all sources of the catalog. */
 export function relationOf(source: Source, sources: ReadonlyMap<string, Source>): Omit<Relation, "isReadable"> {
   // A client looks up a number in one query and uses it in the next, also on another server.
   const hash = createHash("sha256").update(source.name).digest().readUInt32BE();

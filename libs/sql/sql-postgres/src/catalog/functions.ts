@@ -44,7 +44,7 @@ function definitionsOf(database: Database): Readonly<Record<string, Definition>>
     ],
     pg_backend_pid: ["", "INT", () => database.processId],
     pg_is_in_recovery: ["", "BOOLEAN", () => false],
-    // No session can hold a lock here. PostgreSQL prints the result of a function without one as an empty text.
+    // No session can hold a lock here. PostgreSQL prints the result of a void function as an empty text.
     pg_advisory_unlock_all: constant(""),
     has_table_privilege: [
       "relation ANY, privileges STRING",

@@ -83,7 +83,7 @@ function print(items: readonly Item[]): string {
   return texts.join(" ");
 }
 
-/** Rewrites the empty select lists in the masked text of a query that names a catalog. */
+/** Replaces each SELECT that cannot have rows in the masked text of a query that names a catalog. */
 export function withoutEmptySelects(masked: string): string {
   const tree = treeOf(masked);
   if (tree === undefined) return masked;

@@ -1,7 +1,7 @@
 // PostgreSQL folds names without quotes to lower case, and the SQL engine folds them to upper case. Exchanging the two
 // cases on the way in and out gives every name its meaning in PostgreSQL.
 
-/** Its own inverse. A name with both cases stays as it is. */
+/** Exchanges upper and lower case, so applying it twice restores the name. A name with both cases stays as it is. */
 export function swapCase(name: string): string {
   return /[A-Z]/.test(name) && /[a-z]/.test(name)
     ? name

@@ -15,7 +15,7 @@ const STAND_INS: readonly StandIn[] = [
   { context: /\b(?:LIMIT|OFFSET|FIRST|NEXT) \$/i, type: "int8", value: "1" },
   { context: /\bdate_(?:trunc|part) ?\( ?\$/i, type: "text", value: "day" },
   { context: /\bTIME ZONE \$/i, type: "text", value: "UTC" },
-  // asyncpg looks up other types with an array of this one, which it knows.
+  // asyncpg looks up unknown types with a parameter of type oid[], which it knows without a lookup.
   { context: /\$ ?:: ?oid ?\[/i, type: "_oid", value: "" },
   {
     context: /\$ ?:: ?interval\b|\b(?:now\(\)|current_timestamp) ?[-+] ?\$(?! ?[*:])/i,

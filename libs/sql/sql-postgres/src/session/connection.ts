@@ -95,6 +95,7 @@ export class Connection {
   }
 
   private async receive(type: string, fields: Fields): Promise<void> {
+    // The types are Query, Parse, Bind, Describe, Execute, Close, Flush (H) and Sync.
     if (!"QPBDECHS".includes(type))
       throw new PostgresError(
         "protocol_violation",
@@ -237,7 +238,7 @@ export class Connection {
   }
 }
 
-/** Undefined if the server is to infer it. */
+/** The type of a parameter, or undefined if the server must infer it. */
 function parameterTypeOf(oid: number): PostgresType | undefined {
   const type = typeOfOid(oid);
   if (type || oid === 0 || oid === UNKNOWN_OID) return type;
@@ -247,7 +248,10 @@ function parameterTypeOf(oid: number): PostgresType | undefined {
   );
 }
 
-/** A driver reads the rows of each execution by the first description. After this error, it prepares the statement again. */
+/**
+ * Throws if the result types of a prepared statement have changed, because a driver decodes every execution by the first
+ * description. After this error, the driver prepares the statement again.
+ */
 function checkResult(statement: Prepared, columns: readonly Field[]): void {
   const types = columns.map(({ name, type }) => `${name} ${postgresTypeOf(type).oid}`).join();
   if ((statement.described ??= types) === types) return;

@@ -13,7 +13,7 @@ interface Options<T> {
   readonly onRemoved?: (object: T) => void;
 }
 
-/** The prepared statements or the portals of a session. The one with the empty name is replaced by the next. */
+/** The prepared statements or the portals of a session. An unnamed object replaces the previous unnamed one. */
 export class NamedObjects<T extends { readonly bytes: number }> {
   private readonly objects = new Map<string, T>();
 

@@ -11,7 +11,7 @@ import { dataRow, rowDescription, warning } from "../wire/messages";
 /** A query that has passed all checks. */
 export interface Result {
   readonly columns: readonly Field[];
-  /** Aborting `control` ends it with the reason. */
+  /** Runs the query. Aborting `control` ends it with the abort reason. */
   produce(sink: RowSink, control: AbortController): Promise<void>;
 }
 

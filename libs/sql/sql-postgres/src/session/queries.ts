@@ -65,7 +65,7 @@ export class Queries {
     this.database = { name: client.database, user: client.user, processId: client.processId, relations: [], settings };
   }
 
-  /** Gives each parameter without a type that of what it is compared or combined with, and otherwise text. */
+  /** Infers the type of each untyped parameter from what it is compared or combined with. The default is text. */
   async inferTypes(text: StatementText, given: readonly (PostgresType | undefined)[]): Promise<PostgresType[]> {
     if (!given.includes(undefined)) return given as PostgresType[];
     const [types, likely] = [[...given], [...given]];

@@ -23,7 +23,7 @@ export interface Prepared {
 /** A statement with its parameters and the formats of its result. */
 export interface Bound {
   readonly command: Command;
-  /** The portal of a statement that returns rows. That of FETCH or MOVE belongs to its cursor. */
+  /** The portal of a statement that returns rows. FETCH and MOVE use the portal of their cursor. */
   readonly portal: Portal | undefined;
   readonly formats: readonly number[];
   readonly bytes: number;
@@ -32,7 +32,7 @@ export interface Bound {
 }
 
 const STATEMENTS_MAX = 2_000;
-/** Each can hold one of the server's pull queries. */
+/** Each portal can keep one of the server's pull queries running. */
 const PORTALS_MAX = 32;
 
 export class Session {
@@ -171,7 +171,7 @@ export function columnsOf({ command, portal }: Pick<Bound, "command" | "portal">
   return /^(?:declare|copy|move)$/.test(command.kind) ? undefined : portal?.columns;
 }
 
-/** Ends the query of a portal. That of DECLARE, FETCH or MOVE belongs to its cursor. */
+/** Ends the query of a portal. The portal of DECLARE, FETCH or MOVE belongs to a cursor, and stays open. */
 export function release({ command, portal }: Bound): void {
   if (command.kind === "query" || command.kind === "copy")
     portal?.abort(new PostgresError("invalid_cursor_name", "The cursor has been closed."));

@@ -51,7 +51,7 @@ const NAMES = new Map(Object.keys(DEFINITIONS).map((name) => [name.toLowerCase()
 
 export class Settings {
   private values = new Map<string, string>();
-  /** Of the start of the connection, to which RESET returns. */
+  /** The values at the start of the connection, to which RESET returns. */
   private initial = new Map<string, string>();
   /** What ROLLBACK and COMMIT restore. They differ by the values of SET LOCAL. */
   private saved: Record<"rollback" | "commit", Map<string, string>> | undefined;

@@ -25,7 +25,7 @@ export interface Identity {
 }
 
 export class Startup {
-  /** It changes when TLS begins. */
+  /** The channel is replaced when TLS begins. */
   channel: Channel;
 
   /** With `encrypt`, a session must use TLS. */

@@ -58,7 +58,7 @@ function scalarPrinterOf(type: DataType): Print {
   }
 }
 
-/** The places that such a value has had in PostgreSQL are unknown, and most values have no trailing zeros there. */
+/** Omits trailing zeros if the scale is variable: the value's scale in PostgreSQL is unknown, and most values have none there. */
 function decimalText(value: Decimal, hasVariableScale: boolean): string {
   const text = value.toString();
   return hasVariableScale && text.includes(".") ? text.replace(/\.?0+$/, "") : text;

@@ -18,7 +18,7 @@ export function viewColumnsOf(view: Source): ViewColumn[] {
   return publicColumns(view).map(({ name, type, role }) => ({ name, type: columnTypeOf(type), isKey: role === "key" }));
 }
 
-/** It differs from the type on the port where that is not valid for a column or its index. */
+/** The type of a column in the copy. It is the type on the PostgreSQL port, unless that is not valid for a column or an index. */
 function columnTypeOf(type: DataType): string {
   const { oid, name, element } = postgresTypeOf(type);
   const modifier = type.kind === "DECIMAL" && type.precision > PRECISION_MAX ? -1 : modifierOf(type);
@@ -30,6 +30,7 @@ function columnTypeOf(type: DataType): string {
   return formatPostgresType(oid, modifier);
 }
 
+/** Identifies the log of a view by the ids of its cluster and its topic. An offset is meaningful only within one log. */
 export class Logs {
   private clusterId: string | undefined;
 

@@ -15,7 +15,7 @@ const COMMIT_BYTES_MAX = 16 * 1024 * 1024;
 /** Each page is in memory until its response is sent. */
 const READS_MAX = 16;
 const POLL_MS = 100;
-/** Two servers may each take the other for the owner. */
+/** Marks a forwarded request, which is not forwarded again: two servers may each take the other for the owner. */
 const FORWARDED = "moldau-forwarded-commit";
 
 export class ViewCopyRoutes {

@@ -1,7 +1,7 @@
 import { isUtf8 } from "node:buffer";
 import { PostgresError } from "../errors";
 
-/** Reads the fields of a client's message, or of a binary value. Each method throws a `PostgresError` at the end. */
+/** Reads the fields of a client's message, or of a binary value. Each method throws a `PostgresError` if too few bytes remain. */
 export class Fields {
   private offset = 0;
 
@@ -9,7 +9,9 @@ export class Fields {
 
   bytes(length: number): Buffer {
     if (length < 0 || this.offset + length > this.body.length) throw truncated();
-    return this.body.subarray(this.offset, (this.offset += length));
+    const start = this.offset;
+    this.offset += length;
+    return this.body.subarray(start, this.offset);
   }
 
   character(): string {

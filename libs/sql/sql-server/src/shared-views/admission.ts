@@ -65,7 +65,8 @@ export class Admission {
           sink.view!.followsCommits && !names.has(sink.name) && sources.some(({ name }) => name === query.sink.name),
       );
     const remaining = () => logged.filter(({ sink }) => names.has(sink.name));
-    for (let query; (query = remaining().find(staysBehind));) names.delete(query.sink.name);
+    for (let query = remaining().find(staysBehind); query; query = remaining().find(staysBehind))
+      names.delete(query.sink.name);
     const queryIds = remaining().map(({ id }) => id);
     if (queryIds.length === 0) return;
     await store.change(async (append) => {

@@ -1,4 +1,4 @@
-// The properties of a request. Only listed names reach a query or the command topic, and none of them reaches a client.
+// The properties of a request. Only listed names reach a query or the command topic, and none of them configures a Kafka client.
 import { HttpError } from "@moldau/services-kit";
 import { abbreviate } from "@moldau/sql";
 

@@ -58,7 +58,10 @@ export async function runCommand(statement: Statement, context: StatementContext
   };
 }
 
-/** Release 0.5 would stop at the command, and the server must not end a rollback by itself. */
+/**
+ * Whether the command that rebuilds a view may be stored. Release 0.5 would stop at it, and the server must not prevent a
+ * rollback on its own initiative.
+ */
 export async function canRebuildViews({ store }: SqlNode): Promise<boolean> {
   return !(await keepsEarlierFormat(formatLimitsOf(store), 4));
 }

@@ -22,7 +22,7 @@ export type UserValue<Type extends string> = Type extends "BOOLEAN"
                 ? Record<string, unknown>
                 : unknown;
 
-/** A copy, so that the function may modify it. */
+/** Converts a value for a user's function. The result is a copy, so the function may modify it. */
 export function toUserValue(value: Value, type: DataType): unknown {
   if (value === null) return null;
   switch (type.kind) {

@@ -222,7 +222,7 @@ function groupedRecords(planning: Planning, { stream }: StreamFlow, grouping: Gr
   const combined = combineByKey(keyed, {
     name: `${STORE}-partial`,
     identify: identifierOf(keying),
-    // `add` has created the first state for this purpose alone.
+    // The first state can be modified in place, because `add` has created it for this merge alone.
     merge(first, second) {
       const state = first as Value[];
       for (let index = 0; index < state.length; index++)

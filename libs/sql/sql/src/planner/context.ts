@@ -16,7 +16,7 @@ export interface LogEntry {
   readonly offset?: number | undefined;
   /** The only column that a warning concerns. */
   readonly column?: string | undefined;
-  /** A warning about a record that was not skipped. */
+  /** Set if the entry is a warning about a record that was not skipped. */
   readonly isKept?: boolean | undefined;
   /** Set if the query's state may be wrong from now on, because a key is not in the partition where it belongs. */
   readonly isMisplaced?: boolean | undefined;
@@ -34,7 +34,7 @@ export interface LogEntry {
 export interface ColumnState {
   readonly table: string;
   readonly column: string;
-  /** `unseen`: an old record lacks it, and so have all before. The database may have added it later. */
+  /** `unseen` means that an old record and all records before it lack the column. The database may have added it later. */
   readonly state: "present" | "removed" | "unseen";
 }
 

@@ -10,7 +10,7 @@ export const DISTINCT_STORE = "aggregate-distinct";
 
 type Counts = KeyValueStore<string, number> | WindowStore<string, number>;
 
-/** The tasks of a query share it, because they process a record synchronously. */
+/** All tasks of a query share one instance, which is safe because they process each record synchronously. */
 export class DistinctValues {
   isUsed = false;
   private counts!: Counts;

@@ -8,7 +8,10 @@ interface Countable {
   readonly stream: { peek(action: () => void): unknown };
 }
 
-/** Counts the rows that one input record produces. The tasks of a query share it, because they process a record synchronously. */
+/**
+ * Counts the rows that one input record produces. All tasks of a query share one instance, which is safe because they process
+ * each record synchronously.
+ */
 export class FanOut {
   private count = 0;
   readonly rowsMax: number;

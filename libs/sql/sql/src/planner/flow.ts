@@ -18,7 +18,7 @@ export interface Keying {
   readonly window: KeyWindow | undefined;
   /** For stores and repartition topics, without the window. */
   readonly serde: Serde<Row | null>;
-  /** Names the bytes of `serde`. */
+  /** Identifies the byte format of `serde`. */
   readonly encoding: string;
 }
 

@@ -8,7 +8,7 @@ import type { Keying, Stream, StreamFlow } from "./flow";
 import type { KeyCheck } from "./logical/nodes";
 import { keyRowOf } from "./record-rows";
 
-/** The tasks of a query on one server share them. */
+/** How many recent keys are remembered. The tasks of a query on one server share that memory. */
 const RECENT_KEYS_MAX = 10_000;
 const KEY_CHARACTERS_MAX = 256;
 const UNVERIFIED =

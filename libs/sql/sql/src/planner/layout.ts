@@ -9,7 +9,7 @@ import { languageOf, type QueryContext } from "./context";
 export interface Slot {
   readonly id: string;
   readonly type: DataType;
-  /** It holds the result of an expression other than a column. */
+  /** Whether the slot holds the result of an expression other than a column. */
   readonly isComputed?: boolean;
 }
 

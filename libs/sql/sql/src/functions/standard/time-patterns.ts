@@ -50,7 +50,7 @@ const month = (ms: number) => MONTHS[partOf("month", ms) - 1]!;
 const day = (ms: number) => DAYS[partOf("dow", ms)]!;
 const half: Field = (ms) => (partOf("hour", ms) < 12 ? "AM" : "PM");
 
-/** They are printed in the case in which they are written. */
+/** These fields are printed in the letter case in which the pattern writes them. */
 const WORDS: Readonly<Record<string, Field>> = {
   Month: named(month, 9),
   Mon: named(month, 3),
@@ -68,7 +68,7 @@ const FIELDS: ReadonlyMap<string, Field> = new Map(
   ]),
 );
 
-/** These begin like supported patterns. */
+/** Unsupported patterns that begin like supported ones, and must not be mistaken for them. */
 const OTHERS = ["SSSS", "ssss", "IDDD", "iddd"];
 const NAMES = [...OTHERS, ...FIELDS.keys()].sort((a, b) => b.length - a.length);
 
