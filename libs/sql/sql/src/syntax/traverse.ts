@@ -18,7 +18,7 @@ export function mapChildren(node: Expression, map: (child: Expression) => Expres
         ...(node.orderBy && { orderBy: sorted(node.orderBy) }),
         ...(node.filter && { filter: map(node.filter) }),
       };
-    // Its call is not a child, because it does not aggregate the rows of the query.
+    // The call of a window function is not a child, because it does not aggregate the rows of the query. Its arguments are children.
     case "window":
       return {
         ...node,
@@ -26,7 +26,7 @@ export function mapChildren(node: Expression, map: (child: Expression) => Expres
         partitionBy: each(node.partitionBy),
         orderBy: sorted(node.orderBy),
       };
-    // The expressions of its query have another scope.
+    // The expressions within a subquery have another scope, so they are not children.
     case "subquery":
       return node.operand ? { ...node, operand: map(node.operand) } : node;
     case "lambda":

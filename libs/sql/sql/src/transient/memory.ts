@@ -3,7 +3,7 @@ import { type Dictionary, identityOf } from "../values/compare";
 
 /** Accounts for the memory of one query. */
 export interface Memory {
-  /** Negative to return memory. @throws if the query exceeds its limit */
+  /** Adds bytes to the account, or releases them if `bytes` is negative. @throws if the query exceeds its limit */
   charge(bytes: number): void;
 }
 
@@ -22,7 +22,7 @@ export function bytesOfValue(value: Value): number {
   return bytes;
 }
 
-/** V8 copies shorter parts of a string. */
+/** V8 copies a slice that is shorter than this, so such a slice does not retain its parent string. */
 const SLICE_LENGTH_MIN = 13;
 
 /**

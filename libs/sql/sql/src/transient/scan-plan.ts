@@ -15,7 +15,7 @@ import type { Query } from "../syntax";
 import { type Grouping, planGrouping } from "./grouping";
 import type { Memory } from "./memory";
 
-/** Its methods take source rows (`rowFieldsOf`). A row that cannot be processed is logged, and skipped. */
+/** The methods of a plan take source rows (`rowFieldsOf`). A row that cannot be processed is logged, and skipped. */
 export interface ScanPlan extends SelectShape {
   readonly used: UsedColumns;
   /** WHERE, which the other methods do not apply. */

@@ -56,7 +56,12 @@ export function canonicalText(value: Value): string {
 /** The first of each set of equal values. */
 export function distinct(values: Iterable<Value>): Value[] {
   const seen = new Set<Value>();
-  return [...values].filter((value) => seen.size < seen.add(identityOf(value)).size);
+  return [...values].filter((value) => {
+    const identity = identityOf(value);
+    if (seen.has(identity)) return false;
+    seen.add(identity);
+    return true;
+  });
 }
 
 /** A map in which the last of equal keys wins, also for keys that are objects. */

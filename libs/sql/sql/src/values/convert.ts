@@ -41,7 +41,7 @@ export function converterOf(from: DataType, to: DataType, implicit = false): Con
   return convert && adjust ? (value) => (value === null ? null : adjust(convert(value))) : convert;
 }
 
-/** What the marks of the database's types add to a conversion. */
+/** The additional step of a conversion to REAL, or to or from CHAR(n): rounding, padding or trimming. */
 function adjustment(from: DataType, to: DataType): Conversion {
   if (isReal(to) && !isReal(from)) return toReal;
   const length = paddingOf(to);

@@ -1,4 +1,4 @@
-// PostgreSQL's `real`, `char(n)` and `numeric` are marks on DOUBLE, STRING and DECIMAL. Only captured tables and the standard
+// PostgreSQL's `real`, `char(n)` and `numeric` are attributes of DOUBLE, STRING and DECIMAL. Only captured tables and the standard
 // dialect set them, and formats store the plain type.
 import { type DataType, isReal, Types, ValueError } from "@moldau/rows";
 import { type Span, SqlError } from "../syntax";
@@ -15,7 +15,7 @@ export function withVariableScale(type: DataType, isVariable = true): DataType {
   return isVariable && type.kind === "DECIMAL" ? { ...type, hasVariableScale: true } : type;
 }
 
-/** Marks the common type of the alternatives of a CASE, a COALESCE or a UNION ALL. */
+/** Adds those attributes to the common type of the alternatives of a CASE, a COALESCE or a UNION ALL. */
 export function typeOfAlternatives(common: DataType, types: readonly DataType[]): DataType {
   if (types.some(isReal) && types.every((type) => isReal(type) || type.kind !== "DOUBLE")) return Types.REAL;
   if (common.kind !== "DECIMAL") return common;

@@ -2,7 +2,7 @@
 import { Decimal, excerpt, ValueError } from "@moldau/rows";
 
 const TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"|[[\]{},:]/g;
-/** Each level reads its text again. */
+/** The limit of nesting, which is needed because each level parses its text again. */
 const DEPTH_MAX = 100;
 
 export type JsonKind = "object" | "array" | "string" | "number" | "boolean" | "null";

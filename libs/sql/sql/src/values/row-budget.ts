@@ -102,7 +102,7 @@ export class RowBudget {
   }
 }
 
-/** Elements can be shared, so the count ends at the limit. */
+/** The size of a value in steps. Shared elements can make it exponential, so counting stops at the limit. */
 function stepsOf(value: Value): number {
   if (typeof value === "string") return 1 + (value.length >> 4);
   if (typeof value !== "object" || value === null) return 1;

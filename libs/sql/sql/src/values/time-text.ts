@@ -15,12 +15,12 @@ export function compareTimeTexts(a: Value, b: Value): number {
     : compareValues(left ?? Infinity, right ?? Infinity);
 }
 
-/** Equal for the texts of one time. */
+/** Returns the same value for all texts that denote the same time. */
 export function timeIdentityOf(text: Value): Value {
   return text === null ? null : (isoNanos(text as string) ?? text);
 }
 
-/** A key is found by its text. */
+/** The type of a column as a key. Keys are compared by their bytes, so a key never counts as a time. */
 export function asKeyType(type: DataType): DataType {
   return holdsTimes(type) ? Types.STRING : type;
 }
