@@ -20,7 +20,7 @@ export interface Environment {
   readonly properties?: ReadonlyMap<string, unknown>;
   /** Whether expressions follow standard SQL where ksqlDB departs from it. That is so in pull queries, inserted values and the standard dialect. */
   readonly isStandard?: boolean;
-  /** The standard dialect, which also has PostgreSQL's casts, order, quotients and functions. */
+  /** Set only in the standard dialect, which also has PostgreSQL's casts, order, quotients and functions. */
   readonly isStrict?: boolean;
   /** With `isStandard`, comparisons, `||` and aggregates of too few values still never return NULL, as in release 0.3. */
   readonly keepsKsqlNulls?: boolean;
@@ -28,7 +28,10 @@ export interface Environment {
   readonly hasFormerMeanings?: boolean;
   /** With `hasFormerMeanings`, those texts also apply in a query that ends. */
   readonly hasFormerTexts?: boolean;
-  /** Called while a statement is compiled, for each part that release 0.5 would reject or compute in another way. */
+  /**
+   * Called while a statement is compiled, for each "later form": a construct that release 0.5 would reject or compute in another
+   * way.
+   */
   onLaterForm?(this: void): void;
   /**
    * Called while a view is compiled, for each part that release 0.6 would reject or compute in another way. Without it, a view has the
@@ -108,7 +111,7 @@ export interface Variant<Bound> {
   /** A type in the syntax of the parameters. With `resultType`, it serves only as documentation. */
   readonly returns: string;
   readonly resultType?: (types: readonly DataType[], constants: CallSite["constants"]) => DataType;
-  /** Without it, a scalar function returns NULL if an argument is NULL, and a table function returns no rows. */
+  /** Unless this is set, a scalar function returns NULL if an argument is NULL, and a table function returns no rows. */
   readonly acceptsNull?: boolean;
   /** Called once for each call in a statement. @throws ValueError to reject the statement */
   readonly bind: (site: CallSite) => Bound;
@@ -121,9 +124,9 @@ interface Definition<Kind, Bound> {
   readonly category: string;
   readonly description: string;
   readonly variants: readonly Variant<Bound>[];
-  /** They replace `variants` in the standard dialect. */
+  /** These variants replace `variants` in the standard dialect. */
   readonly standardVariants?: readonly Variant<Bound>[];
-  /** The types of its arguments keep their meanings, such as JSON or UUID. */
+  /** Whether the types of the function's arguments keep their meanings, such as JSON or UUID. */
   readonly readsMeanings?: true;
 }
 

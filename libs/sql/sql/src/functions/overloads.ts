@@ -105,7 +105,7 @@ function widening(from: DataType, to: DataType["kind"]): number {
   return rank >= 0 && numericRank(to) >= rank ? numericRank(to) - rank : NO_MATCH;
 }
 
-/** The type that a pattern stands for, given the argument's type. What only NULL was passed for is a STRING. */
+/** The type that a pattern stands for, given the argument's type. A type that only NULL was passed for becomes STRING. */
 export function instantiate(pattern: TypePattern, bindings: Bindings, given?: DataType | null): DataType {
   switch (pattern.kind) {
     case "exact":

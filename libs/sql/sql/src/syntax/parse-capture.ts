@@ -2,7 +2,7 @@
 import type { CaptureStatement } from "./ast";
 import type { Cursor } from "./cursor";
 
-/** It starts after TABLES. */
+/** Parses the part of the statement after TABLES. */
 export function createCapturedTables(cursor: Cursor, replaces: boolean): CaptureStatement {
   const ifNotExists = cursor.acceptPhrase("IF", "NOT", "EXISTS");
   cursor.expect("FROM");
