@@ -181,8 +181,9 @@ const unitsPerMs = new Map([
 function timestampOf({ schema, value }: Datum): number | undefined {
   if (value === null) return undefined;
   const units = unitsPerMs.get(schema?.name ?? "");
-  const timestampMs = typeof value === "string" ? Date.parse(value) : units && Number(BigInt(value as number) / units);
-  if (timestampMs === undefined || Number.isNaN(timestampMs))
-    throw new DataError("table.field.event.timestamp must name a timestamp column.");
+  let timestampMs = NaN;
+  if (typeof value === "string") timestampMs = Date.parse(value);
+  else if (units !== undefined) timestampMs = Number(BigInt(value as number) / units);
+  if (Number.isNaN(timestampMs)) throw new DataError("table.field.event.timestamp must name a timestamp column.");
   return timestampMs;
 }

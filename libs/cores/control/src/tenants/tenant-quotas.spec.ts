@@ -65,7 +65,9 @@ describe.each<[Entity, Entity, number, boolean]>([
 
 function becomeStrict(): number[] {
   world.apply([record("FeatureLevelRecord", { name: QUEUE_FEATURE, featureLevel: 1 })]);
-  expect(world.decide(changeTenant(world.image, { action: "alter", name: "shop", limits: {}, isStrict: true }))).toEqual(noError);
+  expect(
+    world.decide(changeTenant(world.image, { action: "alter", name: "shop", limits: {}, isStrict: true })),
+  ).toEqual(noError);
   return values();
 }
 

@@ -350,7 +350,8 @@ export const STORAGE_PROBLEMS = {
       const more = others.length > 0 ? ` and ${others.length} more` : "";
       return `broker ${facts.brokerId} cannot use the bucket for ${first}${more}: ${facts.error}; ${room(facts)}`;
     },
-    cause: "A broker's requests to the bucket fail. The message names the cause, and estimates when the disk will be full.",
+    cause:
+      "A broker's requests to the bucket fail. The message names the cause, and estimates when the disk will be full.",
     remedy: "Repair the store or its credentials. Brokers keep what is not uploaded, and continue by themselves.",
     alerts: ["MoldauBucketFailing"],
     page: "operations/bucket-failures.md",
