@@ -11,7 +11,7 @@ export type Command =
   | { readonly kind: "copy"; readonly text: StatementText; readonly options: CopyOptions }
   | { readonly kind: "begin" | "characteristics"; readonly isolation: string | undefined; readonly tag: string }
   | { readonly kind: "commit" | "rollback" }
-  | { readonly kind: "savepoint"; readonly tag: "SAVEPOINT" | "RELEASE" | "ROLLBACK" }
+  | { readonly kind: "savepoint"; readonly tag: "SAVEPOINT" | "RELEASE" | "ROLLBACK"; readonly name: string }
   | { readonly kind: "set"; readonly name: string; readonly value: string | undefined; readonly isLocal: boolean }
   | { readonly kind: "reset" | "show" | "deallocate" | "close"; readonly name: string | undefined }
   | { readonly kind: "declare"; readonly name: string; readonly isHeld: boolean; readonly text: StatementText }
@@ -96,9 +96,13 @@ function sessionCommandOf(words: string, text: StatementText): Command | undefin
     }),
     "(?:COMMIT|END)(?: WORK| TRANSACTION)?": () => ({ kind: "commit" }),
     "(?:ROLLBACK|ABORT)(?: WORK| TRANSACTION)?": () => ({ kind: "rollback" }),
-    [`SAVEPOINT ${NAME}`]: () => ({ kind: "savepoint", tag: "SAVEPOINT" }),
-    [`RELEASE(?: SAVEPOINT)? ${NAME}`]: () => ({ kind: "savepoint", tag: "RELEASE" }),
-    [`ROLLBACK(?: WORK| TRANSACTION)? TO(?: SAVEPOINT)? ${NAME}`]: () => ({ kind: "savepoint", tag: "ROLLBACK" }),
+    [`SAVEPOINT ${NAME}`]: (name) => ({ kind: "savepoint", tag: "SAVEPOINT", name: nameOf(name) }),
+    [`RELEASE(?: SAVEPOINT)? ${NAME}`]: (name) => ({ kind: "savepoint", tag: "RELEASE", name: nameOf(name) }),
+    [`ROLLBACK(?: WORK| TRANSACTION)? TO(?: SAVEPOINT)? ${NAME}`]: (name) => ({
+      kind: "savepoint",
+      tag: "ROLLBACK",
+      name: nameOf(name),
+    }),
     [`SET (?:(SESSION|LOCAL) )?${NAME}(?: TO | ?= ?)(.+)`]: set,
     [`SET (?:(SESSION|LOCAL) )?(TIME ZONE) INTERVAL ?('\\d+')(?: HOUR TO MINUTE)?`]: set,
     [`SET (?:(SESSION|LOCAL) )?${PHRASE} (.+)`]: set,

@@ -134,6 +134,9 @@ export class Session {
       case "savepoint":
         this.requireTransaction("A savepoint");
         this.status = "T";
+        if (command.tag === "SAVEPOINT") settings.savepoint(command.name);
+        else if (command.tag === "RELEASE") settings.release(command.name);
+        else settings.rollBackTo(command.name);
         return command.tag;
       case "set":
         settings.set(command.name, command.value, command.isLocal);

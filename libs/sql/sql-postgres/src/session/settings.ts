@@ -49,12 +49,23 @@ const DEFINITIONS: Readonly<Record<string, Definition>> = {
 
 const NAMES = new Map(Object.keys(DEFINITIONS).map((name) => [name.toLowerCase(), name]));
 
+/** Some drivers set a savepoint for each statement, and release none. The oldest ones are then forgotten. */
+const SAVEPOINTS_MAX = 100;
+
+interface Savepoint {
+  readonly name: string;
+  readonly values: ReadonlyMap<string, string>;
+  /** The values that COMMIT would keep. */
+  readonly committed: ReadonlyMap<string, string>;
+}
+
 export class Settings {
   private values = new Map<string, string>();
   /** The values at the start of the connection, to which RESET returns. */
   private initial = new Map<string, string>();
   /** What ROLLBACK and COMMIT restore. They differ by the values of SET LOCAL. */
   private saved: Record<"rollback" | "commit", Map<string, string>> | undefined;
+  private savepoints: Savepoint[] = [];
   private readonly reported = new Map<string, string>();
 
   /** The name as PostgreSQL spells it. @throws PostgresError */
@@ -109,6 +120,28 @@ export class Settings {
   end(outcome: "rollback" | "commit"): void {
     this.values = this.saved?.[outcome] ?? this.values;
     this.saved = undefined;
+    this.savepoints = [];
+  }
+
+  savepoint(name: string): void {
+    this.savepoints.push({ name, values: new Map(this.values), committed: new Map(this.saved?.commit) });
+    if (this.savepoints.length > SAVEPOINTS_MAX) this.savepoints.shift();
+  }
+
+  /** Removes the latest savepoint with that name, and all later ones. */
+  release(name: string): void {
+    const index = this.savepoints.findLastIndex((savepoint) => savepoint.name === name);
+    if (index >= 0) this.savepoints.length = index;
+  }
+
+  /** Restores the values of the latest savepoint with that name, and removes all later ones. */
+  rollBackTo(name: string): void {
+    const index = this.savepoints.findLastIndex((savepoint) => savepoint.name === name);
+    const savepoint = this.savepoints[index];
+    if (!savepoint || !this.saved) return;
+    this.savepoints.length = index + 1;
+    this.values = new Map(savepoint.values);
+    this.saved.commit = new Map(savepoint.committed);
   }
 
   /** The reported parameters whose values the client does not have yet. */
