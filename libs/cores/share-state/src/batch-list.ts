@@ -42,7 +42,7 @@ export class BatchList {
     if (this.blocks.length <= 1) {
       const all = combineBatches(this.blocks[0] ? batchesOf(this.blocks[0]) : [], pending, startOffset);
       if (all.length === 0) return BatchList.empty;
-      return new BatchList(all.length <= EXACT_BATCHES_MAX ? [blockOf(all, all)] : packedBlocks(all));
+      return new BatchList(all.length <= EXACT_BATCHES_MAX ? [blockOf(all)] : packedBlocks(all));
     }
     const blocks: Block[] = [];
     let next = 0;
@@ -50,8 +50,10 @@ export class BatchList {
     for (const block of this.blocks) {
       const upTo = block === this.blocks.at(-1) ? Infinity : block.lastOffset;
       if (upTo < startOffset) continue;
-      if (fromOffset > startOffset && (next === pending.length || pending[next]!.firstOffset > upTo))
-        blocks.push(block);
+      // Only the first remaining block can have ranges below the start offset.
+      const isFirst = fromOffset <= startOffset;
+      const hasChanges = next < pending.length && pending[next]!.firstOffset <= upTo;
+      if (!isFirst && !hasChanges) blocks.push(block);
       else {
         const own: StateBatch[] = [];
         for (; next < pending.length && pending[next]!.firstOffset <= upTo; next++) {
@@ -79,7 +81,7 @@ export class BatchList {
     const parts = (next === undefined ? [] : batchesOf(next))
       .filter(({ firstOffset }) => firstOffset < endOffset)
       .map((each) => cut(each, each.firstOffset, Math.min(each.lastOffset, endOffset - 1)));
-    return new BatchList(parts.length === 0 ? whole : [...whole, blockOf(parts, parts)]);
+    return new BatchList(parts.length === 0 ? whole : [...whole, blockOf(parts)]);
   }
 
   /** The ranges that end at or after `fromOffset`, up to about `bytesMax`. */
@@ -112,15 +114,15 @@ function packedBlocks(batches: readonly StateBatch[]): Block[] {
   const blocks: Block[] = [];
   const size = Math.ceil(batches.length / Math.ceil(batches.length / BLOCK_BATCHES_MAX));
   for (let from = 0; from < batches.length; from += size) {
-    const some = batches.slice(from, from + size);
-    blocks.push(
-      blockOf(some, some.some(({ failure, member }) => Boolean(failure) || Boolean(member)) ? some : pack(some)),
-    );
+    const slice = batches.slice(from, from + size);
+    // Only numbers can be packed.
+    const hasText = slice.some(({ failure, member }) => Boolean(failure) || Boolean(member));
+    blocks.push(blockOf(slice, hasText ? slice : pack(slice)));
   }
   return blocks;
 }
 
-function blockOf(batches: readonly StateBatch[], content: Block["content"]): Block {
+function blockOf(batches: readonly StateBatch[], content: Block["content"] = batches): Block {
   return { lastOffset: batches.at(-1)!.lastOffset, length: batches.length, content };
 }
 

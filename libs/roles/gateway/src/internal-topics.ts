@@ -125,7 +125,7 @@ async function createHere(
   }
 }
 
-/** Kafka 4, and controllers of release 43dd64d, accept segments below 1 MiB only under the internal key. */
+/** Kafka 4, and controllers of release 0.2, accept segments below 1 MiB only under the internal key. */
 function segmentBytes(bytes: number): [string, string] {
   return [bytes < 1024 * 1024 ? "internal.segment.bytes" : "segment.bytes", String(bytes)];
 }

@@ -18,7 +18,7 @@ import { CONNECT_TIMEOUT_MS, KEEP_ALIVE_MS, type Login } from "./login";
 import { columnOfField, SCALE_MAX, typeNameOf, typeOfName } from "./mysql-types";
 
 /**
- * Strict mode rejects values that would be cut. The mode also excludes NO_BACKSLASH_ESCAPES, which `literal` relies on. The
+ * Strict mode rejects values that would be cut. NO_BACKSLASH_ESCAPES must be off, because `literal` uses backslashes. The
  * write timeout is raised, because a paused source reads nothing, and the server would end the result after a minute.
  */
 const SESSION =

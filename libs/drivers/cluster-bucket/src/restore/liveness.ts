@@ -16,7 +16,7 @@ const INTERVAL_MS_MAX = 10_000;
  * one heartbeat.
  */
 const SILENT_POLLS = 5;
-/** A controller of release 2e6674d7 sends no heartbeats, and reads the owner once a minute. */
+/** A controller of release 0.3 sends no heartbeats, and reads the owner once a minute. */
 const PROBE_MS = 70_000;
 
 interface Heartbeat {

@@ -41,7 +41,7 @@ export class UserContext {
     },
   ) {
     const { caller, authorization, settings, ofTenant = {} } = parts;
-    // The cluster's services do not serve a tenant, so their keys are no remedy for it.
+    // If a service is missing, the error names the configuration key for its URL. For a tenant, that is the key of the tenants' URLs.
     const keyOf = (ofCluster: string) => (parts.ofTenant ? TENANT_URLS_KEY : ofCluster);
     const registryUrl = ofTenant.registry ?? settings.registryUrl;
     const admin = createAdmin(caller.client);

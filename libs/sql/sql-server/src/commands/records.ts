@@ -44,7 +44,7 @@ export interface ServerRecord {
   readonly url: string;
   /** The server has stopped all queries that the commands up to this number have terminated. */
   readonly released: number;
-  /** With at-least-once, release 2e6674d7 cannot commit to a group that has a member. */
+  /** With at-least-once, release 0.3 cannot commit to a group that has a member. */
   readonly commitsBesideMember?: boolean;
   /** The highest version of commands that it applies. Absent: at most 2. */
   readonly commandVersion?: number;

@@ -23,14 +23,19 @@ const DOUBLE_DIGITS = 15;
 /** FLT_DIG. */
 const REAL_DIGITS = 6;
 
+/** The parts of a query's environment that decide whether a CAST behaves as it did in release 0.5. */
 interface Meanings {
+  /** Whether the query has the semantics of release 0.5. */
   readonly hasFormerMeanings?: boolean | undefined;
+  /** Whether the user has requested the text formats of release 0.5. */
   readonly hasFormerTexts?: boolean | undefined;
+  /** The start of a query that ends. It is undefined for a persistent query. */
   readonly startMs?: number | undefined;
+  /** Called when the query uses a conversion that release 0.5 cannot run. */
   readonly onLaterForm?: (() => void) | undefined;
 }
 
-/** A query that ends has no stored rows that depend on the text of release 0.5, so it has that text only on request. */
+/** A persistent query of release 0.5 keeps its text formats, because stored rows contain them. Other queries use them only on request. */
 const keepsFormerText = ({ hasFormerMeanings, hasFormerTexts, startMs }: Meanings) =>
   hasFormerMeanings && (hasFormerTexts || startMs === undefined);
 
@@ -40,6 +45,7 @@ export function standardConverterOf(from: DataType, to: DataType, meanings: Mean
   return convert ? (value) => (value === null ? null : convert(value)) : converterOf(from, to);
 }
 
+/** Returns PostgreSQL's conversion if it differs from ksqlDB's, and otherwise undefined. */
 function conversion(from: DataType, to: DataType, meanings: Meanings): ((value: never) => Value) | undefined {
   if (to.kind === "BOOLEAN" && from.kind === "STRING") return standardBoolean;
   if (to.kind === "BOOLEAN") return from.kind === "INTEGER" ? Boolean : undefined;
@@ -70,7 +76,7 @@ function conversion(from: DataType, to: DataType, meanings: Meanings): ((value: 
       .replace(/\.?0{1,6}$/, "") + zone;
 }
 
-/** An array for which PostgreSQL's text is not implemented has the text of ksqlDB, if the query has the former meanings. */
+/** Converts an array to PostgreSQL's text. For other element types than it supports, a query of release 0.5 gets undefined, and so ksqlDB's text. */
 function arrayConversion(element: DataType, meanings: Meanings): ((values: List) => string) | undefined {
   const isPlain = !isContainer(element) && !(element.kind === "BIGINT" && element.meaning);
   const print = isPlain && standardConverterOf(element.kind === "STRING" ? Types.STRING : element, Types.STRING);
@@ -107,7 +113,9 @@ export function nearestInteger(value: Value): Value {
 
 function standardBoolean(value: string): boolean {
   const text = value.trim();
-  const result = /^(?:1|on)$/i.test(text) || (/^(?:0|off?)$/i.test(text) ? false : parseBoolean(text));
+  if (/^(?:1|on)$/i.test(text)) return true;
+  if (/^(?:0|off?)$/i.test(text)) return false;
+  const result = parseBoolean(text);
   if (result === undefined) throw new ValueError(`${excerpt(text)} is not a boolean`);
   return result;
 }

@@ -17,7 +17,7 @@ import { comparableText, isInterval, meaningOf, rejectStoredInterval, withMeanin
 import { jsonPrinterOf } from "../../values/to-json";
 import { comparatorOf } from "./sorting";
 
-/** A function of the sorted arguments. For WITHIN GROUP, it receives the sorted values that are not NULL, and its constants apart. */
+/** Computes an aggregate from the sorted entries of a group. For WITHIN GROUP, the entries exclude NULL. */
 interface Collector {
   readonly type: DataType;
   result(entries: readonly Row[], isSame: (a: Row, b: Row) => boolean): Value;
@@ -110,7 +110,7 @@ function mostFrequent(entries: readonly Row[], isSame: (a: Row, b: Row) => boole
 }
 
 export function needsAllRows({ name, isWithinGroup }: Call, functions: FunctionRegistry): boolean {
-  // An operator may have defined these functions before they were built in.
+  // A user-defined JSON_AGG or JSONB_AGG takes precedence, because it may be older than the built-in one.
   if (name.text.startsWith("JSON") && functions.find(name.text)) return false;
   return Object.hasOwn(isWithinGroup ? WITHIN_GROUP : OF_ARGUMENTS, name.text);
 }
@@ -146,11 +146,12 @@ export function compileCollecting(call: Call, compiler: Compiler): CollectingCal
 
   // PostgreSQL finds distinct values by sorting them.
   const keys = orderBy.length === 0 && distinct ? [{ expression: args[0]!, descending: false, at }] : orderBy;
-  const sorted = isWithinGroup ? [] : keys.map(({ expression }) => compiler.value(expression));
-  const start = isWithinGroup ? 0 : inputs.length;
-  const entryTypes = [...types, ...sorted.map(({ type }) => type)];
-  const compare = comparatorOf(keys, entryTypes.slice(start), compiler.context.environment);
-  const evaluate = compiler.row([...inputs, ...sorted]);
+  // An entry has the inputs, and then the sort keys. With WITHIN GROUP, the only input is also the sort key.
+  const sortKeys = isWithinGroup ? [] : keys.map(({ expression }) => compiler.value(expression));
+  const sortKeyOffset = isWithinGroup ? 0 : inputs.length;
+  const entryTypes = [...types, ...sortKeys.map(({ type }) => type)];
+  const compare = comparatorOf(keys, entryTypes.slice(sortKeyOffset), compiler.context.environment);
+  const evaluate = compiler.row([...inputs, ...sortKeys]);
   const matches = call.filter ? compiler.predicate(call.filter) : () => true;
   const identityOf = (entry: Row) =>
     canonicalText(
@@ -168,7 +169,7 @@ export function compileCollecting(call: Call, compiler: Compiler): CollectingCal
     result(entries) {
       const seen = new Set<string>();
       const ordered = entries
-        .map((entry) => ({ entry, key: start === 0 ? entry : entry.slice(start) }))
+        .map((entry) => ({ entry, key: sortKeyOffset === 0 ? entry : entry.slice(sortKeyOffset) }))
         .sort((a, b) => compare(a.key, b.key))
         .flatMap(({ entry }) => {
           if (!distinct) return [entry];

@@ -159,7 +159,8 @@ function overFrames(call: Call, frame: Frame, rangesOf: Frames, compiler: Compil
   }
   const { type, initial, add, undo, result } = compileAggregate(call, compiler.scope(call), { isReversible: true });
   if (isContainer(type)) throw notInViews(`${call.name.text} as a window function`, call.at, "Use ARRAY_AGG.");
-  // Both ends only move forward, so each row enters and leaves the state once.
+  // Both ends only move forward, so each row enters the state once, and leaves it with `undo`. An aggregate without `undo`, such as
+  // MIN, is computed again whenever the start of the frame moves.
   const slide = (rows: readonly Row[], ranges: readonly Range[]): Value[] => {
     let [state, low, high] = [initial, 0, 0];
     return oncePerRange(ranges, ([from, to]) => {
