@@ -13,10 +13,11 @@ import { eventually, remedied, until, useStallFreeTime } from "@moldau/e2e-suppo
 import type { MirrorOptions, MirrorSource, NewMirror } from "@moldau/extensions";
 import { Site, startTwoClusters } from "./two-clusters";
 
-useStallFreeTime();
+const time = useStallFreeTime();
 
 jest.setTimeout(120_000);
 
+const DAY_MS = 86_400_000;
 const PASSWORD = "mirror-7Qm3";
 let source: Site, target: Site;
 
@@ -218,12 +219,8 @@ test("a group that runs in both clusters", async () => {
   await there.commit();
   await remedied("group-taken-back", status, () => here.close());
 
-  const now = Date.now;
-  try {
-    await remedied("groups-overlapped", status, () => (Date.now = () => now() + 86_400_000));
-  } finally {
-    Date.now = now;
-  }
+  await remedied("groups-overlapped", status, () => time.shiftWallTime(DAY_MS));
+  time.shiftWallTime(-DAY_MS);
 });
 
 test("a failover with an open transaction and a stopped partition", async () => {

@@ -16,7 +16,7 @@ const FILE_CALL = /^(FSReq|FileHandleCloseReq|CloseReq|GetAddrInfo)/;
  * passes between parts of one process thus takes a bounded time on any machine. It never runs faster than real time.
  */
 export class StallFreeClock implements Clock {
-  readonly #wallOriginMs = Date.now() - performance.now();
+  #wallOriginMs = Date.now() - performance.now();
   readonly #queue = new TimerQueue(() => this.monotonicMs());
   readonly #ticker = setInterval(() => this.#tick(), TICK_MS).unref();
   /** The real and the own time at the last tick, and how far the own time may move until the next one. */
@@ -38,6 +38,11 @@ export class StallFreeClock implements Clock {
   skip(durationMs: number): void {
     this.#last.ownMs += durationMs;
     this.#arm();
+  }
+
+  /** Moves only the wall-clock time, so no timer fires and no timeout expires. */
+  shiftWallTime(offsetMs: number): void {
+    this.#wallOriginMs += offsetMs;
   }
 
   /** From now on, the clock has the speed of real time. Its timers still fire. */

@@ -35,7 +35,7 @@ class Timeout {
  * Puts the timers and clocks of a spec's file on a `StallFreeClock`, for tests in which clients and servers of one process meet a
  * short limit. Call it at the top of the file. Child processes and threads keep real time.
  */
-export function useStallFreeTime(): Pick<StallFreeClock, "skip"> {
+export function useStallFreeTime(): Pick<StallFreeClock, "skip" | "shiftWallTime"> {
   const clock = new StallFreeClock();
   const setting =
     (start: StallFreeClock["after"]) =>
