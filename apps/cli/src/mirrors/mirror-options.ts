@@ -45,7 +45,10 @@ export function withMirrorOptions(command: Command): Command {
       "--primary-waits",
       "the source starts its connectors only if this cluster confirms that it has not taken over",
     )
-    .option("--no-primary-waits", "the source waits 20 seconds for that confirmation, which is the default")
+    .option(
+      "--no-primary-waits",
+      "the source starts its connectors after 20 seconds without a report from this cluster (default)",
+    )
     .option(
       "--rate <size>",
       "bytes per second for the whole mirror, such as 50MB or 1GiB, or unlimited",

@@ -5,7 +5,7 @@ export const operationsOn: Readonly<Record<AclResourceType, readonly AclOperatio
   topic: ["read", "write", "create", "describe", "delete", "alter", "describe-configs", "alter-configs"],
   group: ["read", "describe", "delete", "describe-configs", "alter-configs"],
   cluster: ["create", "cluster-action", "describe-configs", "alter-configs", "idempotent-write", "alter", "describe"],
-  "transactional-id": ["describe", "write"],
+  "transactional-id": ["describe", "write", "two-phase-commit"],
   "delegation-token": ["describe"],
   user: ["create-tokens", "describe-tokens"],
 };
