@@ -19,7 +19,7 @@ const oneOf =
   (value) =>
     values.includes(value);
 /** Fields of later releases are accepted if they are flat: deep nesting would overflow the stack of `JSON.stringify`. */
-const flat: Rule = (value) => [value].flat().every((each) => typeof each !== "object");
+const flat: Rule = (value) => [value].flat().every((each) => each === null || typeof each !== "object");
 const fields =
   (rules: Record<string, Rule>): Rule =>
   (value) =>
