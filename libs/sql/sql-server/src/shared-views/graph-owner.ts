@@ -90,7 +90,7 @@ export class GraphOwner {
   private hasRecords = false;
   /** The views that wait to start together: when the first and the last one arrived, and their number. */
   private gathering: { firstMs: number; lastMs: number; count: number } | undefined;
-  /** Since when a table has been behind its target. Undefined if none is. */
+  /** The time since which a table has been behind its target. It is undefined if no table is behind. */
   private behindSinceMs: number | undefined;
   private patienceMs = PATIENCE_MS;
   private outputCount = 0;
