@@ -10,8 +10,6 @@ const fixture = new Fixture();
 const guarantees = ["exactly_once_v2", "at_least_once"] as const;
 const small = { "max.message.bytes": "2000" };
 
-/** Synchronous work. */
-
 /** The runtime measures the real time for which its thread is blocked, and the cluster must see that time pass. */
 function block(durationMs: number): void {
   Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, durationMs);

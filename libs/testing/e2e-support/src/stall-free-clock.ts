@@ -76,10 +76,17 @@ export class StallFreeClock implements Clock {
     this.#alarm = dueMs === Infinity ? undefined : { dueMs, timeout: setTimeout(this.#fire, timerMs(delayMs)).unref() };
   }
 
-  /** Fires one timer in each iteration, so that promise callbacks run between two of them, as in Node. */
+  /** As in Node, all due timers fire before any I/O is handled, and promise callbacks run between two of them. */
   readonly #fire = (): void => {
-    if (this.#queue.nextDueMs > this.monotonicMs()) return this.#arm();
-    setImmediate(this.#fire);
-    this.#queue.fireNext();
+    const nowMs = this.monotonicMs();
+    const fireNext = (): void => {
+      // An earlier timer may have cancelled this one.
+      if (this.#queue.nextDueMs <= nowMs) this.#queue.fireNext();
+    };
+    for (const { dueMs } of this.#queue.pending) {
+      if (dueMs > nowMs) break;
+      setImmediate(fireNext);
+    }
+    setImmediate(() => this.#arm());
   };
 }

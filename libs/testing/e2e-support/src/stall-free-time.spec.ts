@@ -2,6 +2,7 @@ import { readFile } from "node:fs/promises";
 import { performance as real } from "node:perf_hooks";
 import { simulateDelay } from "./pauses";
 import { useStallFreeTime } from "./stall-free-time";
+import { until } from "./waiting";
 
 const time = useStallFreeTime();
 
@@ -54,4 +55,17 @@ test("skipped time passes at once, and fires an interval only once", async () =>
   await simulateDelay(1);
   clearInterval(interval);
   expect(work).toHaveBeenCalledTimes(1);
+});
+
+test("timers that are due together fire in one iteration, with promise callbacks between them", async () => {
+  const events: string[] = [];
+  setTimeout(() => {
+    setImmediate(() => events.push("next iteration"));
+    queueMicrotask(() => events.push("microtask"));
+  }, 60_000);
+  setTimeout(() => events.push("second"), 60_001);
+  setTimeout(() => events.push("third"), 60_002);
+  time.skip(120_000);
+  await until(() => events.length === 4);
+  expect(events).toEqual(["microtask", "second", "third", "next iteration"]);
 });
