@@ -47,6 +47,7 @@ export const shared: readonly SharedPackages[] = [
     // They add 1 MB to a bundle. The client, the gateway and the standalone program have Kafka's codecs on their hot paths.
     folders: ["libs/base", "libs/wire/protocol", "libs/wire/contracts", "libs/cores/config-keys"],
     usedBy: [
+      "apply",
       "broker",
       "cli",
       "cluster-bucket",
@@ -54,6 +55,8 @@ export const shared: readonly SharedPackages[] = [
       "coordinator",
       "kafka-image",
       "mirror-agent",
+      "object-store-thread",
+      "service-host",
       "test-cluster",
       "testkit",
     ],
