@@ -1,5 +1,5 @@
 // Views of captured tables. The test writes the events and the marks of a capture itself, so that it can stop within a transaction.
-import { eventually } from "@moldau/e2e-support";
+import { eventually, until } from "@moldau/e2e-support";
 import { Client } from "pg";
 import { committedRecords, Database } from "./testing/database";
 import { Fixture, SqlCaller } from "./testing/fixture";
@@ -210,4 +210,37 @@ it("computes a view again that has missed deletes, or whose source has gained pa
     value: '{"op":"c","after":{"id":9,"n":5}}',
   });
   await returns("SELECT * FROM worth;", [[9]]);
+});
+
+it.each([
+  { name: "logged", policy: "delete" },
+  { name: "shared", policy: "compact" },
+])("offers a copy the columns of a replaced $name view only together with its new rows", async ({ name, policy }) => {
+  const table = `${name}_items`;
+  const store = await new Database(fixture, sql, name).create([table], { configs: { "cleanup.policy": policy } });
+  await sql.run(`CREATE VIEW ${name} AS SELECT id, n FROM ${table};`);
+  await store.write(table, [1, 1]);
+  await store.commit();
+  await returns(`SELECT * FROM ${name};`, [[1, 1]]);
+  type Offer = { columns: unknown[]; end: { offset: number } };
+  const offers: Offer[] = [];
+  async function requestCommit(): Promise<void> {
+    const body = JSON.stringify({ views: [{ name }], waitMs: 0 });
+    const request = { method: "POST", headers: { "content-type": "application/json" }, body };
+    const response = await fetch(`${sql.url}/view-copies/commit`, request);
+    offers.push(...(((await response.json()) as { views?: Offer[] }).views ?? []));
+  }
+  const endsWith = (columnCount: number) =>
+    offers.filter(({ columns }) => columns.length === columnCount).map(({ end }) => end.offset);
+  await until(() => requestCommit().then(() => offers.length > 0));
+  // The server holds a request while the view is loaded, so the next ones do not wait for it.
+  const pending: Promise<unknown>[] = [
+    sql.run(`CREATE OR REPLACE VIEW ${name} AS SELECT id, n, n + 1 AS next FROM ${table};`),
+  ];
+  await until(() => {
+    pending.push(requestCommit());
+    return endsWith(3).length > 0;
+  });
+  await Promise.all(pending);
+  expect(Math.min(...endsWith(3))).toBeGreaterThan(Math.max(...endsWith(2)));
 });

@@ -64,6 +64,8 @@ export class ViewOutput {
   standing: Standing | undefined;
   /** Undefined if it is unknown, or if the rows are not those of a commit. */
   cut: Cut | undefined;
+  /** Whether the rows are still those of the query that the current one has replaced, and so lack its new columns. */
+  hasFormerRows = false;
   positions: ReadonlyMap<string, number> = new Map();
   /** The standing and the positions that are committed in the query's consumer group. */
   stored: Pick<ViewOutput, "standing" | "positions"> = { standing: undefined, positions: new Map() };
@@ -94,6 +96,7 @@ export class ViewOutput {
     const codec = await ViewCodec.open(query.sink, this.services.registry, this.current?.codec);
     if (this.current === undefined) await this.load(query, codec);
     else {
+      this.hasFormerRows = true;
       this.positions = new Map(query.sources.map(({ topic }) => [topic, 0]));
       this.stored = { standing: undefined, positions: new Map() };
     }
@@ -106,6 +109,7 @@ export class ViewOutput {
     for (const record of records) this.rows.apply(record, record.isPresent);
     this.stage = undefined;
     this.cut = cut;
+    this.hasFormerRows = false;
     this.positions = positions;
     this.end = Math.max(this.end, end);
   }

@@ -47,7 +47,7 @@ export function tableOf(applicationId: string, locate: () => ViewPlace): Running
       },
       committedEnd() {
         const { output } = locate();
-        return output?.isWhole ? output.end : undefined;
+        return output?.isWhole && !output.hasFormerRows ? output.end : undefined;
       },
     },
   };
