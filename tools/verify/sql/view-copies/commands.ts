@@ -138,7 +138,13 @@ export const commandChecks: Checks<Site> = {
     await remedied("waiting-view-copy", incidents, async (message) => {
       assert.match(message, /moldau view-copy alter reports --view/);
       assert.equal(await countOf(site), 2);
-      assert.match(await site.moldau(0, "view-copy", "show", "reports"), /counts +waiting +The view typed does not/);
+      // A task's status and its incidents travel separately.
+      const show = () => site.moldau(0, "view-copy", "show", "reports");
+      await until(
+        "show has the cause",
+        async () => /counts +waiting +The view typed does not/.test(await show()),
+        WAIT,
+      );
       assert.match(await site.moldau(0, "view-copy", "alter", "reports", "--view", "counts"), /Current: 1 of 1/);
     });
     assert.deepEqual([await countOf(site), await statusOf(site)], [3, { counts: "current", typed: "removed" }]);
