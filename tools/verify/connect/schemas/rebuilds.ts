@@ -4,7 +4,7 @@ import { createAdmin } from "@moldau/client";
 import { eventually, openIncidents, remedied, until } from "@moldau/e2e-support";
 import { moldau, type Site, WAIT } from "../copy/site";
 import { differencesOf } from "../model/types/contents";
-import { type Place, place, remove, rowsOf, untilEqual } from "./places";
+import { type Place, place, remove, rowsOf, untilEqual, untilFollowed } from "./places";
 
 /** Inserts, updates and deletes until the result is called. */
 function keepWriting(from: Place, valueOf: (id: number) => string): () => Promise<void> {
@@ -159,6 +159,17 @@ export function rebuildTests(site: Site): void {
     assert.equal((await copy()).match(/ 24 {2}equal/g)?.length, Object.keys(keys).length);
     await untilQuiet("odd");
     await remove(site, "odd");
+  });
+
+  test("a copy with the exact schema keeps the error value of an enum", async () => {
+    const [from, to] = [await place(site.mariadb, "lax"), await place(site.mariadb, "lax_copy")];
+    await from.query(`CREATE TABLE t (id int PRIMARY KEY, e enum('a', 'b'), labelled enum('a', ''), v int);
+      INSERT IGNORE INTO t VALUES (1, 'a', '', 1), (2, 'unknown', 'a', 2), (3, NULL, NULL, 3), (4, 'b', '', 4)`);
+    await site.copy(0, from.url, to.url, "--name", "lax", "--exact-schema");
+    await from.query("UPDATE IGNORE t SET e = 'unknown' WHERE id = 1; ALTER TABLE t MODIFY v varchar(9)");
+    await untilFollowed(site, { name: "lax", expected: await from.contents(), copy: to });
+    await untilEqual(from, to, "SELECT id, e + 0 AS e, labelled + 0 AS labelled FROM t ORDER BY id");
+    await remove(site, "lax");
   });
 
   test("a delete reaches the copy although the replica identity lacks the new primary key", async () => {

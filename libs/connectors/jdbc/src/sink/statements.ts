@@ -3,6 +3,7 @@ import { DataError } from "@moldau/connect";
 import { LiteralError } from "../database/database";
 import type { Change, FieldValue } from "./changes";
 import type { SinkSettings } from "./config";
+import { enumErrorsOf, withSubstitutes } from "./enum-errors";
 import { RowShape, spellField, spellFields, type Spelling } from "./row-shape";
 import type { TargetColumn, TargetTable } from "./target-table";
 
@@ -56,7 +57,17 @@ export function statementsOf(changes: readonly Change[], options: StatementOptio
       : undefined;
   let group: Group | undefined;
   let repeat: ReturnType<typeof repetitionOf>;
+  const mayHaveEnumErrors = isCopy && table.database.dialect === "mysql";
   for (const change of changes) {
+    const enumErrors = mayHaveEnumErrors ? enumErrorsOf(change, table) : [];
+    if (enumErrors.length > 0) {
+      statements.push(
+        ...statementsOf([withSubstitutes(change, enumErrors, table)], options),
+        enumErrorUpdate(table, literalsOf(change.keys, table, change), literalsOf(enumErrors, table, change)),
+      );
+      group = undefined;
+      continue;
+    }
     const repeated = repeat?.(change);
     const part = repeated ?? partOf(change, options, isChecked);
     if (!repeated) repeat = "sql" in part || isChecked ? undefined : repetitionOf(part, change, table);
@@ -169,6 +180,15 @@ function update(table: TargetTable, keys: readonly Assignment[], others: readonl
   return changed.length > 0
     ? `UPDATE ${table.quoted} SET ${pairsOf(changed).join(", ")} ${where}`
     : `SELECT FROM ${table.quoted} ${where}`;
+}
+
+/** IGNORE also skips a row that violates a unique index, which the check reveals. */
+function enumErrorUpdate(table: TargetTable, keys: readonly Assignment[], errors: readonly Assignment[]): Statement {
+  const whereOf = (list: readonly Assignment[]) => `WHERE ${pairsOf(list).join(" AND ")}`;
+  return {
+    sql: `UPDATE IGNORE ${table.quoted} SET ${pairsOf(errors).join(", ")} ${whereOf(keys)}`,
+    check: { sql: `SELECT 1 FROM ${table.quoted} ${whereOf([...keys, ...errors])}`, rows: 1 },
+  };
 }
 
 /** @throws DataError */
