@@ -172,6 +172,17 @@ export function rebuildTests(site: Site): void {
     await remove(site, "lax");
   });
 
+  test("an empty text of PostgreSQL does not become the error value of an enum", async () => {
+    const [from, to] = [await place(site.postgres, "blank"), await place(site.mariadb, "blank_copy")];
+    await from.query("CREATE TABLE t (id int PRIMARY KEY, e text); INSERT INTO t VALUES (1, 'a')");
+    await to.query("CREATE TABLE t (id int PRIMARY KEY, e enum('a', 'b'))");
+    await site.copy(0, from.url, to.url, "--name", "blank");
+    await from.query("INSERT INTO t VALUES (2, '')");
+    await until("the row is reported", async () => (await site.incidentsOf("blank")).length > 0, WAIT);
+    assert.deepEqual(await to.select("SELECT id FROM t WHERE id = 2"), []);
+    await remove(site, "blank");
+  });
+
   test("a delete reaches the copy although the replica identity lacks the new primary key", async () => {
     const [from, to] = [await place(site.postgres, "rekeyed"), await place(site.postgres, "rekeyed_copy")];
     await from.query("CREATE TABLE t (code int NOT NULL UNIQUE); INSERT INTO t VALUES (7), (8), (9)");
