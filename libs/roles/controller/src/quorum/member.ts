@@ -2,16 +2,12 @@ import {
   assert,
   atOnce,
   BoundedMap,
-  type Clock,
   InvariantError,
   NO_NODE,
   type NodeId,
-  type Random,
   type Steps,
   stepsOfATurn,
-  timerMs,
   type Uuid,
-  ZERO_UUID,
 } from "@moldau/base";
 import type { RaftAck, RaftEnvelope, VoterStatus } from "@moldau/contracts";
 import {
@@ -33,15 +29,15 @@ import {
   type Voter,
   type Write,
 } from "@moldau/raft";
-import type { ControllerAddress, Peers, ServiceRegistry } from "@moldau/rpc";
+import type { ControllerAddress } from "@moldau/rpc";
 import { sleep } from "@moldau/timers";
-import { ControllerAddresses, QUORUM_LISTENER } from "./addresses";
+import { ControllerAddresses } from "./addresses";
 import { describeQuorum, type Contact } from "./describe";
 import { Discovery } from "./discovery";
 import { HistoryGuard } from "./history-guard";
 import { watchLeader } from "./leader-watch";
-import type { LogHistory } from "./log-history";
 import { LogWriter } from "./log-writer";
+import type { MemberOptions } from "./member-options";
 import { Outbox } from "./outbox";
 import {
   NotLeaderError,
@@ -54,43 +50,12 @@ import {
   type QuorumDescription,
 } from "./quorum";
 import type { StoredSnapshot } from "./snapshot-files";
-import type { QuorumStorage } from "./storage";
+import { asDynamicVoters } from "./static-voters";
+import { Ticker } from "./ticker";
 import { WaitingCallers } from "./waiting-callers";
-
-/** The part of a pino logger that the quorum uses. */
-export interface QuorumLog {
-  info(fields: object, message: string): void;
-  warn(fields: object, message: string): void;
-  error(fields: object, message: string): void;
-}
-
-/** The network services of the quorum. Without `onPeer` and `probe`, only timeouts reveal that the leader has ended. */
-export type QuorumPeers = Pick<Peers, "quorum"> & Partial<Pick<Peers, "onPeer" | "probe" | "learnControllers">>;
-
-export interface MemberOptions {
-  state: RaftState;
-  storage: QuorumStorage;
-  snapshot: StoredSnapshot | undefined;
-  /** The voters in the configuration of this process. */
-  voters: readonly ControllerAddress[];
-  /** If the voters are in the log and may change (KIP-853): this node's address, and the bootstrap addresses. */
-  dynamic: { self: ControllerAddress; bootstrap: readonly NodeId[] } | undefined;
-  clusterId: string;
-  history: LogHistory;
-  peers: QuorumPeers;
-  services: Partial<Pick<ServiceRegistry, "onCaller">>;
-  clock: Clock;
-  random: Random;
-  log: QuorumLog;
-  fatal: (error: Error) => void;
-  tickMs: number;
-}
 
 /** How often a controller without a leader asks the bootstrap addresses, in ticks: about a second. */
 const DISCOVERY_TICKS = 20;
-/** After this number of ticks without other members, a leader ticks once a second, so that an idle process sleeps. About a second. */
-const ALONE_TICKS = 20;
-const ALONE_TICK_MS = 1_000;
 /** The controllers of a new cluster usually start within this number of ticks: about 30 seconds. */
 const RECOVERY_WARNING_TICKS = 600;
 /** Limits the other controllers for which a member keeps state. */
@@ -123,15 +88,12 @@ export class QuorumMember implements Quorum {
   readonly #histories: HistoryGuard;
   readonly #callers = new WaitingCallers();
   readonly #writer: LogWriter;
+  readonly #ticker: Ticker;
   #events: QueuedEvent[] = [];
   #stepping = false;
   /** The remaining steps of the first event. */
   #work: Steps<void> | undefined;
   #phase: Phase = "waiting";
-  #ticker: NodeJS.Timeout | undefined;
-  #ticksSlowly = false;
-  /** Ticks since there was another member. */
-  #ticksAlone = 0;
   #leaderWatch: { stop(): void } | undefined;
   #savingSnapshot: Promise<void> = Promise.resolve();
   #bytesSinceSnapshot = 0;
@@ -143,6 +105,7 @@ export class QuorumMember implements Quorum {
     this.#leadership = { active: false, leaderId: options.state.leaderId, epoch: options.state.term };
     const { voters, dynamic, peers } = options;
     this.#histories = new HistoryGuard(options);
+    this.#ticker = new Ticker(options.tickMs, () => this.#tick());
     this.#writer = new LogWriter({
       storage: options.storage,
       written: (writes) => this.#onWritten(writes),
@@ -210,7 +173,7 @@ export class QuorumMember implements Quorum {
   #begin(): void {
     if (this.#phase !== "waiting") return;
     this.#phase = "running";
-    this.#startTicker();
+    this.#ticker.start();
     this.#run({ type: "start" });
     const { peers, services, log } = this.#options;
     this.#leaderWatch = watchLeader({
@@ -225,29 +188,9 @@ export class QuorumMember implements Quorum {
     });
   }
 
-  #startTicker(): void {
-    clearInterval(this.#ticker);
-    const { tickMs } = this.#options;
-    this.#ticker = setInterval(
-      () => this.#tick(),
-      timerMs(this.#ticksSlowly ? Math.max(tickMs, ALONE_TICK_MS) : tickMs),
-    );
-    this.#ticker.unref();
-  }
-
-  /** Chooses the interval of ticks. Called after each event, since any of them may change it. */
-  #adjustTicker(): void {
-    if (!standsAlone(this.#state)) this.#ticksAlone = 0;
-    const slowly = this.#ticksAlone >= ALONE_TICKS;
-    if (slowly === this.#ticksSlowly || this.#phase !== "running") return;
-    this.#ticksSlowly = slowly;
-    this.#startTicker();
-  }
-
   #tick(): void {
     // Ticks are skipped while an event is paused between two steps, as they would be if the event ran without a pause.
     if (this.#stepping) return;
-    this.#ticksAlone++;
     this.#run({ type: "tick", random: this.#options.random.next() });
     this.#addresses.update(configurationOf(this.#state));
     if (this.#state.recovering && this.#state.now === RECOVERY_WARNING_TICKS) {
@@ -259,13 +202,17 @@ export class QuorumMember implements Quorum {
     }
     if (this.#options.dynamic === undefined || this.#phase !== "running") return;
     if (this.isActive) this.convertStaticVoters();
-    // The leader may send messages to this node, from an earlier contact, while this node does not know its address yet.
-    const isLost =
-      this.leaderId === NO_NODE
-        ? this.#state.lostEnd !== undefined || !isVoter(configurationOf(this.#state), this.#key)
-        : this.leaderId !== this.nodeId && this.#addresses.of(this.leaderId) === undefined;
-    if (isLost && this.#state.now % DISCOVERY_TICKS === 0)
+    if (this.#state.now % DISCOVERY_TICKS === 0 && this.#needsDiscovery())
       this.#discovery?.send(this.#observe(NO_NODE), this.#histories.credentials());
+  }
+
+  /** Whether this node must ask the bootstrap addresses in order to reach the leader. */
+  #needsDiscovery(): boolean {
+    if (this.leaderId === this.nodeId) return false;
+    // The leader may send messages to this node, from an earlier contact, while this node does not know its address yet.
+    if (this.leaderId !== NO_NODE) return this.#addresses.of(this.leaderId) === undefined;
+    // A voter with a complete log finds a leader through an election.
+    return this.#state.lostEnd !== undefined || !isVoter(configurationOf(this.#state), this.#key);
   }
 
   get #key(): ReplicaKey {
@@ -288,21 +235,11 @@ export class QuorumMember implements Quorum {
 
   convertStaticVoters(): string | undefined {
     const { role } = this.#state;
-    const { voters } = configurationOf(this.#state);
     if (role.kind !== "leader") return "this controller does not lead the quorum";
     if (this.describe().kraftVersion === 1) return undefined;
-    const named: Voter[] = [];
-    for (const { id } of voters) {
-      const progress = role.progress.get(id);
-      const directoryId = id === this.nodeId ? this.directoryId : progress?.directoryId;
-      const address = this.#addresses.of(id);
-      if (directoryId === undefined || directoryId === ZERO_UUID || progress?.recovering === true) {
-        return `controller ${id} has not sent a message yet, so the id of its directory is unknown`;
-      }
-      if (address === undefined || address.port === 0) return `the address of controller ${id} is unknown`;
-      named.push({ id, directoryId, endpoints: [{ name: QUORUM_LISTENER, host: address.host, port: address.port }] });
-    }
-    this.changeVoters(named).catch(() => undefined);
+    const converted = asDynamicVoters(this.#state, role, this.#addresses);
+    if ("obstacle" in converted) return converted.obstacle;
+    this.changeVoters(converted.voters).catch(() => undefined);
     return undefined;
   }
 
@@ -470,7 +407,7 @@ export class QuorumMember implements Quorum {
     });
     if (paused) return void setImmediate(() => this.#processEvents());
     this.#stepping = false;
-    this.#adjustTicker();
+    this.#ticker.adjust({ isAlone: standsAlone(this.#state) });
   }
 
   #guard(work: () => void): void {
@@ -606,7 +543,7 @@ export class QuorumMember implements Quorum {
   #close(phase: "stopping" | "failed"): void {
     this.#phase = phase;
     if (phase === "failed") this.#writer.stop();
-    clearInterval(this.#ticker);
+    this.#ticker.stop();
     this.#leaderWatch?.stop();
     for (const outbox of this.#outboxes.values()) outbox.close();
     for (const { onOutcome } of this.#events)

@@ -8,7 +8,8 @@ import { clusterExists } from "./discovery";
 import { QuorumStorageError } from "./files";
 import { LOG_END_FILE } from "./log-end-file";
 import { type HistoryReader, LogHistory } from "./log-history";
-import { QuorumMember, type QuorumLog, type QuorumPeers } from "./member";
+import { QuorumMember } from "./member";
+import type { QuorumLog, QuorumPeers } from "./member-options";
 import type { Quorum } from "./quorum";
 import { QuorumStorage } from "./storage";
 

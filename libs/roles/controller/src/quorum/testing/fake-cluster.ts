@@ -6,7 +6,7 @@ import { type ControllerAddress, noContext, PeerUnavailable, type Service, type 
 import type { RaftSettings } from "@moldau/raft";
 import { systemClock } from "@moldau/timers";
 import type { CommittedEntry, Leadership, LoadedSnapshot, Quorum } from "../quorum";
-import type { QuorumPeers } from "../member";
+import type { QuorumPeers } from "../member-options";
 import { startQuorum } from "../start-quorum";
 
 const BOOTSTRAP = -2;
