@@ -65,6 +65,9 @@ function transformSections(): string {
 }
 
 function keysOf({ config = {}, ignoredKeys = [], unsupportedKeys = {} }: Plugin): string {
+  const contradicted = [...ignoredKeys, ...Object.keys(unsupportedKeys)].filter((name) => name in config);
+  if (contradicted.length > 0)
+    throw new Error(`${contradicted.join(", ")}: a key that works is also listed as ignored or unsupported`);
   const rows = Object.entries(config).map(([name, key]) => [code(name), defaultOf(key), descriptionOf(key)]);
   const unsupported = Object.entries(unsupportedKeys).map(([name, values]) =>
     values.length > 0 ? `${code(name)} (except ${values.map(code).join(" or ")})` : code(name),

@@ -248,7 +248,6 @@ export const changeCaptureKeys = {
     "signal.poll.interval.ms",
     "snapshot.delay.ms",
     "snapshot.fetch.size",
-    "snapshot.lock.timeout.ms",
     "snapshot.max.threads",
     "snapshot.tables.order.by.row.count",
     "streaming.delay.ms",

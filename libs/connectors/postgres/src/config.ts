@@ -201,6 +201,7 @@ export const postgresKeys = {
     "slot.max.retries",
     "slot.retry.delay.ms",
     "snapshot.isolation.mode",
+    "snapshot.lock.timeout.ms",
     "snapshot.locking.mode",
   ],
   unsupportedKeys: {
