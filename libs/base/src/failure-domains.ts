@@ -67,7 +67,8 @@ export class FailureDomains {
       for (const to of candidates) {
         if (replicas.includes(to)) continue;
         const gain = before - this.overlap(to, others);
-        if (gain > bestGain || (gain === bestGain && best && loadOf(to) < loadOf(best.to))) {
+        const winsTie: boolean = gain === bestGain && best !== undefined && loadOf(to) < loadOf(best.to);
+        if (gain > bestGain || winsTie) {
           [best, bestGain] = [{ from, to }, gain];
         }
       }

@@ -30,7 +30,9 @@ export class InFlightMap<K, V> {
   }
 
   set(key: K, value: V): void {
-    if (this.#hasFirst ? key === this.#firstKey : this.#entries === undefined) {
+    // A new key becomes the first entry only in an empty map, which keeps the order of insertion.
+    const belongsInFirst = this.#hasFirst ? key === this.#firstKey : this.#entries === undefined;
+    if (belongsInFirst) {
       this.#hasFirst = true;
       this.#firstKey = key;
       this.#firstValue = value;

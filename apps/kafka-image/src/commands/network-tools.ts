@@ -7,6 +7,7 @@ import { type HttpResponse, openConnection, reasonOf, send } from "./probes";
 
 const CURL_STATUSES = { noSuchHost: 6, noConnection: 7, httpError: 22, timeout: 28 } as const;
 const WGET_STATUSES = { noConnection: 4, httpError: 8 } as const;
+const STDIN_FD = 0;
 
 const collect = (value: string, earlier: string[] = []) => [...earlier, value];
 
@@ -21,6 +22,7 @@ function subsetOf(name: string): Command {
     .showHelpAfterError(`This image has only a subset of ${name}; see ${name} --help.`);
 }
 
+/** Runs nc, and resolves with its exit status. `curl` and `wget` do the same for their programs. */
 export async function netcat(args: readonly string[]): Promise<number> {
   const command = subsetOf("nc")
     .arguments("<host> <port>")
@@ -118,7 +120,7 @@ function curlRequest(options: CurlOptions) {
 
 function bodyOf(data: string): Buffer {
   if (!data.startsWith("@")) return Buffer.from(data);
-  return readFileSync(data === "@-" ? 0 : data.slice(1));
+  return readFileSync(data === "@-" ? STDIN_FD : data.slice(1));
 }
 
 function curlStatusOf({ code }: NodeJS.ErrnoException): number {

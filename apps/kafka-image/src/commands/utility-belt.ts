@@ -30,10 +30,10 @@ interface KafkaOptions {
 /** @throws Rejection if the service is not ready in time */
 export async function utilityBelt(name: string, args: readonly string[]): Promise<void> {
   const program = new Command(name).description("Waits for a service, and exits with status 1 if it is not ready.");
-  const waiting = (command: string, ...names: string[]) =>
+  const subcommand = (command: string, ...names: string[]) =>
     names.reduce((each, argument) => each.argument(`<${argument}>`), program.command(command));
   const seconds = ["<seconds>", "time limit", parseSeconds] as const;
-  waiting("kafka-ready")
+  subcommand("kafka-ready")
     .description("wait until the cluster has this number of brokers")
     .argument("<brokers>", "number of brokers", parseCount)
     .argument(...seconds)
@@ -41,22 +41,22 @@ export async function utilityBelt(name: string, args: readonly string[]): Promis
     .option("-z, --zookeeper_connect <host:port>", "zookeeper.connect of the brokers")
     .option("-c, --config <file>", "properties of the client")
     .action(waitForBrokers);
-  waiting("zk-ready", "connect", "seconds")
+  subcommand("zk-ready", "connect", "seconds")
     .description("succeed, because the brokers of this image need no ZooKeeper")
     .action(() => console.log("The brokers of this image need no ZooKeeper."));
   for (const [command, { title, path }] of Object.entries(HTTP_SERVICES)) {
-    waiting(command, "host", "port")
+    subcommand(command, "host", "port")
       .description(`wait for ${title}`)
       .argument(...seconds)
       .action((host: string, port: string, timeoutMs: number) =>
         waitForUrl(`http://${formatAddress(host, Number(port))}${path}`, timeoutMs),
       );
   }
-  waiting("http-ready", "url")
+  subcommand("http-ready", "url")
     .description("wait until a URL responds with success")
     .argument(...seconds)
     .action(waitForUrl);
-  waiting("wait", "host", "port")
+  subcommand("wait", "host", "port")
     .description("wait until a port accepts connections")
     .argument(...seconds)
     .action((host: string, port: string, timeoutMs: number) =>

@@ -1,8 +1,12 @@
+// Chooses and checks a broker's data directory. This image replaces the Kafka images of Apache, Confluent, Bitnami and others
+// (the original images), whose users mount volumes at different paths. The data must end up in a volume in each case. `mounted`
+// is the set of the container's mount points.
 import { KAFKA_VOLUMES } from "@moldau/container";
 import { type Given, isForBitnami, Rejection } from "./given";
 
 /** What is at the path of a data directory. */
 export interface DirectoryFacts {
+  /** The mode of the Apache Kafka broker whose data is in the directory, if there is such data. */
   readonly kafkaMode: "KRaft" | "ZooKeeper" | undefined;
   readonly hasData: boolean;
   readonly isInMemory: boolean;

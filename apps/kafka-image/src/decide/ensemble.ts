@@ -1,5 +1,6 @@
-// Decides how brokers with the same `zookeeper.connect` become one cluster. Each announces itself to the others, with broadcasts and,
-// if it runs, in ZooKeeper.
+// Decides how brokers that were configured for ZooKeeper become one cluster, although Moldau keeps no metadata there. Brokers
+// with the same `zookeeper.connect` (their ensemble) announce themselves to each other by UDP broadcast, and in ZooKeeper if it
+// runs. A starting broker is a candidate, and calls `nextStep` with what it has heard until it is a member of a cluster.
 //
 //   candidate → member   "resume": its directory has the metadata of a cluster
 //                        "join":   it hears a member
@@ -95,6 +96,7 @@ export function isLocal(ensemble: Ensemble): boolean {
   return ensemble.every((server) => server.startsWith("localhost:"));
 }
 
+/** Decides what a candidate does after it has listened for `waitedMs`. */
 export function nextStep(self: Candidate, { peers, zooKeeper }: Heard, waitedMs: number): Step {
   const ofKafka = brokersOfKafka(zooKeeper);
   if (ofKafka !== undefined && !self.hasMetadata) return reject(ofKafka);
@@ -108,23 +110,25 @@ export function nextStep(self: Candidate, { peers, zooKeeper }: Heard, waitedMs:
   if (memberOfOtherCluster) return reject(separateClusters(memberOfOtherCluster.address, self.address));
 
   const others = members.map(({ address }) => address);
-  const after = (ms: number, kind: Membership["kind"]): Step =>
+  const decideAfter = (ms: number, kind: Membership["kind"]): Step =>
     waitedMs < ms ? { kind: "wait" } : { kind, nodeId, clusterId, others, brokers: peers.length + 1 };
   const listenMs = self.expectsOthers || peers.length > 0 ? THOROUGH_MS : BRIEF_MS;
-  if (self.hasMetadata) return after(members.length > 0 ? BRIEF_MS : listenMs, "resume");
+  if (self.hasMetadata) return decideAfter(members.length > 0 ? BRIEF_MS : listenMs, "resume");
   // Brokers without an id must hear each other before they choose one.
-  if (members.length > 0) return after(self.nodeId === undefined ? THOROUGH_MS : BRIEF_MS, "join");
+  if (members.length > 0) return decideAfter(self.nodeId === undefined ? THOROUGH_MS : BRIEF_MS, "join");
+
+  // No cluster is known. The candidate creates one only if no other broker is likely to do so.
   const hasHeardAll = zooKeeper.kind === "listed" && zooKeeper.isComplete;
   // A listing becomes complete within a session's timeout.
   if (zooKeeper.kind === "listed" && !hasHeardAll) return { kind: "wait" };
-  const withoutCluster: Step =
+  const waitOrGiveUp: Step =
     waitedMs < PATIENCE_MS ? { kind: "wait" } : reject(noClusterFound(self, nodeId, zooKeeper));
-  if (self.mayMissOthers && !hasHeardAll) return withoutCluster;
+  if (self.mayMissOthers && !hasHeardAll) return waitOrGiveUp;
   const idOf = (peer: Announcement) => peer.nodeId ?? generatedId(peer.token, [...peers, self]);
   if (peers.some((peer) => idOf(peer) < nodeId)) return { kind: "wait" };
-  if (isFirstId(nodeId)) return after(listenMs, "create");
-  if (peers.length > 0 || hasHeardAll) return after(2 * THOROUGH_MS, "create");
-  return withoutCluster;
+  if (isFirstId(nodeId)) return decideAfter(listenMs, "create");
+  if (peers.length > 0 || hasHeardAll) return decideAfter(2 * THOROUGH_MS, "create");
+  return waitOrGiveUp;
 }
 
 /** Whether a running member must exit because it hears a member of another cluster. The newer cluster yields. */
@@ -173,7 +177,7 @@ function listControllers(own: string): string {
   );
 }
 
-/** People count their brokers from 0, 1, 100, 101, 1001 and the like. */
+/** Whether the id looks like that of a cluster's first broker. People count from 0, 1, 100, 101, 1001 and the like. */
 export function isFirstId(nodeId: number): boolean {
   return nodeId % 100 <= 1;
 }

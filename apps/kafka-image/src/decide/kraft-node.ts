@@ -1,5 +1,6 @@
-// Completes the settings of a node without ZooKeeper, as the images do with their sample files. Source: docker/server.properties of
-// apache/kafka, and libkafka.sh of bitnami/containers.
+// Completes the settings of a node without ZooKeeper. The Kafka images that this image replaces fill in missing settings from a
+// sample server.properties, so their users omit roles, voters and listeners. Source: docker/server.properties of apache/kafka,
+// and libkafka.sh of bitnami/containers.
 import { splitAddress } from "@moldau/base";
 import { splitList } from "@moldau/config";
 import { isFirstId } from "./ensemble";
@@ -36,48 +37,84 @@ export function modeOf(given: Given): "KRaft" | "ZooKeeper" | "Moldau" {
   return settings.has("zookeeper.connect") && !hasKRaft ? "ZooKeeper" : "KRaft";
 }
 
+/** Returns the settings to add to the user's: the roles, the node id, the quorum, the listeners and the internal topics' replication. */
 export function kraftSettings(given: Given): Settings {
   const { env, settings } = given;
-  const voters = votersOf(given);
-  const nodeId = nodeIdOf(given) ?? (voters.length === 1 ? voters[0]!.id : 1);
-  const voter = voters.find(({ id }) => id === nodeId);
-  const roles = settings.get("process.roles") ?? (voter || voters.length === 0 ? "broker,controller" : "broker");
+  const { nodeId, roles, voter, voterCount } = identityOf(given);
+  // A user who has not set the roles relies on the sample file, which describes a single node.
   const needsSampleDefaults = !settings.has("process.roles");
-  if (needsSampleDefaults && !namesControllers(given) && (asksForReplicas(given) || !isFirstId(nodeId))) {
+  const suggestsSeveralBrokers = asksForReplicas(given) || !isFirstId(nodeId);
+  if (needsSampleDefaults && !namesControllers(given) && suggestsSeveralBrokers) {
     throw new Rejection(withoutControllers(nodeId));
   }
   const result = new Map([["process.roles", roles]]);
-  // The ordinal of a StatefulSet's pod gives the id later.
+  // With this key, the server derives the id from the ordinal of a StatefulSet's pod.
   if (!settings.has("moldau.node.id.base")) result.set("node.id", String(nodeId));
 
+  for (const [key, value] of networkSettings(given, { nodeId, roles, voter })) result.set(key, value);
+
+  if (roles.includes("broker") && (needsSampleDefaults || isForBitnami(env))) {
+    const brokers = needsSampleDefaults ? Math.max(1, voterCount) : 1;
+    for (const [key, value] of internalTopicSettings(given, brokers)) result.set(key, value);
+  }
+  return result;
+}
+
+interface Identity {
+  readonly nodeId: number;
+  /** The value of `process.roles`. */
+  readonly roles: string;
+  /** The node's own entry in `controller.quorum.voters`, if it has one. */
+  readonly voter: { readonly port: number } | undefined;
+}
+
+/** By default, a node has the id of the only voter, or else 1. It is also a controller, unless the voters are other nodes. */
+function identityOf(given: Given): Identity & { voterCount: number } {
+  const voters = votersOf(given);
+  const nodeId = nodeIdOf(given) ?? (voters.length === 1 ? voters[0]!.id : 1);
+  const voter = voters.find(({ id }) => id === nodeId);
+  const defaultRoles = voter || voters.length === 0 ? "broker,controller" : "broker";
+  return { nodeId, roles: given.settings.get("process.roles") ?? defaultRoles, voter, voterCount: voters.length };
+}
+
+/** Returns the settings of the listeners. A controller gets a listener if it has none, and is the only voter if none are named. */
+function networkSettings(given: Given, { nodeId, roles, voter }: Identity): Settings {
+  const result = new Map<string, string>();
   const { listeners, advertised } = roles.includes("broker")
     ? brokerListeners(given)
     : { listeners: listenersIn(given, "listeners"), advertised: [] };
-  const names = splitList(settings.get(CONTROLLER_NAMES) ?? "CONTROLLER").map((name) => name.toUpperCase());
-  const existing = listeners.find(({ name }) => names.includes(name));
+  const controllerNames = splitList(given.settings.get(CONTROLLER_NAMES) ?? "CONTROLLER").map((name) =>
+    name.toUpperCase(),
+  );
+  const existing = listeners.find(({ name }) => controllerNames.includes(name));
   const added: Listener[] = [];
   if (roles.includes("controller")) {
-    const controller = existing ?? newControllerListener(names[0]!, voter, listeners);
+    const controller = existing ?? newControllerListener(controllerNames[0]!, voter, listeners);
     if (existing === undefined) added.push(controller);
-    result.set(CONTROLLER_NAMES, names.join());
+    result.set(CONTROLLER_NAMES, controllerNames.join());
     const host = controller.host === "0.0.0.0" ? "" : controller.host;
     if (!namesControllers(given)) result.set(VOTERS, `${nodeId}@${host || "localhost"}:${controller.port}`);
   }
   for (const [key, value] of listenerSettings([...listeners, ...added], advertised)) result.set(key, value);
-
-  // Without a map, Kafka takes a controller listener as PLAINTEXT, unless another listener is secured.
-  const isOpen = isUnsecured(given, listeners);
-  const map = settings.get(PROTOCOL_MAP) ?? USUAL_PROTOCOLS;
-  const assumesPlaintext =
-    added.some(({ host }) => isOpen || isLoopback(host)) || (isOpen && !settings.has(PROTOCOL_MAP));
-  const unmapped = names.filter((name) => !splitList(map.toUpperCase()).some((each) => each.startsWith(`${name}:`)));
-  if (assumesPlaintext) result.set(PROTOCOL_MAP, [map, ...unmapped.map((name) => `${name}:PLAINTEXT`)].join());
-
-  if (roles.includes("broker") && (needsSampleDefaults || isForBitnami(env))) {
-    const brokers = needsSampleDefaults ? Math.max(1, voters.length) : 1;
-    for (const [key, value] of internalTopicSettings(given, brokers)) result.set(key, value);
-  }
+  if (isControllerPlaintext(given, { listeners, added }))
+    result.set(PROTOCOL_MAP, protocolMapWith(given, controllerNames));
   return result;
+}
+
+/** Whether controller listeners without a protocol may use PLAINTEXT. `added` has the one that the user did not configure, if any. */
+function isControllerPlaintext(given: Given, { listeners, added }: Record<"listeners" | "added", Listener[]>): boolean {
+  const isOpen = isUnsecured(given, listeners);
+  // Without a map, Kafka takes a controller listener as PLAINTEXT, unless another listener is secured.
+  if (isOpen && !given.settings.has(PROTOCOL_MAP)) return true;
+  // An added listener exposes nothing new if the node is unsecured anyway, or if it listens on loopback.
+  return added.some(({ host }) => isOpen || isLoopback(host));
+}
+
+/** Returns the protocol map, with PLAINTEXT for each of these listeners that it lacks. */
+function protocolMapWith({ settings }: Given, names: readonly string[]): string {
+  const map = settings.get(PROTOCOL_MAP) ?? USUAL_PROTOCOLS;
+  const unmapped = names.filter((name) => !splitList(map.toUpperCase()).some((each) => each.startsWith(`${name}:`)));
+  return [map, ...unmapped.map((name) => `${name}:PLAINTEXT`)].join();
 }
 
 function withoutControllers(nodeId: number): string {

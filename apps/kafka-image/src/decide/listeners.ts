@@ -33,20 +33,23 @@ export function brokerListeners(given: Given): { listeners: Listener[]; advertis
   const listeners = listenersIn(given, "listeners");
   const advertised = listenersIn(given, "advertised.listeners");
   if (listeners.length > 0 && advertised.length > 0) return { listeners, advertised };
-  const usual = { name: "PLAINTEXT", host: "", port: Number(settings.get("port") ?? KAFKA_PORT) };
+  const defaultListener = { name: "PLAINTEXT", host: "", port: Number(settings.get("port") ?? KAFKA_PORT) };
   if (advertised.length > 0) {
     // Bitnami's image listens on 9092, whichever port it advertises.
-    const hasUsualPort = isForBitnami(env) && advertised.every(({ name }) => name === usual.name);
-    return { listeners: hasUsualPort ? [usual] : advertised.map((each) => ({ ...each, host: "" })), advertised };
+    const hasUsualPort = isForBitnami(env) && advertised.every(({ name }) => name === defaultListener.name);
+    return {
+      listeners: hasUsualPort ? [defaultListener] : advertised.map((each) => ({ ...each, host: "" })),
+      advertised,
+    };
   }
-  const opened = listeners.length > 0 ? listeners : [usual];
+  const opened = listeners.length > 0 ? listeners : [defaultListener];
   // Apache's image advertises localhost if it has no settings.
   const isApache = listeners.length === 0 && !isForBitnami(env) && !settings.has("zookeeper.connect");
   const host = settings.get("advertised.host.name") ?? (isApache ? "localhost" : undefined);
   if (host === undefined) return { listeners: opened, advertised };
-  const port = Number(settings.get("advertised.port") ?? usual.port);
+  const port = Number(settings.get("advertised.port") ?? defaultListener.port);
   // Kafka 2 ignores the host name if there are listeners.
-  return { listeners: opened, advertised: listeners.length > 0 ? [] : [{ ...usual, host, port }] };
+  return { listeners: opened, advertised: listeners.length > 0 ? [] : [{ ...defaultListener, host, port }] };
 }
 
 export function listenerSettings(listeners: readonly Listener[], advertised: readonly Listener[]): [string, string][] {

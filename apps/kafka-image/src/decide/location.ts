@@ -1,5 +1,6 @@
-// Where a broker and its ZooKeeper are. The name of a ZooKeeper identifies a cluster only within one Compose project, and broadcasts
-// reach only the container's own networks.
+// Brokers with the same `zookeeper.connect` find each other by UDP broadcast, and form a cluster. That can go wrong in two
+// ways: separate Compose projects may use the same name for their ZooKeepers, and broadcasts reach only the container's own
+// networks. These functions detect both cases from the networks of a broker and of its ZooKeeper.
 import { isLoopback } from "./listeners";
 
 /** The value of `Location.zooKeeper` for a ZooKeeper that brokers on other machines may use too. */

@@ -1,11 +1,13 @@
-// Confluent's images all have the command /etc/confluent/docker/run, so only the variables say which one this image replaces.
+// Decides which service a container runs: a broker, a schema registry, a REST proxy, Connect or SQL. This image replaces
+// several of Confluent's images. They all have the command /etc/confluent/docker/run, so only the environment variables tell
+// them apart.
 import { type Environment, hasVariable, Rejection } from "./given";
 
 export type Service = "broker" | "registry" | "rest" | "connect" | "sql";
 
-const BROKER = /^KAFKA_(CFG_)?((ADVERTISED_)?LISTENERS|PROCESS_ROLES|ADVERTISED_HOST_NAME)$/;
+const BROKER_VARIABLES = /^KAFKA_(CFG_)?((ADVERTISED_)?LISTENERS|PROCESS_ROLES|ADVERTISED_HOST_NAME)$/;
 
-const OTHERS: readonly { service: Service; variables: RegExp; command: string }[] = [
+const OTHER_SERVICES: readonly { service: Service; variables: RegExp; command: string }[] = [
   {
     service: "registry",
     variables: /^SCHEMA_REGISTRY_(KAFKASTORE_|HOST_NAME$|LISTENERS$)/,
@@ -22,8 +24,8 @@ const OTHERS: readonly { service: Service; variables: RegExp; command: string }[
 
 /** @throws Rejection if the variables are for several services, or for ZooKeeper */
 export function serviceOf(env: Environment): Service {
-  const found = OTHERS.filter(({ variables }) => hasVariable(env, variables));
-  const isBroker = hasVariable(env, BROKER);
+  const found = OTHER_SERVICES.filter(({ variables }) => hasVariable(env, variables));
+  const isBroker = hasVariable(env, BROKER_VARIABLES);
   if (!isBroker && found.length === 0 && hasVariable(env, /^(ZOOKEEPER_CLIENT_PORT|ZOO_MY_ID)$/)) {
     throw new Rejection("this image does not replace ZooKeeper, and its brokers need none; remove this service");
   }
@@ -45,5 +47,7 @@ export function expectsServer(env: Environment, command: string): boolean {
   const startScript =
     /\/docker\/(run|launch)\b|\/run\.sh\b|\/usr\/bin\/server\b|(kafka-server|schema-registry|kafka-rest)-start\b/;
   // A start script that Testcontainers copies into the container has an unknown name.
-  return startScript.test(command) || (hasVariable(env, BROKER) && /(testcontainers_|tc-)start\.sh/.test(command));
+  return (
+    startScript.test(command) || (hasVariable(env, BROKER_VARIABLES) && /(testcontainers_|tc-)start\.sh/.test(command))
+  );
 }

@@ -10,7 +10,10 @@ import { brokerListeners, type Listener, listenerSettings } from "./listeners";
 /** A host name such as `kafka-2`. A container's default name is hexadecimal, and does not match. */
 const NUMBERED_HOST = /^[^.]*[g-z_-]\d{1,2}(\.|$)/i;
 
-/** Where the inter-broker listener listens, and where other brokers reach it. */
+/**
+ * Returns Moldau's listener for calls between nodes, RPC, which shares the address of the inter-broker listener. `opened` is
+ * where it listens, and `reached` is where other brokers connect.
+ */
 function interBrokerListener(given: Given): { opened: Listener; reached: Listener } {
   const { settings, hostName } = given;
   const { listeners, advertised } = brokerListeners(given);
@@ -47,7 +50,10 @@ export function interBrokerHost(given: Given): string {
   return interBrokerListener(given).reached.host;
 }
 
-/** @param membership undefined if the user has listed the controllers */
+/**
+ * Returns the settings that replace ZooKeeper. `membership` says whether the broker creates, joins or resumes the cluster that
+ * it has found. It is undefined if the user has listed the controllers.
+ */
 export function zooKeeperSettings(given: Given, membership: Membership | undefined): Settings {
   const { listeners, advertised } = brokerListeners(given);
   const { opened, reached } = interBrokerListener(given);

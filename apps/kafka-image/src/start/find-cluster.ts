@@ -1,4 +1,7 @@
-// Drives the decisions of `decide/ensemble.ts` with a clock, a socket for broadcasts, and ZooKeeper.
+// Finds the cluster of a broker that was configured for ZooKeeper. Brokers with the same `zookeeper.connect` (their ensemble)
+// announce themselves by UDP broadcast, and in ZooKeeper if it runs. A starting broker is a candidate: in each round, it
+// announces itself and passes what it has heard to `nextStep` (decide/ensemble.ts). Once it is a member of a cluster, it keeps
+// responding to candidates, and watches for a second cluster in its ensemble.
 import { timerMs } from "@moldau/base";
 import { sleep } from "@moldau/timers";
 import {
@@ -35,8 +38,8 @@ const SLOWDOWN_MAX = 5;
 /** Waits until the broker knows its cluster, and from then on announces it to others. @throws Rejection */
 export async function findCluster(ensemble: Ensemble, self: Candidate, location: Location): Promise<Membership> {
   const { token, address } = self;
-  const stored = self.hasMetadata ? { id: self.clusterId, address, isNew: false } : undefined;
-  let own: Announcement = { token, nodeId: self.nodeId, location, cluster: stored };
+  const storedCluster = self.hasMetadata ? { id: self.clusterId, address, isNew: false } : undefined;
+  let own: Announcement = { token, nodeId: self.nodeId, location, cluster: storedCluster };
   let hear = (peer: Announcement): void => {
     if (peers.size < PEERS_MAX || peers.has(peer.token)) peers.set(peer.token, { peer, heardMs: performance.now() });
   };
@@ -72,7 +75,8 @@ export async function findCluster(ensemble: Ensemble, self: Candidate, location:
   const slowdown = Math.min(SLOWDOWN_MAX, Math.max(1, LOADED_MS / USUAL_START_MS));
   const membership = await decide(self, () => {
     announce();
-    if (stored) socket.send();
+    // A broker with stored metadata announces a cluster, to which members do not respond. An empty message makes them respond.
+    if (storedCluster) socket.send();
     const nowMs = performance.now();
     const alive = [...peers.values()].filter(({ heardMs }) => nowMs - heardMs < SILENCE_MS * slowdown);
     return { peers: alive.map(({ peer }) => peer), zooKeeper, waitedMs: (nowMs - startMs) / slowdown };

@@ -1,4 +1,5 @@
-// Reads what the decisions need to know about a broker: its settings, and its directories.
+// Reads a broker's settings from its file, the environment and the command line, and chooses and checks its data directories.
+// The original images are the Kafka images that this image replaces.
 import { accessSync, constants, existsSync, readdirSync, readFileSync, statfsSync, statSync } from "node:fs";
 import { hostname } from "node:os";
 import { dirname, join } from "node:path";
@@ -35,7 +36,10 @@ export function isFileOfImage(path: string): boolean {
   return FILES_OF_IMAGES.test(path) && !existsSync(path);
 }
 
-/** @throws Rejection if a data directory cannot be used, or ConfigError */
+/**
+ * Reads the settings, of which later sources win: the file, the variables, `overrides`. A data directory that would be outside
+ * any volume is moved into this image's volume. @throws Rejection if a data directory cannot be used, or ConfigError
+ */
 export function readNode(namedFile: string | undefined, overrides: Settings = new Map()): Node {
   const { env } = process;
   const file = namedFile === undefined || isFileOfImage(namedFile) ? mountedConfigFile(env) : namedFile;

@@ -1,3 +1,5 @@
+// Starts Moldau in a container that was configured for a Kafka image. It reads the user's settings, adds those that the Kafka
+// image would have derived, and runs `moldau server` with the additions as -o options.
 import { spawnSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { existsSync, readdirSync } from "node:fs";
@@ -57,8 +59,9 @@ export async function startBroker(args: string[]): Promise<void> {
   for (const name of removed) delete process.env[name];
   const nodeId = settings.get("node.id") ?? given.settings.get("node.id") ?? given.settings.get("broker.id") ?? 1;
   onReady(() => say(readyLineOfKafka(nodeId)));
-  // The server names the origin of a wrong value, which should be the user's variable.
+  // Unchanged settings are not passed as options, so that the server's errors name the user's variable as their origin.
   const changed = [...settings].filter(([key, value]) => overrides.has(key) || given.settings.get(key) !== value);
+  // An empty value cancels a key of the file.
   const withdrawn = zooKeeperKeys.map((key) => [key, ""]);
   const options = [...changed, ...withdrawn].flatMap(([key, value]) => ["-o", `${key}=${value}`]);
   runMoldau(["server", ...(node.file === undefined ? [] : ["--config", node.file]), ...options]);
@@ -94,9 +97,14 @@ function completeSettings(node: Node): Settings | Promise<Settings> {
   }
 }
 
+/**
+ * Returns the settings of a broker that was configured for ZooKeeper. Unless the user has listed the controllers, it first
+ * finds the other brokers with the same `zookeeper.connect` (the ensemble), and creates or joins their cluster.
+ */
 async function replaceZooKeeper({ given: read, metadataDir }: Node): Promise<Settings> {
   if (read.settings.has(VOTERS)) return zooKeeperSettings(read, undefined);
   const ensemble = ensembleOf(read.settings.get("zookeeper.connect")!);
+  // A container's id changes when it is recreated, so other brokers get its name instead.
   const lastingName = !isLocal(ensemble) && isReachedById(read) ? await containerName() : undefined;
   const given = { ...read, hostName: lastingName ?? read.hostName };
   const stored = storedIdentity(metadataDir);

@@ -1,4 +1,6 @@
-// Which namespaces are served, and what their resources may name.
+// Decides which Kubernetes namespaces the operator serves, and which Kafka names their resources may use. A namespace's grant
+// lists its name prefixes, and says whether it may use SQL and connectors. A namespace is either listed in the settings with
+// its grant, or matched by a label selector, and then gets the prefix `<namespace>.`.
 import type { UsedName } from "@moldau/apply";
 import { isTerminating, type KubeObject } from "./objects";
 import type { Grant, LabelSelector, OperatorSettings } from "./release";
@@ -38,6 +40,7 @@ export function standingOf(name: string, object: KubeObject | undefined, setting
   return { state, grant: { ...selected, prefixes: [prefix] } };
 }
 
+/** Evaluates a Kubernetes label selector. The operators NotIn and DoesNotExist are the negations of In and Exists. */
 function selects(
   { matchLabels = {}, matchExpressions = [] }: LabelSelector,
   labels: Readonly<Record<string, string>>,

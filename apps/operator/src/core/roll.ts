@@ -26,6 +26,7 @@ const CAUSES = {
   claim: "its claim must be created",
 };
 
+/** A member is one ordinal of a StatefulSet, with its pod and its PersistentVolumeClaim if they exist. */
 type Present = Member & { readonly pod: Pod };
 type Due = Present & { readonly cause: keyof typeof CAUSES };
 
@@ -51,19 +52,17 @@ function nextRestart(observation: Observation, set: ObservedSet): Step | undefin
   if (due.length === 0) return undefined;
 
   const isOverdue = ({ pod }: Present) =>
-    isLongAgo(observation, conditionOf(pod, "Ready")?.lastTransitionTime ?? pod.metadata.creationTimestamp);
+    exceedsPatience(observation, conditionOf(pod, "Ready")?.lastTransitionTime ?? pod.metadata.creationTimestamp);
   // If an updated pod does not run, the new template may be broken. A crashed pod then gets time to recover on its old template.
   const isTemplateDoubtful = present.some((each) => !isOutdated(set, each.pod) && !isRunning(each));
-  const stuck = due.find(
-    (each) => !isRunning(each) && (each.cause !== "template" || !isTemplateDoubtful || isOverdue(each)),
-  );
+  const getsTimeToRecover = (each: Due) => each.cause === "template" && isTemplateDoubtful && !isOverdue(each);
+  const stuck = due.find((each) => !isRunning(each) && !getsTimeToRecover(each));
   if (stuck && stuck.cause !== "disk") return restart(stuck, "delete");
   const absent = members.find(({ pod }) => !pod || isTerminating(pod));
   if (absent) return wait(set.object, `${absent.name} ${absent.pod ? "is stopping" : "does not exist yet"}`);
 
-  const unready = due.find(
-    (each) => !isReady(each.pod) && (each.cause === "disk" || (containerOf(each)?.started && isOverdue(each))),
-  );
+  const hasFailedToRecover = (each: Due) => containerOf(each)?.started && isOverdue(each);
+  const unready = due.find((each) => !isReady(each.pod) && (each.cause === "disk" || hasFailedToRecover(each)));
   // The old configuration may be the reason why the cluster does not respond.
   if (unready && unready.cause !== "disk" && observation.cluster instanceof Error) return restart(unready, "evict");
   const awaited = present.find(({ pod }) => !isReady(pod));
@@ -71,6 +70,7 @@ function nextRestart(observation: Observation, set: ObservedSet): Step | undefin
   return withCluster(observation, set.object, (cluster) => firstSafe(cluster, set, unready ? [unready] : due));
 }
 
+/** Restarts the first pod that the cluster can do without. The active controller is a candidate only when no other pod is due. */
 function firstSafe(cluster: ClusterView, set: ObservedSet, due: readonly Due[]): Step {
   const candidates = due.filter(({ nodeId }) => due.length === 1 || nodeId !== cluster.controllerId);
   const obstacleOf = (each: Due) => (each.cause === "disk" ? obstacleToWipe : obstacleToRestart)(cluster, each);
@@ -88,10 +88,10 @@ function causeOf(observation: Observation, set: ObservedSet, { pod, claim }: Pre
     return undefined;
   }
   if (isOutdated(set, pod)) return "template";
-  if (set.size && !claim && !isScheduled && isLongAgo(observation, creationTimestamp)) return "claim";
+  if (set.size && !claim && !isScheduled && exceedsPatience(observation, creationTimestamp)) return "claim";
   // Most drivers grow a mounted file system without a restart.
   const since = claim && conditionOf(claim, "FileSystemResizePending")?.lastTransitionTime;
-  return since && since >= creationTimestamp && isLongAgo(observation, since) ? "resize" : undefined;
+  return since && since >= creationTimestamp && exceedsPatience(observation, since) ? "resize" : undefined;
 }
 
 /** Unlike a deletion, an eviction respects the disruption budget, which drains of Kubernetes nodes also use. */
@@ -99,7 +99,7 @@ function restart({ pod, cause }: Due, action: "evict" | "delete"): Step {
   return { action, object: pod, message: `restarting the pod, because ${CAUSES[cause]}` };
 }
 
-const isLongAgo = ({ nowMs, patienceMs }: Observation, time: string) => nowMs - Date.parse(time) >= patienceMs;
+const exceedsPatience = ({ nowMs, patienceMs }: Observation, time: string) => nowMs - Date.parse(time) >= patienceMs;
 const containerOf = ({ pod, role }: Present) => pod.status.containerStatuses?.find(({ name }) => name === role);
 const isRunning = (member: Present) => isReady(member.pod) || containerOf(member)?.state?.running !== undefined;
 const isOutdated = ({ object }: ObservedSet, { metadata }: Pod) =>

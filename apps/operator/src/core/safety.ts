@@ -1,4 +1,5 @@
-// Whether the cluster can do without a node for a while, or without its disk for good.
+// The operator's checks before it restarts a pod or discards its disk. Each returns the reason why that would now endanger the
+// controller quorum or a partition, or undefined if it is safe. A `leader` below 0 means that the partition is offline.
 import type { ClusterView, Member } from "./steps";
 
 /** Followers of the metadata log fetch several times in this period, even when the log is idle. */
@@ -37,6 +38,7 @@ export function obstacleToWipe(cluster: ClusterView, member: Member): string | u
     : obstacleToRestart(cluster, member);
 }
 
+/** Counts the voters, apart from `nodeId`, that have recently caught up with the metadata log. */
 function otherCurrentVoters({ voters }: ClusterView, nodeId: number): number {
   const latest = Math.max(...voters.map(({ lastCaughtUpTimestamp }) => lastCaughtUpTimestamp));
   return voters.filter(({ id, lastCaughtUpTimestamp: at }) => id !== nodeId && at >= 0 && latest - at < VOTER_LAG_MS)

@@ -1,10 +1,12 @@
+// Computes the status conditions of a custom resource, such as a KafkaTopic, from the outcome of applying it. The condition
+// DeletionAllowed shows that the cluster has recorded the user's consent to delete the data together with the resource.
 import { type DocumentOutcome, UNSEEN_REASON } from "@moldau/apply";
 import { CLUSTER_LABEL, type Condition, conditionOf, type CustomResource } from "./objects";
 
 const MESSAGE_LENGTH_MAX = 2_000;
 
 export interface Outcome extends DocumentOutcome {
-  /** The cluster has not learned of the resource's state, so a consent that it has recorded still counts. */
+  /** The resource was not applied at all, so a consent to deletion that the cluster has recorded earlier still counts. */
   readonly isUnapplied?: boolean;
 }
 
@@ -58,6 +60,7 @@ function conditionsOf({ problems, warnings, isPaused, allowsDeletion }: Document
   ];
 }
 
+/** The parts of a status that decide whether it must be written again. */
 function textOf({ observedGeneration, conditions = [] }: CustomResource["status"] = {}): string {
   return JSON.stringify([observedGeneration, conditions.map(({ type, status, message }) => [type, status, message])]);
 }

@@ -1,4 +1,6 @@
-// Grows claims, replaces them on request, and deletes those of removed brokers.
+// Decides the operator's next steps for the PersistentVolumeClaims of its StatefulSets. It grows them, annotates them with the
+// cluster's id (adoption), replaces a disk on request, and deletes the claims of removed brokers. A member is one ordinal of a
+// StatefulSet, with its pod and claim. `withCluster` postpones a decision until the state of the Kafka cluster has been read.
 import { bytesOf, type Claim, conditionOf, GROUP, isReady, isTerminating } from "./objects";
 import { obstacleToWipe } from "./safety";
 import {
@@ -65,7 +67,10 @@ function adoption(observation: Observation, { claim, pod }: Claimed): Step | und
   });
 }
 
-/** Kubernetes keeps a deleted claim while a pod uses it. `decideRoll` checks again before it restarts that pod. */
+/**
+ * Deletes a claim that the user has marked for replacement, one at a time. Kubernetes keeps a deleted claim while a pod uses
+ * it, and `decideRoll` checks again before it restarts that pod.
+ */
 function replacement(observation: Observation, members: readonly Member[]): Step | undefined {
   const requested = members.filter(hasClaim).filter(({ claim }) => isToBeReplaced(claim));
   const member = requested.find(({ pod }) => !pod || !isReady(pod)) ?? requested[0];
@@ -79,6 +84,7 @@ function replacement(observation: Observation, members: readonly Member[]): Step
   });
 }
 
+/** Returns the members that a scale-down has left with a claim. Claims are named `data-<StatefulSet>-<ordinal>`. */
 function surplusOf(observation: Observation, set: ObservedSet): Claimed[] {
   if (set.role !== "broker") return [];
   return observation.claims

@@ -6,7 +6,10 @@ import { ApiError, coreKind, KubernetesApi, STATEFUL_SET } from "../kubernetes/a
 
 const POLL_MS = 2_000;
 
-/** Helm does not wait for a StatefulSet with the strategy OnDelete, or for the volumes that the operator grows. */
+/**
+ * A Helm hook that waits until all controllers and brokers are updated and ready, and then until their volumes have grown. Helm
+ * itself does not wait for a StatefulSet with the strategy OnDelete, or for the volumes that the operator grows.
+ */
 export async function awaitRollout(
   { sets, namespace, awaitsVolumes }: RolloutSettings,
   env: NodeJS.ProcessEnv,
@@ -35,7 +38,9 @@ export async function awaitRollout(
         ...coreKind("PersistentVolumeClaim"),
         metadata: { name: `data-${name}-${ordinal}`, namespace },
       };
-      for (let claim; (claim = await api.get<Claim>(reference)) && isTooSmall(claim, size); await delay(POLL_MS)) {
+      for (;;) {
+        const claim = await api.get<Claim>(reference);
+        if (!claim || !isTooSmall(claim, size)) break;
         const subject = `The volume ${claim.metadata.name} has ${claim.status.capacity!.storage}`;
         const error = await obstacleToGrowth(api, claim, size);
         if (error)
@@ -43,11 +48,16 @@ export async function awaitRollout(
             `${subject}, and cannot grow to ${size}: ${error}\nRestore ${role}.storage.size. The rest of the upgrade is in effect.`,
           );
         say(`${subject}, and is growing to ${size}.`);
+        await delay(POLL_MS);
       }
     }
   }
 }
 
+/**
+ * Returns why a volume cannot grow. If the operator has not requested the size yet, a dry run shows whether Kubernetes allows
+ * it.
+ */
 async function obstacleToGrowth(api: KubernetesApi, claim: Claim, storage: string): Promise<string | undefined> {
   if (bytesOf(claim.spec.resources.requests.storage) >= bytesOf(storage)) return growthError(claim);
   try {

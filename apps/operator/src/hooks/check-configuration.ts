@@ -7,8 +7,9 @@ const OPAQUE = "known-only-when-the-pod-starts-and-not-before";
 const EXAMPLE_ADDRESS = "192.0.2.1";
 
 /**
- * Reads a configuration with the role's own code. The Job has neither the Secrets nor the volumes of the role, which the
- * same upgrade may create, so it does not judge the values that depend on them.
+ * Validates a role's configuration with the role's own code, in a Helm hook before an upgrade, and returns the problems. The
+ * hook's Job has neither the Secrets nor the volumes of the role. Values that depend on them are replaced by `OPAQUE`, and
+ * errors about those values are dropped.
  */
 export async function configurationProblems(configuration: RoleConfiguration): Promise<string[]> {
   const { set, role } = configuration;
@@ -17,6 +18,7 @@ export async function configurationProblems(configuration: RoleConfiguration): P
     env[name] = value === undefined || value.includes("$(") ? OPAQUE : value;
   env.POD_IP = EXAMPLE_ADDRESS;
   const resolve = (_reference: string, variable: string | undefined) => env[variable ?? ""] ?? OPAQUE;
+  // References to config providers, such as ${env:NAME} and ${file:path:key}, are replaced.
   const text = configuration.properties.replace(/\$\{(?:env:(\w+)|\w+:[^}]*)\}/g, resolve);
   const settings = new Map(parseProperties(text).map(({ key, value }) => [key, value]));
   const isService = role === "sql" || role === "connect";
@@ -26,12 +28,15 @@ export async function configurationProblems(configuration: RoleConfiguration): P
     return [];
   } catch (error) {
     // Error lines that mention an opaque value's key, or a path of a service, are dropped.
-    const exempt = [...[...settings].filter(([key]) => isService || brokerDefinitionOf(key)), ...Object.entries(env)]
+    const unverifiable = [
+      ...[...settings].filter(([key]) => isService || brokerDefinitionOf(key)),
+      ...Object.entries(env),
+    ]
       .filter(([, value]) => value.includes(OPAQUE) || (isService && value.startsWith("/")))
       .flatMap(([key, value]) => (isService ? [key, value] : [key]));
     return (error as Error).message
       .split("\n")
-      .filter((line) => !exempt.some((each) => line.includes(each)))
+      .filter((line) => !unverifiable.some((each) => line.includes(each)))
       .map((line) => `${set}: ${line.replace(/^-o /, "").replaceAll(OPAQUE, "…")}`);
   }
 }

@@ -1,6 +1,9 @@
-// Runs with the new image before an upgrade or a rollback. If it fails, Helm changes nothing.
-// Helm leaves a Job behind when it gives up. The steps that change something therefore run in Jobs with a short deadline,
-// and the step that can take hours only reads.
+// A Helm hook that runs with the new image before an upgrade or a rollback. If it fails, Helm changes nothing. Its steps are:
+//   start            validates the new settings, and begins to move the replicas off brokers that will be removed (the drain)
+//   await-drain      waits until those brokers are empty
+//   release-claims   deletes the StatefulSets whose volume size changes, so that Helm can recreate them
+// Helm leaves a Job running when it gives up. The steps that change something therefore run in Jobs with a short deadline, and
+// the step that can take hours only reads. Without `settings.step`, all steps run.
 import { existsSync, readFileSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
 import { bytesOf, isTerminating, type StatefulSet } from "../core/objects";

@@ -1,4 +1,4 @@
-// The few requests to Kubernetes that the operator needs. Its official client does not load on Node 20.
+// A client for the few requests to the Kubernetes API that the operator needs. The official client does not load on Node 20.
 import { readFile } from "node:fs/promises";
 import { isIPv6 } from "node:net";
 import { createInterface } from "node:readline";
@@ -46,16 +46,16 @@ export function unlessStatus(...statuses: number[]): (error: unknown) => undefin
   };
 }
 
-function collectionOf({ apiVersion, kind }: Kind, namespace: string | undefined): string {
+function collectionPath({ apiVersion, kind }: Kind, namespace: string | undefined): string {
   const root = apiVersion === "v1" ? "/api/v1" : `/apis/${apiVersion}`;
   const plural = CUSTOM_KINDS.find((each) => each.kind === kind)?.plural ?? `${kind.toLowerCase()}s`;
   return `${root}${namespace ? `/namespaces/${namespace}` : ""}/${plural}`;
 }
 
-function queryOf(collection: Collection, parameters: Record<string, string>): string {
+function collectionQuery(collection: Collection, parameters: Record<string, string>): string {
   const { namespace, name } = collection;
   const query = new URLSearchParams({ ...parameters, ...(name && { fieldSelector: `metadata.name=${name}` }) });
-  return `${collectionOf(collection, namespace)}?${query.toString()}`;
+  return `${collectionPath(collection, namespace)}?${query.toString()}`;
 }
 
 function acceptOf({ isMetadataOnly }: Collection, suffix: "" | "List"): string | undefined {
@@ -74,7 +74,7 @@ function pathOf(object: Reference): string {
   const { name, namespace } = object.metadata;
   // Resources can name Secrets, and no such name may lead to another path.
   if (!/^[a-z0-9][a-z0-9.-]*$/.test(name)) throw new Error(`"${name}" is not a valid name of a ${object.kind}`);
-  return `${collectionOf(object, namespace)}/${name}`;
+  return `${collectionPath(object, namespace)}/${name}`;
 }
 
 /** Uses the pod's service account. Its files are read for each request, because Kubernetes renews them. */
@@ -107,7 +107,7 @@ export class KubernetesApi {
   async snapshot<T extends KubeObject>(collection: Collection): Promise<{ items: T[]; version: string }> {
     const items: T[] = [];
     for (let next = ""; ;) {
-      const path = queryOf(collection, { limit: String(PAGE_SIZE), continue: next });
+      const path = collectionQuery(collection, { limit: String(PAGE_SIZE), continue: next });
       type Page = { items: T[] | null; metadata: { continue?: string; resourceVersion: string } };
       const page = await this.call<Page>("GET", path, undefined, acceptOf(collection, "List"));
       items.push(...(page.items ?? []).map((item) => itemOf(collection, item)));
@@ -123,7 +123,7 @@ export class KubernetesApi {
     signal: AbortSignal,
   ): AsyncGenerator<WatchEvent<T>> {
     const timeoutSeconds = String(Math.round(WATCH_SECONDS * (1 + Math.random())));
-    const path = queryOf(collection, {
+    const path = collectionQuery(collection, {
       watch: "1",
       allowWatchBookmarks: "true",
       resourceVersion: version,
@@ -167,10 +167,10 @@ export class KubernetesApi {
   save<T extends Reference>(object: T): Promise<T & KubeObject> {
     return "resourceVersion" in object.metadata
       ? this.call("PUT", pathOf(object), object)
-      : this.call("POST", collectionOf(object, object.metadata.namespace), object);
+      : this.call("POST", collectionPath(object, object.metadata.namespace), object);
   }
 
-  /** This and the next methods fail if the name now belongs to another object. */
+  /** Like `delete` and `evict`, this sends the object's uid, so it fails if the name now belongs to another object. */
   async patch(
     object: KubeObject,
     patch: { metadata?: object; spec?: object; status?: object; data?: object },

@@ -15,6 +15,10 @@ interface LeaseObject extends KubeObject {
 
 export class Lease {
   private readonly reference: Reference;
+  /**
+   * The lease's last resourceVersion, and when this process first saw it. A lease expires if that version lasts for
+   * DURATION_MS.
+   */
   private seen = { version: "", atMs: 0 };
   private isReleased = false;
   /** The result of the last write. A renewal needs no read, because it fails if another operator has written since. */
@@ -47,6 +51,10 @@ export class Lease {
     await this.write("");
   }
 
+  /**
+   * Takes or renews the lease, or releases it if `holderIdentity` is empty. Returns false if another operator holds it or wrote
+   * first.
+   */
   private async write(holderIdentity: string): Promise<boolean> {
     const lease = this.held ?? (await this.api.get<LeaseObject>(this.reference));
     this.held = undefined;

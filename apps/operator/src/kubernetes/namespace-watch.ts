@@ -1,4 +1,8 @@
-// What the operator watches in the namespaces of teams: in one of them, or in all.
+// Watches the custom resources (KafkaTopic and others) and the Secrets of one namespace, or of all. The operator reads them
+// from here in each pass, which is one reconciliation of a namespace.
+//
+// Deleting a CustomResourceDefinition deletes all of its resources, which must not be mistaken for a user's wish to delete
+// topics. After any deletion, `resourcesIn` therefore checks that Kubernetes still serves each kind.
 import { CUSTOM_KINDS } from "@moldau/apply";
 import { type CustomResource, isTerminating, type KubeObject, type Reference, type Secret } from "../core/objects";
 import type { OperatorSettings } from "../core/release";
@@ -32,7 +36,7 @@ export class NamespaceWatch {
   /** The Secrets that were read, by namespace and name. */
   private readonly secretsRead = new Map<string, Map<string, Secret | undefined>>();
   /** The namespaces whose resources may have been deleted with their definition, since `resourcesIn` last checked that. */
-  private readonly doubtful = new Set<string>();
+  private readonly namespacesWithDeletions = new Set<string>();
 
   constructor(private readonly options: NamespaceWatchOptions) {
     const { api, namespace, servedKinds, onChange } = options;
@@ -50,7 +54,7 @@ export class NamespaceWatch {
         },
         onChange: ({ before, after }) => {
           const where = (before ?? after)!.metadata.namespace!;
-          if (!after || isTerminating(after)) this.doubtful.add(where);
+          if (!after || isTerminating(after)) this.namespacesWithDeletions.add(where);
           if (declarationOf(before) !== declarationOf(after)) onChange(where);
         },
       }),
@@ -90,11 +94,12 @@ export class NamespaceWatch {
       .filter((resource) => !isTerminating(resource))
       .sort((a, b) => Date.parse(a.metadata.creationTimestamp) - Date.parse(b.metadata.creationTimestamp));
     let served: Kind[] | undefined;
-    if (this.doubtful.delete(namespace)) {
+    if (this.namespacesWithDeletions.delete(namespace)) {
       try {
         served = await this.options.servedKinds();
       } finally {
-        if (!this.kinds.every(({ kind }) => served?.some((each) => each.kind === kind))) this.doubtful.add(namespace);
+        if (!this.kinds.every(({ kind }) => served?.some((each) => each.kind === kind)))
+          this.namespacesWithDeletions.add(namespace);
       }
     }
     const unlisted = this.kinds.filter(
@@ -133,7 +138,7 @@ export class NamespaceWatch {
 
   forget(namespace: string): void {
     this.secretsRead.delete(namespace);
-    this.doubtful.delete(namespace);
+    this.namespacesWithDeletions.delete(namespace);
   }
 
   stop(): void {
@@ -142,6 +147,7 @@ export class NamespaceWatch {
   }
 }
 
+/** A text that changes with everything that a user can change in a resource, but not with its status. */
 function declarationOf(resource: CustomResource | undefined): string {
   const { uid, generation, labels, annotations, deletionTimestamp } = resource?.metadata ?? {};
   return JSON.stringify([uid, generation, labels, annotations, deletionTimestamp]);

@@ -1,3 +1,4 @@
+// Reads a Kubernetes Secret as text entries, and writes it back only if something has changed.
 import { isDeepStrictEqual } from "node:util";
 import type { KubeObject, Secret } from "../core/objects";
 import { type Marks, withTemplate } from "../core/secret-template";

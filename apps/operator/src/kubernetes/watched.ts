@@ -1,5 +1,6 @@
 /**
- * A copy of a collection that a watch keeps current.
+ * An in-memory copy of a Kubernetes collection, like an informer of client-go: it lists the objects, and then watches them.
+ * Without the permission to watch, it repeats the list. Its states are:
  *   listing -> watching   the list is complete
  *   watching -> watching  the server has ended the watch, which continues from the last version
  *   watching -> listing   the version is too old, or the connection has failed
@@ -13,6 +14,7 @@ import type { Collection, KubernetesApi } from "./api";
 const BACKOFF = { firstMs: 500, maxMs: 30_000 };
 /** The interval of lists without the permission to watch. */
 const POLL_MS = 5_000;
+/** A watch that the server ends at once is not reopened sooner than this. */
 const WATCH_MS_MIN = 1_000;
 
 export interface WatchOptions<T> {
@@ -35,7 +37,7 @@ export class Watched<T extends KubeObject> {
     void this.run();
   }
 
-  /** Waits for a list that is in progress. @throws the error of the last list */
+  /** Returns a namespace's objects by name, after any list that is in progress. @throws the error of the last list */
   async in(namespace = ""): Promise<ReadonlyMap<string, T>> {
     await this.listing;
     return this.objects.get(namespace) ?? new Map();

@@ -1,4 +1,6 @@
-// A CA keeps its key when it is renewed. Old and new certificates then accept each other, so a renewal can stop after any write.
+// The operator's loops that create and renew certificates in Kubernetes Secrets: the cluster's certificate authority (CA), the
+// certificates that it signs, and a separate CA for users. A CA keeps its key when it is renewed. Old and new certificates then
+// accept each other, so a renewal can stop after any write.
 import { X509Certificate } from "node:crypto";
 import { type CertificateAndKey, createAuthority, issueCertificate, renewAuthority } from "@moldau/tls";
 import type { OperatorSettings, Release, WantedCertificate } from "../core/release";
@@ -32,6 +34,7 @@ export function pairOf({ entries }: OpenSecret, stem = "tls"): CertificateAndKey
   return certificate && key ? { certificate, key } : undefined;
 }
 
+/** Whether the authority has signed the certificate, and its renewal is not due. */
 export function isCurrent(
   { certificate }: CertificateAndKey,
   authority: CertificateAndKey,
@@ -41,6 +44,10 @@ export function isCurrent(
   return !isDue(parsed, renewalMs) && parsed.verify(new X509Certificate(authority.certificate).publicKey);
 }
 
+/**
+ * Renews the cluster's CA if it is due, and then each certificate that is missing, due, or lacks a name. It changes nothing if
+ * an existing Secret does not trust that CA, because new certificates would not be accepted.
+ */
 export async function renewCertificates(api: SecretApi, settings: Settings, announce: Announce): Promise<void> {
   const { namespace } = settings;
   const leaves = await Promise.all(
@@ -51,8 +58,8 @@ export async function renewCertificates(api: SecretApi, settings: Settings, anno
   );
   const caName = `${settings.name}-ca`;
   const caSecret = await openSecret(api, { name: caName, namespace });
-  const [stored] = certificatesIn(pairOf(caSecret)?.certificate ?? "");
-  const isOurs = ({ publicKey }: X509Certificate) => stored?.publicKey.equals(publicKey) === true;
+  const [storedCa] = certificatesIn(pairOf(caSecret)?.certificate ?? "");
+  const isOurs = ({ publicKey }: X509Certificate) => storedCa?.publicKey.equals(publicKey) === true;
   const foreign = leaves.find(({ secret, trusted }) => secret.object && !trusted.some(isOurs));
   if (foreign) {
     throw new Error(

@@ -1,4 +1,6 @@
-// Observes pods and volumes, and carries out what the core decides about them.
+// The operator's loops for pods, volumes and broker registrations. Each pass observes Kubernetes, lets the pure functions in
+// core/ decide on steps, and carries them out. The step `inspect` means that a decision needs the state of the Kafka cluster,
+// which is then read before the pass decides again.
 import { ClusterAccess, viewOf } from "../cluster-access";
 import { type Claim, type KubeObject, named, type Pod, type StatefulSet } from "../core/objects";
 import { decideRegistrations } from "../core/registrations";
@@ -6,7 +8,7 @@ import { decideRoll } from "../core/roll";
 import { type Action, membersOf, type Observation } from "../core/steps";
 import { decideVolumes, isTooSmall } from "../core/volumes";
 import { ApiError, coreKind, type Kind, STATEFUL_SET } from "../kubernetes/api";
-import { Watched } from "../kubernetes/watched";
+import { Watched } from "../kubernetes/listFromWatches";
 import type { Context, Loop } from "./loop";
 
 type Lister = <T extends KubeObject>(kind: Kind) => Promise<T[]>;
@@ -15,7 +17,7 @@ export function lifecycleLoops(context: Context): Loop[] {
   const { api, settings, monitor } = context;
   const { namespace, mayWatch } = settings;
   const copies = new Map<string, Watched<KubeObject>>();
-  const watched = (async (kind: Kind) => {
+  const listFromWatches = (async (kind: Kind) => {
     if (!copies.has(kind.kind))
       copies.set(kind.kind, new Watched({ api, mayWatch, collection: () => ({ ...kind, namespace }) }));
     return [...(await copies.get(kind.kind)!.in(namespace)).values()];
@@ -29,7 +31,7 @@ export function lifecycleLoops(context: Context): Loop[] {
     for (const [key, atMs] of retryMs) if (atMs < performance.now()) retryMs.delete(key);
     const stepsFrom = async (list: Lister) =>
       (await decide(await observe(context, list))).filter((step) => !retryMs.has(keyOf(step)));
-    let steps = await stepsFrom(watched);
+    let steps = await stepsFrom(listFromWatches);
     if (steps.some(({ action }) => action !== "wait")) steps = await stepsFrom((kind) => api.list(kind, namespace));
     for (const step of steps) {
       const isRejected = (await carryOut(context, access, step)) === "rejected";
@@ -77,6 +79,7 @@ async function observe({ settings: { sets, patienceSeconds } }: Context, list: L
   };
 }
 
+/** Carries out a step and reports it. Returns "rejected" if Kubernetes forbids the change, so that it is not retried at once. */
 async function carryOut({ api, report }: Context, access: ClusterAccess, step: Action): Promise<"rejected" | void> {
   const { object, message } = step;
   if (step.action === "wait") return report(object, "Waiting", message);
@@ -89,6 +92,7 @@ async function carryOut({ api, report }: Context, access: ClusterAccess, step: A
     const status = error instanceof ApiError ? error.status : 0;
     // The object has changed, and the next pass decides again.
     if (status === 404 || status === 409) return;
+    // Status 429 means that the disruption budget does not allow the eviction yet.
     await report(object, status === 429 ? "Waiting" : "Failed", `${message}: ${(error as Error).message}`);
     if (status === 403 || status === 422) return "rejected";
   }

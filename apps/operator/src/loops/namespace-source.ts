@@ -1,4 +1,6 @@
-// Watches the namespaces of teams and the resources in them: all namespaces with a selector, or else each listed one.
+// Provides the operator with each namespace that it serves, and with the watch of the custom resources in it. With a namespace
+// selector, one watch covers all namespaces. Otherwise, each namespace that the settings list has its own. `formerNamespaces`
+// are no longer listed, but are still observed.
 import { standingOf } from "../core/grants";
 import { isTerminating, type KubeObject } from "../core/objects";
 import { coreKind } from "../kubernetes/api";

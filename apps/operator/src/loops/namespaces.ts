@@ -1,4 +1,5 @@
-// Schedules the passes that reconcile the resources of teams. A namespace gets a pass when it has changed, or is due.
+// Schedules the passes that apply the custom resources of each namespace to the cluster. A namespace gets a pass when a watch
+// reports a change, after the resync interval, and sooner after a failure. A `Team` is the schedule and cache of one namespace.
 import { ownersWithRemovals } from "@moldau/apply";
 import { standingOf } from "../core/grants";
 import { attempt, type Context, type Loop } from "./loop";
@@ -44,9 +45,9 @@ export function namespaceLoops(context: Context): Loop[] {
         const standing = standingOf(namespace, object, settings);
         const problems = await resourcePass(context, { namespace, standing, watch, memory: team });
         // Without watches, only a further pass notices that the namespace is served again.
-        const isOver = standing.state !== "served" && problems.length === 0 && mayWatch;
-        pauseMs = isOver ? NEVER : 1000 * settings.resyncSeconds;
-        if (isOver) watch?.forget(namespace);
+        const needsNoFurtherPass = standing.state !== "served" && problems.length === 0 && mayWatch;
+        pauseMs = needsNoFurtherPass ? NEVER : 1000 * settings.resyncSeconds;
+        if (needsNoFurtherPass) watch?.forget(namespace);
         if (standing.state === "deleted") monitor.resources.delete(namespace);
         if (problems.length > 0) throw new Error(problems.join("; "));
       },
@@ -65,7 +66,10 @@ export function namespaceLoops(context: Context): Loop[] {
   }
   setInterval(startDue, TICK_MS);
 
-  /** Only the ownership records show a selected namespace that was deleted while no operator ran. */
+  /**
+   * A namespace that the selector matched may have been deleted while no operator ran. Only the cluster's records of who owns
+   * each resource still name it, so they are searched once.
+   */
   let hasSearched = !namespaceSelector;
   async function findDeleted(): Promise<void> {
     if (hasSearched) return;

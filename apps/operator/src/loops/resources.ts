@@ -1,4 +1,6 @@
-// Applies the custom resources of one namespace, and writes their status.
+// One pass over a namespace: applies its custom resources (KafkaTopic and others) to the cluster, and writes their status. The
+// namespace's standing says whether it is served, deleted or ignored, and its grant says which names it may use. The cluster
+// records what was applied under the owner `kubernetes-<namespace>`.
 import {
   type ApplyAsOwner,
   applyDocuments,
@@ -21,7 +23,7 @@ import { userSecrets } from "./user-secrets";
 
 /** A cache that saves work in the next pass. It is never needed for a correct result. */
 export interface PassMemory extends TenantMemory {
-  /** The fingerprints, by owner. */
+  /** The slow hashes of the applied secrets, by owner. */
   readonly fingerprints: Map<string, Map<string, { secret: string; fingerprint: string }>>;
 }
 
@@ -97,7 +99,7 @@ async function applyResources(
     };
   });
   // The prefix of a selected namespace is derived from its name, and can overlap the prefix of a tenant.
-  const isDerived = settings.isSecured && !grant.tenant && !Object.hasOwn(settings.namespaces, namespace);
+  const hasDerivedPrefix = settings.isSecured && !grant.tenant && !Object.hasOwn(settings.namespaces, namespace);
   const apply: ApplyAsOwner = (some, cluster, { ownerSuffix = "", ...options } = {}) => {
     const owner = `kubernetes-${namespace}${ownerSuffix}`;
     if (!memory.fingerprints.has(owner)) memory.fingerprints.set(owner, new Map());
@@ -108,12 +110,13 @@ async function applyResources(
       onChange: (text) => log.info(text),
       fingerprints: memory.fingerprints.get(owner),
       unlistedKinds,
-      exclusivePrefix: isDerived ? prefixOf(namespace) : undefined,
+      exclusivePrefix: hasDerivedPrefix ? prefixOf(namespace) : undefined,
       ...options,
     });
   };
   const cluster = await clusterOf(context);
   if (!settings.isSecured) return apply(documents, cluster);
+  // The spec of the namespace's KafkaTenant is undefined if the namespace is not a tenant.
   const spec = grant.tenant === true ? {} : grant.tenant || undefined;
   const isDeleted = pass.standing.state === "deleted";
   return applyNamespace({ name: namespace, spec, isDeleted, documents, unlistedKinds, cluster, memory, apply });

@@ -1,4 +1,6 @@
-// The Secret beside each KafkaUser. It is written when the cluster accepts its credentials.
+// Maintains the Secret of each KafkaUser, from which its applications read their password or certificate. `provideCredentials`
+// chooses the credentials, and keeps those in the Secret if they are still valid. `publishCredentials` writes the Secret later,
+// once the cluster accepts them.
 import { randomBytes, X509Certificate } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import type { Authentication, LiveDocument } from "@moldau/apply";
@@ -33,23 +35,21 @@ export function userSecrets(
     const authority = pairOf(await (clientsCa ??= openClientsCa(api, settings)));
     if (!authority) throw new Error("the clients' CA does not exist yet");
     const subject = `CN=${user}`;
-    const fits = (pair: CertificateAndKey) => {
+    const canBeKept = (pair: CertificateAndKey) => {
       const parsed = new X509Certificate(pair.certificate);
       const days = (Date.parse(parsed.validTo) - Date.parse(parsed.validFrom)) / DAY_MS;
       // No certificate outlasts its CA.
       const isLimitedByCa =
         days < validityDays && parsed.validTo === new X509Certificate(authority.certificate).validTo;
       const renewalMs = renewalDays === undefined || isLimitedByCa ? undefined : renewalDays * DAY_MS;
-      return (
-        parsed.subject === subject &&
-        (isLimitedByCa || Math.round(days) === validityDays) &&
-        isCurrent(pair, authority, renewalMs)
-      );
+      const hasWantedLifetime = isLimitedByCa || Math.round(days) === validityDays;
+      return parsed.subject === subject && hasWantedLifetime && isCurrent(pair, authority, renewalMs);
     };
     const former = pairOf(secret, "user");
     return {
       bootstrap,
-      credential: former && fits(former) ? former : await issueCertificate(authority, { subject, days: validityDays }),
+      credential:
+        former && canBeKept(former) ? former : await issueCertificate(authority, { subject, days: validityDays }),
     };
   }
 

@@ -17,7 +17,10 @@ export function errorAt(at: Place, text: string): ApplyError {
   return new ApplyError([`${placeText(at)}: ${text}`]);
 }
 
-/** Points at the line of the field that the text names, if it names one. */
+/**
+ * Formats a message about a resource as `file:line: type name: text`. If the text names a field of the resource, the line is
+ * that of the field.
+ */
 export function about(subject: ResourceName & { declared?: Resource | undefined }, text: string): string {
   const { declared } = subject;
   if (declared === undefined) return `${keyOf(subject)}: ${text}`;

@@ -1,4 +1,6 @@
-// The three steps of a run: observe and plan, check, execute. Only the last one writes.
+// The three steps of `moldau apply`: observe and plan, check, execute. Only the last one writes. Each type of resource has a
+// driver that talks to the cluster, and ownership records say who has applied each resource. With `failures` (--keep-going), a
+// step collects its errors there and continues with the other resources.
 import { setTimeout as delay } from "node:timers/promises";
 import { backoffMs, countText, KafkaError, timerMs } from "@moldau/base";
 import { forEachLimited } from "@moldau/timers";
@@ -25,6 +27,7 @@ export type PlanOptions = Pick<
   readonly failures?: Failures | undefined;
 };
 
+/** Reads the resources from the cluster, and computes the plan. A resource that could not be read gets no change. */
 export async function planChanges(declared: readonly Resource[], target: Target, options: PlanOptions): Promise<Plan> {
   const input = { ...options, declared, ownerships: await target.ownerships.read() };
   const attached = await findAttached(input, target);
@@ -94,8 +97,8 @@ export async function checkChanges(
 }
 
 /**
- * Executes the plan. Without `failures`, it stops at the first failure. Each change is claimed, made, read back and recorded, so a
- * run can end at any point.
+ * Executes the plan. Without `failures`, it stops at the first failure. For each change, it stores a provisional ownership
+ * record (the claim), makes the change, reads it back, and stores the final record. A run can therefore end at any point.
  */
 export async function executeChanges(
   { changes }: Plan,
@@ -110,7 +113,9 @@ export async function executeChanges(
   const problems = failures ?? new Problems();
   let done = 0;
   const execute = async (change: Change): Promise<void> => {
-    if (signal?.aborted || (failures ? failures.excludes(change) : !problems.isEmpty)) return;
+    if (signal?.aborted) return;
+    const isSkipped = failures ? failures.excludes(change) : !problems.isEmpty;
+    if (isSkipped) return;
     let { observed } = change;
     if (isDrift(change)) {
       if (change.claim) await target.ownerships.write(keyOf(change), change.claim);
@@ -159,14 +164,15 @@ function stagesOf(changes: readonly Change[]): Change[][] {
 async function readBack(change: Change, target: Target): Promise<Observed | undefined> {
   const { type, name, declared, differences } = change;
   // Only the revision shows that a new password has arrived.
-  const outdated = type === "user" ? change.observed?.revision : undefined;
+  const formerRevision = type === "user" ? change.observed?.revision : undefined;
   const deadlineMs = performance.now() + target.timeoutMs;
   for (let retries = 0; ; retries++) {
     const observed = await target.drivers[type].read(name, declared);
     const pending = differences.find(({ key, to }) => !isSame(type, { from: observed?.fields[key], to }));
     // Removing the owned keys of a quota or a group leaves the others.
     const isPresenceRight = declared ? observed !== undefined : observed === undefined || differences.length > 0;
-    if (isPresenceRight && !pending && (outdated === undefined || observed?.revision !== outdated)) return observed;
+    const isRevisionRight = formerRevision === undefined || observed?.revision !== formerRevision;
+    if (isPresenceRight && !pending && isRevisionRight) return observed;
     if (performance.now() > deadlineMs)
       throw new Error(
         `the cluster accepted the change${pending ? ` of ${pending.key}` : ""}, but does not report it yet`,

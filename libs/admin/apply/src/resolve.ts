@@ -1,4 +1,6 @@
-// Completes the declarations with what depends on the cluster.
+// Completes the declarations of `moldau apply` with what depends on the cluster: it has the SQL parsed, adapts the resources
+// for --dev, generates the passwords of new users, and hashes each secret. That hash, the fingerprint, later shows whether a
+// secret has changed, because the cluster does not return it.
 import { randomBytes, scrypt } from "node:crypto";
 import { promisify } from "node:util";
 import { countText } from "@moldau/base";
@@ -38,26 +40,7 @@ export async function resolveResources(
   }
   const definitions = withoutDuplicates(await drivers.sql.parse(scripts));
   let all = [...resources, ...definitions];
-  if (options.dev) {
-    const skipsAcls = all.some(({ type }) => type === "acl") && !(await hasAuthorizer(admin));
-    if (skipsAcls) options.warn("ACLs are skipped, because the cluster has no authorizer");
-    const isOfTenant = ({ type, fields }: Resource) =>
-      ["tenant", "member", "offer", "alias"].includes(type) || (type === "policy" && fields.tenant !== undefined);
-    if (all.some(isOfTenant) && !(await hasAuthorizer(admin))) {
-      options.warn("tenants are skipped, because the cluster has no authorizer");
-      all = all.filter((each) => !isOfTenant(each));
-    }
-    const brokers = await brokerCount(admin);
-    all = all.map((each) => (each.type === "policy" ? relaxedPolicy(each, brokers, options.warn) : each));
-    const limited = (fields: Fields = {}) => limitReplicas(fields, brokers, options.warn);
-    all = all
-      .filter(({ type }) => !(skipsAcls && type === "acl"))
-      .map((each) =>
-        each.type === "topic" || each.type === "queue"
-          ? { ...each, fields: limited(each.fields), initial: limited(each.initial) }
-          : each,
-      );
-  }
+  if (options.dev) all = await adaptedForDevelopment(all, connection, options.warn);
   // A user with two mechanisms has one password.
   const passwords = new Map(
     all.flatMap(({ passwordFile }) => (passwordFile ? [[passwordFile, randomBytes(24).toString("hex")] as const] : [])),
@@ -85,6 +68,30 @@ export async function resolveResources(
   return drivers.sql.complete(withKeysOfQueues(complete));
 }
 
+/** Drops the ACLs and tenants if the cluster has no authorizer, and limits the replicas to its number of brokers. */
+async function adaptedForDevelopment(resources: Resource[], { admin }: Connection, warn: Warn): Promise<Resource[]> {
+  let all = resources;
+  const skipsAcls = all.some(({ type }) => type === "acl") && !(await hasAuthorizer(admin));
+  if (skipsAcls) warn("ACLs are skipped, because the cluster has no authorizer");
+  const isOfTenant = ({ type, fields }: Resource) =>
+    ["tenant", "member", "offer", "alias"].includes(type) || (type === "policy" && fields.tenant !== undefined);
+  if (all.some(isOfTenant) && !(await hasAuthorizer(admin))) {
+    warn("tenants are skipped, because the cluster has no authorizer");
+    all = all.filter((each) => !isOfTenant(each));
+  }
+  const brokers = await brokerCount(admin);
+  all = all.map((each) => (each.type === "policy" ? relaxedPolicy(each, brokers, warn) : each));
+  const limited = (fields: Fields = {}) => limitReplicas(fields, brokers, warn);
+  return all
+    .filter(({ type }) => !(skipsAcls && type === "acl"))
+    .map((each) =>
+      each.type === "topic" || each.type === "queue"
+        ? { ...each, fields: limited(each.fields), initial: limited(each.initial) }
+        : each,
+    );
+}
+
+/** A queue and a group with one name share a configuration. Each gets the other's keys as `sharedKeys`, so that it leaves them alone. */
 function withKeysOfQueues(resources: readonly Resource[]): Resource[] {
   const named = (type: string) => new Map(resources.flatMap((each) => (each.type === type ? [[each.name, each]] : [])));
   const [queues, groups] = [named("queue"), named("group")];

@@ -1,4 +1,6 @@
-// The character sets of java.util.regex. Source: Pattern, CharPredicates.
+// The character sets of java.util.regex, such as \d, [a-z] and \p{Alpha}, as predicates. They depend on Java's flags: `i`
+// ignores case, `u` extends that to Unicode, `U` makes the predefined classes Unicode-aware, and `d` leaves \n as the only line
+// terminator. Source: Pattern, CharPredicates.
 import { POSIX_CLASSES } from "./posix-classes";
 
 /** A set of characters. Its argument is one code point. */

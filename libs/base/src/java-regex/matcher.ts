@@ -1,5 +1,9 @@
-// Matches as java.util.regex does. A translation into JavaScript's syntax would differ: there, a repeated group forgets the captures of earlier
-// iterations, a reference to an unset group matches, and a match cannot be interrupted.
+// A backtracking matcher that behaves as java.util.regex does. A translation into JavaScript's syntax would differ: there, a
+// repeated group forgets the captures of earlier iterations, a reference to an unset group matches, and a match cannot be
+// interrupted.
+//
+// Each method matches one node of the parsed pattern at the position `at`, and calls `next` with each position at which that
+// node can end, until `next` returns true. Returning false backtracks.
 import { type Flags, folded, lineTerminators, predefined } from "./character-sets";
 import { type Anchor, type Node, type Pattern, PatternError } from "./parse-pattern";
 
@@ -34,7 +38,11 @@ export class Matcher {
     let result = "";
     for (let start = 0; start <= this.text.length;) {
       let end = start;
-      if (this.matchAt(start, (at) => (end = at) >= 0)) {
+      const acceptAnyEnd: Next = (at) => {
+        end = at;
+        return true;
+      };
+      if (this.matchAt(start, acceptAnyEnd)) {
         this.groups[0] = [start, end];
         result +=
           this.text.slice(this.previousEnd, start).join("") + replace((index) => this.captured(index)?.join("") ?? "");
@@ -105,7 +113,10 @@ export class Matcher {
   /** Where the preferred match of a node ends. */
   private firstEnd(node: Node, at: number): number | undefined {
     let found: number | undefined;
-    this.match(node, at, (end) => (found = end) >= 0);
+    this.match(node, at, (end) => {
+      found = end;
+      return true;
+    });
     return found;
   }
 
@@ -166,14 +177,16 @@ export class Matcher {
       case "G":
         return at === this.previousEnd;
       case "^":
-        return flags.includes("m") ? at < length && (at === 0 || (isTerminator(before) && !isCrLf(at - 1))) : at === 0;
+        if (!flags.includes("m")) return at === 0;
+        if (at >= length) return false;
+        return at === 0 || (isTerminator(before) && !isCrLf(at - 1));
       case "$":
       case "Z": {
-        const isLast = at + (isCrLf(at) ? 2 : 1) === length;
-        return (
-          at === length ||
-          (isTerminator(after) && !isCrLf(at - 1) && (isLast || (anchor === "$" && flags.includes("m"))))
-        );
+        if (at === length) return true;
+        const isBeforeTerminator = isTerminator(after) && !isCrLf(at - 1);
+        if (!isBeforeTerminator) return false;
+        const isFinalTerminator = at + (isCrLf(at) ? 2 : 1) === length;
+        return isFinalTerminator || (anchor === "$" && flags.includes("m"));
       }
       case "b":
       case "B": {

@@ -1,4 +1,5 @@
-// The syntax of java.util.regex.Pattern, and RE2's `(?P<name>…)` and `[[:alpha:]]`, which connectors have always accepted.
+// A recursive-descent parser for the syntax of java.util.regex.Pattern. It builds the tree that matcher.ts runs. It also
+// accepts RE2's `(?P<name>…)` and `[[:alpha:]]`, which existing connector configurations may use.
 import {
   type CharacterSet,
   type Flags,
@@ -37,13 +38,15 @@ export class PatternError extends Error {
 
 /** @throws PatternError */
 export function parsePattern(source: string): Pattern {
+  // Each character between \Q and \E becomes an escape such as \x{2e}, so the parser need not know about quoting.
   const unquoted = source.replace(/\\Q(.*?)(?:\\E|$)|\\./gs, (escape, quoted: string | undefined) =>
     quoted === undefined ? escape : Array.from(quoted, (each) => `\\x{${each.codePointAt(0)!.toString(16)}}`).join(""),
   );
   try {
     return new Parser(unquoted, true).parse(source);
   } catch (error) {
-    // Earlier releases accepted `[^[]`, which for Java is an unclosed class.
+    // For Java, `[^[]` is an unclosed nested class. Stored configurations may contain it, so it is parsed again with `[` as an
+    // ordinary character.
     if (error instanceof PatternError && error.message === UNCLOSED_CLASS)
       return new Parser(unquoted, false).parse(source);
     throw error;

@@ -1,7 +1,8 @@
-// For patterns that run on records, which RE2 matches in linear time.
+// Adapts Java's regular expressions to RE2. Patterns that run on records use RE2, because it matches in linear time.
 import { PatternError } from "./parse-pattern";
 import { POSIX_CLASSES } from "./posix-classes";
 
+/** Matches a \Q…\E quotation, \uXXXX (group 1), \p{Name} (group 2), any other escape, the start or end of a class, or &&. */
 const SYNTAX_TOKEN = /\\Q[^]*?(?:\\E|$)|\\u([\da-fA-F]{4})|\\[pP]\{(?:Is)?(\w+)\}|\\[^]|\[\^?\]?|\]|&&/g;
 
 /** Translates the escapes that differ, and rejects what RE2 would silently read as other characters of a class. @throws PatternError */

@@ -25,12 +25,13 @@ export function replaceEmbedded(
   { key, value }: { key: string; value: string },
   replace: (secret: string) => string,
 ): string {
-  const field = (all: string, before: string, name: string, text: string): string => {
+  const replaceField = (all: string, before: string, name: string, text: string): string => {
     // Azure Functions take their key as `code`, which is a short identifier in other APIs.
-    const isSecret = isSecretField(name) || (name === "code" && text.length >= 16) || isToken(text);
+    const isAzureKey = name === "code" && text.length >= 16;
+    const isSecret = isSecretField(name) || isAzureKey || isToken(text);
     return isSecret ? before + replace(text) : all;
   };
-  const path = (_: string, origin: string, host: string, text: string): string => {
+  const replaceInPath = (_: string, origin: string, host: string, text: string): string => {
     const segments = text.split("/");
     // The URL of a hosted webhook is its only credential, however short its last segment is.
     const last = /^(?:web)?hooks?\./i.test(host) ? segments.findLastIndex(Boolean) : -1;
@@ -38,11 +39,11 @@ export function replaceEmbedded(
   };
   const isRequestPart = REQUEST_PART.test(key);
   if (!isRequestPart && !value.includes("://")) return value;
-  const text = isRequestPart ? replaceInJson(value, replace).replace(XML_ELEMENT, field) : value;
+  const text = isRequestPart ? replaceInJson(value, replace).replace(XML_ELEMENT, replaceField) : value;
   return text
     .replace(USER_INFO, (_, before: string, secret: string) => before + replace(secret))
-    .replace(HTTP_PATH, path)
-    .replace(PARAMETER, field);
+    .replace(HTTP_PATH, replaceInPath)
+    .replace(PARAMETER, replaceField);
 }
 
 /**
@@ -50,6 +51,7 @@ export function replaceEmbedded(
  * has the name of one.
  */
 function replaceInJson(json: string, replace: (secret: string) => string): string {
+  // For each open object or array, this says whether it is the value of a secret field.
   const around: boolean[] = [];
   let isSecret = false;
   return json.replace(JSON_TOKEN, (token, text: string | undefined, end: string) => {

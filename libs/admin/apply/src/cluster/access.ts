@@ -1,4 +1,6 @@
-// Users, quotas and ACLs.
+// The drivers of `moldau apply` for users, quotas and ACLs. A driver reads one type of resource from the cluster, checks a
+// planned change without making it, and writes it. A user resource is one SCRAM credential, with a name such as `alice
+// (SCRAM-SHA-512)`. The checks also keep the command from removing its own access.
 import { constants, existsSync } from "node:fs";
 import { access, mkdir, rename, writeFile } from "node:fs/promises";
 import { dirname } from "node:path";
@@ -28,6 +30,14 @@ export function userDriver(admin: Admin, { sasl }: ClientOptions, resources: Rea
     const others = existing.filter((each) => each !== name && !resources.has(keyOf({ type: "user", name: each })));
     return [...others, name].map((each) => credentialOf(each).mechanism);
   }
+  /** Whether the change replaces or deletes the password with which this command has authenticated. */
+  async function changesOwnPassword(change: Change): Promise<boolean> {
+    const { user } = credentialOf(change.name);
+    if (!sasl || !("username" in sasl) || sasl.username !== user) return false;
+    // Moldau checks a PLAIN password against the SCRAM credentials.
+    const affectedMechanisms = [...(await mechanismsOf(change)), "PLAIN"];
+    return affectedMechanisms.includes(sasl.mechanism) && change.declared?.secret !== sasl.password;
+  }
   return {
     list,
     async read(name) {
@@ -37,17 +47,9 @@ export function userDriver(admin: Admin, { sasl }: ClientOptions, resources: Rea
       return found && { fields: {}, hidesSecret: true, revision: found.id };
     },
     async check(change) {
-      const { name, declared } = change;
+      const { declared } = change;
       await requireAlter();
-      const { user } = credentialOf(name);
-      if (
-        sasl &&
-        "username" in sasl &&
-        sasl.username === user &&
-        // Moldau checks a PLAIN password against the SCRAM credentials.
-        [...(await mechanismsOf(change)), "PLAIN"].includes(sasl.mechanism) &&
-        declared?.secret !== sasl.password
-      ) {
+      if (await changesOwnPassword(change)) {
         throw new Error(
           "this command authenticates with that password, and would lock itself out; run it as another user",
         );
@@ -112,7 +114,9 @@ export async function hasAuthorizer(admin: Admin): Promise<boolean> {
 /** Whether the change takes away a permission that the rest of the run, or its repetition, may need. */
 function restricts({ name, action }: Change, user: string): boolean {
   const { principal, permission, resourceType, resourceName, patternType, operation } = aclOf(name);
-  if (principal !== `User:${user}` || (action === "delete") !== (permission === "allow")) return false;
+  const reducesAccess = action === "delete" ? permission === "allow" : permission !== "allow";
+  if (principal !== `User:${user}` || !reducesAccess) return false;
+  // The only records that a run reads and writes are those of the ownership topic.
   if (operation !== "read" && operation !== "write") return true;
   const matches =
     patternType === "prefixed"

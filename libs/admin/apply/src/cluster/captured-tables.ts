@@ -1,6 +1,9 @@
-// CREATE TABLES FROM CAPTURE is one resource, which stands for a CREATE TABLE for each table of the capture. Only a running
-// capture shows its tables. The statement is therefore applied after a capture in the same files, and before the statements that
-// use those tables.
+// Plans and applies CREATE TABLES FROM CAPTURE. A capture is a source connector that keeps one topic for each table of a
+// database. The statement is one resource, which stands for a CREATE TABLE for each of those tables.
+//
+// Only a running capture shows its tables. The statement is therefore applied after a capture in the same files, and before the
+// statements that use those tables. `complete` notes the tables that are known while the plan is made, and `script` waits for
+// the remaining ones when it is executed.
 import { setTimeout as delay } from "node:timers/promises";
 import { timerMs } from "@moldau/base";
 import { isCapture } from "@moldau/extensions";
@@ -9,6 +12,7 @@ import { about, ApplyError } from "../problems";
 
 /** The tables of a capture that the SQL catalog does not have yet. */
 export interface Undeclared {
+  /** `problem` says why a table cannot be declared now. `isStale` means that the table's topic is not in sync with it yet. */
   readonly tables: readonly { name: string; statement: string; problem?: string; isStale: boolean }[];
   /** The reason, if the capture is not running. */
   readonly absence?: string;
@@ -32,13 +36,13 @@ export function afterCaptures(definitions: readonly Resource[]): Resource[] {
   const names = new Set(definitions.map(({ name }) => name));
   return definitions.map((each) => {
     const { needs = [], fields } = each;
-    const mayUse = needs.some((name) => !names.has(name)) || /\bCHANGE_FORMAT\b/.test(fields.statement!);
-    return mayUse ? { ...each, needs: [...needs, ...captures] } : each;
+    const mayReadCapture = needs.some((name) => !names.has(name)) || /\bCHANGE_FORMAT\b/.test(fields.statement!);
+    return mayReadCapture ? { ...each, needs: [...needs, ...captures] } : each;
   });
 }
 
 export class CapturedTables {
-  /** What the plan is based on, by resource. */
+  /** What each capture showed when the plan was made, by resource name. `expected` are the tables that it is assumed to add. */
   private readonly planned = new Map<string, Undeclared & { readonly expected: readonly string[] }>();
 
   constructor(private readonly ports: Ports) {}
@@ -87,16 +91,20 @@ export class CapturedTables {
     const { awaits, fields } = change.declared!;
     if (found.absence && !awaits) throw new ApplyError([about(change, found.absence)]);
     const isChanging = awaits && plan.some((each) => keyOf(each) === keyOf(awaits) && isDrift(each));
-    const isLater = (isChanging && found.expected.length > 0) || (!fields.tables && obstacleOf(found));
-    return isLater ? undefined : scriptOf(found.tables);
+    const awaitsNewTables = isChanging && found.expected.length > 0;
+    const awaitsFirstTables = !fields.tables && obstacleOf(found);
+    return awaitsNewTables || awaitsFirstTables ? undefined : scriptOf(found.tables);
   }
 
-  /** Waits for as long as the capture makes progress. Resolves with the statements to run. */
+  /**
+   * Polls the capture until it shows all planned tables, and resolves with their CREATE TABLE statements. The timeout starts
+   * again whenever the reason for waiting changes, because the capture is then making progress.
+   */
   async script(resource: Resource, warn: (message: string) => void): Promise<string> {
     const planned = this.planned.get(resource.name)!;
     if (resource.fields.tables && planned.expected.length === 0) return scriptOf(planned.tables);
     const wanted = new Set([...planned.expected, ...planned.tables.flatMap((each) => (each.problem ? [] : each.name))]);
-    let previous = "";
+    let previousObstacle = "";
     let deadlineMs = 0;
     let polls = 0;
     for (; ; await delay(timerMs(POLL_MS))) {
@@ -108,7 +116,10 @@ export class CapturedTables {
         problemsIn({ tables }).forEach(warn);
         return scriptOf(tables);
       }
-      if (obstacle !== previous) [previous, deadlineMs] = [obstacle ?? "", performance.now() + this.ports.timeoutMs];
+      if (obstacle !== previousObstacle) {
+        previousObstacle = obstacle ?? "";
+        deadlineMs = performance.now() + this.ports.timeoutMs;
+      }
       if (obstacle && performance.now() > deadlineMs) throw new Error(obstacle);
     }
   }
@@ -119,7 +130,7 @@ export class CapturedTables {
   }
 }
 
-/** With JSON, the columns of a table are known only from its first row. */
+/** Returns why the capture must still be awaited. With JSON, the columns of a table are known only from its first row. */
 function obstacleOf({ absence, tables }: Undeclared): string | undefined {
   const unread = tables.filter(({ problem, isStale }) => problem && isStale).map(({ name }) => name);
   return absence ?? (unread.length > 0 ? `The capture has not read ${listOf(unread)} yet.` : undefined);

@@ -1,3 +1,8 @@
+// The driver of `moldau apply` for connectors, which uses the REST API of Kafka Connect. A connector's fields are its
+// configuration, and its state under the key `STATE`. Workers may return `HIDDEN` in place of a secret.
+//
+// A capture is a source connector that keeps one compacted topic for each table of a database. A copy (`moldau connect copy`)
+// is a source and a sink that together replicate a database.
 import { createHash } from "node:crypto";
 import { JavaPattern } from "@moldau/base";
 import { isCapture, isSinkOfCopy, remainingSlotWarning, sinkNameOfCopy } from "@moldau/extensions";
@@ -19,6 +24,7 @@ interface Validation {
   readonly configs: readonly { value: { name: string; errors: string[]; warnings?: string[] } | null }[];
 }
 
+/** The last segment of the REST path that puts a connector into each state. */
 const VERBS: Fields = { running: "resume", paused: "pause", stopped: "stop" };
 
 /** A worker replaces the whole configuration, so the keys that others have set are sent again. */
@@ -103,17 +109,13 @@ export function connectorDriver(api: () => JsonApi, warn: Warn): Driver {
       const config = configOf(change);
       const path = `/connector-plugins/${encodeURIComponent(config["connector.class"]!)}/config/validate`;
       const { configs } = await send<Validation>("PUT", path, config);
-      const found = (kind: "errors" | "warnings") =>
+      const messagesOf = (kind: "errors" | "warnings") =>
         configs.flatMap(
           ({ value }) => value?.[kind]?.map((text) => `${value.name}: ${withoutSecrets(text, config)}`) ?? [],
         );
-      const isCreated = (text: string) =>
-        text.startsWith("topics.regex:")
-          ? plan.some((each) => createsMatch(each, config["topics.regex"]!))
-          : /^topics:/.test(text) &&
-            plan.some(({ type, name }) => (type === "topic" || type === "sql") && text.includes(name));
-      for (const text of found("warnings")) if (!isCreated(text)) warn(about(change, text));
-      if (found("errors").length > 0) throw new Error(found("errors").join(" "));
+      for (const text of messagesOf("warnings"))
+        if (!isAboutPlannedTopic(text, config, plan)) warn(about(change, text));
+      if (messagesOf("errors").length > 0) throw new Error(messagesOf("errors").join(" "));
     },
 
     async write(change) {
@@ -131,7 +133,17 @@ export function connectorDriver(api: () => JsonApi, warn: Warn): Driver {
   };
 }
 
-/** A source's topics depend on its database, so only their prefix is compared with the literal start of the pattern. */
+/** Whether a worker's warning about a sink's topics is obsolete, because the same plan provides such a topic. */
+function isAboutPlannedTopic(warning: string, config: Fields, plan: readonly Change[]): boolean {
+  if (warning.startsWith("topics.regex:")) return plan.some((each) => createsMatch(each, config["topics.regex"]!));
+  if (!warning.startsWith("topics:")) return false;
+  return plan.some(({ type, name }) => (type === "topic" || type === "sql") && warning.includes(name));
+}
+
+/**
+ * Whether the change provides a topic that `pattern` matches. A source's topics depend on its database, so only their prefix is
+ * compared with the literal start of the pattern.
+ */
 function createsMatch({ type, name, declared }: Change, pattern: string): boolean {
   const prefix = type === "connector" ? declared?.fields["topic.prefix"] : undefined;
   if (prefix) return pattern.replace(/^\^|\\/g, "").startsWith(prefix);

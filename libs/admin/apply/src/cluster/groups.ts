@@ -1,4 +1,8 @@
-// The configurations of groups, and queues, which are share groups with a topic and a dead-letter topic.
+// The drivers of `moldau apply` for the configurations of groups, and for queues. A driver reads one type of resource from the
+// cluster, checks a planned change without making it, and writes it.
+//
+// A queue is a share group with a topic of the same name and a dead-letter topic. Its options are stored as keys of the group's
+// configuration, so a KafkaGroup and a KafkaQueue with one name must not set the same key.
 import { KafkaError } from "@moldau/base";
 import type { Admin } from "@moldau/client";
 import { type Change, type Fields, fieldsFrom, keyOf, type Resource } from "../planner/resource";
@@ -8,7 +12,9 @@ import { type Driver, ignoring, newValues } from "./driver";
 const GROUP_SOURCE = 8;
 export const DEAD_LETTER_KEY = "errors.deadletterqueue.topic.name";
 const BACKOFF_MAX_KEY = "moldau.share.retry.backoff.max.ms";
+/** A queue with one attempt sets this key instead of the delivery count limit. */
 const SINGLE_ATTEMPT_KEY = "moldau.share.single.attempt";
+/** The key of the group's configuration that stores each option of a queue. */
 export const QUEUE_KEYS = {
   attempts: "share.delivery.count.limit",
   backoffMs: "moldau.share.retry.backoff.ms",
@@ -31,6 +37,7 @@ export const keysOfQueue = (name: string): string[] => [
   SINGLE_ATTEMPT_KEY,
 ];
 
+/** Reads a group's configuration. `own` has the values that are set for the group, and `all` also has the defaults. */
 async function valuesOf(admin: Admin, name: string): Promise<{ own: Fields; all: Fields }> {
   const entries = await admin.describeConfigs({ type: "group", name });
   const fields = (some: typeof entries) =>
@@ -77,10 +84,13 @@ export function queueDriver(admin: Admin, declared: ReadonlyMap<string, Resource
 
     async read(name, resource) {
       const { own, all } = await valuesOf(admin, name);
-      const twice = Object.entries(QUEUE_KEYS).find(
+      const duplicate = Object.entries(QUEUE_KEYS).find(
         ([field, key]) => resource?.fields[field] && key in groupFields(name),
       );
-      if (twice) throw new Error(`${twice[0]} is also declared as ${twice[1]} of a KafkaGroup; keep one of them`);
+      if (duplicate) {
+        const [field, key] = duplicate;
+        throw new Error(`${field} is also declared as ${key} of a KafkaGroup; keep one of them`);
+      }
       const isSetUp = Object.keys(queuePresets(name)).every((key) => key in own) && own[DEAD_LETTER_KEY];
       if (!isSetUp || (resource && !(await topicConfig(own[DEAD_LETTER_KEY]!)))) return undefined;
       const { attempts, backoffMs, orderByKey } = QUEUE_KEYS;
@@ -107,6 +117,7 @@ export function queueDriver(admin: Admin, declared: ReadonlyMap<string, Resource
       if (!(QUEUE_KEYS.backoffMs in all) && (values.backoffMs !== "0" || values.orderByKey === "true")) {
         throw new Error("a backoff and an order by key require Moldau; with Apache Kafka, declare backoffMs: 0");
       }
+      // The broker validates the group configuration that `createQueue` would write.
       const isSingle = values.attempts === "1";
       const settings = Object.entries(QUEUE_KEYS)
         .filter(([field, key]) => key in all && !(field === "attempts" && isSingle))

@@ -1,4 +1,7 @@
-// Offers of topics, and their aliases. The names of these resources omit the caller's own tenant.
+// The drivers of `moldau apply` for topics that tenants share. With an offer, a topic's owner lets another tenant read it. That
+// reader accepts the offer by creating an alias, which is the topic's name within its own tenant.
+//
+// The names of these resources omit the caller's own tenant, and `withOwnTenant` fills it in.
 import { hasCode, KafkaError } from "@moldau/base";
 import type { Admin, TenantDescription, TopicAlias, TopicOffer } from "@moldau/client";
 import { offerText, ownedTopicText, parseOwnedTopic } from "@moldau/extensions";
@@ -35,7 +38,7 @@ function unlessCreated(plan: readonly Change[]): (error: unknown) => void {
 
 export function offerDriver(admin: Admin): Driver {
   const requireAlter = alterCheck(admin);
-  async function named(name: string): Promise<TopicOffer> {
+  async function withOwnTenant(name: string): Promise<TopicOffer> {
     const offer = offerOf(name);
     return { ...offer, owner: offer.owner ?? (await admin.ownTenant())?.name };
   }
@@ -47,16 +50,16 @@ export function offerDriver(admin: Admin): Driver {
       return offers.flatMap(({ owner, ...offer }) => (owner === own ? offerText(offer) : []));
     },
     async read(name) {
-      const offer = await named(name);
+      const offer = await withOwnTenant(name);
       const described = await admin.describeTenant(offer.owner ?? offer.reader);
       return described?.offers?.some((each) => offerText(each) === offerText(offer)) ? { fields: {} } : undefined;
     },
     async check({ name, action }, plan) {
       if (action === "delete") return requireAlter();
-      await admin.offerTopic(await named(name), { validateOnly: true }).catch(unlessCreated(plan));
+      await admin.offerTopic(await withOwnTenant(name), { validateOnly: true }).catch(unlessCreated(plan));
     },
     async write({ name, action }) {
-      const offer = await named(name);
+      const offer = await withOwnTenant(name);
       if (action === "delete") await admin.revokeTopicOffer(offer).catch(ignoring(RESOURCE_NOT_FOUND));
       else await admin.offerTopic(offer);
     },
@@ -65,13 +68,13 @@ export function offerDriver(admin: Admin): Driver {
 
 export function aliasDriver(admin: Admin): Driver {
   const requireAlter = alterCheck(admin);
-  async function named(resource: string): Promise<Pick<TopicAlias, "reader" | "name">> {
+  async function withOwnTenant(resource: string): Promise<Pick<TopicAlias, "reader" | "name">> {
     const { reader = (await admin.ownTenant())?.name, name } = aliasOf(resource);
     if (reader === undefined) throw new Error("this user belongs to no tenant, so spec.tenant must name the reader");
     return { reader, name };
   }
   async function declaredBy({ name, declared }: Change): Promise<TopicAlias> {
-    return { ...(await named(name)), ...parseOwnedTopic(declared!.fields.topic!) };
+    return { ...(await withOwnTenant(name)), ...parseOwnedTopic(declared!.fields.topic!) };
   }
   async function accept(change: Change, validateOnly: boolean): Promise<void> {
     const withoutOffer = change.declared!.initial?.withoutOffer === "true";
@@ -84,7 +87,7 @@ export function aliasDriver(admin: Admin): Driver {
       return aliases.map(({ reader, name }) => aliasName({ reader: reader === own ? undefined : reader, name }));
     },
     async read(resource) {
-      const { reader, name } = await named(resource);
+      const { reader, name } = await withOwnTenant(resource);
       const alias = (await admin.describeTenant(reader))?.aliases?.find((each) => each.name === name);
       return alias && { fields: { topic: ownedTopicText(alias) }, inherited: { offered: String(alias.isOffered) } };
     },
@@ -96,7 +99,7 @@ export function aliasDriver(admin: Admin): Driver {
     },
     async write(change) {
       if (change.action !== "delete") return accept(change, false);
-      await admin.removeTopicAlias(await named(change.name)).catch(ignoring(RESOURCE_NOT_FOUND));
+      await admin.removeTopicAlias(await withOwnTenant(change.name)).catch(ignoring(RESOURCE_NOT_FOUND));
     },
   };
 }

@@ -9,7 +9,10 @@ import { ignoring, once, type OwnershipStore } from "./driver";
 export const OWNERSHIP_TOPIC = "_moldau-apply";
 const topic = OWNERSHIP_TOPIC;
 
-/** Ownership records as JSON in a compacted topic, which the first write creates. A lost record only prevents deletions. */
+/**
+ * Stores the ownership records, which say who has applied each resource, so that `moldau apply --prune` deletes only its
+ * owner's resources. They are JSON in a compacted topic, which the first write creates. A lost record only prevents deletions.
+ */
 export class OwnershipTopic implements OwnershipStore {
   private producer: Producer | undefined;
   private exists = false;
@@ -21,21 +24,22 @@ export class OwnershipTopic implements OwnershipStore {
   ) {}
 
   read(): Promise<Map<string, Ownership>> {
-    return this.readAll().catch(explained);
+    return this.readAll().catch(throwExplained);
   }
 
   async write(key: string, record: Ownership | undefined): Promise<void> {
-    if (!this.exists) await this.create().catch(explained);
+    if (!this.exists) await this.create().catch(throwExplained);
     this.producer ??= createProducer(this.client);
     await this.producer
       .send({ topic, partition: 0, key, value: record ? JSON.stringify(record) : null })
-      .catch(explained);
+      .catch(throwExplained);
   }
 
   async close(): Promise<void> {
     await this.producer?.close();
   }
 
+  /** Creates the topic with up to three replicas, or with fewer if too few brokers can take them. */
   private readonly create = once(async () => {
     const configs = { "cleanup.policy": "compact", "segment.bytes": String(16 * 1024 * 1024) };
     for (let replicationFactor = Math.min(3, await brokerCount(this.admin)); ; replicationFactor--) {
@@ -64,6 +68,7 @@ export class OwnershipTopic implements OwnershipStore {
       const { records, nextOffset } = await admin.readRecords({ ...at, offset }, { bytesMax: 1024 * 1024 });
       if (nextOffset <= offset) throw new Error(`offset ${offset} cannot be read; see moldau cluster health`);
       for (const { key, value } of records) {
+        // The result is null for a tombstone, and undefined for a value that is not an ownership record.
         const record = value && parse(Buffer.from(value).toString());
         if (record) found.set(keyOf(record), record);
         else found.delete(Buffer.from(key ?? []).toString());
@@ -86,7 +91,7 @@ function parse(text: string): Ownership | undefined {
   }
 }
 
-function explained(error: unknown): never {
+function throwExplained(error: unknown): never {
   const reason = hasCode(error, KafkaError.TOPIC_AUTHORIZATION_FAILED)
     ? "this user needs the permission read for diff, and also write and create for apply"
     : describeError(error);

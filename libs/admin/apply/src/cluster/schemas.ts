@@ -1,3 +1,6 @@
+// The driver of `moldau apply` for the subjects of a schema registry. A resource has the fields `schema` (the latest version)
+// and `compatibility`. A schema may refer to one that the same run has yet to register. The registry cannot check such a
+// schema, so its compatibility is checked locally.
 import {
   compareSchemas,
   type RegistryClient,
@@ -76,7 +79,9 @@ export class SchemaDriver implements Driver {
     const level =
       (compatibility === undefined ? observed.fields.compatibility : compatibility) ?? (await this.levelAt("/config"))!;
     if (level === "NONE") return;
-    for (const version of (await registry.versions(name)).slice(level.endsWith("TRANSITIVE") ? 0 : -1)) {
+    const versions = await registry.versions(name);
+    const comparedVersions = level.endsWith("TRANSITIVE") ? versions : versions.slice(-1);
+    for (const version of comparedVersions) {
       const before = await registry.withReferences(await registry.version(name, version), name);
       const { backward, forward } = compareSchemas({ before, after });
       const reasons = [
@@ -112,6 +117,7 @@ export class SchemaDriver implements Driver {
     if (others.length > 0) await registry.request("PUT", configPath(subject), Object.fromEntries(others));
   }
 
+  /** Rejects the deletion of a subject to which a remaining schema refers, in the files or in the registry. */
   private async checkUnused(subject: string, plan: readonly Change[]): Promise<void> {
     const registry = this.registry();
     const users = [...this.declared.values()]
@@ -132,6 +138,10 @@ export class SchemaDriver implements Driver {
       throw new Error(`the subject ${user} refers to it; declare it again, or delete that subject too`);
   }
 
+  /**
+   * Returns the declared schema with a version for each reference. A reference to a declared schema that the registry lacks
+   * gets the version `UNREGISTERED`, and includes that schema. `outer` lists the subjects that led here, to detect a cycle.
+   */
   private async resolved({ name, fields }: Resource, outer: readonly string[] = []): Promise<Schema> {
     if (outer.includes(name)) throw new Error(`the references are circular: ${[...outer, name].join(", ")}`);
     const field = JSON.parse(fields.schema!) as SchemaField;
@@ -147,7 +157,7 @@ export class SchemaDriver implements Driver {
         references.push({ ...reference, version: stored.version });
         continue;
       }
-      if (!target || (version !== undefined && version !== ((await this.latest(subject))?.version ?? 0) + 1)) {
+      if (!target || (version !== undefined && version !== (await this.nextVersion(subject)))) {
         throw new Error(
           `it refers to ${version ? `version ${version} of ` : ""}the subject ${subject}, which is neither registered nor declared`,
         );
@@ -161,6 +171,7 @@ export class SchemaDriver implements Driver {
     return { ...field, references };
   }
 
+  /** Converts a registered version to the form in which files declare it. */
   private async fieldOf({
     schemaType = "AVRO",
     schema,
@@ -168,13 +179,17 @@ export class SchemaDriver implements Driver {
     metadata,
     ruleSet,
   }: SchemaVersion): Promise<SchemaField> {
-    // Another registry numbers its versions differently.
+    // A reference to the latest version omits the number, because another registry numbers its versions differently.
     const portable = references.map(async ({ name, subject, version }) => ({
       name,
       subject,
       version: (await this.latest(subject))?.version === version ? undefined : version,
     }));
     return { schemaType, schema, references: await Promise.all(portable), metadata, ruleSet };
+  }
+
+  private async nextVersion(subject: string): Promise<number> {
+    return ((await this.latest(subject))?.version ?? 0) + 1;
   }
 
   private latest(subject: string): Promise<SchemaVersion | undefined> {

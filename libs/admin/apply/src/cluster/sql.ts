@@ -1,4 +1,8 @@
-// Streams, tables, types and INSERT queries. The SQL server parses and checks them, under its /definitions routes.
+// The driver of `moldau apply` for SQL streams, tables, types and INSERT queries. Each statement is one resource. Only the SQL
+// server has the catalog, so it parses and checks the statements, under its /definitions routes.
+//
+// A resource with `capture` is a CREATE TABLES FROM CAPTURE. It stands for one table, called a member, for each database table
+// that a change capture connector reads. `CapturedTables` finds those tables.
 import { forEachLimited } from "@moldau/timers";
 import type { Script } from "../files/expand";
 import { neededFirst } from "../planner/dependencies";
@@ -17,7 +21,8 @@ interface Definition {
   readonly capture?: string;
 }
 
-type Stored = Definition & {
+/** A definition in the server's catalog. `drop` is the statement that removes it. */
+type CatalogEntry = Definition & {
   drop: string;
   isTerminated?: boolean;
   isBuiltIn?: boolean;
@@ -26,11 +31,12 @@ type Stored = Definition & {
   /** The CREATE TABLES FROM CAPTURE that has declared it. */
   partOf?: string;
 };
+/** What a statement would create now. `difference` describes how that differs from the existing stream or table. */
 type Preview = { tableTopic?: string; columns?: string; difference?: string };
 type Located<T> = T & { script: number; line: number };
 
 export class SqlDriver implements Driver {
-  private stored: Promise<Map<string, Stored>> | undefined;
+  private catalogRequest: Promise<Map<string, CatalogEntry>> | undefined;
   private commandSequenceNumber: number | undefined;
   private readonly captured: CapturedTables;
 
@@ -87,7 +93,7 @@ export class SqlDriver implements Driver {
       ksql: fields.statement,
       streamsProperties: initial,
     }));
-    // The servers of release 0.4 lack this route.
+    // A server without this route (release 0.4) returns 404. Columns and topics are then not compared.
     const previews = await this.api()
       .call<Preview[]>("POST", "/definitions/preview", { statements, ...(await this.assumptionsOf(managed)) })
       .catch(unlessNotFound)
@@ -113,10 +119,10 @@ export class SqlDriver implements Driver {
   }
 
   async read(name: string, declared?: Resource): ReturnType<Driver["read"]> {
-    const stored = await this.definitions();
-    const found = stored.get(name);
+    const catalog = await this.definitions();
+    const found = catalog.get(name);
     if (declared?.capture || found?.capture) {
-      const tables = listOf(this.membersOf(name, stored).map((each) => each.name));
+      const tables = listOf(this.membersOf(name, catalog).map((each) => each.name));
       const exists = tables !== "" || (declared && (await this.captured.needsNothing(declared)));
       return exists ? { fields: { statement: found?.statement ?? declared!.fields.statement!, tables } } : undefined;
     }
@@ -125,7 +131,7 @@ export class SqlDriver implements Driver {
       ? `its query was terminated; to start it again, run moldau sql -e '${found.drop}' and apply`
       : undefined;
     const { statement, columns, properties, queryId } = found;
-    const needs = [...found.needs, ...found.needs.flatMap((each) => stored.get(each)?.partOf ?? [])];
+    const needs = [...found.needs, ...found.needs.flatMap((each) => catalog.get(each)?.partOf ?? [])];
     return { fields: fieldsFrom({ statement, columns }), inherited: properties, origin: queryId, needs, warning };
   }
 
@@ -134,19 +140,22 @@ export class SqlDriver implements Driver {
     const { declared } = this.context;
     const changes = plan.filter((each) => each.type === "sql" && isDrift(each));
     if (change !== changes[0]) return;
-    const stored = await this.definitions();
+    const catalog = await this.definitions();
     for (const each of changes) {
       if (each.action === "update" && each.name.startsWith("TYPE ")) {
         throw new ApplyError([
-          about(each, `it cannot be replaced; first run moldau sql -e '${stored.get(each.name)?.drop}'`),
+          about(each, `it cannot be replaced; first run moldau sql -e '${catalog.get(each.name)?.drop}'`),
         ]);
       }
-      // Two versions of one query would both write each row.
-      const stem = /^INSERT .* #/.exec(each.name)?.[0];
+      // The names of INSERT queries with the same target and sources differ only after the #. An edited query therefore has a
+      // new name, and both versions would write each row.
+      const sourcesPrefix = /^INSERT .* #/.exec(each.name)?.[0];
       const former =
-        stem &&
+        sourcesPrefix &&
         each.action === "create" &&
-        [...stored.values()].find(({ name }) => name.startsWith(stem) && !declared.has(keyOf({ type: "sql", name })));
+        [...catalog.values()].find(
+          ({ name }) => name.startsWith(sourcesPrefix) && !declared.has(keyOf({ type: "sql", name })),
+        );
       if (former)
         throw new ApplyError([
           about(
@@ -180,14 +189,14 @@ export class SqlDriver implements Driver {
     const managed = resources.filter(({ type, isUnmanaged }) => type === "sql" && !isUnmanaged);
     const captures = managed.filter(({ capture }) => capture);
     if (captures.length === 0) return [...resources];
-    const stored = await this.definitions();
+    const catalog = await this.definitions();
     // With several captures, it is unknown which one would have such a table.
     const unknown = (captures.length === 1 ? managed : [])
-      .flatMap(({ name, fields, needs = [] }) => (stored.get(name)?.statement === fields.statement ? [] : needs))
-      .filter((name) => !stored.has(name) && !resources.some((each) => each.type === "sql" && each.name === name));
+      .flatMap(({ name, fields, needs = [] }) => (catalog.get(name)?.statement === fields.statement ? [] : needs))
+      .filter((name) => !catalog.has(name) && !resources.some((each) => each.type === "sql" && each.name === name));
     const completed = new Map<Resource, Resource>();
     for (const each of captures) {
-      const members = this.membersOf(each.name, stored).map(({ name }) => name);
+      const members = this.membersOf(each.name, catalog).map(({ name }) => name);
       completed.set(each, await this.captured.complete(each, { members, unknown }));
       for (const problem of this.captured.problemsOf(each))
         this.context.warn(about({ ...each, declared: each }, problem));
@@ -195,8 +204,8 @@ export class SqlDriver implements Driver {
     return resources.map((each) => completed.get(each) ?? each);
   }
 
-  private membersOf(name: string, stored: ReadonlyMap<string, Stored>): Stored[] {
-    return this.captured.own([...stored.values()].filter(({ partOf }) => partOf === name));
+  private membersOf(name: string, catalog: ReadonlyMap<string, CatalogEntry>): CatalogEntry[] {
+    return this.captured.own([...catalog.values()].filter(({ partOf }) => partOf === name));
   }
 
   /** Returns the requests that can be checked now. It omits statements that need tables which their capture does not show yet. */
@@ -237,10 +246,11 @@ export class SqlDriver implements Driver {
     return { topics, schemas };
   }
 
+  /** Returns the request that makes the change: DROP, CREATE or CREATE OR REPLACE. */
   private async requestOf({ name, action, declared }: Change): Promise<{ ksql: string; streamsProperties?: Fields }> {
     if (declared === undefined) {
-      const stored = await this.definitions();
-      const dropped = stored.get(name)?.capture ? this.membersOf(name, stored) : [stored.get(name)];
+      const catalog = await this.definitions();
+      const dropped = catalog.get(name)?.capture ? this.membersOf(name, catalog) : [catalog.get(name)];
       return { ksql: dropped.map((each) => each?.drop ?? "").join("\n") };
     }
     const statement = declared.fields.statement!;
@@ -250,11 +260,11 @@ export class SqlDriver implements Driver {
     };
   }
 
-  /** Concurrent reads share a request. */
-  private definitions(): Promise<Map<string, Stored>> {
-    return (this.stored ??= this.call<Stored[]>("")
+  /** Reads the server's catalog, by name. Concurrent reads share a request. */
+  private definitions(): Promise<Map<string, CatalogEntry>> {
+    return (this.catalogRequest ??= this.call<CatalogEntry[]>("")
       .then((all) => new Map(all.map((each) => [each.name, each])))
-      .finally(() => (this.stored = undefined)));
+      .finally(() => (this.catalogRequest = undefined)));
   }
 
   private async call<T>(path: string, body?: object): Promise<T> {

@@ -1,4 +1,8 @@
-// Tenants, their members, and topic policies.
+// The drivers of `moldau apply` for tenants, their members, and topic policies. A driver reads one type of resource from the
+// cluster, checks a planned change without making it, and writes it.
+//
+// A tenant owns the topics, groups and users whose names begin with its prefix. A member is a principal that is assigned to a
+// tenant explicitly. A policy limits the names and settings of topics.
 import { KafkaError } from "@moldau/base";
 import type { Admin, TenantDescription } from "@moldau/client";
 import { TENANT_LIMITS } from "@moldau/extensions";
@@ -20,7 +24,7 @@ async function liveTenant(admin: Admin, name: string): Promise<TenantDescription
   return tenant?.isDeleted ? undefined : tenant;
 }
 
-function creates(plan: readonly Change[], tenant: string | undefined): boolean {
+function createsTenant(plan: readonly Change[], tenant: string | undefined): boolean {
   return plan.some(({ type, name, action }) => type === "tenant" && name === tenant && action === "create");
 }
 
@@ -83,6 +87,7 @@ export function memberDriver(admin: Admin): Driver {
     const { tenant, principal } = memberOf(name);
     if (declared)
       return admin.assignTenantUser(tenant, principal, { admin: declared.fields.admin === "true", validateOnly });
+    // A principal with the tenant's prefix belongs to it even without an assignment, so it can be released safely.
     const staysByName = principal.startsWith(`User:${(await admin.describeTenant(tenant))?.prefix}`);
     if (!staysByName) return admin.assignTenantUser(tenant, principal, { isBlocked: true, validateOnly });
     return validateOnly ? requireAlter() : admin.releaseTenantUser(tenant, principal);
@@ -97,7 +102,7 @@ export function memberDriver(admin: Admin): Driver {
       const user = (await liveTenant(admin, tenant))?.users.find((each) => each.principal === principal);
       return user && isMember(user) ? { fields: fieldsFrom({ admin: user.admin }) } : undefined;
     },
-    check: (change, plan) => (creates(plan, memberOf(change.name).tenant) ? requireAlter() : write(change, true)),
+    check: (change, plan) => (createsTenant(plan, memberOf(change.name).tenant) ? requireAlter() : write(change, true)),
     write: (change) => write(change, false),
   };
 }
@@ -120,7 +125,8 @@ export function policyDriver(admin: Admin, warn: Warn): Driver {
       const { name, action } = change;
       if (action === "delete") return void (await admin.policies({ action, name, validateOnly: true }));
       const policy = wanted(change);
-      const tenant = creates(plan, policy.tenant) ? undefined : policy.tenant;
+      // A tenant that this plan has yet to create is left out, so that the rest of the policy can be validated.
+      const tenant = createsTenant(plan, policy.tenant) ? undefined : policy.tenant;
       await admin.policies({ action: "set", policy: { ...policy, tenant }, validateOnly: true });
     },
     async write(change) {

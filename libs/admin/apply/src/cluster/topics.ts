@@ -1,3 +1,6 @@
+// The driver of `moldau apply` for topics. A driver reads one type of resource from the cluster, checks a planned change
+// without making it, and writes it. A topic's fields are `partitions`, `replicas` and its configuration keys. A change of
+// `replicas` starts a reassignment.
 import { hasCode, KafkaError, nearestName } from "@moldau/base";
 import type { Admin, ConfigEntry, TopicDescription } from "@moldau/client";
 import { topicConfigDefinitions } from "@moldau/config";
@@ -100,7 +103,9 @@ export function topicDriver(admin: Admin): Driver {
     async check(change, plan) {
       if (change.action !== "delete") {
         return write(change, true).catch((error: Error) => {
-          if (!(hasCode(error, KafkaError.POLICY_VIOLATION) && changesRules(plan))) withRemedy(error);
+          // The cluster has checked against its current policies and tenants, which the plan may update first.
+          const mayPassLater = hasCode(error, KafkaError.POLICY_VIOLATION) && changesRules(plan);
+          if (!mayPassLater) throwWithRemedy(error);
         });
       }
       const { topics } = await admin.authorizedOperations([change.name]);
@@ -113,6 +118,7 @@ export function topicDriver(admin: Admin): Driver {
   };
 }
 
+/** Returns the value that a key would have if the topic did not set it: the broker's value, in the unit of the topic's key. */
 function inheritedValue({ name, source, value, synonyms }: ConfigEntry): string | number | null | undefined {
   if (source !== TOPIC_SOURCE) return value;
   const next = synonyms.find((each) => each.source !== TOPIC_SOURCE && each.value !== null);
@@ -123,7 +129,8 @@ function inheritedValue({ name, source, value, synonyms }: ConfigEntry): string 
   return next.value;
 }
 
-function withRemedy(error: Error & { code?: number; detail?: string | null }): never {
+/** Throws the broker's error, with a hint if it is about a misspelled key or too few brokers. */
+function throwWithRemedy(error: Error & { code?: number; detail?: string | null }): never {
   const unknown = /Unknown topic config name: (\S+)/.exec(error.message)?.[1];
   const near = unknown && nearestName(unknown, topicConfigDefinitions.keys());
   if (near) throw new Error(`${unknown} is not a topic configuration key; did you mean ${near}?`);

@@ -1,4 +1,6 @@
-// `moldau apply` and `moldau diff`.
+// `moldau apply` and `moldau diff`. Both read resource files, compare them with the cluster, and print the resulting plan.
+// `apply` then checks the changes, asks for confirmation, and makes them. Changes that only record a resource's owner are not
+// drift (`isDrift`), so they are not counted.
 import { buffer } from "node:stream/consumers";
 import { describeError, printable, type Session, type Terminal, usageError } from "@moldau/admin-kit";
 import { countText } from "@moldau/base";
@@ -35,9 +37,11 @@ interface Run {
   readonly planAgain: () => Promise<Plan>;
   readonly connection: Connection;
   readonly warn: Warn;
+  /** With --keep-going, this collects the failed resources while the run continues with the others. */
   readonly failures: Failures | undefined;
 }
 
+/** The exit status after SIGINT. */
 const INTERRUPTED = 130;
 
 /** As with diff(1), status 1 means a difference, and every failure has status 2. */
@@ -61,6 +65,7 @@ export async function runApply(session: Session, flags: ApplyFlags): Promise<voi
   const consents: Consent[] = [];
   if (flags.allowDataLoss) consents.push("data-loss");
   if (flags.allowKeyRemap) consents.push("key-remap");
+  // The signal is set when the execution begins, so it also shows whether anything may have changed.
   let signal: AbortSignal | undefined;
   try {
     await withPlan(session, flags, async ({ plan, planAgain, connection, warn, failures }) => {
@@ -92,6 +97,7 @@ export async function runApply(session: Session, flags: ApplyFlags): Promise<voi
   }
 }
 
+/** Reads the files, connects and computes the plan. It passes the plan to `use`, and then closes the connection. */
 async function withPlan(session: Session, flags: ApplyFlags, use: (run: Run) => Promise<void>): Promise<void> {
   const { input, env } = session.terminal;
   if (flags.owner === "") throw usageError("--owner needs a name");

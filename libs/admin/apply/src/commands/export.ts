@@ -1,3 +1,5 @@
+// `moldau export` reads the resources of a cluster and of its services, and prints the documents with which `moldau apply`
+// would declare them.
 import { CliError, describeError, type Session, usageError } from "@moldau/admin-kit";
 import { hasCode, KafkaError } from "@moldau/base";
 import type { Admin } from "@moldau/client";
@@ -18,21 +20,20 @@ export interface ExportFlags extends ServiceFlags {
 
 const SERVICE_OF: Partial<Record<ResourceType, Service>> = { schema: "registry", sql: "sql", connector: "connect" };
 
-/** `moldau export`. `words` name the types; without any, a service that is neither named nor running is left out. */
+/** The `status` of an error if the service did not respond. */
+const NO_RESPONSE = 0;
+
+const IRREGULAR_PLURALS: Partial<Record<ResourceType, string>> = { policy: "policies", alias: "aliases" };
+
+type ServiceAddresses = Awaited<ReturnType<typeof addressesOf>>;
+
+/** Runs the command. `words` name the types to export. Without any, it exports all types that are available to the user. */
 export async function runExport(session: Session, words: readonly string[], flags: ExportFlags): Promise<void> {
-  const named = words.map((word) => {
-    const type = RESOURCE_TYPES.find((each) =>
-      [each, `${each}s`.replace(/ys$/, "ies").replace(/ss$/, "ses")].includes(
-        word.toLowerCase().replace(/^kafka(topic(?=offer|alias))?/, ""),
-      ),
-    );
-    if (type === undefined) throw usageError(`${word} is not a type of resource; use ${RESOURCE_TYPES.join(", ")}`);
-    return type;
-  });
+  const named = words.map(typeNamedBy);
   // Without its tenant, an exported user would become a user of the cluster.
-  const hasTenants = named.some((type) => ["tenant", "member", "user", "acl"].includes(type));
+  const needsTenants = named.some((type) => ["tenant", "member", "user", "acl"].includes(type));
   const isWanted = (type: ResourceType) =>
-    named.length === 0 || named.includes(type) || (hasTenants && (type === "tenant" || type === "member"));
+    named.length === 0 || named.includes(type) || (needsTenants && (type === "tenant" || type === "member"));
   const warn = warningsOf(session);
   const addresses = await addressesOf(session, flags);
   const connection = new Connection(addresses, warn);
@@ -56,26 +57,14 @@ export async function runExport(session: Session, words: readonly string[], flag
             found.map(({ name }) => name),
           );
       } catch (error) {
-        // A tenant's administrator may export everything else.
-        if (type === "policy" && named.length === 0 && hasCode(error, KafkaError.CLUSTER_AUTHORIZATION_FAILED)) {
-          warn("the type policy is left out, because only the cluster's administrators manage it");
-          continue;
-        }
-        const service = SERVICE_OF[type];
-        // The cluster's own services do not serve tenants.
-        if (service && named.length === 0 && statusOf(error) === 403 && (await connection.admin.ownTenant())) {
-          warn(`the type ${type} is left out: ${describeError(error)}`);
-          continue;
-        }
-        const isAbsent =
-          service && addresses.assumed.includes(service) && (!addresses.services[service] || statusOf(error) === 0);
-        if (!isAbsent || named.length > 0)
+        // A type that the user has named is never left out.
+        const omission =
+          named.length === 0 ? await omissionWarning(type, error, addresses, connection.admin) : undefined;
+        if (omission === undefined)
           throw new CliError(
             `cannot export the type ${type}: ${describeError(error)}. To leave it out, name the others, as in moldau export topics`,
           );
-        warn(
-          `the type ${type} is left out, because no ${SERVICE_TITLES[service]} was found; ${addresses.remedy(service)}`,
-        );
+        warn(omission);
       }
     }
     if (isWanted("user") || isWanted("acl")) found = await withoutBlockedUsers(found, connection.admin);
@@ -93,9 +82,43 @@ export async function runExport(session: Session, words: readonly string[], flag
   await session.terminal.output.write(text);
 }
 
+/** Accepts a type or the kind of its documents, in the singular or plural: `topic`, `policies`, `KafkaUser`, `KafkaTopicOffers`. */
+function typeNamedBy(word: string): ResourceType {
+  const withoutKindPrefix = word.toLowerCase().replace(/^kafka(topic(?=offer|alias))?/, "");
+  const pluralOf = (type: ResourceType) => IRREGULAR_PLURALS[type] ?? `${type}s`;
+  const type = RESOURCE_TYPES.find((each) => [each, pluralOf(each)].includes(withoutKindPrefix));
+  if (type === undefined) throw usageError(`${word} is not a type of resource; use ${RESOURCE_TYPES.join(", ")}`);
+  return type;
+}
+
+/** Returns the warning with which a full export leaves out a type that it cannot read, or undefined if the export must fail. */
+async function omissionWarning(
+  type: ResourceType,
+  error: unknown,
+  addresses: ServiceAddresses,
+  admin: Admin,
+): Promise<string | undefined> {
+  // A tenant's administrator cannot read policies, but may export everything else.
+  if (type === "policy" && hasCode(error, KafkaError.CLUSTER_AUTHORIZATION_FAILED))
+    return "the type policy is left out, because only the cluster's administrators manage it";
+
+  const service = SERVICE_OF[type];
+  if (service === undefined) return undefined;
+  // The cluster's own services do not serve tenants.
+  if (statusOf(error) === 403 && (await admin.ownTenant()))
+    return `the type ${type} is left out: ${describeError(error)}`;
+
+  // A service whose address the user has not given need not exist.
+  const isOptional = addresses.assumed.includes(service);
+  if (!isOptional) return undefined;
+  const isAbsent = !addresses.services[service] || statusOf(error) === NO_RESPONSE;
+  if (!isAbsent) return undefined;
+  return `the type ${type} is left out, because no ${SERVICE_TITLES[service]} was found; ${addresses.remedy(service)}`;
+}
+
 /**
- * Omits the credentials and ACLs of blocked members. No document can declare a block, so another cluster would treat them as its
- * own users.
+ * Omits the credentials and ACLs of users that a tenant has blocked, and of the users of deleted tenants. No document can
+ * declare a block, so another cluster would treat them as its own users.
  */
 async function withoutBlockedUsers(found: readonly Found[], admin: Admin): Promise<Found[]> {
   const tenants = await clusterTenants(admin);

@@ -1,3 +1,11 @@
+// Formats the plan of `moldau apply` and `moldau diff`, as data for JSON and as text:
+//
+//   ~ topic orders
+//       partitions: 3 -> 6
+//       ! with more partitions, producers send a key to another partition (--allow-key-remap)
+//   Plan: 0 to create, 1 to update, 0 to delete.
+//
+// The actions `adopt` and `forget` change only the record of who owns a resource.
 import { printable } from "@moldau/admin-kit";
 import { countText } from "@moldau/base";
 import type { SchemaField } from "../cluster/schemas";
@@ -54,11 +62,13 @@ export function planText({ changes }: Plan): string {
   return [...lines.map(printable), changes.some(isDrift) ? `Plan: ${counts.join(", ")}.` : "No changes."].join("\n");
 }
 
+/** The warning about resources that the owner has applied earlier, and that the files no longer declare. */
 export function retainedText({ retained }: Plan): string {
   const names = retained.slice(0, RETAINED_MAX).map(keyOf).join("; ") + (retained.length > RETAINED_MAX ? "; …" : "");
   return `${countText(retained.length, "resource")} of this owner ${retained.length === 1 ? "is" : "are"} not in the files, and only --prune would delete: ${names}`;
 }
 
+/** The warning about settings, credentials or ACLs that a declared resource has although no file declares them. */
 export function extraText(extra: Extra): string {
   const settings = shownDifferences(extra).map(({ key, from, to }) =>
     to === null

@@ -1,4 +1,5 @@
-// Everything that can be read and checked without a cluster.
+// Reads the input of `moldau apply` as far as that is possible without a cluster. Each YAML or JSON document is validated and
+// expanded into resources, such as a user and its ACLs. SQL stays as scripts, because only the SQL server can parse it.
 import { isDeepStrictEqual } from "node:util";
 import { editDistance } from "@moldau/base";
 import { keyOf, placeText, type Resource, type ResourceName, type ResourceType } from "../planner/resource";
@@ -40,12 +41,12 @@ export function readDeclarations(
   );
   const paused: string[] = [];
   const clusters = new Set<unknown>();
-  let count = scripts.length;
+  let declarationCount = scripts.length;
   for (const raw of documents) {
     try {
       const kind = kindOf(raw, warn);
       if (kind === undefined) continue;
-      count++;
+      declarationCount++;
       const document = validated(kind, raw);
       const { labels = {}, annotations = {} } = document.value.metadata;
       // A connector's label names its Connect cluster.
@@ -55,7 +56,8 @@ export function readDeclarations(
       const name = `${kind} ${document.value.metadata.name}`;
       if (isExcluded) paused.push(name);
       for (const each of expand(kind, document, { secrets, warn })) {
-        const isUnmanaged = isExcluded || ("type" in each && each.type === "topic" && isInternalTopic(each.name));
+        const isInternal = "type" in each && each.type === "topic" && isInternalTopic(each.name);
+        const isUnmanaged = isExcluded || isInternal;
         if (isUnmanaged)
           warn(
             `${placeText(raw.at())}: skipped, because ${isExcluded ? "of its annotation" : "the topic is internal"}`,
@@ -73,7 +75,8 @@ export function readDeclarations(
     warn(`the labels name several clusters (${[...clusters].join(", ")}), but all files apply to this one`);
   problems.throwIfAny();
   // The export of an empty cluster is an empty list.
-  if (count === 0 && !files.some(({ text }) => /\bitems"?: \[\]/.test(text)))
+  const isEmptyExport = ({ text }: SourceFile) => /\bitems"?: \[\]/.test(text);
+  if (declarationCount === 0 && !files.some(isEmptyExport))
     throw new ApplyError([
       "the input declares no resources; folders are searched for .yaml, .yml, .json and .sql files",
     ]);
@@ -83,7 +86,8 @@ export function readDeclarations(
 /** What an invalid document probably declares, so that the resources which may depend on it can be skipped. */
 function subjectOf(value: unknown): ResourceName | undefined {
   const { kind, metadata, spec } = isMapping(value) ? value : ({} as Record<string, unknown>);
-  const name = (isMapping(spec) && (spec.topicName ?? spec.subject)) || (isMapping(metadata) && metadata.name);
+  const nameInSpec = isMapping(spec) && (spec.topicName ?? spec.subject);
+  const name = nameInSpec || (isMapping(metadata) && metadata.name);
   if (typeof name !== "string" || typeof kind !== "string" || !Object.hasOwn(KINDS, kind)) return undefined;
   // A DENY ACL in this document may limit the permissions that other documents grant.
   if (/"deny"/i.test(JSON.stringify(spec ?? {}))) return { type: "acl", name: `deny in ${name}` };
@@ -135,8 +139,8 @@ export function withoutDuplicates(
 function kindOf({ value, at, file }: Document & { file: SourceFile }, warn: Warn): Kind | undefined {
   const { kind, apiVersion, spec } = isMapping(value) ? value : ({} as Record<string, unknown>);
   if (typeof kind !== "string") {
-    const isMeant = !file.isInFolder || (apiVersion ?? spec) !== undefined || /apiVersion/.test(file.text);
-    if (isMeant) throw errorAt(at(), "a resource needs the fields apiVersion, kind, metadata and spec");
+    const isMeantAsResource = !file.isInFolder || (apiVersion ?? spec) !== undefined || /apiVersion/.test(file.text);
+    if (isMeantAsResource) throw errorAt(at(), "a resource needs the fields apiVersion, kind, metadata and spec");
     // JSON Schemas and Avro schemas lie beside the documents that name them.
     const isSchema = isMapping(value) && ("type" in value || "$schema" in value);
     if (!isSchema) warn(`${file.path}: skipped, because it has no kind`);

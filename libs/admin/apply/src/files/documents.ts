@@ -32,7 +32,8 @@ export function parseDocuments({ path: file, text }: SourceFile): Document[] {
       throw errorAt(place, syntaxText(error, text.split("\n")[place.line - 1] ?? ""));
     }
     visit(document, {
-      // A number would lose the digits of 9223372036854775807, 1.10 and 007.
+      // Parsing a number would change 9223372036854775807, 1.10 and 007. Such a value keeps its text, unless its field must be
+      // a number.
       Scalar(_key, node, parents) {
         if (typeof node.value !== "number" || String(node.value) === node.source) return;
         const field = parents.at(-1)!;
@@ -77,6 +78,7 @@ function itemsOf({ value, at }: Document): Document[] {
   return value === null ? [] : [{ value, at }];
 }
 
+/** Returns the position in the file of the field at `path`, or of the deepest part of the path that exists. */
 function offsetOf(root: unknown, path: Path): number | undefined {
   let node = root;
   let start = root;
@@ -88,6 +90,7 @@ function offsetOf(root: unknown, path: Path): number | undefined {
   return isNode(start) ? start.range?.[0] : undefined;
 }
 
+/** Validates a document against the schema of its kind. @throws ApplyError with the line of the first violation */
 export function validated<K extends Kind>(kind: K, { value, at }: Document): Document<Manifest<K>> {
   const manifest = { spec: {}, ...(withoutNulls(value) as Mapping) };
   const { violation } = decode(KINDS[kind], manifest);

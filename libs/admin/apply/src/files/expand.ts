@@ -1,4 +1,6 @@
-// The resources that a document of each kind declares.
+// Expands a validated document into the resources that it declares. For example, a KafkaUser becomes a credential, a quota and
+// ACLs. A resource's `fields` are compared with the cluster, its `initial` values are only used when it is written, and `at` is
+// its place in the file, for error messages.
 import { isCaptureName, parseDatabaseUrl, parsePolicyRule, sourceKeys } from "@moldau/admin-kit";
 import { topicNameProblem } from "@moldau/base";
 import {
@@ -195,6 +197,7 @@ const expanders: Expanders = {
   },
 };
 
+/** A worker may hide any value, so the whole configuration counts as the `secret`, whose hash shows whether it has changed. */
 function connectorOf(name: string, config: Fields, state: string | undefined): Omit<Resource, "at"> {
   const secret = JSON.stringify(
     Object.keys(config)
@@ -245,7 +248,8 @@ function aclsOf(principal: string, rules: readonly AclRule[], placeOf: Document[
   return rules.flatMap(({ resource, operation, operations, host = "*", type: permission = "allow" }, index) => {
     const at = placeOf(index);
     const isCluster = resource.type === "cluster";
-    if (!operation === !operations) throw errorAt(at, "an ACL needs either operations or operation");
+    const hasExactlyOneForm = Boolean(operation) !== Boolean(operations);
+    if (!hasExactlyOneForm) throw errorAt(at, "an ACL needs either operations or operation");
     if (!isCluster && !resource.name) throw errorAt(at, `the ${resource.type} needs a name; "*" matches all`);
     const common = {
       ...{ principal, host, permission },

@@ -1,4 +1,6 @@
-// The reverse of expand.ts: the documents that declare what a cluster has.
+// Builds the documents that `moldau export` prints, from the resources that were read from a cluster. This is the reverse of
+// expand.ts. Several resources can share a document: a queue includes its topic, a tenant its members, and a KafkaAcl all ACLs
+// of one principal.
 import { addTo } from "@moldau/base";
 import { ownedTopicText, parseOwnedTopic } from "@moldau/extensions";
 import { QUEUE_KEYS, queuePresets } from "../cluster/groups";
@@ -28,6 +30,7 @@ function configOf(fields: Fields, convert: (key: string, value: string) => strin
 
 const numberOf = (text: string | undefined) => (/^\d+$/.test(text ?? "") ? Number(text) : undefined);
 const camel = (word: string) => word.replace(/-(.)/g, (_all, letter: string) => letter.toUpperCase());
+const pascal = (word: string) => camel(`-${word}`);
 
 export function manifestsOf(found: readonly Found[]): object[] {
   const all = (type: ResourceType) => found.filter((each) => each.type === type);
@@ -70,9 +73,9 @@ export function manifestsOf(found: readonly Found[]): object[] {
       const settings = Object.entries(inherited).map(
         ([key, value]) => `SET '${key}' = '${value.replaceAll("'", "''")}';\n`,
       );
-      return manifest("KafkaSql", name, {
-        sql: `${settings.join("")}${fields.statement!.replace(/\$\{[\w@]+\}/g, "$$$&")}\n`,
-      });
+      // A literal ${name} becomes $${name}, so that it is not read as a variable when the document is applied.
+      const statement = fields.statement!.replace(/\$\{[\w@]+\}/g, "$$$&");
+      return manifest("KafkaSql", name, { sql: `${settings.join("")}${statement}\n` });
     }),
     ...all("connector").map(
       ({ name, fields: { "connector.class": type, "tasks.max": tasks, [STATE]: state, ...config } }) =>
@@ -151,7 +154,7 @@ function aclManifests(found: readonly Found[]): object[] {
     const rule = { resource, ...(host !== "*" && { host }), ...(permission !== "allow" && { type: permission }) };
     const rules = principals.get(principal) ?? new Map<string, { operations: string[] }>();
     const key = JSON.stringify(rule);
-    rules.set(key, { ...rule, operations: [...(rules.get(key)?.operations ?? []), camel(`-${operation}`)] });
+    rules.set(key, { ...rule, operations: [...(rules.get(key)?.operations ?? []), pascal(operation)] });
     principals.set(principal, rules);
   }
   return [...principals].map(([principal, rules]) =>

@@ -1,3 +1,5 @@
+// Finds the password of a KafkaUser document: in an environment variable, a file, the folder of --secrets, or a Kubernetes
+// Secret among the input files.
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import type { Place, Resource } from "../planner/resource";
@@ -29,7 +31,10 @@ export class Secrets {
     private readonly manifests: readonly Record<string, unknown>[],
   ) {}
 
-  /** Without a reference, the password is where Strimzi keeps it: under `password` in the secret with the user's name. */
+  /**
+   * Returns the password as `secret`. Without a reference, it is looked up where Strimzi keeps it: under `password` in the
+   * secret with the user's name. If it is not there, the result has `passwordFile`, the path at which to save a generated one.
+   */
   passwordOf(
     user: { name: string; namespace?: string },
     reference: SecretReference | undefined,
@@ -57,13 +62,12 @@ export class Secrets {
     { name, key, namespace }: { name: string; key: string; namespace?: string },
     at: Place,
   ): string | undefined {
-    const { data, stringData } =
-      this.manifests.find(
-        ({ metadata }) =>
-          isMapping(metadata) &&
-          metadata.name === name &&
-          (!namespace || (metadata.namespace ?? namespace) === namespace),
-      ) ?? {};
+    const isWanted = ({ metadata }: Record<string, unknown>): boolean => {
+      if (!isMapping(metadata) || metadata.name !== name) return false;
+      // The namespaces are compared only if the user and the Secret both have one.
+      return !namespace || (metadata.namespace ?? namespace) === namespace;
+    };
+    const { data, stringData } = this.manifests.find(isWanted) ?? {};
     const [plain, encoded] = [stringData, data].map((values) => (isMapping(values) ? values[key] : undefined));
     if ((plain ?? encoded) === undefined) return undefined;
     // The text of a value that SOPS has encrypted is in git, and must not become a password.

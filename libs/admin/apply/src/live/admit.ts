@@ -1,4 +1,6 @@
-// Expands a document whose author is not trusted with the files and variables of this process, or with every name.
+// Admits a Kubernetes custom resource (a live document) for the operator. Its author is not trusted like a user of `moldau
+// apply`: the document must not read the files and variables of this process, and may use only the names that its namespace was
+// granted.
 import { decode } from "@moldau/validation";
 import { type Document, validated } from "../files/documents";
 import { expand, isInternalTopic, type Script } from "../files/expand";
@@ -23,6 +25,7 @@ export interface LiveDocument {
   };
   /** Whether the document is meant for another cluster. Resources that it has declared here earlier are left as they are. */
   readonly isForeign?: boolean;
+  /** The risky changes that the document's author has allowed, from `CONSENTS`. */
   readonly consents: readonly string[];
   /** Called for an admitted user before it is written. It resolves with the password. */
   readonly provideCredentials: (authentication: Authentication) => Promise<string | undefined>;
@@ -30,10 +33,12 @@ export interface LiveDocument {
   readonly publishCredentials?: () => Promise<void>;
 }
 
+/** Returns why a document must not use the name, or undefined if it may. */
 export type Objection = (name: UsedName) => string | undefined;
 
 export const titleOf = ({ manifest }: LiveDocument): string => `${manifest.kind} ${manifest.metadata.name}`;
 
+/** Validates the document, checks its names, obtains a user's password, and returns what the document declares. */
 export async function admit(
   live: LiveDocument,
   { objectionTo, warn }: { objectionTo: Objection; warn: Warn },
@@ -51,6 +56,7 @@ export async function admit(
   if (reference && !reference.secretKeyRef) throw new Error("the password must come from a secretKeyRef");
 
   const parts = expand(kind, document, { secrets: { passwordOf: () => ({}) }, warn, issuesCertificates: true });
+  // The parts with a `type` are resources, and the others are SQL scripts.
   const resources = parts.flatMap((each) => ("type" in each ? { ...each, document: title } : []));
   const scripts = parts.flatMap((each) => ("type" in each ? [] : { ...each, document: title }));
   const names = resources.flatMap(namesUsedBy);
@@ -71,6 +77,7 @@ export async function admit(
   return { resources: resources.map((each) => (each.type === "user" ? { ...each, secret } : each)), scripts };
 }
 
+/** Validates the fields of a KafkaUser that only the operator uses: the Secret's template and the certificate's lifetime. */
 function secretFieldsOf(given: Partial<Record<keyof UserFields, unknown>>): UserFields {
   const { violation } = decode(userFields, given);
   if (violation) throw new Error(`${violation.path.join(".")} ${violation.message}`);

@@ -1,4 +1,10 @@
-// Applies all documents of one owner for a controller that repeats this. Each document succeeds or fails by itself.
+// Applies the Kubernetes custom resources (documents) of one owner, for the operator, which repeats this. Each document
+// succeeds or fails by itself. A run admits the documents, plans, makes the writes, publishes credentials, and then makes the
+// removals.
+//
+// Ownership records in the cluster say which owner and document have declared each resource. A consent is a document's
+// annotation that allows a risky change, such as `deletion`. It is copied to the ownership record, so that it outlives the
+// document.
 import { describeError } from "@moldau/admin-kit";
 import { forEachLimited } from "@moldau/timers";
 import { connectTo, type LocalCluster } from "../apply-files";
@@ -123,9 +129,10 @@ export async function applyDocuments(
       if (entry.resources.some((each) => each.type === "user" && failures.linesOf(each).length > 0)) return;
       await entry.document.publishCredentials?.().catch((error: unknown) => fail(entry, error));
     });
-    const isKept = ({ type }: Ownership) => options.withdrawsConsents && !REVOKED_TYPES.includes(type);
+    const isSparedFromRemoval = ({ type }: Ownership) => options.withdrawsConsents && !REVOKED_TYPES.includes(type);
     for (const record of ownerships.values())
-      if (!entries.has(record.document ?? "") && !isKept(record)) problems.push(...failures.linesOf(record));
+      if (!entries.has(record.document ?? "") && !isSparedFromRemoval(record))
+        problems.push(...failures.linesOf(record));
 
     const removals = plan.changes.filter((change) => mayRemove(run, change, ownerships.get(keyOf(change))));
     for (const changes of independentGroups(removals)) {
@@ -160,6 +167,7 @@ async function overlapOf({ admin }: Connection, prefix: string | undefined): Pro
 const isActive = ({ isPaused, problems }: Entry) => !isPaused && problems.length === 0;
 const fail = (entry: Entry, error: unknown) => void entry.problems.push(describeError(error).replace(PLACE, ""));
 
+/** Returns the resources of all documents that are admitted and do not conflict. It marks the other documents as failed. */
 async function declare(run: Run): Promise<Resource[]> {
   const { connection, entries } = run;
   const active = () => [...entries.values()].filter(isActive);
@@ -196,6 +204,7 @@ async function declare(run: Run): Promise<Resource[]> {
   });
 }
 
+/** Fails the change if it has a risk, or takes over a resource, without its document's consent. */
 function requireConsents(run: Run, change: Change, record: Ownership | undefined, failures: Failures): void {
   const { consents } = run.entries.get(change.declared!.document!)!.document;
   const needed: { consent: string; reason: string }[] = [...change.risks];
@@ -213,12 +222,13 @@ function independentGroups(removals: readonly Change[]): Change[][] {
   });
 }
 
+/** Whether the change is a removal that is allowed now. It warns about a resource that only lacks the consent `deletion`. */
 function mayRemove(run: Run, change: Change, record: Ownership | undefined): boolean {
   const { entries, objectionTo, withdrawsConsents } = run;
   if (change.declared || !record) return false;
   if (change.action === "forget") return true;
   const entry = entries.get(record.document ?? "");
-  // The part of the document that has failed may be the replacement of this one.
+  // The failed part of a document may be the replacement of this resource, so only permissions are removed.
   if (entry && !isActive(entry)) return change.type === "acl" && change.name.startsWith("allow");
   if (REVOKED_TYPES.includes(change.type)) return true;
   // The name may have been granted to another owner since the consent was recorded.
@@ -234,6 +244,7 @@ async function execute({ connection, warn, onChange }: Run, plan: Plan, failures
   const changes = plan.changes.filter(({ type }) => type !== "acl");
   await checkChanges({ ...plan, changes }, connection, ["data-loss", "key-remap"], failures);
   const onDone = (change: Change) => isDrift(change) && onChange(`${change.action}d ${keyOf(change)}`);
+  // An ApplyError only summarizes what is already in `failures`.
   await executeChanges(plan, connection, { warn, failures, onDone }).catch((error: unknown) => {
     if (!(error instanceof ApplyError)) throw error;
   });

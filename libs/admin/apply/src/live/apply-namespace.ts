@@ -1,5 +1,8 @@
 // A namespace of Kubernetes, which can be a tenant. The operator then applies its resources as a user of that tenant, so the
 // gateways map and confine their names as they do for any client.
+//
+// Setting up that user takes a first run as the cluster's administrator, which applies the tenant's frame: two generated
+// documents, a KafkaTenant and a KafkaUser. A run with `retains` removes nothing, and lists in `retained` what it would remove.
 import { randomBytes } from "node:crypto";
 import { createAdmin } from "@moldau/client";
 import type { LocalCluster } from "../apply-files";
@@ -78,20 +81,21 @@ async function leaveTenant(pass: NamespacePass): Promise<Pick<LiveResult, "probl
   return applyAsTenant({ ...pass, spec, isDeleted: true, documents: [] });
 }
 
+/** Applies the frame, then the documents as the tenant's user, and finally removes what the frame no longer declares. */
 async function applyAsTenant(pass: NamespacePass): Promise<LiveResult> {
   const { name, spec, isDeleted, documents, cluster, memory, apply } = pass;
   // No KafkaUser can have this name, because Kubernetes allows no underscore.
   const username = `${name}.moldau_operator`;
   const password = (memory.tenantPassword ??= randomBytes(24).toString("hex"));
   const users = [{ name: username, admin: true }, ...documents.flatMap(certificateUserOf)];
-  const own = (kind: string, title: string, fields: object): LiveDocument => ({
+  const generatedDocument = (kind: string, title: string, fields: object): LiveDocument => ({
     manifest: { kind, metadata: { name: title }, spec: fields },
     consents: [],
     provideCredentials: () => Promise.resolve(password),
   });
   const frame = [
-    own("KafkaTenant", name, { ...spec, users }),
-    own("KafkaUser", username, { authentication: { type: "scram-sha-512" } }),
+    generatedDocument("KafkaTenant", name, { ...spec, users }),
+    generatedDocument("KafkaUser", username, { authentication: { type: "scram-sha-512" } }),
   ];
   async function applyFrame(some: readonly LiveDocument[], retains: boolean): Promise<LiveResult> {
     const result = await apply(some, cluster, { ownerSuffix: FRAME_SUFFIX, retains });
@@ -101,8 +105,8 @@ async function applyAsTenant(pass: NamespacePass): Promise<LiveResult> {
   }
 
   if (isDeleted) {
-    const rest = await applyFrame([], true);
-    if (rest.retained.every(({ type }) => type === "tenant")) return rest;
+    const remaining = await applyFrame([], true);
+    if (remaining.retained.every(({ type }) => type === "tenant")) return remaining;
   }
   // A member stays until its quota is removed, which only its tenant's administrator can do.
   const { retained } = await applyFrame(frame, true);

@@ -1,4 +1,5 @@
-// The CustomResourceDefinitions of the chart, from the schemas that validate files.
+// Generates the CustomResourceDefinitions of the Helm chart from the JSON Schemas with which `moldau apply` validates files.
+// Kubernetes accepts only a subset of JSON Schema (structural schemas), to which `structural` converts them.
 import { type Kind, KINDS, RESOURCE_KINDS, STRIMZI_API } from "../files/kinds";
 import { USER_FIELDS } from "./user-fields";
 
@@ -23,7 +24,7 @@ interface Schema {
 export const UNSEEN_REASON = "NotSeen";
 
 const STRIMZI_GROUP = STRIMZI_API.split("/")[0]!;
-const OPEN = { "x-kubernetes-preserve-unknown-fields": true };
+const PRESERVE_UNKNOWN = { "x-kubernetes-preserve-unknown-fields": true };
 const CONSTRAINTS = /^(enum|required|pattern|(min|max)(imum|Length|Items|Properties))$/;
 
 const schemaOf = (kind: string) => (KINDS[kind as Kind] as Schema).properties!;
@@ -38,7 +39,7 @@ export const CUSTOM_KINDS: readonly CustomKind[] = RESOURCE_KINDS.map((kind) => 
 const STATUS = {
   type: "object",
   description: "The condition Ready is true if all of the spec with the generation observedGeneration is in effect.",
-  ...OPEN,
+  ...PRESERVE_UNKNOWN,
   default: {
     conditions: [
       {
@@ -94,6 +95,7 @@ function definitionOf({ kind, group, plural }: CustomKind): object {
   };
 }
 
+/** Adds the fields of a KafkaUser that only the operator uses: the Secret's template and the certificate's lifetime. */
 function withUserFields(spec: Schema): Schema {
   const { template, ...lifetime } = USER_FIELDS;
   const including = (schema: Schema, more: Schema["properties"]) => ({
@@ -109,7 +111,7 @@ function withUserFields(spec: Schema): Schema {
  */
 function structural(schema: Schema, isInAcls = false): object {
   const { type, description, properties, patternProperties, items } = schema;
-  if (typeof type !== "string") return { description, ...OPEN };
+  if (typeof type !== "string") return { description, ...PRESERVE_UNKNOWN };
   const own = {
     // A server-side apply that removes the last field of an object leaves null.
     nullable: (type === "object" && !schema.required) || undefined,
@@ -122,9 +124,11 @@ function structural(schema: Schema, isInAcls = false): object {
     const fields = Object.entries(properties).map(
       ([name, field]) => [name, structural(field, isInAcls || name === "acls")] as const,
     );
-    return { ...own, ...(isInAcls && OPEN), properties: Object.fromEntries(fields) };
+    return { ...own, ...(isInAcls && PRESERVE_UNKNOWN), properties: Object.fromEntries(fields) };
   }
   if (type !== "object") return own;
   const [value] = Object.values(patternProperties ?? {});
-  return typeof value?.type === "string" ? { ...own, additionalProperties: structural(value) } : { ...own, ...OPEN };
+  return typeof value?.type === "string"
+    ? { ...own, additionalProperties: structural(value) }
+    : { ...own, ...PRESERVE_UNKNOWN };
 }

@@ -1,8 +1,10 @@
+// The dependencies between the resources of `moldau apply`: the order of their changes, and which changes are skipped after a
+// failure.
 import { memberOf } from "./names";
 import { type Change, keyOf, type ResourceName } from "./resource";
 import { topicsInUse } from "./risks";
 
-/** Keeps the order, except that each item follows those that it needs. A bare name has its own type. */
+/** Keeps the order, except that each item follows those that it needs. A need that is a string names an item of the same type. */
 export function neededFirst<T extends ResourceName>(
   items: readonly T[],
   needsOf: (item: T) => readonly (string | ResourceName)[] | undefined,
@@ -29,12 +31,12 @@ export function dependsOn({ type, name, declared }: Change, failed: ResourceName
       // A user without its membership would be a user of the cluster.
       if (type === "member") return failed.type === "tenant" && memberOf(name).tenant === failed.name;
       if (type === "offer" || type === "alias") return failed.type === "tenant";
-      return type === "user" || type === "acl" || (type === "policy" && declared.fields.tenant === failed.name);
+      if (type === "policy") return declared.fields.tenant === failed.name;
+      return type === "user" || type === "acl";
     case "topic":
       // A query or connector could create the topic with default settings.
-      return (
-        type === "sql" || (type === "queue" && name === failed.name) || (type === "connector" && mayUse(failed.name))
-      );
+      if (type === "connector") return mayUse(failed.name);
+      return type === "sql" || (type === "queue" && name === failed.name);
     case "offer":
     case "alias":
       // A query or connector could create a topic with the name of the alias.
@@ -52,6 +54,7 @@ export function dependsOn({ type, name, declared }: Change, failed: ResourceName
       return false;
   }
 
+  /** A connector that lists no `topics` may use any topic. */
   function mayUse(topic: string): boolean {
     return !declared!.fields.topics || topicsInUse([declared!]).has(topic);
   }

@@ -1,8 +1,9 @@
-// What a declared resource has although no file declares it, and would not have in a new cluster.
+// Finds the extras: the settings, credentials, quotas and ACLs that a declared resource has in the cluster although no file
+// declares them. `moldau apply` warns about them, and removes them with --exact.
 import { convertersOf, isCapture } from "@moldau/extensions";
 import { aclOf, credentialOf, entityOf } from "./names";
 import { type Difference, type Observed, type Resource, type ResourceName, STATE } from "./resource";
-import { isKept, isSame, wantedValue } from "./values";
+import { staysWhenUndeclared, isSame, wantedValue } from "./values";
 
 /** Without differences, the whole resource is undeclared. */
 export interface Extra extends ResourceName {
@@ -20,10 +21,13 @@ export const ACCESS_TYPES = ["user", "quota", "acl"] as const;
 export function extraSettings(declared: Resource, observed: Observed, ownedKeys: readonly string[]): Difference[] {
   const { type, implied, sharedKeys = [] } = declared;
   // The worker chooses and stores the format of a capture.
-  const chosen = type === "connector" && isCapture(declared.fields) ? convertersOf("avro") : {};
+  const chosenByWorker = type === "connector" && isCapture(declared.fields) ? convertersOf("avro") : {};
   return Object.keys({ ...observed.fields, ...implied })
-    .filter((key) => !Object.hasOwn(chosen, key))
-    .filter((key) => !ownedKeys.includes(key) && !sharedKeys.includes(key) && !isKept(type, key) && key !== STATE)
+    .filter((key) => !Object.hasOwn(chosenByWorker, key))
+    .filter(
+      (key) =>
+        !ownedKeys.includes(key) && !sharedKeys.includes(key) && !staysWhenUndeclared(type, key) && key !== STATE,
+    )
     .map((key) => ({ key, from: observed.fields[key], to: wantedValue(declared, key) }))
     .filter(({ key, from = observed.inherited?.[key], to }) => !isSame(type, { from, to }));
 }
@@ -35,15 +39,17 @@ export function extraSettings(declared: Resource, observed: Observed, ownedKeys:
 export function attachedTo(declared: readonly Resource[], candidates: readonly ResourceName[]): ResourceName[] {
   const managed = declared.filter(({ isUnmanaged }) => !isUnmanaged);
   const principals = new Set(managed.filter(({ document }) => document?.startsWith("KafkaUser ")).map(principalOf));
-  const own = new Set(managed.map(({ type, name }) => `${type} literal ${name}`));
-  const guarded = new Set(
+  // These have the format of `patternOf`, so that they can be compared with the resources of ACLs.
+  const declaredPatterns = new Set(managed.map(({ type, name }) => `${type} literal ${name}`));
+  const patternsWithDeclaredAcls = new Set(
     managed
       .filter(({ type }) => type === "acl")
       .map(patternOf)
-      .filter((each) => own.has(each)),
+      .filter((each) => declaredPatterns.has(each)),
   );
   return candidates.filter(
-    (each) => principals.has(principalOf(each)) || (each.type === "acl" && guarded.has(patternOf(each))),
+    (each) =>
+      principals.has(principalOf(each)) || (each.type === "acl" && patternsWithDeclaredAcls.has(patternOf(each))),
   );
 }
 

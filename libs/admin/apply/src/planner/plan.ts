@@ -1,4 +1,9 @@
-// The planner: a function of the files, the cluster and the ownership records, without I/O.
+// The planner of `moldau apply`. It computes the changes from three inputs, without I/O: what the files declare, what was
+// observed in the cluster, and the ownership records. Such a record says which owner has applied a resource, and which of its
+// keys. Only owned keys are reset, and only owned resources are pruned, when the files no longer declare them.
+//
+// The cluster's `id`, `origin` and `revision` of a resource show whether it was recreated or changed since it was recorded. A
+// `fingerprint` is the hash of a secret that the cluster does not return.
 import { neededFirst } from "./dependencies";
 import { type Extra, extraSettings } from "./extras";
 import {
@@ -13,7 +18,7 @@ import {
   STATE,
 } from "./resource";
 import { type Hazards, hazardsOfConnector, obstacleOfTopic, risksOfDeletion, risksOfTopic, topicsInUse } from "./risks";
-import { isKept, isSame, wantedValue } from "./values";
+import { staysWhenUndeclared, isSame, wantedValue } from "./values";
 
 export interface PlanInput {
   readonly declared: readonly Resource[];
@@ -87,18 +92,20 @@ export function undeclaredOf({ declared, ownerships, owner, paused = [] }: Omit<
   );
 }
 
+/** Looks up a declared resource. `keys` are the keys that the files own now, and `allKeys` adds those that they owned before. */
 function stateOf(declared: Resource, input: PlanInput) {
   const observed = input.observed.get(keyOf(declared));
   const stored = input.ownerships.get(keyOf(declared));
   // The record of a resource that has been deleted or recreated says nothing about this one.
   const record = observed && (stored?.isPending || stored?.id === observed.id) ? stored : undefined;
   const keys = Object.keys(declared.fields)
-    .filter((key) => !isKept(declared.type, key))
+    .filter((key) => !staysWhenUndeclared(declared.type, key))
     .sort();
   const allKeys = [...new Set([...keys, ...(record?.keys ?? [])])];
   return { observed, record, keys, allKeys, extras: observed ? extraSettings(declared, observed, allKeys) : [] };
 }
 
+/** Returns the change that creates, updates or adopts a resource, or undefined if it and its ownership record are current. */
 function writeOf(declared: Resource, input: PlanInput): Change | undefined {
   const { type, name, fingerprint, document } = declared;
   const { owner } = input;
@@ -113,14 +120,9 @@ function writeOf(declared: Resource, input: PlanInput): Change | undefined {
   if (observed?.hidesSecret && isNewSecret && differences.every(({ key }) => key === STATE)) {
     differences.push({ key: SECRET, from: undefined, to: undefined });
   }
+  const isOwned = record !== undefined && record.owner === owner && record.document === document && !record.isPending;
   const isRecorded =
-    record?.owner === owner &&
-    record.document === document &&
-    !record.isPending &&
-    !isNewSecret &&
-    !differs("origin", record, observed!) &&
-    (!input.keepRecreated || record.revision === observed!.revision) &&
-    record.keys.join() === keys.join();
+    isOwned && !isNewSecret && describesSameResource(record, observed!, input) && record.keys.join() === keys.join();
   if (isRecorded && differences.length === 0) return undefined;
   const isForeign = record !== undefined && record.owner !== owner && !input.takeOver;
   const { risks, obstacle, warning } = hazardsOf(declared, observed, differences, input);
@@ -137,6 +139,12 @@ function writeOf(declared: Resource, input: PlanInput): Change | undefined {
     claim: { ...common, keys: allKeys, isPending: observed === undefined },
     result: { ...common, keys, fingerprint },
   };
+}
+
+/** Whether the record still identifies the observed resource. The revision counts only with `keepRecreated`. */
+function describesSameResource(record: Ownership, observed: Observed, { keepRecreated }: PlanInput): boolean {
+  if (differs("origin", record, observed)) return false;
+  return !keepRecreated || record.revision === observed.revision;
 }
 
 function hazardsOf(
@@ -157,6 +165,7 @@ function differs(key: "origin" | "revision", record: Ownership, observed: Observ
   return record[key] !== undefined && observed[key] !== undefined && record[key] !== observed[key];
 }
 
+/** Returns the change for a resource that is no longer declared. `forget` removes only its ownership record. */
 function removalOf(record: Ownership, input: PlanInput, inUse: ReadonlyMap<string, string>): Change {
   const { type, name } = record;
   const observed = input.observed.get(keyOf(record));
@@ -188,7 +197,10 @@ function removalOf(record: Ownership, input: PlanInput, inUse: ReadonlyMap<strin
   return differences.length > 0 ? { ...forget, action: "delete", differences } : { ...forget, observed: undefined };
 }
 
-/** A denial precedes the permissions that it limits, so that an interrupted run never grants more than the files do. */
+/**
+ * The rank of a resource in the order of execution. Each type has two ranks, because a denial precedes the permissions that it
+ * limits, so that an interrupted run never grants more than the files do.
+ */
 export function stageOf({ type, name }: ResourceName): number {
   return 2 * RESOURCE_TYPES.indexOf(type) + Number(type === "acl" && name.startsWith("allow"));
 }

@@ -1,4 +1,8 @@
-// The changes that need consent, and those that are impossible.
+// Finds the hazards of a planned change. A risk needs the user's consent, such as --allow-data-loss. An obstacle makes the
+// change impossible.
+//
+// A capture is a change capture connector whose topics are compacted and kept equal to their tables, so turning a plain
+// connector into one can delete records. A copy (`moldau connect copy`) is a source and a sink that replicate a database.
 import { isCapture, keysThatKeepRows, retentionKeys } from "@moldau/extensions";
 import type { Change, Difference, Fields, Observed, Resource, ResourceName, Risk } from "./resource";
 
@@ -31,11 +35,11 @@ export function risksOfTopic(differences: readonly Difference[], { fields, inher
   ) {
     risks.push(loss("with fewer replicas, the records survive fewer failures"));
   }
-  const limits = {
+  const retentionKeysByPolicy = {
     delete: ["retention.ms", "retention.bytes"],
     compact: ["delete.retention.ms", "min.compaction.lag.ms"],
   };
-  for (const [policy, keys] of Object.entries(limits)) {
+  for (const [policy, keys] of Object.entries(retentionKeysByPolicy)) {
     if (!(after("cleanup.policy") ?? "delete").includes(policy)) continue;
     if (!(before("cleanup.policy") ?? "delete").includes(policy))
       risks.push(loss(`the policy ${policy} removes records`));
@@ -65,7 +69,10 @@ export function becomesCapture(declared: Fields, stored: Fields): boolean {
 
 export type Hazards = Pick<Change, "risks" | "obstacle" | "warning">;
 
-/** Release 0.6 made any connector a capture without consent, so that stays possible unless a setting has kept data on purpose. */
+/**
+ * Returns the hazards of turning a connector into a capture. That needs consent only if a setting has kept data on purpose.
+ * Otherwise it is a warning, so that files which release 0.6 applied without consent still work.
+ */
 export function hazardsOfConnector(
   { name, fields, document }: Resource,
   observed: Observed,

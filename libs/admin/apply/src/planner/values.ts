@@ -1,3 +1,4 @@
+// How the planner of `moldau apply` compares a declared value with the one that the cluster reports.
 import { type Fields, HIDDEN, type Resource, type ResourceType, STATE } from "./resource";
 
 /** The fields that always have a value, with the one that they return to. */
@@ -12,9 +13,10 @@ export function wantedValue({ type, fields, implied }: Resource, key: string): s
 }
 
 /** Whether the field stays as it is when the files no longer set it. */
-export function isKept(type: ResourceType, key: string): boolean {
+export function staysWhenUndeclared(type: ResourceType, key: string): boolean {
   if (type === "sql") return key === "columns" || key === "tables";
-  return type === "topic" && (key === "partitions" || key === "replicas" || isThrottle(key));
+  if (type !== "topic") return false;
+  return key === "partitions" || key === "replicas" || isThrottle(key);
 }
 
 /** Throttles belong to a reassignment. */
@@ -40,6 +42,7 @@ function normalized(value: string): string {
   return [...new Set(text.split(/\s*,\s*/))].sort().join();
 }
 
+/** Whether `value` fits `masked`, in which each `HIDDEN` stands for any text. It is false if nothing is masked. */
 function matchesHidden(masked: string, value: string): boolean {
   const [first, ...parts] = masked.split(HIDDEN);
   const last = parts.pop();
