@@ -1,3 +1,5 @@
+// Checks whether data that was written with one Avro schema can be read with another. `Sides` holds the names that messages
+// use for the two, such as "the new schema". A `Budget` of steps rejects schemas whose comparison takes too much work.
 import {
   BACKWARD,
   Budget,
@@ -89,6 +91,7 @@ class Comparison {
     return [{ kind: "TYPE_MISMATCH", path: place.path || "/", message }];
   }
 
+  /** Requires a branch of the reader's union that reads the written type. Otherwise, it explains why the closest branch does not. */
   private inUnion(branches: readonly AvroSchema[], writer: AvroSchema, place: Place): Found {
     const candidates = branches.filter(
       (branch) => !isNamed(branch) || (isNamed(writer) && this.hasName(branch, writer)),
@@ -156,12 +159,10 @@ function writtenFieldOf({ name, aliases }: Field, written: ReadonlyMap<string, F
 
 /** Aliases without a namespace do not count for a type that has one: Avro's library misses them, too. */
 function isAliasOf({ namespace, aliases }: NamedSchema, writer: NamedSchema): boolean {
-  return aliases.some(
-    (alias) =>
-      alias.name === writer.name &&
-      alias.namespace === writer.namespace &&
-      (alias.namespace !== "" || namespace === ""),
-  );
+  return aliases.some((alias) => {
+    const counts = alias.namespace !== "" || namespace === "";
+    return counts && alias.name === writer.name && alias.namespace === writer.namespace;
+  });
 }
 
 function isRecord(schema: AvroSchema): schema is RecordSchema {

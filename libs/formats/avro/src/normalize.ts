@@ -1,3 +1,5 @@
+// Normalizes Avro schemas, so that equivalent schemas print as the same text. `extra` holds the attributes that Avro's schema
+// syntax does not reserve, such as `logicalType`.
 import { compareText } from "@moldau/base";
 import {
   Budget,
@@ -55,11 +57,11 @@ function attributesOf({ type, extra }: Exclude<AvroSchema, { type: "union" }>): 
   const sorted = withSortedKeys(extra);
   const logicalType = extra.get("logicalType");
   if (typeof logicalType !== "string" || !logicalTypes[type]?.test(logicalType)) return sorted;
-  const isFirst = ([key, value]: [string, Json]) =>
-    logicalType === "decimal" &&
-    (key === "precision" || key === "scale") &&
-    value instanceof JsonNumber &&
-    value.text !== "0";
+  const isFirst = ([key, value]: [string, Json]) => {
+    const isParameter = key === "precision" || key === "scale";
+    return logicalType === "decimal" && isParameter && value instanceof JsonNumber && value.text !== "0";
+  };
+  // A map keeps the position at which a key first occurs.
   return new Map([["logicalType", logicalType], ...[...sorted].filter(isFirst), ...sorted]);
 }
 

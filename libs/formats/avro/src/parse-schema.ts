@@ -36,6 +36,7 @@ export interface ParseOptions {
   isNew?: boolean;
 }
 
+/** The attributes that Avro itself defines. All others are kept in a schema's `extra`. */
 const reserved = new Set([..."doc fields items name namespace size symbols values type aliases".split(" ")]);
 const reservedInEnums = new Set([...reserved, "default"]);
 const reservedInFields = new Set("default doc name order type aliases".split(" "));
@@ -50,7 +51,7 @@ export function parseSchema(text: string, options: ParseOptions = {}): AvroSchem
   return parseWithReferences(text, options).schema;
 }
 
-/** `referenced`: the full names that the references define. */
+/** Works like `parseSchema`, and also returns the full names of the types that the references define. */
 export function parseWithReferences(
   text: string,
   { references = [], isNew = false }: ParseOptions,
@@ -90,6 +91,7 @@ class Names {
     return this.known.has(fullName(name));
   }
 
+  /** Registers a type, and returns the one object that stands for its name. A repeated definition must be identical. */
   define(schema: NamedSchema): NamedSchema {
     const full = fullName(schema);
     const known = this.known.get(full);
@@ -221,7 +223,7 @@ class SchemaParser {
   private fixed(json: JsonObject, outer: string): AvroSchema {
     const named = this.named(json, outer);
     const size = json.get("size");
-    if (!(size instanceof JsonNumber) || !size.isInteger || !(Number(size.text) >= 0 && Number(size.text) < 2 ** 31)) {
+    if (!(size instanceof JsonNumber) || !isValidSize(size)) {
       throw new AvroError(`fixed ${named.name} has no valid "size"`);
     }
     return this.names.define({ type: "fixed", ...named, size, extra: extraOf(json, reserved) } satisfies FixedSchema);
@@ -268,6 +270,11 @@ class SchemaParser {
   }
 }
 
+function isValidSize({ isInteger, text }: JsonNumber): boolean {
+  return isInteger && Number(text) >= 0 && Number(text) < 2 ** 31;
+}
+
+/** Splits a dotted name into its namespace and its short name. A name without a dot is in the given namespace. */
 function nameIn(name: string, namespace: string): Name {
   const dot = name.lastIndexOf(".");
   return dot < 0 ? { name, namespace } : { name: name.slice(dot + 1), namespace: name.slice(0, dot) };

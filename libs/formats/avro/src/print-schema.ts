@@ -20,6 +20,7 @@ export function namesIn(schema: AvroSchema): Set<string> {
 
 type Entry = readonly [key: string, text: string];
 
+/** Prints a schema inside `namespace`. A named type is defined at its first use, which adds it to `known`, and later only named. */
 function printed(schema: AvroSchema, namespace: string, known: Set<string>): string {
   if (schema.type === "union") {
     return `[${schema.branches.map((branch) => printed(branch, namespace, known)).join(",")}]`;

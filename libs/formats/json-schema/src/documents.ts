@@ -1,3 +1,5 @@
+// Resolves `$ref` in JSON Schemas. A document is one schema text. A resource is a document's root, or a subschema with its own
+// `$id`, against which the references inside it are resolved.
 import { Budget, isArray, isObject, type Json, type JsonObject } from "@moldau/schema-language";
 import { type Draft, draftAt, formOf, subschemasOf } from "./keywords";
 import { resolveUri } from "./uri";
@@ -51,7 +53,7 @@ export class Documents {
       document === from.base
         ? from.resource
         : (this.byUri.get(document) ?? this.byUri.get(this.uri(reference, "").document));
-    if (resource === undefined) return draftAt(document) && true;
+    if (resource === undefined) return draftAt(document) === undefined ? undefined : true;
     if (fragment !== "" && !fragment.startsWith("/")) return this.anchors.get(resource)?.get(fragment);
     const keys = fragment
       .split("/")
@@ -72,6 +74,7 @@ export class Documents {
     return schema?.get("$dynamicAnchor") === name ? schema : undefined;
   }
 
+  /** Records the place, id and anchors of a subschema and of all subschemas inside it. */
   private index(schema: Json, outer: Place): void {
     if (!isObject(schema) || this.places.has(schema)) return;
     this.budget.spend(20);

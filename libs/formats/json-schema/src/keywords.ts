@@ -1,3 +1,4 @@
+// The keywords of each JSON Schema draft, with the form that their values must have and the places where they hold subschemas.
 import { isArray, isObject, type Json, JsonNumber, type JsonObject } from "@moldau/schema-language";
 import { isPattern } from "./patterns";
 
@@ -65,7 +66,10 @@ const forms = {
   },
 } satisfies Record<string, Form>;
 
-/** Keywords, and the draft since which they have this form. */
+/**
+ * Each row has the first draft in which some keywords have a form, that form, and the keywords. A later row overrides an
+ * earlier one.
+ */
 const table: [Draft, Form, string][] = [
   [4, forms.text, "$ref title description"],
   [4, forms.flag, "uniqueItems exclusiveMinimum exclusiveMaximum"],

@@ -49,6 +49,7 @@ export function parseSchema(text: string, { references = [], isNew = false }: Pa
       }
       targets.set(schema, target);
       if (isObject(target)) used.add(target);
+      // Up to draft 7, the keywords beside a `$ref` are ignored.
       if (place.draft <= 7) continue;
     }
     for (const [keyword, value] of schema) {

@@ -26,9 +26,9 @@ const implied = Object.entries({
 }).map(([kind, keywords]) => ({ kind: kind as Kind, keywords: keywords.split(" ") }));
 
 /**
- * A view of a subschema as one kind of restriction. A subschema with several kinds is an `allOf` of them, and a list of types is
- * an `anyOf`:
- * the names and paths of Confluent's differences and tags presume this view.
+ * A view of a subschema as one kind of restriction, so that schemas can be compared kind by kind. For example, `{ "type":
+ * "string", "enum": […] }` is an `allOf` of a string and an enum, and a list of types is an `anyOf`. The names and paths of
+ * Confluent's differences and tags presume this view. Reading a keyword is charged to a budget that limits the total work.
  */
 export class Shape {
   constructor(
@@ -107,6 +107,7 @@ export class Shapes {
     return this.known.get(json)!;
   }
 
+  /** Collects one shape for each kind of restriction in the subschema, and combines several in an `allOf`. */
   private build(json: Json): Shape {
     if (!isObject(json)) return new Shape(json === false ? "false" : "true", NOTHING, 7, this);
     const draft = this.schema.draftOf(json);

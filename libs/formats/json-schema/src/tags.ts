@@ -1,3 +1,6 @@
+// Lists the places of a JSON Schema that can carry tags in the schema registry. Requests address such a place by a dotted
+// path, as in Confluent's registry. An object has the entity type `sr_record`, and a property `sr_field`. References are not
+// followed.
 import { compareText } from "@moldau/base";
 import { Budget, isObject, type Json, printJson, type Taggable, taggableObject } from "@moldau/schema-language";
 import { definitionKeywords } from "./keywords";
@@ -28,6 +31,8 @@ export function taggablesIn(schema: JsonSchema): Taggable[] {
         for (const [name, each] of definitions) visit(each, into(paths, `object.${keyword}.${name}`));
     }
   };
+  // `isProperty` is set if the shape's JSON is also that of a property. An object there is an alias: it shares the property's
+  // tags.
   const visitShape = (shape: Shape, paths: Paths, isProperty: boolean): void => {
     if (shape.kind === "array") visit(shape.value("items"), into(paths, "array"));
     else if (shape.kind === "not") visit(shape.value("not"), into(paths, "not"));

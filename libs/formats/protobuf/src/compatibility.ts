@@ -73,6 +73,7 @@ class Comparison {
     return firstOf([{ kind: "PACKAGE_CHANGED", path: "#/", message }, ...found]);
   }
 
+  /** Compares each message that the writer has in this scope with the reader's message of the same name. */
   private nested(reader: ProtoFile | Message, writer: ProtoFile | Message, outer: string, files: Files): Finding[] {
     const known = new Map(messagesIn(reader).map((message) => [message.name, message]));
     const declared = new Set(writer.messages);
@@ -92,28 +93,28 @@ class Comparison {
     const written = membersOf(writer, files.writer);
     this.budget.spend(read.size + written.size + reader.oneofs.length + writer.oneofs.length);
     const names = new Set(reader.oneofs.map(({ name }) => name));
-    const staying = new Set(
+    const keptOneofs = new Set(
       writer.oneofs.filter(
         ({ name, fields }) => names.has(name) || fields.some(({ number }) => fieldIndex(reader).has(number)),
       ),
     );
     const ofField = (number: number): Finding[] => {
-      const [ours, theirs] = [read.get(number), written.get(number)];
-      const field = (ours ?? theirs)!;
+      const [inReader, inWriter] = [read.get(number), written.get(number)];
+      const field = (inReader ?? inWriter)!;
       const at = field.oneof ? `${path}/${field.oneof.name}/${number}` : `${path}/${number}`;
-      if (ours && theirs) return this.fields(ours, theirs, at);
-      const missing = `field ${field.name} is missing in ${ours ? this.sides.writer : this.sides.reader}`;
+      if (inReader && inWriter) return this.fields(inReader, inWriter, at);
+      const missing = `field ${field.name} is missing in ${inReader ? this.sides.writer : this.sides.reader}`;
       if (field.isRequired) {
         const message = `the required ${missing}; only optional and repeated fields can be added or removed`;
-        return [{ kind: ours ? "REQUIRED_FIELD_ADDED" : "REQUIRED_FIELD_REMOVED", path: at, message }];
+        return [{ kind: inReader ? "REQUIRED_FIELD_ADDED" : "REQUIRED_FIELD_REMOVED", path: at, message }];
       }
-      if (field.oneof === undefined || !staying.has(field.oneof)) return [];
+      if (field.oneof === undefined || !keptOneofs.has(field.oneof)) return [];
       const message = `${missing}, which would take oneof ${field.oneof.name} for unset; the members have to stay, but can be marked as deprecated`;
       return [{ kind: "ONEOF_FIELD_REMOVED", path: at, message }];
     };
     return this.budget.inside(() =>
       firstOf([
-        ...reader.oneofs.flatMap((oneof) => this.joined(oneof, written, `${path}/${oneof.name}`)),
+        ...reader.oneofs.flatMap((oneof) => this.fieldsMovedIntoOneof(oneof, written, `${path}/${oneof.name}`)),
         ...[...new Set([...written.keys(), ...read.keys()])].flatMap(ofField),
         ...this.nested(reader, writer, path, files),
       ]),
@@ -121,7 +122,7 @@ class Comparison {
   }
 
   /** A oneof keeps only the last of the fields that were written together. */
-  private joined(oneof: Oneof, written: ReadonlyMap<number, Member>, path: string): Finding[] {
+  private fieldsMovedIntoOneof(oneof: Oneof, written: ReadonlyMap<number, Member>, path: string): Finding[] {
     const members = oneof.fields.flatMap(({ number }) => written.get(number) ?? []);
     if (new Set(members.map((member) => member.oneof ?? member)).size < 2) return [];
     const kind =
@@ -134,6 +135,7 @@ class Comparison {
     return [{ kind, path, message }];
   }
 
+  /** Compares two fields with the same number. */
   private fields(reader: Member, writer: Member, path: string): Finding[] {
     const changed = (kind: Finding["kind"], rule: string): Finding[] => {
       const message = `field ${reader.name} ${this.differs(typeText(reader), typeText(writer))}; ${rule}, so add a field with a new number`;
@@ -162,8 +164,9 @@ class Comparison {
 
   private importedMessages(type: TypeName, { target: writer }: TypeName): Finding[] {
     const reader = type.target;
-    if (!reader || !writer || reader === writer || (reader.file === this.reader && writer.file === this.writer))
-      return [];
+    if (!reader || !writer || reader === writer) return [];
+    // The messages of the two compared files are already paired by name in `nested`.
+    if (reader.file === this.reader && writer.file === this.writer) return [];
     const known = this.imported.get(reader) ?? new Map<Type, Finding[]>();
     if (!known.has(writer)) {
       this.imported.set(reader, known.set(writer, []));

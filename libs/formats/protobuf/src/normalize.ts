@@ -90,6 +90,7 @@ function range({ from, to }: Range): Range {
   return to === from ? { from } : { from, to };
 }
 
+/** Replaces a type's name with its fully qualified one, if its definition (`target`) is known. */
 function inFull(type: TypeName): TypeName {
   return type.target === undefined ? type : { ...type, name: `.${type.target.fullName}` };
 }
@@ -102,6 +103,10 @@ function withOptions<T extends { options: Option[] }>(part: T): T {
   return { ...part, options: options(part.options) };
 }
 
+/**
+ * Normalizes a list of options, and sorts it by name. Assignments to parts of a known custom option or of `features` are
+ * merged, so `(a).b = 1` and `(a).c = 2` become `(a) = {b: 1, c: 2}`. Those of a repeated option stay separate.
+ */
 function options(given: Option[]): Option[] {
   return grouped(given, ({ path }) => keyText(keyInFull(path[0])))
     .flatMap((same): Option[] => {
@@ -138,6 +143,7 @@ function merged(values: Value[], field: Field | undefined): Value {
   return { kind: "message", entries };
 }
 
+/** Normalizes an option's value: numbers get one spelling, a list of one item becomes that item, and entries are sorted by key. */
 function sorted(value: Value): Value {
   switch (value.kind) {
     case "string":

@@ -1,3 +1,6 @@
+// Helpers for the options in the syntax tree of a .proto file. An option assigns a value to a path of keys, as in `(a).b = 1`.
+// A key in parentheses names an extension. A value is a string, a word (a number or an identifier), a list, or a message of
+// entries.
 import {
   cached,
   type Entry,
@@ -33,7 +36,7 @@ export function keyText({ name, isExtension }: Key): string {
   return isExtension ? `[${name}]` : name;
 }
 
-/** `(a).b = 1` as `(a) = {b: 1}`. */
+/** Moves the rest of an option's path into its value, so `(a).b = 1` becomes `(a) = {b: 1}`. */
 export function folded({ path: [key, ...rest], value }: Option): Entry {
   return {
     key,

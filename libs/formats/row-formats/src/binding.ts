@@ -1,3 +1,5 @@
+// The building blocks of bindings, which map the parts of an Avro or Protobuf schema to column types. A datum is a value as
+// the format's codec represents it, and a `Value` is the same value in a row.
 import { type DataType, FormatError, type Row, Types, type Value, ValueError } from "@moldau/rows";
 import { inField } from "./conversion";
 

@@ -23,12 +23,17 @@ const isNested = ({ kind }: DataType) => kind === "ARRAY" || kind === "MAP" || k
 
 const integers = new Set(["INTEGER", "BIGINT", "DATE", "TIME", "TIMESTAMP", "TIME(6)", "TIMESTAMP(6)"]);
 
-/** Struct fields are matched by name; a field without a match is null. The result throws `ValueError` for a value that does not fit. */
+/**
+ * Returns a function that converts values of one type to another. Struct fields are matched by name, and a field without a
+ * match is null. The function throws `ValueError` for a value that does not fit. Even types that cannot be converted fail
+ * only then, because all their values may be null.
+ */
 export function conversion(from: DataType, to: DataType, special?: SpecialConversion): Conversion {
-  const own = special?.(from, to);
-  if (!own && typesEqual(from, to) && !(special && isNested(from))) return (value) => value;
+  const override = special?.(from, to);
+  // Equal types need no conversion, unless a special one may apply to something nested in them.
+  if (!override && typesEqual(from, to) && !(special && isNested(from))) return (value) => value;
   const convert =
-    own ??
+    override ??
     conversionOfValues(from, to, special) ??
     (() => {
       throw new ValueError(`a value of type ${formatType(from)} cannot be converted to ${formatType(to)}`);

@@ -48,10 +48,9 @@ function split(line: string, delimiter: string): string[] {
 
 /** Quotes where Apache Commons CSV 1.4 does, so that keys have the bytes, and thus the partitions, that ksqlDB gives them. */
 function quoted(text: string, delimiter: string, isFirst: boolean): string {
-  const needsQuotes =
-    (isFirst && !/^[\dA-Za-z]/.test(text)) ||
-    (text !== "" && (text[0]! <= "#" || text.at(-1)! <= " ")) ||
-    /["\r\n]/.test(text) ||
-    text.includes(delimiter);
+  const beginsLineOddly = isFirst && !/^[\dA-Za-z]/.test(text);
+  // The characters up to "#" include white space and the comment marker.
+  const hasUnsafeEnd = text !== "" && (text[0]! <= "#" || text.at(-1)! <= " ");
+  const needsQuotes = beginsLineOddly || hasUnsafeEnd || /["\r\n]/.test(text) || text.includes(delimiter);
   return needsQuotes ? `"${text.replaceAll('"', '""')}"` : text;
 }

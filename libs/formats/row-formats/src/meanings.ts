@@ -1,4 +1,6 @@
-// What a schema says about a value beyond its column type. It is kept beside the type, because types are stored in the catalog.
+// A schema can say more about a value than its column type does, for example that a BIGINT holds microseconds. Types are
+// stored in the SQL catalog, so these annotations are not properties. Instead, the `with…` functions return a copy of the
+// type, and WeakMaps hold the annotations of that object. They are lost when the type is copied or serialized.
 import { avroLogicalType, type ConnectSchema, type DataType, type LogicalType, logicalTypeOf } from "@moldau/rows";
 
 /** Avro's names for logical types, and `float` for a DOUBLE that was written with 32 bits. */
@@ -57,6 +59,7 @@ export function textMeaningOf(type: DataType): "citext" | "unordered" | undefine
   return textMeanings.get(type);
 }
 
+/** Annotates a text column with what Debezium's parameters say about its type in the database. */
 function withSourceType(type: DataType, parameters: Readonly<Record<string, unknown>>): DataType {
   const [name, length] = ["type", "length"].map((part) => parameters[`__debezium.source.column.${part}`]);
   if (type.kind !== "STRING" || name === undefined) return type;
@@ -76,7 +79,10 @@ const PLAIN_TYPES: Partial<Record<DataType["kind"], ConnectSchema["type"]>> = {
   STRUCT: "struct",
 };
 
-/** An equal type for which `logicalTypeIn` knows what Connect's name and parameters say, if they say anything. */
+/**
+ * Returns a copy of the type that is annotated with what a Connect schema's name and parameters mean: a logical type, the
+ * labels of an enum, or the database's text type. Returns the type itself if they mean nothing.
+ */
 export function withLogicalType(
   type: DataType,
   { name, parameters }: { readonly name?: unknown; readonly parameters?: unknown },

@@ -20,11 +20,14 @@ import { type MisfitListener, misfitsOf } from "./misfit";
 import type { MessageOptions } from "./protobuf/protobuf-binding";
 import { type RowSchema, rowSchema, schemaOfColumns } from "./row-schema";
 
+/** A format, with listeners for the fractions and the digits of times that reading cuts off. */
 type WatchedFormat = RowFormat & Pick<JsonOptions, "onFraction"> & Pick<MessageOptions, "onCutTime">;
 
 /**
- * `schema` is the one that a record names, or that it is to be written with; by default it is `schemaOfColumns`.
- * `onMisfit` is called while a record is read. @throws FormatError
+ * Returns the codec that reads and writes these columns in a format, such as JSON or AVRO. `schema` is the one that a record
+ * names, or that it is to be written with; by default it is generated from the columns. `onMisfit` is called for each part
+ * of a record that is read without an error but not faithfully, such as a field without a column.
+ * @throws FormatError
  */
 export function rowCodec(
   format: WatchedFormat,

@@ -26,7 +26,11 @@ export interface RowSchema {
 
 type ReadOptions = Omit<MessageOptions, "reader">;
 
-/** `codec` is that of `source`; for Protobuf it selects the message. @throws FormatError */
+/**
+ * Maps a registered Avro, Protobuf or JSON schema to a column type, with functions that read and write its payloads. `codec`
+ * is that of `source`; for Protobuf it selects the message.
+ * @throws FormatError
+ */
 export function rowSchema(source: SchemaSource, codec: Codec, options: MessageOptions = {}): RowSchema {
   const { type, read, write } = bind(source, codec, options);
   return { type, read: asValueErrors(read), write: asValueErrors(write) };
@@ -53,7 +57,10 @@ export function resolvedRowSchema(
   return { ...own, type: resolution.type, read: (payload) => apply(resolution, read(payload)) };
 }
 
-/** A field that has a new name in `resolved` must be read under its former one. */
+/**
+ * Adds the writer's renamed fields to the fields that are read. A column under the new name takes its value from such a
+ * field, which would otherwise be skipped.
+ */
 function withRenamed(target: DataType, resolved: DataType | undefined): DataType {
   if (target.kind === "ARRAY" && resolved?.kind === "ARRAY")
     return Types.array(withRenamed(target.element, resolved.element));
@@ -108,7 +115,7 @@ function bind(source: SchemaSource, codec: Codec, options: MessageOptions): RowS
   if (source.schemaType === "JSON") {
     const type = typeOfJsonSchema(source);
     const read = jsonReader(type);
-    const write = jsonWriter(type, { omitsNulls: true });
+    const withoutNulls = jsonWriter(type, { omitsNulls: true });
     const withNulls = jsonWriter(type);
     return {
       type,
@@ -118,7 +125,7 @@ function bind(source: SchemaSource, codec: Codec, options: MessageOptions): RowS
         try {
           return checked(codec, withNulls(value));
         } catch {
-          return checked(codec, write(value));
+          return checked(codec, withoutNulls(value));
         }
       },
     };

@@ -27,7 +27,7 @@ export function parseScalar(type: DataType, text: string): Value {
     case "BYTES":
       return fromBase64(text);
     case "BOOLEAN":
-      if (/^(?:true|false)$/i.test(text)) return text.length === 4;
+      if (/^(?:true|false)$/i.test(text)) return text.length === "true".length;
       break;
     case "DOUBLE":
       if (double.test(text)) return type.isReal ? Math.fround(Number(text)) : Number(text);
@@ -64,7 +64,7 @@ export function checkedInteger({ kind }: DataType, value: number | bigint): Valu
   throw new ValueError(`${value} does not fit ${kind}`);
 }
 
-/** Dates and times are numbers. */
+/** Prints a scalar as text that `parseScalar` reads. Bytes are Base64, and dates and times are numbers. */
 export function printScalar(type: DataType, value: NonNullable<Value>): string {
   if (type.kind === "BYTES") return bufferOf(value as Uint8Array).toString("base64");
   if (type.kind !== "DOUBLE" || !Number.isFinite(value)) return String(value);

@@ -30,6 +30,7 @@ export function civilDateOf(days: number): CivilDate {
   let year = Math.min(Math.floor(dayOfEra / 365), 399);
   if (daysBeforeYear(year) > dayOfEra) year--;
   const dayOfYear = dayOfEra - daysBeforeYear(year);
+  // From March on, the lengths of the months repeat every five months, which have 153 days. March is month 0 here.
   const marchMonth = Math.floor((5 * dayOfYear + 2) / 153);
   const month = ((marchMonth + 2) % 12) + 1;
   return { year: era * 400 + year + Number(month <= 2), month, day: dayOfYear - daysBeforeMonth(marchMonth) + 1 };

@@ -34,6 +34,7 @@ export class ByteReader {
     return this.at - length;
   }
 
+  /** Works like `take`, and also checks that the bytes are UTF-8. */
   takeText(length: number): number {
     const start = this.take(length);
     let ascii = start;
@@ -59,6 +60,7 @@ export class ByteReader {
     throw new Mismatch("a number has more than 64 bits");
   }
 
+  /** Reads a signed varint in zigzag encoding, whose lowest bit is the sign. Only a value beyond 2^53 is a `bigint`. */
   zigzag(): number | bigint {
     const start = this.at;
     const value = this.varint();
@@ -73,6 +75,7 @@ export class ByteReader {
     return narrowed(low & 1 ? ~magnitude : magnitude);
   }
 
+  /** Reads a zigzag varint that must fit into 32 bits. */
   int(): number {
     // Most ints are lengths or union branches, which take one byte.
     const first = this.at < this.end ? this.bytes[this.at]! : 0x80;
@@ -89,6 +92,7 @@ export class ByteReader {
 /** The length of a shorter text fits into one byte. */
 const SHORT_TEXT = 64;
 
+/** A growing buffer that writes the primitives of Avro's binary encoding. */
 export class ByteWriter {
   private bytes = Buffer.allocUnsafe(256);
   length = 0;
@@ -124,6 +128,7 @@ export class ByteWriter {
       if (code > 0x7f) return false;
       bytes[start + at] = code;
     }
+    // The zigzag encoding of a positive number is twice that number.
     bytes[start - 1] = 2 * length;
     this.length = start + length;
     return true;
@@ -140,6 +145,7 @@ export class ByteWriter {
   zigzag(value: number | bigint): void {
     if (typeof value === "number" && Math.abs(value) < 2 ** 52)
       return this.varint(value < 0 ? -2 * value - 1 : 2 * value);
+    // A larger value is split into its low 28 bits, which fill four bytes, and the rest. Both parts fit into a number.
     const signed = BigInt(value);
     const unsigned = signed < 0n ? ~(signed << 1n) : signed << 1n;
     const high = Number(unsigned >> 28n);

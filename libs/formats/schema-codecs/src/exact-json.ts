@@ -1,4 +1,5 @@
 // JSON that loses nothing. `JSON.parse` rounds numbers and drops duplicate keys; `JSON.stringify` turns NaN into null and a Set into {}.
+// `mayConvert()` is true if the program has asked for those lossy conversions, and they are then applied instead of an error.
 import { types } from "node:util";
 import { buildJson, closingQuote, type JsonBuilder } from "@moldau/schema-language";
 import { Mismatch, shortened } from "./codec-error";
@@ -8,6 +9,11 @@ import { afterToJson, entriesOf, type Fields, put, under, unexpected } from "./o
 
 const QUOTE = 0x22;
 const COLON = 0x3a;
+const POINT = 0x2e;
+const ZERO = 0x30;
+const NINE = 0x39;
+const LOWER_E = 0x65;
+const LOWER_CASE_BIT = 0x20;
 
 const exactValues: JsonBuilder<Fields> = {
   number: numberOf,
@@ -25,6 +31,8 @@ const exactValues: JsonBuilder<Fields> = {
  */
 export function parseJson(text: string): unknown {
   const parsed: unknown = JSON.parse(text);
+  // The native result is exact unless a duplicate key was dropped, which makes the counts differ, or a number may have been
+  // rounded.
   return keysInText(text) === keysInValue(parsed) ? parsed : buildJson(text, exactValues);
 }
 
@@ -37,11 +45,11 @@ function keysInText(text: string): number {
   let digits = 0;
   for (let at = 0; at < text.length; at++) {
     const code = text.charCodeAt(at);
-    if ((code >= 0x30 && code <= 0x39) || code === 0x2e) {
+    if ((code >= ZERO && code <= NINE) || code === POINT) {
       if (++digits > 15) return -1;
       continue;
     }
-    if (digits > 0 && (code | 0x20) === 0x65) return -1;
+    if (digits > 0 && (code | LOWER_CASE_BIT) === LOWER_E) return -1;
     digits = 0;
     if (code === COLON) keys++;
     else if (code === QUOTE) at = closingQuote(text, at);
@@ -69,6 +77,10 @@ export function printJson(value: unknown, indent = 0): string {
   return print(value ?? null, indent > 0 ? "\n" : "", " ".repeat(Math.max(indent, 0)));
 }
 
+/**
+ * `margin` is the line break and indentation of the current level, and `indent` is what each level adds. Both are empty for
+ * compact output.
+ */
 function print(given: unknown, margin: string, indent: string): string {
   const value = afterToJson(given);
   if (typeof value === "string") return JSON.stringify(value);

@@ -1,6 +1,7 @@
-// How a record names its schema. Source: Confluent's SchemaId.java and MessageIndexes.java.
-//   byte 0, the id as int32 | byte 1, the GUID's 16 bytes;  for Protobuf then the path of the message.
-// These bytes precede the payload, or are in a header.
+// How a record names its schema. The name is either byte 0 and the id as an int32, or byte 1 and the 16 bytes of a GUID. For
+// Protobuf, the path of the message follows: a count, and the message's index at each level of nesting. The common path [0] is
+// a single zero byte. These bytes precede the payload, or are in a header. Source: Confluent's SchemaId.java and
+// MessageIndexes.java.
 import { bufferOf, ByteReader, ByteWriter, uuidText } from "./bytes";
 import type { Codec, CompiledSchema, MessageHints } from "./codec";
 import { blaming, CodecError } from "./codec-error";
@@ -43,15 +44,19 @@ export function namesSchema(bytes: Uint8Array, part: RecordPart): boolean {
 
 /** The id in the first five bytes, unless the record names its schema in another way or not at all. It costs less than `readFrame`. */
 export function prefixedSchemaId(bytes: Uint8Array, part: RecordPart): number | undefined {
-  if (bytes[0] !== 0 || bytes.length < idLengths[0]! || (part.headers?.length && headerOf(part))) return undefined;
+  if (bytes[0] !== 0 || bytes.length < idLengths[0]!) return undefined;
+  if (part.headers?.length && headerOf(part)) return undefined;
   return (bytes[1]! << 24) | (bytes[2]! << 16) | (bytes[3]! << 8) | bytes[4]!;
 }
 
-/** @throws CodecError if the record names no schema. As in Confluent's deserializers, a header takes precedence over a prefix. */
+/**
+ * Reads the schema id of a key or value. As in Confluent's deserializers, a header takes precedence over a prefix.
+ * @throws CodecError if the record names no schema
+ */
 export function readFrame(bytes: Uint8Array, part: RecordPart): Frame {
   const header = headerOf(part);
-  const naming = bufferOf(header ?? bytes);
-  const length = idLengthOf(naming);
+  const idBytes = bufferOf(header ?? bytes);
+  const length = idLengthOf(idBytes);
   if (length === undefined) {
     const name = schemaHeaderName(part.isKey);
     const reason = header
@@ -60,12 +65,12 @@ export function readFrame(bytes: Uint8Array, part: RecordPart): Frame {
     throw new CodecError("data", `the ${part.isKey ? "key" : "value"} names no schema: ${reason}`);
   }
   return {
-    schemaId: naming[0] === 0 ? { id: naming.readInt32BE(1) } : { guid: uuidText(naming.subarray(1, length)) },
+    schemaId: idBytes[0] === 0 ? { id: idBytes.readInt32BE(1) } : { guid: uuidText(idBytes.subarray(1, length)) },
     open(schema, hints) {
-      const reader = new ByteReader(naming);
+      const reader = new ByteReader(idBytes);
       reader.take(length);
       const path = schema.hasMessages ? blaming("data", () => readPath(reader)) : [];
-      const payload = header ? bytes : naming.subarray(reader.at);
+      const payload = header ? bytes : idBytes.subarray(reader.at);
       return { codec: schema.codecOfRecord?.(path, payload, hints) ?? schema.codec(), payload };
     },
   };

@@ -1,4 +1,6 @@
 // Numbers that a double cannot hold, and the rules for fitting a number into an integer or floating-point type.
+// A lossy result is an error, unless the program has allowed JavaScript's usual conversions. `mayConvert()` reports that
+// choice, and `converted(result, problem)` returns the result or throws the problem accordingly.
 import { shortestFloat } from "@moldau/rows";
 import { Mismatch, shortened } from "./codec-error";
 import { converted, mayConvert } from "./conversions";
@@ -25,7 +27,7 @@ export class ExactNumber extends Number {
 
 export type Numeric = number | bigint | ExactNumber;
 
-/** `digits` × 10^`exponent`, without leading or trailing zeros. Zero has no digits. */
+/** A number as `sign` × `digits` × 10^`exponent`. The digits have no leading or trailing zeros, so zero has none. */
 interface Decimal {
   readonly sign: number;
   readonly digits: string;
@@ -73,6 +75,7 @@ export function compareNumbers(a: Numeric | string, b: Numeric | string): number
   if (typeof a === "number" && typeof b === "number") return a - b;
   const [x, y] = [decimalOf(a), decimalOf(b)];
   if (x.sign !== y.sign) return x.sign - y.sign;
+  // The position of the leading digit decides first. If it is the same, the digits can be compared as texts.
   const magnitude = x.digits.length + x.exponent - (y.digits.length + y.exponent);
   return x.sign * (magnitude || (x.digits < y.digits ? -1 : Number(x.digits > y.digits)));
 }

@@ -1,4 +1,6 @@
 // How the codecs look at JavaScript values. Type tests also work across realms, such as Jest's sandbox.
+// `mayConvert()` is true if the program has allowed JavaScript's usual lossy conversions. A `Mismatch` is the error for a
+// value that does not fit its schema.
 import { types } from "node:util";
 import { Mismatch, shortened } from "./codec-error";
 import { mayConvert } from "./conversions";

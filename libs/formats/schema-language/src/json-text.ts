@@ -89,7 +89,11 @@ export function printDouble(value: number): string {
   return `${withFraction(digits!)}E${Number(exponent)}`;
 }
 
-/** Source: BigDecimal.toString. */
+/**
+ * Reprints a JSON number with all its digits as Java does, which uses an exponent for very small numbers and for a negative
+ * scale.
+ * Source: BigDecimal.toString.
+ */
 function printDecimal(text: string): string {
   const [, minus, whole, fraction = "", power = "0"] = /^(-?)(\d+)(?:\.(\d+))?(?:e(.+))?$/i.exec(text)!;
   if (Math.abs(Number(power)) > DIGITS_MAX) throw new JsonError(`the exponent of ${text} is beyond ${DIGITS_MAX}`);

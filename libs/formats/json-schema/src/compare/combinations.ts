@@ -1,3 +1,6 @@
+// The compatibility rules for combinations of subschemas. A `Shape` is a subschema with one kind of restriction. Its `parts`
+// are set if the combination is only implied, as by a list of types. A comparison returns the findings where the writer's
+// schema allows data that the reader's rejects, so an empty list means compatible.
 import type { Budget } from "@moldau/schema-language";
 import type { Shape } from "../shape";
 import { type Context, differs, finding, type Found, type Rule } from "./rule";
@@ -8,10 +11,10 @@ export const combined: Rule = (reader, writer, context) => {
   const { sides, budget } = context;
   const read = distinctBranches(reader, budget);
   const written = distinctBranches(writer, budget);
-  const isWider =
-    reader.kind === "anyOf" ||
-    (written.length === 1 && (read.length === 1 || reader.kind === "oneOf")) ||
-    (read.length === 1 && writer.kind === "allOf");
+  // The kind of combination may change only where that cannot narrow the schema. With a single branch, all kinds mean the same.
+  const extendsSingleBranch = written.length === 1 && (read.length === 1 || reader.kind === "oneOf");
+  const keepsOneCondition = read.length === 1 && writer.kind === "allOf";
+  const isWider = reader.kind === "anyOf" || extendsSingleBranch || keepsOneCondition;
   if (reader.kind !== writer.kind && !isWider) {
     return finding(
       "COMBINED_TYPE_CHANGED",
@@ -36,9 +39,9 @@ export const combined: Rule = (reader, writer, context) => {
   }
   const { readers, writers } = withoutPartner(read, written, context);
   if (readers.length === 0 || writers.length === 0) return found;
-  const lone = writers[0]!;
-  const cause = context.compare(readers.find(({ kind }) => kind === lone.kind) ?? readers[0]!, lone)[0]!;
-  const branch = writer.parts ? `the ${lone.kind}` : `${writer.kind}/${writer.branches.indexOf(lone)}`;
+  const unmatched = writers[0]!;
+  const cause = context.compare(readers.find(({ kind }) => kind === unmatched.kind) ?? readers[0]!, unmatched)[0]!;
+  const branch = writer.parts ? `the ${unmatched.kind}` : `${writer.kind}/${writer.branches.indexOf(unmatched)}`;
   const message = `${branch} of ${sides.writer} has no counterpart that reads it; the nearest has ${cause.kind} at ${cause.path || "/"}: ${cause.message}`;
   return [...found, ...finding("COMBINED_TYPE_SUBSCHEMAS_CHANGED", "", message)];
 };
@@ -65,6 +68,7 @@ function distinctBranches(shape: Shape, budget: Budget): Shape[] {
 function withoutPartner(read: Shape[], written: Shape[], context: Context): { readers: Shape[]; writers: Shape[] } {
   const free = new Set(read);
   const partners = new Map<Shape, Shape>();
+  // This gives a writer's branch a free partner, or else takes the partner of another branch that can be placed elsewhere.
   const place = (writer: Shape, tried: Set<Shape>): boolean => {
     const fits = (reader: Shape) => context.compare(reader, writer).length === 0;
     for (const reader of free) {

@@ -1,3 +1,6 @@
+// Checks whether a reader's JSON Schema accepts all documents that a writer's allows. Each subschema is viewed as a `Shape`,
+// which has one kind of restriction, and a `Rule` for that kind returns the findings for a pair of shapes. The findings have
+// the names that Confluent's registry gives them.
 import { BACKWARD, Budget, firstOf, type Incompatibility, type Sides } from "@moldau/schema-language";
 import type { JsonSchema } from "../parse-schema";
 import { Patterns } from "../patterns";
@@ -41,7 +44,10 @@ const negations: Rule = (reader, writer, context) => {
   );
 };
 
-/** Another registry may have fetched what a stored schema refers to. */
+/**
+ * Compares two references that lead to no known schema. They occur in schemas from another registry, which may have fetched
+ * their URLs.
+ */
 const unresolved: Rule = (reader, writer) =>
   reader.json.get("$ref") === writer.json.get("$ref")
     ? []

@@ -1,5 +1,7 @@
-// What an object allows beyond its properties, or a tuple beyond its items: anything (open), nothing (closed), or what a
-// schema describes (partially open).
+// The content model says what an object allows beyond its named properties, or a tuple beyond its items: anything (open),
+// nothing (closed), or what a schema describes (partially open). The functions here return the findings where the writer's
+// schema allows such content and the reader's does not. A `Shape` is a subschema, whose kind is "true" or "false" if it allows
+// everything or nothing.
 import type { Shape } from "../shape";
 import { below, type Context, differs, finding, type Found, type Rule, upperCase } from "./rule";
 
@@ -8,7 +10,10 @@ export function restriction(shape: Shape, keyword: string): Shape | undefined {
   return shape.value(keyword) === true ? undefined : shape.schema(keyword);
 }
 
-/** Returns undefined for an open model. `{}` makes it partially open as an additional schema, but not as an unevaluated one. */
+/**
+ * Returns the schema for the unnamed properties or items, or undefined if the model is open. `additionalProperties: {}`
+ * counts as partially open, whereas `unevaluatedProperties: {}` counts as open.
+ */
 export function restOf(additional: Shape | undefined, unevaluated: Shape | undefined): Shape | undefined {
   return additional ?? (unevaluated?.kind === "true" ? undefined : unevaluated);
 }

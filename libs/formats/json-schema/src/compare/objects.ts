@@ -1,22 +1,28 @@
+// The compatibility rules for objects. A rule returns the findings where the writer's schema allows an object that the
+// reader's rejects, or an empty list. An object is open if it allows any value under the names that it does not list.
 import { isArray, isObject, type Json, listed } from "@moldau/schema-language";
 import type { Shape } from "../shape";
 import { onlyRead, onlyWritten, type Part, rest, restOf, restriction } from "./content-model";
 import { allRules, below, type Context, finding, type Found, type Rule } from "./rule";
 import { bounds } from "./values";
 
+/**
+ * Compares each property that either side names. If only one side names it, it is compared with the other side's schema for
+ * unnamed properties. A property that the reader requires must also be required by the writer, or have a default.
+ */
 const properties: Rule = (reader, writer, context) => {
   const { sides } = context;
   const [read, written] = [reader.members("properties"), writer.members("properties")];
   const needed = new Set(reader.list("required"));
-  const promised = new Set(writer.list("required"));
+  const writerRequires = new Set(writer.list("required"));
   return [...new Set([...written.keys(), ...read.keys()])].flatMap((key): Found => {
-    const [ours, theirs] = [read.get(key), written.get(key)];
-    const shape = ours === undefined ? writer.shapeOf(theirs!) : reader.shapeOf(ours);
+    const [inReader, inWriter] = [read.get(key), written.get(key)];
+    const shape = inReader === undefined ? writer.shapeOf(inWriter!) : reader.shapeOf(inReader);
     const part: Part = { noun: "PROPERTY", name: `property ${key}`, path: `/properties/${key}`, shape };
-    if (ours === undefined)
+    if (inReader === undefined)
       return othersIn(reader, key, context).flatMap((others) => onlyWritten(part, others, context));
 
-    const hasDefault = shape.json.has("default") || (isObject(ours) && ours.has("default"));
+    const hasDefault = shape.json.has("default") || (isObject(inReader) && inReader.has("default"));
     const required = (kind: string, path = part.path) =>
       needed.has(key) && !hasDefault
         ? finding(
@@ -25,9 +31,11 @@ const properties: Rule = (reader, writer, context) => {
             `${part.name} is required in ${sides.reader}, but data of ${sides.writer} can lack it; it has to be optional or have a default`,
           )
         : [];
-    if (theirs !== undefined) {
-      const changes = below(part.path, context.compare(shape, writer.shapeOf(theirs)));
-      return promised.has(key) ? changes : [...required("REQUIRED_ATTRIBUTE_ADDED", `/required/${key}`), ...changes];
+    if (inWriter !== undefined) {
+      const changes = below(part.path, context.compare(shape, writer.shapeOf(inWriter)));
+      return writerRequires.has(key)
+        ? changes
+        : [...required("REQUIRED_ATTRIBUTE_ADDED", `/required/${key}`), ...changes];
     }
     const others = othersIn(writer, key, context);
     if (others.length > 0) {
@@ -48,8 +56,8 @@ const properties: Rule = (reader, writer, context) => {
 };
 
 /**
- * The schema for a property that an object does not name; none if the object is open. Several if a pattern cannot be
- * matched safely, since the change then has to be compatible either way.
+ * Returns the schemas that may apply to a property which the object does not name, or none if the object is open. There are
+ * several if a pattern cannot be matched safely, since the change then has to be compatible either way.
  */
 function othersIn(object: Shape, key: string, { patterns }: Context): Shape[] {
   const byPattern = object.members("patternProperties");
@@ -72,13 +80,13 @@ const dependentNames: Rule = (reader, writer, { sides, budget }) => {
   const written = new Map(dependenciesOf(writer, "dependentRequired"));
   return dependenciesOf(reader, "dependentRequired").flatMap(([key, needed]) => {
     if (!isArray(needed)) return [];
-    const theirs = written.get(key);
-    const promised = new Set(isArray(theirs) ? theirs : []);
-    budget.spend(needed.length + (isArray(theirs) ? theirs.length : 0));
-    const more = needed.filter((name) => !promised.has(name)).map(String);
+    const inWriter = written.get(key);
+    const writerRequires = new Set(isArray(inWriter) ? inWriter : []);
+    budget.spend(needed.length + (isArray(inWriter) ? inWriter.length : 0));
+    const more = needed.filter((name) => !writerRequires.has(name)).map(String);
     if (more.length === 0) return [];
-    const listChange = promised.size + more.length === needed.length ? "EXTENDED" : "CHANGED";
-    const change = isArray(theirs) ? listChange : "ADDED";
+    const listChange = writerRequires.size + more.length === needed.length ? "EXTENDED" : "CHANGED";
+    const change = isArray(inWriter) ? listChange : "ADDED";
     const message = `property ${key} requires ${listed(more)} only in ${sides.reader}, which may require the same or less`;
     return finding(`DEPENDENCY_ARRAY_${change}`, `/dependencies/${key}`, message);
   });

@@ -1,3 +1,5 @@
+// The compatibility rules for strings, numbers and listed values. A rule returns the findings where the writer's schema allows
+// a value that the reader's rejects, or an empty list. `sides` holds the names that messages use for the two schemas.
 import {
   type Budget,
   isArray,
@@ -18,6 +20,7 @@ export function bounds(...keywords: string[]): Rule {
       const [read, written] = [reader.number(keyword), writer.number(keyword)];
       if (read === undefined) return [];
       const isUpper = /max/i.test(keyword);
+      // If the writer has no bound, the comparison with NaN is false, and the reader's bound is reported as added.
       if (isUpper ? Number(read) >= Number(written) : Number(read) <= Number(written)) return [];
       const tightening = isUpper ? "DECREASED" : "INCREASED";
       const change = written === undefined ? "ADDED" : tightening;

@@ -1,3 +1,5 @@
+// Converts Protobuf's binary description of a file, a FileDescriptorProto, to the syntax tree that the text parser also
+// produces. The tree's `at` is a position in the text, so it is always 0 here.
 import { type DescMessage, isFieldSet, type MessageShape, toBinary } from "@bufbuild/protobuf";
 import * as pb from "@bufbuild/protobuf/wkt";
 import { SchemaError, shortened } from "@moldau/schema-language";

@@ -1,3 +1,5 @@
+// In a descriptor, options are the encoded fields of a message such as FieldOptions, and custom options are its extensions.
+// This file decodes them into the options of the syntax tree, with the definitions that `Names` has.
 import { BinaryReader, WireType } from "@bufbuild/protobuf/wire";
 import { Budget, printDouble, SchemaError } from "@moldau/schema-language";
 import { messageOf } from "../maps";
@@ -34,7 +36,10 @@ export class OptionReader {
 
   constructor(private readonly names: Names) {}
 
-  /** Protobuf's own options in the order of descriptor.proto, then Confluent's, then the others by number. */
+  /**
+   * Decodes an options message of this type. The result lists Protobuf's own options in the order of descriptor.proto, then
+   * Confluent's, and then the others by number.
+   */
   read(bytes: Uint8Array, typeName: string): Option[] {
     const message = this.names.type(typeName)!.message!;
     const rank = ({ key }: Entry) =>
@@ -71,6 +76,7 @@ export class OptionReader {
       piecesOf(wireType === WireType.StartGroup ? bytes : new BinaryReader(bytes).bytes()),
     );
     const typeName = field.type.target?.fullName ?? "";
+    // Protobuf merges the occurrences of a message field that is not repeated.
     return (isRepeated(field) ? contents : [contents.flat()]).map((inner) => ({
       kind: "message",
       entries: this.entries(inner, typeName, message, depth + 1),
@@ -89,6 +95,7 @@ function piecesOf(bytes: Uint8Array): Piece[] {
   return pieces;
 }
 
+/** Decodes one occurrence of a scalar or enum field. A packed occurrence has several values. */
 function scalarsIn({ wireType, bytes }: Piece, { name, type }: Field): Value[] {
   const enumeration = type.target?.enum;
   const scalar = enumeration ? "int32" : (type.name as Scalar);

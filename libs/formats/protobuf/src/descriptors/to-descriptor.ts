@@ -1,3 +1,5 @@
+// Converts the syntax tree of a .proto file to a FileDescriptorProto, as protoc does. The tree must be linked, so that each
+// type name has its definition in `target`.
 import { create, type DescMessage, fromBinary, type MessageShape } from "@bufbuild/protobuf";
 import * as pb from "@bufbuild/protobuf/wkt";
 import { SchemaError } from "@moldau/schema-language";

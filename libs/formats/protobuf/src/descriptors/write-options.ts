@@ -87,6 +87,7 @@ function writeScalar(writer: BinaryWriter, scalar: Scalar, text: string): Binary
 
 function fitsInteger(scalar: Scalar, text: string): boolean {
   const integer = integerOf(text);
+  // The type's name ends with its width. An integer fits if cutting it to that width does not change it.
   const cut = /^(uint|fixed)/.test(scalar) ? BigInt.asUintN : BigInt.asIntN;
   return integer !== undefined && cut(Number(scalar.slice(-2)), integer) === integer;
 }

@@ -2,6 +2,7 @@
 import { getTextEncoding } from "@bufbuild/protobuf/wire";
 
 const RAW = 0xdc00;
+/** The escape letters, as in `\a`. `controls` has the characters that they stand for, at the same positions. */
 const letters = "abfnrtv\\'\"";
 const controls = "\x07\b\f\n\r\t\v\\'\"";
 
@@ -18,6 +19,7 @@ export function bytesOf(text: string): Uint8Array {
   );
 }
 
+/** Decodes bytes as UTF-8. If they are not valid UTF-8, each byte above 0x7f becomes a placeholder that `bytesOf` restores. */
 export function textOf(bytes: Uint8Array): string {
   const text = getTextEncoding().decodeUtf8(bytes);
   const again = bytesOf(text);
@@ -28,7 +30,7 @@ export function textOf(bytes: Uint8Array): string {
 const characterOf = (byte: number) => String.fromCharCode(byte < 0x80 ? byte : RAW + byte);
 const octal = (byte: number) => `\\${byte.toString(8).padStart(3, "0")}`;
 
-/** `literal`: what stands between the quotes. */
+/** Resolves the escapes in the text between a literal's quotes. Escaped bytes that together are UTF-8 become characters. */
 export function unescaped(literal: string): string {
   const text = literal.replace(
     /\\([0-7]{1,3}|[xX][\da-fA-F]{1,2}|u[\da-fA-F]{4}|U00(?:0[\da-fA-F]|10)[\da-fA-F]{4}|.)/g,
@@ -50,13 +52,14 @@ export function quoted(text: string): string {
 
 /** The default of a `bytes` field in a descriptor. Source: CEscape of Abseil. */
 export function escapedBytes(text: string): string {
-  const isPlain = (byte: number) => (byte >= 0x20 && byte < 0x7f) || byte === 9 || byte === 10 || byte === 13;
+  const isPrintable = (byte: number) => byte >= 0x20 && byte < 0x7f;
+  const isPlain = (byte: number) => isPrintable(byte) || "\t\n\r".includes(characterOf(byte));
   return Array.from(bytesOf(text), (byte) =>
     isPlain(byte) ? quoted(characterOf(byte)).slice(1, -1) : octal(byte),
   ).join("");
 }
 
-/** Decimal, hexadecimal or octal. */
+/** Parses a decimal, hexadecimal or octal integer. Returns undefined for any other word. */
 export function integerOf(word: string): bigint | undefined {
   const [, sign, digits] = /^(-?)(0x[\da-f]+|\d+)$/i.exec(word) ?? [];
   if (digits === undefined) return undefined;

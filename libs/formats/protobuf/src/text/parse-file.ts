@@ -1,3 +1,5 @@
+// A recursive-descent parser for .proto files. `tokens.take(word)` consumes the next token only if it matches, and
+// `tokens.expect(word)` throws if it does not. In the resulting tree, `at` is a position in the text.
 import { isOption } from "../options";
 import {
   type Container,
@@ -88,6 +90,8 @@ class FileParser {
   /** Parses a message, an enum or an `extend` if one comes next, and returns whether it did. */
   private definition(container: Container): boolean {
     const { tokens } = this;
+    // Edition 2024 allows `export` or `local` before a definition. In `local message = 1`, however, the words are a type and a
+    // name.
     const hasVisibility =
       this.file.edition === "2024" && /^(message|enum)$/.test(tokens.peek()) && tokens.peek(2) !== "=";
     const visibility = hasVisibility ? tokens.take("export", "local") : undefined;
@@ -183,6 +187,7 @@ class FileParser {
     return field;
   }
 
+  /** Returns why the field is not allowed in this place or syntax, or undefined if it is valid. */
   private faultOf({ label, mapKey, options }: Field, inside: string): string | undefined {
     const { syntax, edition } = this.file;
     if (syntax === "proto3" && options.some((option) => isOption(option, "default"))) return "proto3 has no defaults";

@@ -1,3 +1,5 @@
+// Parses the options of a .proto file, such as `(a).b = 1`. A value in braces or angle brackets is a message in Protobuf's
+// text format.
 import { messageValue, plainKey } from "../options";
 import { DEPTH_MAX, type Entry, type Key, type Option, type Value } from "../proto-file";
 import type { Tokens } from "./tokens";
@@ -25,6 +27,10 @@ function option(tokens: Tokens): Option {
   return { path, value: value(tokens) };
 }
 
+/**
+ * Parses a plain name, or the name of an extension. An extension stands in parentheses in an option's path, and in square
+ * brackets inside a message.
+ */
 function key(tokens: Tokens, open: "(" | "[", close: string): Key {
   // Confluent's registry stores dotted names inside braces, although protoc rejects them.
   if (!tokens.take(open))

@@ -1,4 +1,6 @@
-// Binds to the codec's form `avro-json`, in which logical types are their base values and unions name their branch.
+// A binding maps a part of a schema to a column type, and converts between the Avro codec's data and the values of that type.
+// The codec is used in its form `avro-json`: logical types are their base values, bytes are Latin-1 strings, and a union's
+// value is wrapped in the name of its branch.
 import { type AvroSchema, fullName, isNamed, type RecordSchema, type UnionSchema } from "@moldau/avro";
 import {
   type DataType,
@@ -30,7 +32,10 @@ import { checkedInteger } from "../scalars";
 type Fields = Record<string, unknown>;
 type Bind = (schema: AvroSchema, target?: DataType) => Binding;
 
-/** Returns the binding of an Avro schema. The fields that `target` lacks are read as NULL. */
+/**
+ * Returns the binding of an Avro schema. `target` is the type that the caller will convert to, and the fields that it lacks
+ * are read as NULL. A record inside itself becomes a STRING with its JSON text.
+ */
 export function avroBinding(schema: AvroSchema, target?: DataType, expansion = new Expansion()): Binding {
   const inner: Bind = (of, part) => avroBinding(of, part, expansion);
   const expand = (): Binding => {
@@ -134,13 +139,8 @@ function scalarBinding(schema: Exclude<AvroSchema, UnionSchema>): Binding {
         const json = schema.extra.get(key);
         return json instanceof JsonNumber && json.isInteger ? Number(json.text) : undefined;
       });
-      if (
-        logicalType !== "decimal" ||
-        precision < 1 ||
-        precision > DECIMAL_DIGITS_MAX ||
-        scale < 0 ||
-        scale > precision
-      ) {
+      const hasValidDigits = precision >= 1 && precision <= DECIMAL_DIGITS_MAX && scale >= 0 && scale <= precision;
+      if (logicalType !== "decimal" || !hasValidDigits) {
         const isUuid = logicalType === "uuid" && schema.type === "fixed" && schema.size.text === "16";
         return binding(
           isUuid ? withMeaning(Types.BYTES, "uuid") : Types.BYTES,

@@ -19,8 +19,9 @@ const SHARED_LENGTH_MAX = 16;
 const SMALL_DECIMAL_BYTES = 6;
 
 /**
- * `type` is that of the schema's binding. The fields that `target` lacks are NULL, and their content is not checked. Undefined unless the
- * schema is a record of supported types.
+ * Compiles a fast reader of rows, or returns undefined unless the schema is a record of supported types. `type` is the
+ * column type of the whole schema. `target` has the fields that the caller needs; the others are skipped unchecked, and are
+ * NULL.
  */
 export function directReader(
   schema: AvroSchema,
@@ -55,7 +56,7 @@ const skipVarint: Skip = (reader) => reader.varint();
 const FIXED_LENGTHS = { null: 0, boolean: 1, float: 4, double: 8 };
 
 class Readers {
-  private skipped = 0;
+  private skipperCount = 0;
 
   readerOf(schema: AvroSchema, type: DataType, target: DataType | undefined): Read | undefined {
     switch (schema.type) {
@@ -95,6 +96,7 @@ class Readers {
 
   private record(schema: RecordSchema, type: DataType, target: DataType | undefined): Read | undefined {
     if (type.kind !== "STRUCT") return undefined;
+    // A field's target is null if the caller does not need the field.
     const targets = schema.fields.map(({ name }) => targetOfField(target, name));
     const steps = schema.fields.map((field, index) => {
       const wanted = targets[index];
@@ -114,7 +116,7 @@ class Readers {
   }
 
   private skipperOf(schema: AvroSchema, depth: number): Skip | undefined {
-    if (++this.skipped > SKIPPED_SCHEMAS_MAX || depth > SKIPPED_DEPTH_MAX) return undefined;
+    if (++this.skipperCount > SKIPPED_SCHEMAS_MAX || depth > SKIPPED_DEPTH_MAX) return undefined;
     switch (schema.type) {
       case "union": {
         const branches = this.skippersOf(schema.branches, depth);
@@ -204,10 +206,15 @@ function textReader(): Read {
     for (let at = 0; at < length; at++) hash = (31 * hash + bytes[start + at]!) | 0;
     const slot = hash & (SHARED_TEXTS - 1);
     const known = shared[slot]!;
-    let same = 0;
+    let matchingBytes = 0;
     // Only ASCII has one character for each byte.
-    while (same < length && same < known.length && bytes[start + same] === known.charCodeAt(same)) same++;
-    if (same === length && known.length === length) return known;
+    while (
+      matchingBytes < length &&
+      matchingBytes < known.length &&
+      bytes[start + matchingBytes] === known.charCodeAt(matchingBytes)
+    )
+      matchingBytes++;
+    if (matchingBytes === length && known.length === length) return known;
     const text = bytes.toString("utf8", start, reader.at);
     if (text.length === length) shared[slot] = text;
     return text;

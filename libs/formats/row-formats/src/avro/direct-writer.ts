@@ -8,7 +8,10 @@ type Write = (writer: ByteWriter, value: Value) => void;
 
 const MISFIT = new Error("the value needs the general codec");
 
-/** `type` is that of the schema's binding. Undefined unless the schema is a record of supported types. */
+/**
+ * Compiles a fast writer of rows, or returns undefined unless the schema is a record of supported types. `type` is the
+ * column type of the whole schema.
+ */
 export function directWriter(schema: AvroSchema, type: DataType): ((value: Value) => Uint8Array) | undefined {
   const write = type.kind === "STRUCT" ? writerOf(schema, type) : undefined;
   if (!write) return undefined;
@@ -40,6 +43,7 @@ function optional(branches: readonly AvroSchema[], type: DataType): Write | unde
   };
 }
 
+/** Returns the writer for the values of a schema that are not null. */
 function presentWriter(schema: AvroSchema, type: DataType): Write | undefined {
   switch (schema.type) {
     case "record": {

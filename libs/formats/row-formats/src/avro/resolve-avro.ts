@@ -1,17 +1,22 @@
-// Defaults and aliases (Avro's specification, "Schema Resolution" and "Aliases"). Unlike an Avro reader, this only adds fields and
-// rejects nothing: the conversion to columns promotes types, and a field that no query uses must not cost a record.
+// Extends the rows of an Avro writer's schema with the fields that only a reader's schema has: those with a default, and those
+// that an alias renames. Unlike an Avro reader, this rejects nothing. The later conversion to columns promotes types, and a
+// field that no query uses must not make a record fail. Source: Avro's specification, "Schema Resolution" and "Aliases".
 import type { AvroSchema, Field as AvroField, RecordSchema } from "@moldau/avro";
 import { type DataType, type Row, Types, type Value } from "@moldau/rows";
 import { avroDefaultOf } from "@moldau/schema-codecs";
 import type { RenamedField } from "../misfit";
 import { avroBinding } from "./avro-binding";
 
+/** The extended type, and the function that extends a value to it. */
 export interface Resolution {
   readonly type: DataType;
   resolve(value: NonNullable<Value>): Value;
 }
 
-/** Adds the fields that only the reader has. `type` is that of the writer's binding. Undefined if there are none. */
+/**
+ * Returns the resolution for values of `type`, the column type of the writer's schema. Returns undefined if no field is
+ * added at any depth.
+ */
 export function resolutionOf(
   type: DataType,
   schemas: { writer: AvroSchema; reader: AvroSchema },
@@ -24,6 +29,7 @@ export function resolutionOf(
     return reader && resolveBranch(inner, writer, reader);
   };
   if (writers.length === 1) return inside(type, writers[0]!);
+  // A union of several types is a struct with one field for each branch.
   if (type.kind !== "STRUCT") return undefined;
   return resolveStruct(
     type.fields,

@@ -1,5 +1,5 @@
-// A fast path for the timestamps that captures nearly always have. It reads them as microseconds, without the bigints and patterns
-// that the whole range needs.
+// A fast path for the timestamps that change capture from a database nearly always produces. It reads them as microseconds
+// since the epoch, without the bigints and regular expressions that the whole range needs.
 import { DAY_MS, daysOf, type LogicalType, type Value } from "@moldau/rows";
 
 const ZERO = 0x30;
@@ -16,6 +16,7 @@ export function commonMicrosOf(logical: LogicalType): ((value: Value) => number 
   if ((logical.kind !== "timestamp" && logical.kind !== "instant") || logical.digits !== 6) return undefined;
   return (value) => {
     if (typeof value === "string") return microsOfText(value);
+    // Adding 0 turns -0 into 0.
     return Number.isSafeInteger(value) ? (value as number) + 0 : undefined;
   };
 }
@@ -37,9 +38,11 @@ function microsOfText(text: string): number | undefined {
   if (text.charCodeAt(4) !== DASH || text.charCodeAt(7) !== DASH) return undefined;
   if (text.charCodeAt(13) !== COLON || text.charCodeAt(16) !== COLON) return undefined;
   const places = Math.max(end - SECONDS_END - 1, 0);
-  if (end > SECONDS_END && (text.charCodeAt(SECONDS_END) !== POINT || places === 0 || places > 6)) return undefined;
+  const hasValidFraction = text.charCodeAt(SECONDS_END) === POINT && places >= 1 && places <= 6;
+  if (end > SECONDS_END && !hasValidFraction) return undefined;
 
   const date = { year: numberAt(text, 0, 4), month: numberAt(text, 5, 2), day: numberAt(text, 8, 2) };
+  // February 29 is left to the general parser, which knows the leap years.
   const isLeapDay = date.month === 2 && date.day === 29;
   if (!(date.day >= 1 && date.day <= MONTH_DAYS[date.month - 1]!) || isLeapDay) return undefined;
   const hours = numberAt(text, 11, 2);

@@ -1,4 +1,6 @@
-// Connect's rows as values of SQL types.
+// Converts the rows that Kafka Connect has written to SQL columns. A `ConnectRow` has the plain types of its encoding, such as
+// a BIGINT for a timestamp. `logicalTypeIn` returns what such a field means according to Connect, Debezium or Avro, and that
+// decides its SQL type and its conversion. A row without a schema is parsed JSON, and is read as the declared columns say.
 import {
   checkedInt64,
   containsType,
@@ -73,6 +75,7 @@ export function sqlTypeOf(type: DataType): DataType {
     case "decimal": {
       const { scale, precision = DEFAULT_PRECISION } = logical;
       if (scale === undefined) return VARIABLE_DECIMAL;
+      // A database's scale can be negative or exceed the precision. SQL's DECIMAL allows neither, so the precision is widened.
       const digits = Math.min(Math.max(precision - Math.min(scale, 0), scale), DECIMAL_DIGITS_MAX);
       return Types.decimal(digits, Math.min(Math.max(scale, 0), digits));
     }
@@ -96,7 +99,8 @@ export function sqlTypeOf(type: DataType): DataType {
 }
 
 /**
- * Matches fields with columns by name. `timeDigits` is the unit of the times for which no schema names one. The result throws `ValueError`.
+ * Returns a function that converts a row to these columns, matching fields by name. `timeDigits` is the unit of numeric
+ * times for which no schema names one: 3, 6 or 9 digits after the second. The function throws `ValueError`.
  */
 export function columnReader(
   columns: readonly Field[],
@@ -116,6 +120,10 @@ export function columnReader(
   };
 }
 
+/**
+ * Returns the conversion for the cases in which Connect's data differs from ordinary rows, or undefined for the standard
+ * conversion.
+ */
 function specialConversion(from: DataType, to: DataType, timeDigits: TimeDigits | undefined): Conversion | undefined {
   const logical = logicalTypeIn(from);
   if (logical) return logicalConversion(logical, to);
@@ -136,7 +144,7 @@ function logicalConversion(logical: LogicalType, to: DataType): Conversion | und
   }
   if (to.kind !== "DATE" && !isTime(to)) return undefined;
   if (logical.kind === "date" && to.kind === "DATE")
-    return (value) => finite(logical.read(value), TIME_MS_MAX / DAY_MS);
+    return (value) => withoutInfinity(logical.read(value), TIME_MS_MAX / DAY_MS);
   const { kind } = withoutMicros(to);
   const fits =
     kind === "TIME" ? logical.kind === "time" : kind === "TIMESTAMP" && /^(?:timestamp|instant)$/.test(logical.kind);
@@ -155,12 +163,12 @@ function intervalMicros(text: string): Value {
   return checkedInt64(seconds * 1_000_000n + Decimal.of(Number(parts[5])).withScale(6, "half-up").unscaled);
 }
 
-function finite(value: number, max: number): number {
+function withoutInfinity(value: number, max: number): number {
   return Number.isFinite(value) ? value : Math.sign(value) * max;
 }
 
 function timeOf(nanos: bigint | number, to: DataType): Value {
-  const bounded = typeof nanos === "number" ? BigInt(finite(nanos, TIME_MS_MAX)) * NANOS_PER_UNIT[3] : nanos;
+  const bounded = typeof nanos === "number" ? BigInt(withoutInfinity(nanos, TIME_MS_MAX)) * NANOS_PER_UNIT[3] : nanos;
   return checkedInteger(to, checkedInt64(splitNanos(bounded, NANOS_PER_UNIT[hasMicros(to) ? 6 : 3]).units));
 }
 
@@ -169,6 +177,7 @@ function schemalessReader(to: DataType, timeDigits: TimeDigits | undefined): (js
   return (json) => (json === null || json === undefined ? null : read(json));
 }
 
+/** Returns the reader for JSON that has no schema and is not null. */
 function presentReader(to: DataType, timeDigits: TimeDigits | undefined): (json: unknown) => Value {
   if (to.kind === "STRUCT") {
     const fields = to.fields.map(({ name, type }) => ({ name, read: schemalessReader(type, timeDigits) }));

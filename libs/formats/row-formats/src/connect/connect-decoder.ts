@@ -1,4 +1,6 @@
 // The rows in the records that Kafka Connect writes, whichever converter it has used. SQL and `moldau query` share this decoder.
+// A record either names a registered schema by its id, or is JSON. Such JSON may be an envelope, `{"schema":…,"payload":…}`,
+// which carries its own schema.
 import { BoundedMap } from "@moldau/base";
 import {
   type DataType,
@@ -46,6 +48,7 @@ export interface ConnectDecoderOptions {
   schemaOf(id: SchemaId): Promise<SchemaSource | undefined>;
 }
 
+/** A registered schema, with a reader for each of its codecs. A Protobuf schema has one codec for each message. */
 interface Version {
   readonly source: SchemaSource;
   readonly compiled: CompiledSchema;
@@ -56,7 +59,9 @@ interface Version {
 
 /** Producers choose the schemas, so their number is not bounded otherwise. */
 const SCHEMAS_MAX = 32;
+/** The magic byte and the schema id before a payload. */
 const PREFIX_BYTES = 5;
+const CLOSING_BRACE = 0x7d;
 const START = '{"schema":{';
 const PAYLOAD = '},"payload":';
 const NO_EVENT = "it is not a change event with the fields op and after; for plain rows, use the format 'connect'";
@@ -65,7 +70,7 @@ const NO_EVENT = "it is not a change event with the fields op and after; for pla
 export class ConnectDecoder {
   private readonly versions = new BoundedMap<number | string, Version>(SCHEMAS_MAX);
   private readonly envelopes = new BoundedMap<string, (payload: unknown) => ConnectRow>(SCHEMAS_MAX);
-  private last: { readonly prefix: Buffer; read(payload: unknown): ConnectRow } | undefined;
+  private lastEnvelope: { readonly prefix: Buffer; read(payload: unknown): ConnectRow } | undefined;
   /** The fields of a record that are read. A type other than a struct stands for all fields within it. */
   private readonly target: readonly Field[] | undefined;
 
@@ -124,10 +129,10 @@ export class ConnectDecoder {
   }
 
   private decodeJson(bytes: Buffer): ConnectRow {
-    const { last } = this;
+    const { lastEnvelope } = this;
     // The schema is most of a record and rarely changes, so it is not parsed again if its bytes equal the last ones.
-    if (last?.prefix.equals(bytes.subarray(0, last.prefix.length)) && bytes.at(-1) === 0x7d)
-      return last.read(this.parse(bytes.subarray(last.prefix.length, -1)));
+    if (lastEnvelope?.prefix.equals(bytes.subarray(0, lastEnvelope.prefix.length)) && bytes.at(-1) === CLOSING_BRACE)
+      return lastEnvelope.read(this.parse(bytes.subarray(lastEnvelope.prefix.length, -1)));
     const json = this.parse(bytes);
     if (!isEnvelope(json)) return this.withoutSchema(json);
     if (json.schema === null) return this.withoutSchema(json.payload);
@@ -136,8 +141,8 @@ export class ConnectDecoder {
       const type = typeOfConnectSchema(parseEnvelopeSchema(json.schema));
       this.envelopes.set(text, this.rowsOf(type, this.jsonReaderOf(type)).read);
     }
-    this.last = { prefix: Buffer.from(START + text.slice(1, -1) + PAYLOAD), read: this.envelopes.get(text)! };
-    return this.last.read(json.payload);
+    this.lastEnvelope = { prefix: Buffer.from(START + text.slice(1, -1) + PAYLOAD), read: this.envelopes.get(text)! };
+    return this.lastEnvelope.read(json.payload);
   }
 
   private withoutSchema(json: unknown): ConnectRow {
@@ -146,6 +151,7 @@ export class ConnectDecoder {
     return { type: undefined, row: row === null ? null : membersOf(row) };
   }
 
+  /** Wraps a reader of whole records so that it returns rows. For change events, the row is the field `after`. */
   private rowsOf<Input>(
     whole: DataType,
     read: (input: Input) => Value,
@@ -171,6 +177,7 @@ export class ConnectDecoder {
 
 const isAvro = ({ schemaType = "AVRO" }: SchemaSource) => schemaType === "AVRO";
 
+/** Returns the row after a Debezium operation: d(elete), t(runcate), r(ead in a snapshot), c(reate) or u(pdate). */
 function rowAfter<T>(operation: unknown, after: T): T | null {
   if (operation === "d") return null;
   if (operation === "t")

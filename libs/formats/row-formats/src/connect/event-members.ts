@@ -1,5 +1,5 @@
-// Finds `op` and `after` in the JSON of a change event without parsing the rest, which is most of it. Of the other members, only the
-// quotes and brackets are checked.
+// Finds the members `op` (the operation) and `after` (the new row) in the JSON of a Debezium change event, without parsing the
+// rest, which is most of it. Of the other members, only the quotes and brackets are checked.
 import { parseBytes } from "./connect-json";
 
 const QUOTE = 0x22;

@@ -20,6 +20,7 @@ import { checkedInteger, parseScalar } from "../scalars";
 type Reader = (json: unknown) => Value;
 
 export interface JsonOptions extends Pick<RowFormat, "rejectsFractions"> {
+  /** Called for a part that is read without an error, but not faithfully: a field without a column, or a non-string in a STRING. */
   readonly onMisfit?: MisfitListener | undefined;
   /** Called when an integer column cuts a fraction. */
   readonly onFraction?: (path: readonly string[]) => void;
@@ -35,9 +36,13 @@ export function hiddenField({ path = [] }: JsonOptions, name: string): Misfit {
   return { kind: "hidden", path: [...path, name] };
 }
 
+/** A reader throws this to request the exact parser, whose numbers are `JsonNumber`s and whose objects are `Map`s. */
 const NEEDS_DIGITS = new Error("the value must be parsed exactly");
 
-/** Fields are matched by name, first exactly and then in upper case. The result throws `ValueError`. */
+/**
+ * Returns a function that reads a JSON text as a value of the type, or throws `ValueError`. Fields are matched by name,
+ * first exactly and then in upper case.
+ */
 export function jsonReader(type: DataType, options: JsonOptions = {}): (text: string) => Value {
   const read = readerOf(type, options);
   const isAlwaysExact = containsType(type, ({ kind }) => kind === "DECIMAL");
@@ -103,6 +108,7 @@ function readerOf(type: DataType, options: JsonOptions): Reader {
     case "STRUCT":
       return structReader(type, type.fields, options);
     default:
+      // The remaining types are represented by integers. Adding 0 turns -0 into 0.
       return (json) => {
         if (json === null) return null;
         if (Number.isSafeInteger(json)) return checkedInteger(type, (json as number) + 0);
@@ -124,6 +130,7 @@ function structReader(type: DataType, fields: readonly Field[], options: JsonOpt
   const indexes = new Map(fields.map(({ name }, index) => [name, index]));
   // Records of a topic nearly always have the same keys in the same order, so the last record's matches are kept by position.
   let keys: readonly string[] = [];
+  // For each field, this is the position of its key in `keys`, or -1 if the record lacks it.
   let sources = fields.map(() => -1);
   let hidden: readonly Misfit[] = [];
   const match = (found: readonly string[]) => {

@@ -6,6 +6,13 @@ import { bufferOf } from "../bytes";
 import type { Misfit } from "../misfit";
 import { hiddenField, type JsonOptions, jsonReader, optionsOfField } from "./read-json";
 
+const TAB = 0x09;
+const LINE_FEED = 0x0a;
+const CARRIAGE_RETURN = 0x0d;
+const SPACE = 0x20;
+const PLUS = 0x2b;
+const LOWER_E = 0x65;
+const LOWER_CASE_BIT = 0x20;
 const QUOTE = 0x22;
 const COMMA = 0x2c;
 const MINUS = 0x2d;
@@ -46,14 +53,14 @@ class Scanner {
   peek(): number {
     const { bytes, at } = this;
     // This case is small enough to be inlined everywhere.
-    return at < bytes.length && bytes[at]! > 0x20 ? bytes[at]! : this.skipSpace();
+    return at < bytes.length && bytes[at]! > SPACE ? bytes[at]! : this.skipSpace();
   }
 
   private skipSpace(): number {
     const { bytes } = this;
     for (; this.at < bytes.length; this.at++) {
       const byte = bytes[this.at]!;
-      if (byte > 0x20 || (byte !== 0x20 && byte !== 0x0a && byte !== 0x0d && byte !== 0x09)) return byte;
+      if (byte > SPACE || !isSpace(byte)) return byte;
     }
     return -1;
   }
@@ -123,11 +130,13 @@ class Scanner {
       this.at++;
       this.digits();
     }
-    if ((bytes[this.at]! | 0x20) === 0x65) {
-      if (bytes[++this.at] === MINUS || bytes[this.at] === 0x2b) this.at++;
+    if ((bytes[this.at]! | LOWER_CASE_BIT) === LOWER_E) {
+      if (bytes[++this.at] === MINUS || bytes[this.at] === PLUS) this.at++;
       this.digits();
     }
-    return this.at === start + length && length <= DIGITS_MAX && (value !== 0 || sign > 0) ? sign * value : NaN;
+    const isShortInteger = this.at === start + length && length <= DIGITS_MAX;
+    const isNegativeZero = value === 0 && sign < 0;
+    return isShortInteger && !isNegativeZero ? sign * value : NaN;
   }
 
   skipValue(depth = 0): void {
@@ -163,6 +172,10 @@ class Scanner {
   }
 }
 
+function isSpace(byte: number): boolean {
+  return byte === SPACE || byte === LINE_FEED || byte === CARRIAGE_RETURN || byte === TAB;
+}
+
 function startsNumber(byte: number): boolean {
   return byte === MINUS || (byte >= ZERO && byte <= NINE);
 }
@@ -191,6 +204,10 @@ export function jsonScanner(
   };
 }
 
+/**
+ * Returns the scan for one value. Short integers, strings, structs and null are read directly. Any other value is skipped,
+ * and its text is passed to the general reader.
+ */
 function scanOf(type: DataType, options: JsonOptions): Scan {
   const { kind } = type;
   const struct = kind === "STRUCT" ? structScan(type.fields, options) : undefined;

@@ -20,7 +20,10 @@ const timeFormats = {
   TIMESTAMP: formatTimestamp,
 };
 
-/** Numbers keep all their digits, and bytes are Base64. Dates and times are numbers, or ISO 8601 text with `isoTimes`. */
+/**
+ * Returns a function that prints values of the type as JSON. Numbers keep all their digits, and bytes are Base64. Dates and
+ * times in milliseconds are numbers, or ISO 8601 text with `isoTimes`. Times in microseconds are always text.
+ */
 export function jsonWriter(type: DataType, options: { omitsNulls?: boolean; isoTimes?: boolean } = {}): JsonWriter {
   switch (type.kind) {
     case "DATE":
@@ -55,8 +58,8 @@ export function jsonWriter(type: DataType, options: { omitsNulls?: boolean; isoT
         value === null ? "null" : `{${Array.from(value as ReadonlyMap<Value, Value>, member).join(",")}}`;
     }
     case "STRUCT": {
-      const first = type.fields.map(({ name }) => `{${JSON.stringify(name)}:`);
-      const later = first.map((label) => `,${label.slice(1)}`);
+      const firstLabels = type.fields.map(({ name }) => `{${JSON.stringify(name)}:`);
+      const laterLabels = firstLabels.map((label) => `,${label.slice(1)}`);
       const writers = type.fields.map((field) => jsonWriter(field.type, options));
       return (value) => {
         if (value === null) return "null";
@@ -64,7 +67,7 @@ export function jsonWriter(type: DataType, options: { omitsNulls?: boolean; isoT
         for (let index = 0; index < writers.length; index++) {
           const field = (value as Row)[index]!;
           if (field !== null || !options.omitsNulls)
-            text += (text === "" ? first : later)[index]! + writers[index]!(field);
+            text += (text === "" ? firstLabels : laterLabels)[index]! + writers[index]!(field);
         }
         return text === "" ? "{}" : `${text}}`;
       };

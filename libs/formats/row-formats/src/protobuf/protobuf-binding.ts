@@ -1,4 +1,5 @@
-// Binds to the messages of @bufbuild/protobuf through its reflection API.
+// Maps Protobuf messages to column types. A binding has the column type of a message or field, and converts its values to and
+// from those of rows. Messages are accessed through the reflection API of @bufbuild/protobuf.
 import {
   type DescEnum,
   type DescField,
@@ -16,7 +17,10 @@ import { withLogicalType } from "../meanings";
 import { scalarBinding, wellKnownBinding } from "./scalar-bindings";
 
 export interface MessageOptions {
-  /** Whether the messages in which the converter's `exact.schemas` wraps nullable lists and elements stand for their content. */
+  /**
+   * With `exact.schemas`, Connect's Protobuf converter wraps nullable lists and elements in `ConnectBox` messages with one
+   * field. This option reads such a box as its content.
+   */
   readonly opensBoxes?: boolean;
   /** Keeps the nanoseconds and the unsigned 64-bit integers of Protobuf, in other types than those of ksqlDB. */
   readonly isExact?: boolean;
@@ -70,11 +74,16 @@ function namedFields({ fields }: DescMessage, reader: DescMessage | undefined) {
   });
 }
 
-/** Presence is implicit (2) for a proto3 scalar, whose zero value cannot be told from an absent one. */
+/** The presence of a proto3 scalar, whose zero value cannot be told from an absent one. */
+const IMPLICIT_PRESENCE = 2;
+
+/** Whether the field can be unset, and therefore NULL. */
 function hasPresence({ fieldKind, presence }: DescField): boolean {
-  return fieldKind === "message" || (fieldKind !== "list" && fieldKind !== "map" && presence !== 2);
+  if (fieldKind === "list" || fieldKind === "map") return false;
+  return fieldKind === "message" || presence !== IMPLICIT_PRESENCE;
 }
 
+/** Lists the fields that only the reader's version has, and that are read as their zero values. */
 function addedFields({ fields }: DescMessage, { reader, addsDefaults }: MessageOptions) {
   if (!reader || !addsDefaults) return [];
   const numbers = new Set(fields.map(({ number }) => number));
@@ -124,6 +133,7 @@ function structBinding(message: DescMessage, options: MessageOptions, expansion:
   );
 }
 
+/** Returns the declared type of a field's values, and the columns that are needed inside them. */
 function declarationOf({ fieldKind }: DescField, name: string, columns: readonly Field[]): FieldOptions {
   let target = targetOfField(Types.struct(columns), name);
   if (fieldKind === "list") target = target?.kind === "ARRAY" ? target.element : undefined;
@@ -179,7 +189,7 @@ function fieldBinding(field: DescField, options: FieldOptions, expansion: Expans
   );
 }
 
-/** What the converter's `exact.schemas` has kept. */
+/** Returns the name and parameters of the field's Connect schema, which the converter's `exact.schemas` stores in field options. */
 function connectTypeOf(field: DescField): { name?: string; parameters?: unknown } {
   const options = fieldParametersOf(field);
   const name = options.get("connect.name") ?? field.message?.name;

@@ -1,6 +1,7 @@
 // The Protobuf schema of some columns, with the names and types of Confluent's Protobuf converter for Kafka Connect.
 import { type DataType, type Field, FormatError, type RowFormat } from "@moldau/rows";
 
+/** The scalar type and the wrapper message for each column type. */
 const scalars = {
   BOOLEAN: ["bool", "BoolValue"],
   INTEGER: ["int32", "Int32Value"],
@@ -12,6 +13,7 @@ const scalars = {
   "TIMESTAMP(6)": ["int64", "Int64Value"],
 } as const;
 
+/** The message for each column type, and the file that must be imported for it. */
 const messages = {
   DECIMAL: ["confluent.type.Decimal", "confluent/type/decimal.proto"],
   DATE: ["google.type.Date", "google/type/date.proto"],
@@ -24,7 +26,11 @@ export interface NumberedField extends Field {
   readonly number?: number;
 }
 
-/** @throws FormatError */
+/**
+ * Generates the text of a proto3 file with one message for the columns, such as `message ConnectDefault1 { int64 ID = 1;
+ * repeated string TAGS = 2; }`. Structs and the entries of maps become nested messages with numbered names.
+ * @throws FormatError
+ */
 export function protobufSchemaOf(columns: readonly Field[], { fullName, nullable }: RowFormat): string {
   const imports = new Set<string>();
   let unnamed = 0;

@@ -1,4 +1,5 @@
 // Protobuf's scalars, and the messages that stand for one: wrappers, dates, times and decimals.
+// A binding has the column type for such a value, and the functions that read and write it.
 import { type DescMessage, ScalarType } from "@bufbuild/protobuf";
 import { reflect, type ReflectMessage } from "@bufbuild/protobuf/reflect";
 import {
@@ -59,8 +60,10 @@ export function scalarBinding(scalar: ScalarType, isExact: boolean): Binding {
 }
 
 /**
- * Times are truncated to milliseconds, unless they are declared with microseconds or as a STRUCT. With `isExact`, they are DECIMAL
- * numbers of nanoseconds. `parameters` returns the options of the field, which give a decimal its type.
+ * Returns the binding of a message that stands for a scalar, or undefined if the message is to be read as a struct.
+ * Times are truncated to milliseconds, or to microseconds if the `declared` column has them, and `onCut` reports lost
+ * digits. With `isExact`, they are DECIMAL numbers of nanoseconds. `parameters` returns the field's options, which give a
+ * decimal its type.
  */
 export function wellKnownBinding(
   message: DescMessage,
@@ -69,13 +72,13 @@ export function wellKnownBinding(
 ): Binding | undefined {
   const { typeName, fields } = message;
   const get = (datum: ReflectMessage) => fields.map((field) => datum.get(field) as unknown);
-  const make = (...values: unknown[]) => {
+  const messageWith = (...values: unknown[]) => {
     const result = reflect(message);
     values.forEach((value, index) => result.set(fields[index]!, value));
     return result;
   };
   const nanosAt = fields.findIndex(({ name }) => name === "nanos");
-  const time = (type: DataType, form: { join(...parts: number[]): number; split(value: number): unknown[] }) => {
+  const timeBinding = (type: DataType, form: { join(...parts: number[]): number; split(value: number): unknown[] }) => {
     if (declared?.kind === "STRUCT") return undefined;
     const hasMicros = nanosAt >= 0 && declared?.kind === withMicros(type).kind;
     const read = (datum: ReflectMessage) => {
@@ -87,7 +90,7 @@ export function wellKnownBinding(
     };
     return hasMicros
       ? binding(withMicros(type), read, rejectWrite)
-      : binding(type, read, (value) => make(...form.split(value as number)));
+      : binding(type, read, (value) => messageWith(...form.split(value as number)));
   };
   /** `units` are the nanoseconds of each field. */
   const nanoseconds = (meaning: Meaning, units: readonly bigint[]) =>
@@ -102,18 +105,20 @@ export function wellKnownBinding(
     return binding(
       inner.type,
       (datum: ReflectMessage) => inner.read(get(datum)[0]),
-      (value) => make(inner.write(value)),
+      (value) => messageWith(inner.write(value)),
     );
   }
   switch (typeName) {
     case "google.protobuf.Timestamp":
-      return isExact ? nanoseconds("timestamp-nanos", [SECOND_NS, 1n]) : time(Types.TIMESTAMP, protobufTimestamp);
+      return isExact
+        ? nanoseconds("timestamp-nanos", [SECOND_NS, 1n])
+        : timeBinding(Types.TIMESTAMP, protobufTimestamp);
     case "google.type.Date":
-      return time(Types.DATE, protobufDate);
+      return timeBinding(Types.DATE, protobufDate);
     case "google.type.TimeOfDay":
       return isExact
         ? nanoseconds("time-nanos", [3600n * SECOND_NS, 60n * SECOND_NS, SECOND_NS, 1n])
-        : time(Types.TIME, protobufTimeOfDay);
+        : timeBinding(Types.TIME, protobufTimeOfDay);
     case "confluent.type.Decimal": {
       const options = parameters();
       const type = Types.decimal(
@@ -126,7 +131,7 @@ export function wellKnownBinding(
           const [digits, , scale] = get(datum);
           return new Decimal(fromTwosComplement(digits as Uint8Array), scale as number).fit(type);
         },
-        (value) => make(Buffer.from(toTwosComplement(value.unscaled)), value.precision, value.scale),
+        (value) => messageWith(Buffer.from(toTwosComplement(value.unscaled)), value.precision, value.scale),
       );
     }
     default:

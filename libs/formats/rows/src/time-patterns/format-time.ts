@@ -1,3 +1,5 @@
+// Formats times with the patterns of Java's DateTimeFormatter, such as `yyyy-MM-dd HH:mm`. A field is a run of one letter, and
+// its `count` selects the width or the style.
 import { type CivilDate, civilDateOf, DAY_MS, daysOf } from "../times";
 import { ValueError } from "../value-error";
 import {
@@ -55,6 +57,10 @@ const dayOfYear = ({ year, days }: Moment) => days - daysOf({ year, month: 1, da
 const saturday = ({ days }: Moment) => days + 7 - weekdayOf(days);
 const weekYear = (moment: Moment) => civilDateOf(saturday(moment)).year;
 
+/**
+ * The number for each pattern letter. A key with several letters applies to each of them. Named values, such as months,
+ * count from 1.
+ */
 const FIELDS: ReadonlyMap<string, (moment: Moment) => number> = new Map(
   Object.entries<(moment: Moment) => number>({
     G: ({ year }) => (year > 0 ? 2 : 1),
@@ -107,12 +113,14 @@ function printerOf(field: FieldElement): Printer {
   };
 }
 
+/** Formats a zone offset: `GMT+2` for O, `GMT+02:00` for OOOO and ZZZZ, `+02` for X, `+0200` for XX and Z, and `+02:00` for XXX. */
 function offsetText(offsetMs: number, { letter, count }: FieldElement): string {
   if (letter === "O" || (letter === "Z" && count === 4)) {
     const text = offsetMs === 0 ? "" : formatOffset(offsetMs, ":");
     return `GMT${count === 4 ? text : text.replace(/(?<=[+-])0|:00$/g, "")}`;
   }
-  if (offsetMs === 0 && (letter === "X" || (letter === "Z" && count === 5))) return "Z";
+  const printsUtcAsZ = letter === "X" || (letter === "Z" && count === 5);
+  if (offsetMs === 0 && printsUtcAsZ) return "Z";
   if (letter === "Z") return formatOffset(offsetMs, count === 5 ? ":" : "");
   const text = formatOffset(offsetMs, count === 3 || count === 5 ? ":" : "");
   return count === 1 ? text.replace(/00$/, "") : text;

@@ -1,3 +1,6 @@
+// Parses times with the patterns of Java's DateTimeFormatter, such as `yyyy-MM-dd HH:mm`. Each element of a pattern becomes a
+// `Reader`, which stores a number under its pattern letter. Named values count from 1, so AM is 1 and PM is 2, and BC is 1.
+// `resolve` then combines these fields into a date and a time.
 import { civilDateOf, DAY_MS, daysOf } from "../times";
 import { excerpt, ValueError } from "../value-error";
 import { type Element, type FieldElement, namesOf, parsePattern, weekdayOf, ZONE_LETTERS } from "./pattern";
@@ -76,7 +79,9 @@ function oneOf(names: readonly string[], letter?: string): Reader {
 
 function numberReader({ letter, count }: FieldElement, following: readonly Element[]): Reader {
   const isYear = "uyY".includes(letter);
-  const isFixed = letter === "S" || (count === 2 && !"DAnN".includes(letter)) || (letter === "D" && count === 3);
+  const hasTwoDigits = count === 2 && !"DAnN".includes(letter);
+  const isPaddedDayOfYear = letter === "D" && count === 3;
+  const isFixed = letter === "S" || hasTwoDigits || isPaddedDayOfYear;
   // A field of variable width leaves the digits that the numeric fields directly after it need, as in yyyyMMdd.
   let reserved = 0;
   for (const next of following) {
@@ -119,6 +124,10 @@ function resolve({ fields, zone }: Reading): ParsedTime | undefined {
   return { days: days + Math.floor(ms / DAY_MS), ms: ms % DAY_MS, zone };
 }
 
+/**
+ * Returns the days since the epoch, from the day of the year (D), the week (w), or the month and day. Returns undefined for
+ * an invalid date.
+ */
 function resolveDate(fields: ReadonlyMap<string, number>): number | undefined {
   const written = fields.get("y") ?? fields.get("u") ?? fields.get("Y") ?? 1970;
   const year = fields.get("G") === 1 ? 1 - written : written;
@@ -138,6 +147,10 @@ function resolveDate(fields: ReadonlyMap<string, number>): number | undefined {
   return weekday !== undefined && fields.has("d") && weekday !== weekdayOf(days) ? undefined : days;
 }
 
+/**
+ * Returns the milliseconds since midnight, or undefined for an invalid time. A and N are the milliseconds and nanoseconds of
+ * the day.
+ */
 function resolveTime(fields: ReadonlyMap<string, number>): number | undefined {
   const clockHour = fields.get("h") ?? fields.get("K") ?? 0;
   const fromClock = (clockHour % 12) + (fields.get("a") === 2 ? 12 : 0);

@@ -15,9 +15,11 @@ export const ZONE_LETTERS = "VzOXxZ";
 
 const PATTERN_LENGTH_MAX = 256;
 
+/** Splits a pattern into runs of one letter, literal text (letters need single quotes), and optional sections in square brackets. */
 export function parsePattern(pattern: string): Element[] {
   const invalid = (reason: string) => new ValueError(`the pattern ${excerpt(pattern)} ${reason}`);
   if (pattern.length > PATTERN_LENGTH_MAX) throw invalid(`has more than ${PATTERN_LENGTH_MAX} characters`);
+  // This stack has the elements of the whole pattern, and then those of each unclosed optional section.
   const open: Element[][] = [[]];
   for (const [token, letter, quoted] of pattern.matchAll(/([a-zA-Z])\1*|'((?:[^']|'')*)'|[^]/g)) {
     const elements = open.at(-1)!;
@@ -53,7 +55,7 @@ export function namesOf({ letter, count }: FieldElement): readonly string[] | un
   return count === 3 ? ["Q1", "Q2", "Q3", "Q4"] : styled(["1st", "2nd", "3rd", "4th"].map((n) => `${n} quarter`));
 }
 
-/** 1 for Sunday, to 7. */
+/** Returns the weekday of a day since the epoch, from 1 for Sunday to 7. The epoch was a Thursday. */
 export function weekdayOf(days: number): number {
   return ((((days + 4) % 7) + 7) % 7) + 1;
 }

@@ -42,7 +42,10 @@ const INSTANT_MAX = 8.64e15;
 /** The regions, by upper-case ID. Only valid IDs are kept, so the database bounds the size. */
 const regions = new Map<string, Zone>();
 
-/** @throws ValueError */
+/**
+ * Returns the zone for an offset such as `+02:00`, a region such as `Europe/Paris`, or an abbreviation such as `CET`.
+ * @throws ValueError
+ */
 export function zoneOf(id: string): Zone {
   const upper = id.toUpperCase();
   if (["Z", "UT", "UTC", "GMT"].includes(upper)) return fixedZone(0, upper);
@@ -109,7 +112,10 @@ function region(id: string): Zone {
   };
 }
 
-/** As in Java, a local time that occurs twice is the earlier instant, and one in a gap moves forward by the gap. */
+/**
+ * Converts a local time in a zone to milliseconds since the epoch. As in Java, a local time that occurs twice is the earlier
+ * instant, and one in a gap moves forward by the gap.
+ */
 export function instantOf(localMs: number, zone: Zone): number {
   const before = zone.offsetMs(localMs - DAY_MS);
   if (zone.offsetMs(localMs - before) === before) return localMs - before;

@@ -1,4 +1,6 @@
 // Source: Avro 1.12's specification, "Logical Types". As it demands, an unknown or invalid one is treated as its base type.
+// A logical type converts between its base value, such as the days of a `date`, and the value that a program sees. That value
+// depends on the form: `value` uses JavaScript's own types, such as `Date`, and `json` only those of JSON.
 import { types } from "node:util";
 import type { AvroSchema } from "@moldau/avro";
 import { fromTwosComplement, toTwosComplement } from "@moldau/rows";
@@ -27,6 +29,7 @@ const DECIMAL_DIGITS_MAX = 1000;
 const fractionDigits = { millis: 3, micros: 6, nanos: 9 };
 const known = new WeakMap<AvroSchema, LogicalType | undefined>();
 
+/** Returns the schema's logical type, or undefined if it has no valid one. The result is cached. */
 export function logicalTypeOf(schema: AvroSchema): LogicalType | undefined {
   if (schema.type === "union" || schema.extra.size === 0) return undefined;
   if (!known.has(schema)) known.set(schema, find(schema));
@@ -58,6 +61,7 @@ function find(schema: Exclude<AvroSchema, { type: "union" }>): LogicalType | und
   return timestamp(name, fractionDigits[unit as keyof typeof fractionDigits], local ? "" : "Z");
 }
 
+/** A decimal is a string for programs. Its base value is the unscaled integer, in big-endian two's complement. */
 function decimal({ precision, scale, size }: { precision: number; scale: number; size?: number }): LogicalType {
   return {
     name: `decimal with scale ${scale}`,
@@ -136,7 +140,10 @@ function timestamp(name: string, digits: number, zone: "Z" | ""): LogicalType {
   };
 }
 
-/** `units` since 1970, each 10^-digits seconds, in UTC without a zone. */
+/**
+ * Formats a count of 10^-`digits` seconds since 1970 as ISO 8601, in UTC without a zone. Returns undefined beyond the range
+ * of `Date`.
+ */
 function printTime(units: bigint, digits: number): string | undefined {
   const perSecond = 10n ** BigInt(digits);
   const fraction = ((units % perSecond) + perSecond) % perSecond;
@@ -147,6 +154,7 @@ function printTime(units: bigint, digits: number): string | undefined {
 
 const isoTime = /^((?:[+-]\d\d)?\d{4}-\d\d-(\d\d)T\d\d:\d\d:\d\d)(?:\.(\d{1,9}))?(Z|[+-]\d\d:\d\d)$/;
 
+/** Parses an ISO 8601 time with a zone into a count of 10^-`digits` seconds since 1970. `example` is shown in the error. */
 function parseTime(text: string, digits: number, example: string): number | bigint {
   const [, seconds, day, fraction = "", zone] = isoTime.exec(text) ?? [];
   const ms = Date.parse(`${seconds}${zone}`);

@@ -1,3 +1,7 @@
+// Decodes Avro's binary encoding. The writer's schema describes the bytes, and the reader's schema the value that is built
+// from them. The form selects the representation: JavaScript's own types (`value`), plain JSON (`json`), or the JSON encoding
+// of Avro's specification (`avro-json`). A `Budget` of steps limits the work in proportion to the payload's size, and invalid
+// data throws a `Mismatch`.
 import type { ArraySchema, AvroSchema, EnumSchema, MapSchema, RecordSchema, UnionSchema } from "@moldau/avro";
 import { shortestFloat } from "@moldau/rows";
 import { ByteReader } from "../bytes";
@@ -69,9 +73,7 @@ export class AvroReader extends ByteReader {
     if (reader.type === "union") {
       const branch = reader === writer ? written : branchFor(reader, written);
       const value = this.read(written, branch, depth);
-      const isNamed =
-        branch.type !== "null" &&
-        (this.form === "avro-json" || isAmbiguous(reader) || needsName(reader, branch, value, this.form));
+      const isNamed = branch.type !== "null" && this.namesBranch(reader, branch, value);
       if (isNamed) this.budget.spendOnName(typeName(branch));
       return isNamed ? { [typeName(branch)]: value } : value;
     }
@@ -82,6 +84,12 @@ export class AvroReader extends ByteReader {
     return this.toOutputForm(reader, reader === written ? base : converted(base, { writer: written, reader }), written);
   }
 
+  /** Whether a union's value is wrapped in the name of its branch, as in `{ "shop.Refund": … }`. */
+  private namesBranch(union: UnionSchema, branch: AvroSchema, value: unknown): boolean {
+    return this.form === "avro-json" || isAmbiguous(union) || needsName(union, branch, value, this.form);
+  }
+
+  /** Converts a base value to this reader's form, and applies the schema's logical type. */
   private toOutputForm(schema: AvroSchema, base: unknown, written: AvroSchema): unknown {
     const { form } = this;
     const logical = form === "avro-json" ? undefined : logicalTypeOf(schema);
@@ -96,6 +104,7 @@ export class AvroReader extends ByteReader {
     return schema.type === "float" && written.type === "float" ? shortestFloat(value) : value;
   }
 
+  /** Reads a value without applying its logical type. */
   private readBase(writer: Exclude<AvroSchema, UnionSchema>, reader: AvroSchema, depth: number): unknown {
     const { bytes } = this;
     switch (writer.type) {

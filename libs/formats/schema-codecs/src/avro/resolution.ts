@@ -14,6 +14,7 @@ const promotions: Partial<Record<AvroSchema["type"], readonly string[]>> = {
   bytes: ["string"],
 };
 
+/** Whether the two types match at their top level, directly or by a promotion. Their fields and items are not compared. */
 export function canRead(reader: AvroSchema, writer: AvroSchema): boolean {
   if (reader.type !== writer.type) return promotions[writer.type]?.includes(reader.type) ?? false;
   if (!isNamed(reader) || !isNamed(writer)) return true;
@@ -21,6 +22,7 @@ export function canRead(reader: AvroSchema, writer: AvroSchema): boolean {
   return reader.name === writer.name || reader.aliases.some((alias) => fullName(alias) === fullName(writer));
 }
 
+/** Selects the branch of the reader's union for a written type: the one of the same name, or else the first that can read it. */
 export function branchFor({ branches }: UnionSchema, writer: AvroSchema): AvroSchema {
   const name = typeName(writer);
   const branch = branches.find((each) => typeName(each) === name) ?? branches.find((each) => canRead(each, writer));
@@ -55,6 +57,7 @@ interface RecordPlan {
 
 const plans = new WeakMap<RecordSchema, WeakMap<RecordSchema, RecordPlan>>();
 
+/** Matches the writer's fields with the reader's, by name or alias. The plan is cached for each pair of schemas. */
 export function recordPlan(reader: RecordSchema, writer: RecordSchema): RecordPlan {
   if (!plans.has(reader)) plans.set(reader, new WeakMap());
   const known = plans.get(reader)!.get(writer);

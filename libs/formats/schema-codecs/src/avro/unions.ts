@@ -1,3 +1,5 @@
+// Decides when the value of an Avro union is wrapped in the name of its branch, as in `{ "shop.Refund": … }`. Values stay
+// unwrapped wherever a writer can tell the branch from the value alone.
 import { type AvroSchema, fullName, isNamed, type UnionSchema } from "@moldau/avro";
 import type { Form } from "../codec";
 import { nonFiniteIn } from "../numbers";
@@ -25,8 +27,10 @@ export function isAmbiguous(union: UnionSchema): boolean {
 }
 
 /**
- * Whether a value must name its branch although its union is not ambiguous: "NaN" beside a string, a time without a text beside a
- * number, or an object that looks like one of these with its name.
+ * Whether this value must name its branch although its union is not ambiguous. That applies in three cases:
+ * - A non-finite number, which JSON writes as a string such as "NaN", if the union also has a string.
+ * - A time that is too large for a text and so stays a number, if the union also has a number.
+ * - An object that looks like the wrapped form of one of these.
  */
 export function needsName(union: UnionSchema, branch: AvroSchema, value: unknown, form: Form): boolean {
   const { branches } = union;

@@ -1,3 +1,7 @@
+// Encodes a value in Avro's binary encoding, and throws a `Mismatch` for anything that the schema cannot hold. The value is
+// given in one of three forms: JavaScript's own types (`value`), plain JSON (`json`), or the JSON encoding of Avro's
+// specification (`avro-json`). In the first two, which this file calls plain, logical types have readable values, and the
+// branch of a union is usually inferred.
 import { types } from "node:util";
 import { type AvroSchema, type Field, isNamed, type RecordSchema, type UnionSchema } from "@moldau/avro";
 import { printJson } from "@moldau/schema-language";
@@ -25,6 +29,7 @@ export function writeAvro(schema: AvroSchema, value: unknown, form: Form): Uint8
   return out.written();
 }
 
+/** Encodes the default value of a field. */
 export function writeDefault(field: Field): Uint8Array {
   const out = new ByteWriter();
   new AvroWriter(out, "default").writeAbsent(field, 0);
@@ -100,6 +105,7 @@ class AvroWriter {
     throw unexpected(typeName(schema), value);
   }
 
+  /** Writes the default of a field that the value lacks. */
   writeAbsent(field: Field, depth: number): void {
     if (field.default === undefined) throw new Mismatch("the field is missing and has no default");
     if (!defaults.has(field)) defaults.set(field, parseJson(printJson(field.default)));
@@ -158,11 +164,13 @@ class AvroWriter {
       this.out.zigzag(branches.indexOf(branch));
       this.write(branch, content, depth);
     };
+    // Branches that hold the value exactly are preferred to those that need a lossy conversion, such as rounding to a float.
     const find = () => branches.filter((branch) => this.mayHold(branch, value));
     const exact = withConversions(false, find);
     const fitting = exact.length === 0 && mayConvert() ? find() : exact;
     const named = this.notation === "default" ? undefined : namedBranch(union, value);
     if (named) {
+      // An object such as `{ "string": … }` may name a branch, or be the value of a map or a record with that key.
       const [content] = Object.values(value as Fields);
       const isExpected =
         this.notation === "avro-json" || isAmbiguous(union) || needsName(union, named, content, this.notation as Form);
@@ -197,6 +205,7 @@ class AvroWriter {
     return candidates.find(isUnchanged) ?? candidates.find(({ type }) => type === "double") ?? candidates[0]!;
   }
 
+  /** Whether a branch fits the value's top level. Scalars are tested by writing them, and then discarding the bytes. */
   private mayHold(schema: AvroSchema, value: unknown): boolean {
     if (value === null || schema.type === "null") return value === null && schema.type === "null";
     if (schema.type === "string" || schema.type === "boolean") return typeof value === schema.type;
@@ -220,6 +229,7 @@ class AvroWriter {
 
 const mapKey: AvroSchema = { type: "string", extra: new Map() };
 
+/** Returns the branch that an object with a single key names, by its full name or by a unique short name. */
 function namedBranch({ branches }: UnionSchema, value: unknown): AvroSchema | undefined {
   const keys = isFields(value) ? Object.keys(value) : [];
   if (keys.length !== 1) return undefined;
@@ -231,6 +241,7 @@ function namedBranch({ branches }: UnionSchema, value: unknown): AvroSchema | un
 
 const fieldNames = new WeakMap<RecordSchema, Set<string>>();
 
+/** Returns a key of the value that is not a field of the record. */
 function strayKey(schema: RecordSchema, value: Fields): string | undefined {
   if (!fieldNames.has(schema)) fieldNames.set(schema, new Set(schema.fields.map(({ name }) => name)));
   const names = fieldNames.get(schema)!;

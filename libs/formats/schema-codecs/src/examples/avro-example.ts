@@ -1,3 +1,5 @@
+// Example values for Avro schemas, in plain JSON. `Expansion` keeps them finite: it returns undefined for a record inside
+// itself, or after too many records. Undefined therefore means "no example" in this file.
 import type { AvroSchema, Field, UnionSchema } from "@moldau/avro";
 import { JsonNumber } from "@moldau/schema-language";
 import { logicalTypeOf } from "../avro/logical-types";

@@ -1,3 +1,6 @@
+// Example values for JSON Schemas. `Expansion` keeps them finite: it returns undefined for a reference inside itself, or after
+// too many references. Undefined means "no example" in this file, objects are built as `Map`s, and the main document has the
+// name "".
 import type { SchemaSource } from "../codec";
 import { parseJson } from "../exact-json";
 import { type Expansion, listOf } from "./expansion";
@@ -49,8 +52,9 @@ export function jsonExample({ schema: text, references = [] }: SchemaSource, exp
     const named = schema.examples?.[0] ?? schema.default ?? schema.enum?.[0];
     if (named !== undefined) return named;
     const branches = (schema.oneOf ?? schema.anyOf ?? []).map((each) => valueOf(each, root));
+    // All parts apply to the same value, so their objects are merged. Of the alternatives, the first that is not null is used.
     const parts = [
-      shapeOf(schema, root),
+      exampleOfType(schema, root),
       schema.$ref === undefined ? undefined : referred(schema.$ref, root),
       ...(schema.allOf ?? []).map((each) => valueOf(each, root)),
       branches.find((each) => each !== undefined && each !== null) ?? branches.find((each) => each === null),
@@ -70,7 +74,7 @@ export function jsonExample({ schema: text, references = [] }: SchemaSource, exp
     return expansion.of(target, () => valueOf(target, root!));
   };
 
-  const shapeOf = (schema: Keywords, root: Schema): unknown => {
+  const exampleOfType = (schema: Keywords, root: Schema): unknown => {
     const { properties, items, prefixItems, exclusiveMinimum } = schema;
     let implied: string[] = [];
     if (properties) implied = ["object"];

@@ -1,3 +1,5 @@
+// Example values for Protobuf messages, in their JSON form. `Expansion` keeps them finite: it returns undefined for a message
+// inside itself, or after too many messages.
 import { type DescField, type DescMessage, ScalarType } from "@bufbuild/protobuf";
 import { isWrapperDesc } from "@bufbuild/protobuf/wkt";
 import { type Expansion, listOf } from "./expansion";

@@ -1,4 +1,9 @@
-// A backtracking matcher that pays for every step from the record's budget. Its stack is an array, so long strings do not overflow the call stack.
+// Matches the patterns that RE2 cannot, such as those with lookahead or backreferences. JavaScript's own engine cannot be
+// interrupted, so this matcher pays for every step from the record's budget, which throws when it is used up.
+//
+// A pattern is compiled into closures (`Step`), each of which tests something and returns the step that follows it.
+// Alternatives and the earlier values of registers go on a stack, which a failed step unwinds. That stack is an array, so long
+// strings do not overflow the call stack.
 import { Mismatch } from "../codec-error";
 import type { Budget } from "../limits";
 import { type ParsedPattern, parsePattern, type Term } from "./pattern-syntax";
@@ -9,8 +14,10 @@ const STACK_MAX = 16 * 1024 * 1024;
 /** Runs one instruction, and returns the next. Undefined means failure. */
 type Step = (match: Match) => Step | undefined;
 
+/** The final step, which stands for a successful match. */
 const accept: Step = () => accept;
 
+/** Compiles a pattern into a function that returns whether it matches anywhere in a text. */
 export function backtrackingPattern(source: string): (text: string, budget: Budget) => boolean {
   const compiler = new Compiler(parsePattern(source));
   return (text, budget) => {

@@ -1,8 +1,15 @@
-// Keywords for arrays and objects.
+// The JSON Schema keywords for arrays and objects. A rule is a generator that runs once for each subschema, and yields a check
+// for each group of keywords that it has. A check returns a `Failure`, or undefined if the value is valid, and so does
+// `run.apply`, which validates a value against a nested subschema. Checks add the indexes and names that they have covered to
+// `evaluated`, which exists only if `unevaluatedItems` or `unevaluatedProperties` needs it. They pay for their work from
+// `run.budget`.
 import { isArray, type Json, type JsonObject } from "@moldau/schema-language";
 import type { Fields } from "../objects";
 import { type Check, failure, inside, type Rule, type Subschema } from "./rule";
 import { countOf, keyOf, typeOf } from "./values";
+
+/** The budget steps that it costs to look up this many property names. */
+const stepsForLookups = (count: number) => Math.floor(count / 4);
 
 function* sizeChecks<T>(
   schema: Subschema,
@@ -21,6 +28,8 @@ function* sizeChecks<T>(
 export const arrayRule: Rule<unknown[]> = function* (schema, run) {
   yield* sizeChecks<unknown[]>(schema, "Items", (array) => array.length);
   const items = schema.get("items");
+  // `first` has the schemas of a tuple's positions, and `rest` applies to all further items. Draft 2020-12 renamed both
+  // keywords.
   const [first = [], rest] = isArray(items)
     ? [items, schema.get("additionalItems")]
     : [schema.get<Json[]>("prefixItems"), items];
@@ -28,8 +37,8 @@ export const arrayRule: Rule<unknown[]> = function* (schema, run) {
     yield (array, evaluated) => {
       const length = rest === undefined ? Math.min(first.length, array.length) : array.length;
       for (let i = 0; i < length; i++) {
-        const found = run.apply(first[i] ?? rest!, array[i]);
-        if (found) return inside(i, found);
+        const failed = run.apply(first[i] ?? rest!, array[i]);
+        if (failed) return inside(i, failed);
         evaluated?.add(i);
       }
       return undefined;
@@ -41,7 +50,7 @@ export const arrayRule: Rule<unknown[]> = function* (schema, run) {
     yield (array, evaluated) => {
       let count = 0;
       for (const [i, item] of array.entries()) {
-        if (run.apply(contains, item)) continue;
+        if (run.apply(contains, item) !== undefined) continue;
         count++;
         if (schema.draft === 2020) evaluated?.add(i);
       }
@@ -66,7 +75,7 @@ export const objectRule: Rule<Fields> = function* (schema, run) {
   const requiring =
     (names: readonly Json[], reason = ""): Check<Fields> =>
     (object) => {
-      run.budget.spend(names.length >> 2);
+      run.budget.spend(stepsForLookups(names.length));
       const missing = names.find((name) => !Object.hasOwn(object, name as string));
       return missing === undefined ? undefined : failure(`must have required property '${missing as string}'${reason}`);
     };
@@ -82,18 +91,18 @@ export const objectRule: Rule<Fields> = function* (schema, run) {
       for (const name of namesOf(object)) {
         const own = properties?.get(name);
         let isDeclared = own !== undefined;
-        let found = own === undefined ? undefined : run.apply(own, object[name]);
+        let failed = own === undefined ? undefined : run.apply(own, object[name]);
         for (const [pattern, each] of patterns) {
-          if (found || !run.matches(pattern, name)) continue;
+          if (failed || !run.matches(pattern, name)) continue;
           isDeclared = true;
-          found = run.apply(each, object[name]);
+          failed = run.apply(each, object[name]);
         }
         if (!isDeclared) {
           if (additional === undefined) continue;
           if (additional === false) return failure(`must NOT have additional properties: ${JSON.stringify(name)}`);
-          found = run.apply(additional, object[name]);
+          failed = run.apply(additional, object[name]);
         }
-        if (found) return inside(name, found);
+        if (failed) return inside(name, failed);
         evaluated?.add(name);
       }
       return undefined;
@@ -103,7 +112,7 @@ export const objectRule: Rule<Fields> = function* (schema, run) {
   const propertyNames = schema.get("propertyNames");
   if (propertyNames !== undefined) {
     yield (object) => {
-      const wrong = namesOf(object).find((name) => run.apply(propertyNames, name));
+      const wrong = namesOf(object).find((name) => run.apply(propertyNames, name) !== undefined);
       return wrong === undefined ? undefined : failure(`property name must be valid: ${JSON.stringify(wrong)}`);
     };
   }
@@ -116,10 +125,10 @@ export const objectRule: Rule<Fields> = function* (schema, run) {
     ]);
     if (dependencies.length === 0) continue;
     yield (object, evaluated) => {
-      run.budget.spend(dependencies.length >> 2);
+      run.budget.spend(stepsForLookups(dependencies.length));
       for (const [name, check] of dependencies) {
-        const found = Object.hasOwn(object, name) ? check(object, evaluated) : undefined;
-        if (found) return found;
+        const failed = Object.hasOwn(object, name) ? check(object, evaluated) : undefined;
+        if (failed) return failed;
       }
       return undefined;
     };
@@ -140,8 +149,8 @@ export const unevaluatedRule: Rule = function* (schema, run) {
         run.budget.spend(1);
         if (evaluated!.has(key)) continue;
         if (rest === false) return failure(`must NOT have unevaluated ${noun}: ${JSON.stringify(key)}`);
-        const found = run.apply(rest, member);
-        if (found) return inside(key, found);
+        const failed = run.apply(rest, member);
+        if (failed) return inside(key, failed);
         evaluated!.add(key);
       }
       return undefined;

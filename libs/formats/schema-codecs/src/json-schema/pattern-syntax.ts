@@ -1,4 +1,6 @@
 // Parses ECMAScript's patterns, and the additions of Java that the registry accepts: possessive repeats, atomic groups, inline flags, \A, \z and \Q…\E.
+// The result is a tree of `Term`s for the backtracking matcher. Single characters and classes are rewritten to JavaScript's
+// syntax and left to `RegExp`.
 import { POSIX_CLASSES } from "@moldau/base";
 
 export type Term =
@@ -24,8 +26,10 @@ export interface ParsedPattern {
   readonly hasBackreferences: boolean;
 }
 
+/** One escape: `\p{L}` or `\u{…}`, a surrogate pair, `\uXXXX`, `\xXX`, a control letter, an octal code, or any other character. */
 const escape =
   /\\(?:[pPux]\{[^}]*\}|u[dD][89abAB][\da-fA-F]{2}\\u[dD][c-fC-F][\da-fA-F]{2}|u[\da-fA-F]{4}|x[\da-fA-F]{2}|c[A-Za-z]|0[0-7]{0,2}|[^])/uy;
+/** Java's anchors for the start of the text, its end, and its end before a final newline. */
 const javaAnchors: Record<string, string> = { A: "(?<![^])", z: "(?![^])", Z: "(?=\\n?(?![^]))" };
 /** ECMAScript has properties of these names, and its meaning applies. */
 const ownProperties = ["ASCII", "Lower", "Upper"];
@@ -68,6 +72,10 @@ class Parser {
     return this.at;
   }
 
+  /**
+   * Applies the quantifier that follows `body`, if there is one: `*`, `+`, `?` or `{from,to}`. Its mode is `?` (lazy) or `+`
+   * (possessive).
+   */
   private repeated(body: Term): Term {
     this.skipComments();
     const [, sign, from, comma, to, mode] = this.take(/(?:([*+?])|\{(\d+)(,?)(\d*)\})([?+]?)/y) ?? [];
@@ -80,6 +88,7 @@ class Parser {
     return mode === "+" ? { kind: "atomic", body: repeat } : repeat;
   }
 
+  /** Parses a group, an anchor, a backreference, a quotation, a character or a character class. */
   private atom(): Term {
     if (this.source[this.at] === "(") return this.group();
     const [assertion, anchor] = this.take(/[$^]|\\[bB]|\\([AzZ])/y) ?? [];
@@ -118,6 +127,10 @@ class Parser {
     return /^\\(?:[bdDfnrsStvwW]|[cux].+)$/.test(text) ? text : literal(text.slice(1));
   }
 
+  /**
+   * Parses a group in one of these forms: lookaround `(?=…)`, atomic `(?>…)`, named `(?<name>…)`, with flags `(?on-off:…)`,
+   * or plain. Flags without a body, `(?on-off)`, apply to the rest of the enclosing group.
+   */
   private group(): Term {
     const [, look, atomic, name, on, off = "", end] = this.take(
       /\((?:\?(?:(<?[=!])|(>)|P?<([^>]+)>|([a-zA-Z]*)(?:-([a-zA-Z]*))?([:)])))?/y,
@@ -129,7 +142,8 @@ class Parser {
     this.flags = [..."ims"].filter((flag) => (outer + (on ?? "")).includes(flag) && !off.includes(flag)).join("");
     this.allowsComments = (outerAllowsComments || (on ?? "").includes("x")) && !off.includes("x");
     if (end === ")") return { kind: "sequence", terms: [] };
-    const index = (look ?? atomic ?? end) ? undefined : this.groupCount++;
+    const isNonCapturing = (look ?? atomic ?? end) !== undefined;
+    const index = isNonCapturing ? undefined : this.groupCount++;
     if (index !== undefined) for (const key of [`${index + 1}`, name ?? ""]) this.groups.set(key, index);
     const body = this.choice();
     if (!this.take(/\)/y)) throw new SyntaxError("it has an unmatched (");

@@ -1,4 +1,7 @@
 // Validates values against drafts 4 to 2020-12. References are resolved by the registry's own code, so both agree on what a schema means.
+// Each subschema is compiled into a list of checks. A check returns a `Failure`, or undefined if the value is valid. The
+// `evaluated` set collects the property names and item indexes that valid subschemas have covered, for `unevaluatedProperties`
+// and `unevaluatedItems`. A `Budget` of steps limits the work for one value in proportion to its size.
 import {
   type Documents,
   draftAt,
@@ -46,10 +49,11 @@ export class Validator implements Run {
   problemOf(value: unknown, sizeBytes: number): string | undefined {
     this.budget = new Budget(sizeBytes, STEPS_PER_BYTE);
     this.scope = [];
-    const found = this.apply(this.root, value);
-    return found && `${found.path && `${found.path}: `}${found.message}`;
+    const failed = this.apply(this.root, value);
+    return failed && `${failed.path && `${failed.path}: `}${failed.message}`;
   }
 
+  /** Validates a value against a subschema, and returns the first failure. Only a valid subschema adds to `evaluated`. */
   apply(schema: Json, value: unknown, evaluated?: Evaluated): Failure | undefined {
     if (!isObject(schema)) {
       this.budget.spend(1);
@@ -57,17 +61,17 @@ export class Validator implements Run {
     }
     const { place, checks, collects } = this.compiled.get(schema) ?? blaming("schema", () => this.compile(schema));
     this.budget.spend(checks.length || 1);
-    const enters = place.resource !== this.scope.at(-1);
-    if (enters) this.scope.push(place.resource);
-    const own = evaluated || collects ? new Set<string | number>() : undefined;
-    let found: Failure | undefined;
-    for (let i = 0; i < checks.length && !found; i++) found = checks[i]!(value, own);
-    if (enters) this.scope.pop();
-    if (evaluated && !found) {
-      this.budget.spend(own!.size);
-      for (const each of own!) evaluated.add(each);
+    const entersResource = place.resource !== this.scope.at(-1);
+    if (entersResource) this.scope.push(place.resource);
+    const ownEvaluated = evaluated || collects ? new Set<string | number>() : undefined;
+    let failed: Failure | undefined;
+    for (let i = 0; i < checks.length && !failed; i++) failed = checks[i]!(value, ownEvaluated);
+    if (entersResource) this.scope.pop();
+    if (evaluated && !failed) {
+      this.budget.spend(ownEvaluated!.size);
+      for (const each of ownEvaluated!) evaluated.add(each);
     }
-    return found;
+    return failed;
   }
 
   matches(source: string, text: string): boolean {
@@ -110,12 +114,13 @@ export class Validator implements Run {
         ...combinationRule(schema, this),
       );
     }
-    const last = [...unevaluatedRule(schema, this)];
-    const compiled = { place, checks: [...checks, ...last], collects: last.length > 0 };
+    const unevaluatedChecks = [...unevaluatedRule(schema, this)];
+    const compiled = { place, checks: [...checks, ...unevaluatedChecks], collects: unevaluatedChecks.length > 0 };
     this.compiled.set(json, compiled);
     return compiled;
   }
 
+  /** Yields a check for each kind of reference in the subschema. `resolve` returns `true` for the URI of a meta-schema. */
   private *references(schema: Subschema, place: Place): Iterable<Check> {
     for (const keyword of ["$ref", "$dynamicRef", "$recursiveRef"]) {
       const reference = schema.get<string>(keyword);

@@ -1,4 +1,12 @@
-// Keywords for any value, for numbers and for strings, and those that combine subschemas. Numbers are compared as exact decimals.
+// The JSON Schema keywords for any value, for numbers and for strings, and the keywords that combine subschemas.
+//
+// A rule is a generator that runs once for each subschema, and yields a check for each of its keywords that the subschema has.
+// The validator then calls the checks for each value. A check returns a `Failure`, or undefined if the value is valid, and so
+// does `run.apply`, which validates a value against a nested subschema.
+//
+// A check's second argument, `evaluated`, collects the property names and item indexes that valid subschemas have covered. It
+// is undefined unless `unevaluatedProperties` or `unevaluatedItems` needs it. Checks pay for their work in steps from
+// `run.budget`, which throws if a record takes too much work for its size. Numbers are compared as exact decimals.
 import { type Json, type JsonNumber, printJson } from "@moldau/schema-language";
 import { fullFormats } from "ajv-formats/dist/formats";
 import { shortened } from "../codec-error";
@@ -10,7 +18,11 @@ import { type Failure, failure, type Rule } from "./rule";
 const checkedFormats = ["date", "time", "date-time", "email", "hostname", "ipv4", "ipv6", "uri"] as const;
 /** The formats' own patterns backtrack, so longer strings are not examined. */
 const FORMATTED_LENGTH_MAX = 2048;
+const CHARACTERS_PER_STEP = 16;
+const DIGITS_PER_STEP = 4;
+const SURROGATE_PAIRS = /[\ud800-\udbff][\udc00-\udfff]/g;
 
+/** Returns the JSON Schema type of a parsed value. An integer is reported as "number". */
 export function typeOf(value: unknown): string {
   if (typeof value !== "object") return typeof value === "bigint" ? "number" : typeof value;
   if (value === null) return "null";
@@ -18,14 +30,14 @@ export function typeOf(value: unknown): string {
   return isNumeric(value) ? "number" : "object";
 }
 
-/** Values have equal keys if JSON Schema considers them equal. */
+/** Returns a canonical text for a value. Two values have the same text if JSON Schema considers them equal, as 1 and 1.0. */
 export function keyOf(value: unknown, budget?: Budget): string {
   if (isNumeric(value)) {
-    budget?.spend(stepsFor(value));
+    budget?.spend(stepsForNumber(value));
     return numberKey(value);
   }
   if (typeof value !== "object" || value === null) {
-    budget?.spend(1 + (String(value).length >> 4));
+    budget?.spend(1 + stepsForText(String(value)));
     return JSON.stringify(value);
   }
   budget?.spend(1);
@@ -34,10 +46,17 @@ export function keyOf(value: unknown, budget?: Budget): string {
   return `{${members.sort().join()}}`;
 }
 
-function stepsFor(value: Numeric): number {
-  return typeof value === "number" ? 1 : 1 + (String(value).length >> 2);
+/** The budget steps that it costs to scan a text. */
+function stepsForText(text: string): number {
+  return Math.floor(text.length / CHARACTERS_PER_STEP);
 }
 
+/** The budget steps that it costs to compare a number. A number beyond a double is compared digit by digit. */
+function stepsForNumber(value: Numeric): number {
+  return typeof value === "number" ? 1 : 1 + Math.floor(String(value).length / DIGITS_PER_STEP);
+}
+
+/** Yields the checks for `type`, `const` and `enum`. */
 export const valueRule: Rule = function* (schema, run) {
   const type = schema.get<string | string[]>("type");
   if (type !== undefined) {
@@ -47,11 +66,12 @@ export const valueRule: Rule = function* (schema, run) {
     yield (value) => {
       if (types.has(typeOf(value))) return undefined;
       if (!types.has("integer") || !isNumeric(value)) return wrong;
-      run.budget.spend(stepsFor(value));
+      run.budget.spend(stepsForNumber(value));
       return isWhole(value) ? undefined : wrong;
     };
   }
   const constant = schema.get("const");
+  // `const` is checked like an `enum` with one value.
   for (const allowed of [constant === undefined ? undefined : [constant], schema.get<Json[]>("enum")]) {
     if (allowed === undefined) continue;
     const texts = allowed.map(printJson);
@@ -62,12 +82,13 @@ export const valueRule: Rule = function* (schema, run) {
   }
 };
 
+/** Yields the checks for the lower and upper bounds, and for `multipleOf`. */
 export const numberRule: Rule<Numeric> = function* (schema, run) {
   const check = (limit: JsonNumber, relation: string, holds: (value: Numeric, limit: Numeric) => boolean) => {
     const number = numberOf(limit.text);
     const wrong = failure(`must be ${relation} ${limit.text}`);
     return (value: Numeric) => {
-      run.budget.spend(stepsFor(value) + (limit.text.length >> 4));
+      run.budget.spend(stepsForNumber(value) + stepsForText(limit.text));
       return holds(value, number) ? undefined : wrong;
     };
   };
@@ -75,25 +96,29 @@ export const numberRule: Rule<Numeric> = function* (schema, run) {
     ["minimum", "exclusiveMinimum", 1, ">"],
     ["maximum", "exclusiveMaximum", -1, "<"],
   ] as const) {
-    const beyond = (value: Numeric, limit: Numeric) => sign * compareNumbers(value, limit) > 0;
-    // Draft 4's boolean form also occurs under meta-schemas that only extend that draft.
+    const isStrictlyWithin = (value: Numeric, limit: Numeric) => sign * compareNumbers(value, limit) > 0;
+    const isOutside = (value: Numeric, limit: Numeric) => sign * compareNumbers(limit, value) > 0;
+    // In draft 4, `exclusiveMinimum: true` makes `minimum` exclusive. In later drafts, it is a bound of its own. The boolean
+    // form is accepted in every draft, because it also occurs under meta-schemas that only extend draft 4.
     const flag = schema.json.get(exclusive);
     const bound = schema.get<JsonNumber>(inclusive);
-    const strict = typeof flag === "boolean" ? undefined : schema.get<JsonNumber>(exclusive);
-    if (bound && flag === true) yield check(bound, relation, beyond);
-    else if (bound) yield check(bound, `${relation}=`, (value, limit) => !beyond(limit, value));
-    if (strict) yield check(strict, relation, beyond);
+    const exclusiveBound = typeof flag === "boolean" ? undefined : schema.get<JsonNumber>(exclusive);
+    if (bound && flag === true) yield check(bound, relation, isStrictlyWithin);
+    else if (bound) yield check(bound, `${relation}=`, (value, limit) => !isOutside(value, limit));
+    if (exclusiveBound) yield check(exclusiveBound, relation, isStrictlyWithin);
   }
   const divisor = schema.get<JsonNumber>("multipleOf");
   if (divisor) yield check(divisor, "a multiple of", isMultiple);
 };
 
+/** Yields the checks for `minLength`, `maxLength`, `pattern` and `format`. */
 export const stringRule: Rule<string> = function* (schema, run) {
   const [min = 0, max = Infinity] = ["minLength", "maxLength"].map((keyword) => countOf(schema.get(keyword)));
   if (min > 0 || max < Infinity) {
     yield (text) => {
-      run.budget.spend(text.length >> 4);
-      const length = text.length - (text.match(/[\ud800-\udbff][\udc00-\udfff]/g)?.length ?? 0);
+      run.budget.spend(stepsForText(text));
+      // JSON Schema counts code points, so a surrogate pair is one character.
+      const length = text.length - (text.match(SURROGATE_PAIRS)?.length ?? 0);
       if (length < min) return failure(`must NOT have fewer than ${min} characters`);
       return length > max ? failure(`must NOT have more than ${max} characters`) : undefined;
     };
@@ -110,40 +135,54 @@ export const stringRule: Rule<string> = function* (schema, run) {
     | ((text: string) => boolean);
   const wrong = failure(`must match format "${name}"`);
   yield (text) => {
+    // Only a URI is likely to be this long, so it is accepted unchecked, and the other formats are rejected.
     if (text.length > FORMATTED_LENGTH_MAX) return name === "uri" ? undefined : wrong;
     run.budget.spend(text.length);
     return (typeof test === "function" ? test(text) : test.test(text)) ? undefined : wrong;
   };
 };
 
+/** Converts the value of a keyword such as `minLength` to a number. */
 export function countOf(number: JsonNumber | undefined): number | undefined {
   return number && Number(number.text);
 }
 
+/** Yields the checks for `allOf`, `anyOf`, `oneOf`, `not` and `if`. */
 export const combinationRule: Rule = function* (schema, run) {
   for (const part of schema.get<Json[]>("allOf") ?? []) yield (value, evaluated) => run.apply(part, value, evaluated);
   for (const keyword of ["anyOf", "oneOf"]) {
     const branches = schema.get<Json[]>(keyword);
     if (branches === undefined) continue;
-    const none = failure(`must match ${keyword === "anyOf" ? "a" : "exactly one"} schema in ${keyword}`);
+    const mismatch = failure(`must match ${keyword === "anyOf" ? "a" : "exactly one"} schema in ${keyword}`);
     yield (value, evaluated) => {
       let matched = 0;
       // The branch that got furthest into the value explains the most.
-      let deepest: Failure = none;
+      let deepest: Failure = mismatch;
       for (const branch of branches) {
-        const found = run.apply(branch, value, evaluated);
-        if (found && found.path.length > deepest.path.length) deepest = found;
-        if (found) continue;
-        if (++matched > 1 && keyword === "oneOf") return none;
+        const branchFailure = run.apply(branch, value, evaluated);
+        if (branchFailure) {
+          if (branchFailure.path.length > deepest.path.length) deepest = branchFailure;
+          continue;
+        }
+        if (++matched > 1 && keyword === "oneOf") return mismatch;
+        // One match is enough, unless the other branches must still add to `evaluated`.
         if (keyword === "anyOf" && !evaluated) break;
       }
       return matched > 0 ? undefined : deepest;
     };
   }
   const not = schema.get("not");
-  if (not !== undefined) yield (value) => (run.apply(not, value) ? undefined : failure("must NOT be valid"));
+  if (not !== undefined) {
+    yield (value) => {
+      const matchesExcluded = run.apply(not, value) === undefined;
+      return matchesExcluded ? failure("must NOT be valid") : undefined;
+    };
+  }
   const [condition, then = true, otherwise = true] = ["if", "then", "else"].map((keyword) => schema.get(keyword));
   if (condition !== undefined) {
-    yield (value, evaluated) => run.apply(run.apply(condition, value, evaluated) ? otherwise : then, value, evaluated);
+    yield (value, evaluated) => {
+      const meetsCondition = run.apply(condition, value, evaluated) === undefined;
+      return run.apply(meetsCondition ? then : otherwise, value, evaluated);
+    };
   }
 };

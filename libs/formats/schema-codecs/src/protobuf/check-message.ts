@@ -1,4 +1,6 @@
 // Checks that bytes are a valid Protobuf message, without building the message. Source: protobuf.dev, "Encoding".
+// A message's descriptor is compiled into a `Shape`, which has a `Rule` for each field number, and the checker walks the bytes
+// with it. A `Budget` of steps limits the work in proportion to the payload's size.
 import { type DescField, type DescMessage, ScalarType } from "@bufbuild/protobuf";
 import { WireType } from "@bufbuild/protobuf/wire";
 import { FeatureSet_FieldPresence } from "@bufbuild/protobuf/wkt";
@@ -25,9 +27,11 @@ interface Shape {
   readonly required: readonly DescField[];
 }
 
-/** The shapes, by the message that reads, and then by the one that wrote. Validation has only one message. */
+/** The cached shapes, by the reader's message, and then by the writer's message or `NO_WRITER`. */
 const shapes = new WeakMap<DescMessage, WeakMap<object, Shape>>();
-const validation = {};
+const NO_WRITER = {};
+/** The number of declared fields that cost one step of the budget. */
+const FIELDS_PER_STEP = 4;
 const unknownGroup: Shape = { rules: new Map(), required: [] };
 
 /**
@@ -45,7 +49,7 @@ class MessageChecker extends ByteReader {
   fields({ rules, required }: Shape, depth: number, group?: number): void {
     requireMessageDepth(depth);
     // A reader gives each field its zero value, also in an empty message.
-    this.budget.spend(rules.size >> 2);
+    this.budget.spend(Math.floor(rules.size / FIELDS_PER_STEP));
     let seen = required.length > 0 ? new Set<number>() : undefined;
     while (group !== undefined || this.at < this.end) {
       const tag = this.varint();
@@ -107,6 +111,7 @@ class MessageChecker extends ByteReader {
     let bits = 0n;
     if (wireType === WireType.Varint) {
       const rounded = this.varint();
+      // These values mean the same in every integer type that can be read here, so their bits need no check.
       if (rounded < 2 || (rounded < 2 ** 31 && read !== ScalarType.BOOL)) return;
       if (read === written && !narrowTypes.has(read)) return;
       for (let i = this.at - 1; i >= start; i--) bits = (bits << 7n) | BigInt(bytes[i]! & 0x7f);
@@ -137,6 +142,7 @@ class MessageChecker extends ByteReader {
 
 const narrowTypes = new Set([ScalarType.INT32, ScalarType.UINT32, ScalarType.SINT32]);
 
+/** Returns the number that these bits stand for in a type. The `sint` types use zigzag encoding. */
 function integerAs(type: ScalarType, bits: bigint): bigint {
   if (type === ScalarType.BOOL) return bits === 0n ? 0n : 1n;
   const [min, max] = integerRanges.get(type)!;
@@ -149,7 +155,7 @@ function integerAs(type: ScalarType, bits: bigint): bigint {
 
 function shapeOf(message: DescMessage, writer: DescMessage | undefined): Shape {
   if (!shapes.has(message)) shapes.set(message, new WeakMap());
-  let shape = shapes.get(message)!.get(writer ?? validation);
+  let shape = shapes.get(message)!.get(writer ?? NO_WRITER);
   if (shape === undefined) {
     const written = writer && new Map(writer.fields.map((field) => [field.number, field]));
     shape = {
@@ -158,11 +164,12 @@ function shapeOf(message: DescMessage, writer: DescMessage | undefined): Shape {
       ),
       required: message.fields.filter(({ presence }) => presence === FeatureSet_FieldPresence.LEGACY_REQUIRED),
     };
-    shapes.get(message)!.set(writer ?? validation, shape);
+    shapes.get(message)!.set(writer ?? NO_WRITER, shape);
   }
   return shape;
 }
 
+/** Builds the rule for a field. `written` is the writer's version of the field, or undefined if the payload is only validated. */
 function ruleOf(field: DescField, written: DescField | undefined): Rule {
   const { name, message } = field;
   const isInteger = (type: ScalarType) => type === ScalarType.BOOL || integerRanges.has(type);
@@ -181,6 +188,7 @@ function ruleOf(field: DescField, written: DescField | undefined): Rule {
     : scalarRule(field.scalar ?? ScalarType.INT32, written?.enum ? ScalarType.INT32 : written?.scalar);
   const isList = field.fieldKind === "list";
   if (field.fieldKind !== "map") return { name, isList, wasList: !isList && written?.fieldKind === "list", ...value };
+  // A map is encoded as repeated messages, with the key in field 1 and the value in field 2.
   const rules = new Map<number, Rule>([
     [1, { name: "key", ...scalarRule(field.mapKey, written?.fieldKind === "map" ? written.mapKey : undefined) }],
     [2, { name: "value", ...value }],

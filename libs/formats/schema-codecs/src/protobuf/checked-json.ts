@@ -1,5 +1,5 @@
-// Prepares a value in the form `json` for `fromJson`, which would round long numbers, roll February 30 over into March, and ignore text after a
-// duration. Source: protobuf.dev, "ProtoJSON Format".
+// Checks a JSON value before it is passed to `fromJson` of @bufbuild/protobuf. That function would silently round long
+// numbers, roll February 30 over into March, and ignore text after a duration. Source: protobuf.dev, "ProtoJSON Format".
 import { types } from "node:util";
 import {
   type DescExtension,
@@ -28,6 +28,10 @@ import { listOf, mapOf, requireMessageDepth, scalarOf, structOf, structValueOf }
 
 const fieldsByName = new WeakMap<DescMessage, ReadonlyMap<string, DescField>>();
 
+/**
+ * Returns a copy of the value that `fromJson` reads without loss, with 64-bit integers as strings.
+ * @throws Mismatch with the path of a part that does not fit
+ */
 export function checkedJson(type: DescMessage, value: unknown, registry: Registry): JsonValue {
   return new JsonChecker(registry).message(type, value, 1) as JsonValue;
 }

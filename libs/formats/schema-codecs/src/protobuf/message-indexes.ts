@@ -1,4 +1,7 @@
-// Finds the message that a record's path names. The two ways to count differ only after a declared map entry.
+// A Protobuf record names its message by a path of indexes, one for each level of nesting. A schema's text may declare the
+// entry message of a map among its nested messages. Confluent's serializers count that entry ("with-map-entries"), but records
+// that Moldau 0.2 wrote do not ("without-map-entries"). For messages after such an entry, the same path can therefore name two
+// different messages.
 import { type DescFile, type DescMessage, fromBinary } from "@bufbuild/protobuf";
 import type { MessageHints, MessageIndexes } from "../codec";
 import { CodecError } from "../codec-error";
@@ -24,19 +27,20 @@ export function messageOfRecord(
   { messageIndexes, reader, onAmbiguous }: MessageHints,
 ): DescMessage {
   if (messageIndexes || path.length === 1) return messageAt(file, path, messageIndexes ?? "with-map-entries");
-  const usual = find(file, path, "with-map-entries");
-  if (usual === undefined) return messageAt(file, path, "without-map-entries");
-  const other = find(file, path, "without-map-entries");
-  if (other === undefined || other === usual || !fits(other, payload)) return usual;
+  const withEntries = find(file, path, "with-map-entries");
+  if (withEntries === undefined) return messageAt(file, path, "without-map-entries");
+  const withoutEntries = find(file, path, "without-map-entries");
+  if (withoutEntries === undefined || withoutEntries === withEntries || !fits(withoutEntries, payload))
+    return withEntries;
   const doubt =
-    `the record is a ${other.typeName} if Moldau 0.2 wrote it, and otherwise a ${usual.typeName}; ` +
+    `the record is a ${withoutEntries.typeName} if Moldau 0.2 wrote it, and otherwise a ${withEntries.typeName}; ` +
     'read it with the option messageIndexes: "without-map-entries" or "with-map-entries", respectively';
-  if (!fits(usual, payload) || reader?.name === other.typeName) throw new CodecError("data", doubt);
-  if (onAmbiguous !== undefined && !reportedAsAmbiguous.has(usual)) {
-    reportedAsAmbiguous.add(usual);
-    onAmbiguous(`a record was read as a ${usual.typeName}, but ${doubt}`);
+  if (!fits(withEntries, payload) || reader?.name === withoutEntries.typeName) throw new CodecError("data", doubt);
+  if (onAmbiguous !== undefined && !reportedAsAmbiguous.has(withEntries)) {
+    reportedAsAmbiguous.add(withEntries);
+    onAmbiguous(`a record was read as a ${withEntries.typeName}, but ${doubt}`);
   }
-  return usual;
+  return withEntries;
 }
 
 function find(file: DescFile, path: readonly number[], counting: MessageIndexes): DescMessage | undefined {
@@ -50,6 +54,7 @@ function find(file: DescFile, path: readonly number[], counting: MessageIndexes)
   return message;
 }
 
+/** Whether the payload is a valid message of this type without unknown fields. */
 function fits(message: DescMessage, payload: Uint8Array): boolean {
   try {
     checkMessage(message, payload);

@@ -1,4 +1,6 @@
-// Builds a message from a value in the form `value`, and rejects whatever the message would not hold.
+// Builds a message of @bufbuild/protobuf from a program's value, and rejects whatever the message would not hold. The value is
+// a plain object, an instance of a class, or a generated message, which has a `$typeName`. A member is a field or a whole
+// oneof.
 import { types } from "node:util";
 import { create, type DescField, type DescMessage, type DescOneof, type Message, ScalarType } from "@bufbuild/protobuf";
 import { isWrapperDesc, timestampFromMs } from "@bufbuild/protobuf/wkt";
@@ -10,7 +12,7 @@ type Member = DescField | DescOneof;
 
 const membersByName = new WeakMap<DescMessage, ReadonlyMap<string, Member>>();
 
-/** Fields may have their generated names (`orderId`) or those of the schema (`order_id`). */
+/** Converts a value to a message. Fields may have their generated names (`orderId`) or those of the schema (`order_id`). */
 export function messageOf(type: DescMessage, value: unknown, depth = 1): Message {
   requireMessageDepth(depth);
   if (type.typeName === "google.protobuf.Timestamp" && types.isDate(value))
@@ -33,7 +35,7 @@ export function messageOf(type: DescMessage, value: unknown, depth = 1): Message
   return message;
 }
 
-/** The property that holds each member. */
+/** Returns the name of the value's property that holds each member. Throws for a property that is unknown, or repeats a member. */
 function givenMembers(type: DescMessage, value: Fields): Map<Member, string> {
   if (!membersByName.has(type)) {
     const names = (key: "name" | "localName") => type.members.map((member) => [member[key], member] as const);
@@ -93,6 +95,7 @@ function oneofOf({ fields }: DescOneof, value: unknown, depth: number): unknown 
 
 function itemOf(field: DescField, value: unknown, depth: number): unknown {
   if (field.message) {
+    // @bufbuild/protobuf represents a Struct as plain JSON, except inside a Value.
     const isJson =
       field.message.typeName === "google.protobuf.Struct" && field.parent.typeName !== "google.protobuf.Value";
     return isJson ? structOf(value, depth + 1) : messageOf(field.message, value, depth + 1);

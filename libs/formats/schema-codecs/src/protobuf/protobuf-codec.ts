@@ -11,6 +11,10 @@ import { restoreTypeUrls } from "./type-urls";
 import { usableRegistry } from "./usable-registry";
 import { wholeJson } from "./whole-json";
 
+/**
+ * A compiled .proto file, with one codec for each of its messages. A message is selected by its name or by its path, which
+ * is its index at each level of nesting. The default, [0], is the first message of the file.
+ */
 export class ProtobufSchema implements CompiledSchema {
   readonly hasMessages = true;
   readonly file: DescFile;
@@ -53,6 +57,10 @@ export function descriptorOf(codec: Codec): DescMessage | undefined {
   return codec instanceof MessageCodec ? codec.message : undefined;
 }
 
+/**
+ * Encodes and decodes one message type. The form `value` is a message of @bufbuild/protobuf, and the other forms are
+ * Protobuf's JSON. `blaming("data", …)` turns any error into a `CodecError`.
+ */
 class MessageCodec implements Codec {
   readonly name: string;
   readonly path: readonly number[];
@@ -95,8 +103,9 @@ class MessageCodec implements Codec {
 }
 
 /**
- * A map's entry message counts if the schema's text declares it, as a text printed from a descriptor does. The entries of `map<K, V>`
- * come last in our descriptors, so they shift nothing. Source: ProtobufSchema.toMessageIndexes.
+ * Returns the indexes by which a record names a message. A map's entry message is counted if the schema's text declares it.
+ * The implicit entries of `map<K, V>` come last in our descriptors, so they shift no index.
+ * Source: ProtobufSchema.toMessageIndexes.
  */
 function pathOf({ parent, file, proto }: DescMessage): number[] {
   return parent ? [...pathOf(parent), parent.proto.nestedType.indexOf(proto)] : [file.proto.messageType.indexOf(proto)];

@@ -45,6 +45,7 @@ export function scalarOf(type: ScalarType, value: unknown): string | boolean | n
     const number = typeof given === "string" ? (nonFiniteIn(given) ?? numberIn(given)) : given;
     const range = integerRanges.get(type);
     if (!range && isNumeric(number)) return type === ScalarType.FLOAT ? asFloat(number) : asDouble(number);
+    // A double beyond 2^53 may have lost digits. It is accepted only if the program allows lossy conversions.
     const isRounded = Number.isInteger(number) && !Number.isSafeInteger(number);
     const integer = range && integerIn(isRounded && mayConvert() ? BigInt(number as number) : number, range);
     if (integer !== undefined) return range === INT32 || range === UINT32 ? Number(integer) : BigInt(integer);
@@ -82,7 +83,10 @@ export function listOf<T>(value: unknown, convert: (item: unknown) => T): T[] {
   return Array.from(value, (item, i) => under(i, () => convert(item)));
 }
 
-/** The content of a `google.protobuf.Value`, whose numbers are doubles. */
+/**
+ * Checks the JSON content of a `google.protobuf.Value`, whose numbers are doubles. `depth` counts encoded messages, so an
+ * array adds two levels: its ListValue, and the Value of each item.
+ */
 export function structValueOf(given: unknown, depth: number): JsonValue {
   requireMessageDepth(depth);
   const value = afterToJson(given);

@@ -17,6 +17,7 @@ const invalidKeyTypes = [
   FieldType.GROUP,
 ];
 
+/** Builds the registry of types for these files, after repairing their invalid maps, colliding names and invalid defaults. */
 export function usableRegistry(files: FileDescriptorProto[]): FileRegistry {
   demoteInvalidMaps(files);
   const registry = createFileRegistry(create(FileDescriptorSetSchema, { file: files }));
@@ -55,6 +56,7 @@ function demoteInvalidMaps(files: readonly FileDescriptorProto[]): void {
 
 /** `user_id` and `userId` would share one property and overwrite each other. Such fields keep their names from the schema. */
 function separateNames({ members, oneofs, fields }: DescMessage): void {
+  // `key` is the derived name that must be unique. `claims` counts the members that use each name, as derived or as declared.
   const separate = <Key extends string>(all: readonly (Record<Key, string> & { name: string })[], key: Key) => {
     const claims = new Map<string, number>();
     for (const each of all)

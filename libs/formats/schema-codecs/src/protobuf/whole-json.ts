@@ -15,8 +15,12 @@ interface Options {
   readonly keepsUnknown: boolean;
 }
 
+/**
+ * Decodes a payload to Protobuf's JSON. It then walks the message and the JSON together, and adds `$unknown` to each object
+ * that needs it.
+ */
 export function wholeJson(type: DescMessage, payload: Uint8Array, { registry, keepsUnknown }: Options): JsonValue {
-  const complete = (message: ReflectMessage, json: Fields, depth: number): void => {
+  const addUnknownFields = (message: ReflectMessage, json: Fields, depth: number): void => {
     requireMessageDepth(depth);
     const { desc } = message;
     const unknown = message.getUnknown()?.filter(({ no }) => !registry.getExtensionFor(desc, no)) ?? [];
@@ -27,30 +31,30 @@ export function wholeJson(type: DescMessage, payload: Uint8Array, { registry, ke
       for (const { no, wireType, data } of unknown) writer.tag(no, wireType).raw(data);
       json.$unknown = bufferOf(writer.finish()).toString("base64");
     }
-    if (desc.typeName === "google.protobuf.Any") return completeAny(message.message as Any, json, depth);
+    if (desc.typeName === "google.protobuf.Any") return addUnknownFieldsOfAny(message.message as Any, json, depth);
     if (hasCustomJsonRepresentation(desc)) return;
     for (const field of desc.fields) {
       if (!field.message || !message.isSet(field)) continue;
       const content = message.get(field);
       const part = json[field.jsonName] as Record<string, Fields>;
-      if (isReflectMessage(content)) complete(content, part, depth + 1);
+      if (isReflectMessage(content)) addUnknownFields(content, part, depth + 1);
       else
         for (const [key, item] of (content as ReflectMap<unknown, ReflectMessage>).entries())
-          complete(item, part[String(key)]!, depth + 1);
+          addUnknownFields(item, part[String(key)]!, depth + 1);
     }
   };
 
-  const completeAny = ({ typeUrl, value }: Any, json: Fields, depth: number): void => {
+  const addUnknownFieldsOfAny = ({ typeUrl, value }: Any, json: Fields, depth: number): void => {
     const inner = registry.getMessage(typeUrl.slice(typeUrl.lastIndexOf("/") + 1));
     if (inner === undefined && value.length > 0) throw new Mismatch("an Any has a value but no type");
     if (inner === undefined) return;
     checkMessage(inner, value, inner);
     const part = hasCustomJsonRepresentation(inner) ? (json.value as Fields) : json;
-    complete(reflect(inner, fromBinary(inner, value), false), part, depth + 1);
+    addUnknownFields(reflect(inner, fromBinary(inner, value), false), part, depth + 1);
   };
 
   const message = fromBinary(type, payload);
   const json = toJson(type, message, { registry, alwaysEmitImplicit: true });
-  complete(reflect(type, message, false), json as Fields, 1);
+  addUnknownFields(reflect(type, message, false), json as Fields, 1);
   return json;
 }

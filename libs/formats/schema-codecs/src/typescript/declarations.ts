@@ -1,10 +1,15 @@
+// Helpers for generating TypeScript types from schemas. They all return source text.
+
 /** The named types of one generated module. */
 export class Declarations {
   private readonly names = new Map<unknown, string>();
   private readonly taken = new Set(["Date", "Uint8Array"]);
   private readonly pending: (() => string)[] = [];
 
-  /** The name for `subject`, which is declared once. `declare` runs later, so types can contain themselves. */
+  /**
+   * Returns a unique type name for `subject`, a part of a schema, based on `wanted`. The first call queues `declare`, which
+   * returns the text of the declaration. It runs only in `text()`, so that types can contain themselves.
+   */
   nameOf(subject: unknown, wanted: string, declare: (name: string) => string): string {
     const known = this.names.get(subject);
     if (known !== undefined) return known;
@@ -31,6 +36,7 @@ export function comment(doc: unknown): string {
   return typeof doc === "string" && doc !== "" ? `/** ${doc.replace(/\s+/g, " ").replaceAll("*/", "*\\/")} */\n` : "";
 }
 
+/** Returns a property such as `id: string;` or `"order-id"?: string;`. */
 export function member(name: string, type: string, { isOptional = false } = {}): string {
   return `${/^[A-Za-z_$][\w$]*$/.test(name) ? name : JSON.stringify(name)}${isOptional ? "?" : ""}: ${type};`;
 }
@@ -43,6 +49,7 @@ export function unionOf(types: readonly string[]): string {
   return [...new Set(types)].join(" | ") || "never";
 }
 
+/** Puts a union or an intersection in parentheses. */
 export function grouped(type: string): string {
   return /[|&]/.test(type) ? `(${type})` : type;
 }

@@ -1,4 +1,6 @@
-// What TypeScript cannot say (patterns, bounds, `not`, `if`) is left out, so a type may allow more than its schema.
+// Generates TypeScript types from a JSON Schema, such as `export type Value = { id: number; note?: string; };`. Each target of
+// a `$ref` becomes a named type. What TypeScript cannot express (patterns, bounds, `not`, `if`) is left out, so a type may
+// allow more than its schema.
 import type { SchemaSource } from "../codec";
 import { comment, type Declarations, grouped, member, objectOf, unionOf } from "./declarations";
 
@@ -25,6 +27,7 @@ interface Keywords {
   minItems?: number;
 }
 
+/** Declares the type of the main document, which has the name "" here, and of everything that it refers to. */
 export function declareJson({ schema, references = [] }: SchemaSource, declarations: Declarations): void {
   const documents = new Map<string, Document>();
   for (const { name, schema: text } of [...references, { name: "", schema }]) {
@@ -43,6 +46,10 @@ class Document {
     private readonly declarations: Declarations,
   ) {}
 
+  /**
+   * Declares the subschema at a JSON pointer, and returns the name of its type. A named anchor is not followed, and gives
+   * `unknown`.
+   */
   declared(pointer: string, documentName: string): string {
     const [anchor, ...steps] = decodeURIComponent(pointer).split("/");
     const schema = steps
@@ -100,6 +107,7 @@ class Document {
     return objectOf(additionalProperties || patternProperties ? [...members, "[key: string]: unknown;"] : members);
   }
 
+  /** Returns a list such as `string[]`, or a tuple such as `[string, number?, ...unknown[]]`. */
   private arrayOf({ items, prefixItems, additionalItems, minItems = 0 }: Keywords): string {
     const [first, rest = true] = Array.isArray(items) ? [items, additionalItems] : [prefixItems, items];
     const list = `${grouped(this.typeOf(rest))}[]`;

@@ -1,4 +1,7 @@
-// Messages as @bufbuild/protobuf has them at run time.
+// Generates TypeScript types for Protobuf messages, as @bufbuild/protobuf represents them at run time. For example:
+//
+// export interface Order { $typeName?: "shop.Order"; id: bigint; payment: { case: "card"; value: string } | { case: undefined;
+// value?: undefined }; }
 import { type DescEnum, type DescField, type DescFile, type DescMessage } from "@bufbuild/protobuf";
 import { scalarTypeScriptType } from "@bufbuild/protobuf/codegenv2";
 import { nestedTypes } from "@bufbuild/protobuf/reflect";
@@ -27,6 +30,7 @@ export function declareProtobuf(file: DescFile, declarations: Declarations): voi
   const typeOf = (field: DescField): string => {
     if (field.fieldKind === "list") return `${itemOf(field)}[]`;
     if (field.fieldKind === "map") return `{ [key: string]: ${itemOf(field)} }`;
+    // The library unwraps a wrapper such as StringValue to its scalar, except in a oneof.
     return field.message && !field.oneof && isWrapperDesc(field.message)
       ? itemOf(field.message.fields[0])
       : itemOf(field);
@@ -35,6 +39,7 @@ export function declareProtobuf(file: DescFile, declarations: Declarations): voi
   const itemOf = (field: DescField): string => {
     const type = field.message ?? field.enum;
     if (!type) return scalarTypeScriptType(field.scalar!, "longAsString" in field && field.longAsString);
+    // The library represents a Struct as plain JSON, except inside a Value.
     const isJson = type.typeName === "google.protobuf.Struct" && field.parent.typeName !== "google.protobuf.Value";
     return isJson ? "{ [key: string]: unknown }" : declared(type);
   };
