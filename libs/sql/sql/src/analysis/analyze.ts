@@ -35,18 +35,25 @@ export interface Analysis {
   readonly having: Expression | undefined;
   readonly selected: readonly Selected[];
   readonly orderBy: readonly SortKey[];
+  /** The key columns of the result. */
   readonly keys: readonly KeyColumn[];
+  /** Whether a NULL key forms a group, as in standard SQL. ksqlDB skips such a row. */
   readonly groupsNulls: boolean;
   readonly resultKind: SourceKind;
 }
 
 export type Language = Pick<Scope, "functions" | "environment" | "customTypes">;
 
-/** @throws SqlError */
+/**
+ * Analyzes a query. `sources` are those of FROM and of each JOIN, in order. A query that is not persistent is a push query
+ * if it has EMIT, and otherwise a pull query.
+ * @throws SqlError
+ */
 export function analyze(query: Query, sources: readonly Source[], language: Language, isPersistent: boolean): Analysis {
   const inputs = inputsOf(query, sources);
   const joins = analyzeJoins(query.joins, inputs);
   const { syntheticKey } = joins;
+  // Besides the columns of its sources, a query can name the key that a join generates, and the bounds of its window.
   const joined = syntheticKey ? [syntheticKey.name] : [];
   const bounds = query.window ? WINDOW_COLUMNS.map(({ name }) => name) : [];
   const beforeGrouping = (expression: Expression) => qualify(expression, inputs, joined);
@@ -72,14 +79,15 @@ export function analyze(query: Query, sources: readonly Source[], language: Lang
     (each) => callsIn([each], "AGGREGATE", language.functions).length > 0,
   );
   const grouped = isPull ? withoutRepetitions(groupKeys) : distinctKeys("GROUP BY", groupKeys);
-  const written = query.having && references.withAliases(query.having);
+  const writtenHaving = query.having && references.withAliases(query.having);
   const isStandard = language.environment.isStandard === true;
-  const having =
-    isStandard && !isPull && grouped.length > 0 && inputs[0]!.source.kind === "TABLE" ? withRows(written) : written;
+  const dropsEmptyGroups = isStandard && !isPull && grouped.length > 0 && inputs[0]!.source.kind === "TABLE";
+  const having = dropsEmptyGroups ? excludingEmptyGroups(writtenHaving) : writtenHaving;
   const orderBy = query.orderBy.map((key) => ({ ...key, expression: references.sortKey(key.expression) }));
   const results = [...selected, ...orderBy].map(({ expression }) => expression);
   const aggregates = callsIn(having ? [...results, having] : results, "AGGREGATE", language.functions);
-  const groupBy = grouped.length > 0 || aggregates.length > 0 || (isPull && having) ? grouped : undefined;
+  const aggregatesByHaving = isPull && having !== undefined;
+  const groupBy = grouped.length > 0 || aggregates.length > 0 || aggregatesByHaving ? grouped : undefined;
   const analysis: Analysis = {
     query,
     inputs,
@@ -97,7 +105,7 @@ export function analyze(query: Query, sources: readonly Source[], language: Lang
     resultKind: groupBy ? "TABLE" : inputs[0]!.source.kind,
   };
   checkClauses(analysis);
-  if (!isPull && groupBy?.length && !needsRows(having) && inputs[0]!.source.kind === "TABLE")
+  if (!isPull && groupBy?.length && !excludesEmptyGroups(having) && inputs[0]!.source.kind === "TABLE")
     language.environment.warn?.(DEPARTURES.emptyGroup);
   if (query.distinct) checkDistinct(analysis, isPersistent);
   if (query.offset !== undefined && !isPull)
@@ -196,14 +204,15 @@ function checkDistinct({ query, selected, orderBy, resultKind }: Analysis, isPer
 }
 
 /** In standard SQL, a group leaves the result with its last row. */
-function withRows(having: Expression | undefined): Expression {
+function excludingEmptyGroups(having: Expression | undefined): Expression {
   const hasRows = parseExpression("COUNT(*) > 0");
   return having ? { kind: "logical", operator: "AND", operands: [hasRows, having], at: having.at } : hasRows;
 }
 
 /** Whether the condition evidently excludes a group without rows, as `COUNT(*) > 0` does. */
-function needsRows(having: Expression | undefined): boolean {
-  if (having?.kind === "logical") return having.operands[having.operator === "AND" ? "some" : "every"](needsRows);
+function excludesEmptyGroups(having: Expression | undefined): boolean {
+  if (having?.kind === "logical")
+    return having.operands[having.operator === "AND" ? "some" : "every"](excludesEmptyGroups);
   if (having?.kind !== "comparison") return false;
   const { left, operator, right } = having;
   if (left.kind !== "call" || left.name.text !== "COUNT" || right.kind !== "literal") return false;

@@ -20,6 +20,7 @@ import {
 /** Each join adds stores and internal topics, and can multiply the results of a record. */
 export const JOINS_MAX = 16;
 
+/** One stream or table in FROM or JOIN, with the alias by which the query refers to it. */
 export class Input {
   readonly fields: readonly Field[];
   readonly types: ReadonlyMap<string, DataType>;
@@ -88,7 +89,10 @@ export function inputNamed(inputs: readonly Input[], name: Name): Input {
 /** Functions without parentheses, unless a column has the name. */
 const BARE_FUNCTIONS = new Set(["CURRENT_DATE", "CURRENT_TIMESTAMP"]);
 
-/** Gives each column the alias of its source. `generated` are columns of the query itself, which stay without one. */
+/**
+ * Gives each column in the expression the alias of its source, and rejects unknown and ambiguous names. `generated` are
+ * columns that the query itself creates, such as WINDOWSTART, which get no alias.
+ */
 export function qualify(
   expression: Expression,
   inputs: readonly Input[],
@@ -97,6 +101,7 @@ export function qualify(
   return rewrite(expression, (node) => {
     if (node.kind !== "column") return undefined;
     const { source, at } = node;
+    // `a.b`, where `a` is a STRUCT column and not a source, is a mistake for `a->b`. The error suggests that.
     const isStruct = (input: Input) => input.types.get(source!)?.kind === "STRUCT";
     if (inputs.some(isStruct) && !inputs.some((input) => input.alias === source || input.source.name === source)) {
       throw unknownColumn(node, [source!]);

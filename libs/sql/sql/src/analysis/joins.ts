@@ -23,6 +23,10 @@ export interface Joins {
   readonly syntheticKey: ColumnReference | undefined;
 }
 
+/**
+ * Chooses the method of each join, and determines the key of the result. `inputs[0]` is the source of FROM, and each join
+ * adds the next input. A result whose key equals no column gets a generated key column, ROWKEY.
+ */
 export function analyzeJoins(joins: readonly Join[], inputs: readonly Input[]): Joins {
   const steps: JoinStep[] = [];
   let keys: readonly KeyColumn[] = inputs[0]!.keys.map((key) => [key]);
@@ -39,6 +43,8 @@ export function analyzeJoins(joins: readonly Join[], inputs: readonly Input[]): 
     checkWindows(step, inputs[0]!);
     steps.push(step);
     if (step.method === "foreignKey") continue;
+    // The result is keyed by the join condition, so both of its sides stand for the key. After a FULL JOIN, either may be
+    // NULL.
     keys = [join.kind === "FULL" ? [] : [...(isLeftKeyed ? keys[0]! : [left]), right]];
   }
   keys = keys.map((key) => key.filter(({ kind }) => kind === "column"));
@@ -64,7 +70,7 @@ function isOnlyKey(expression: Expression, keys: readonly KeyColumn[]): boolean 
   return keys.length === 1 && keys[0]!.some((key) => idOf(key) === idOf(expression));
 }
 
-/** The last input is the right side. */
+/** Splits the condition into the expression of the newly joined source, which is the last input, and that of an earlier source. */
 function sidesOf({ on }: Join, inputs: readonly Input[]): { left: Expression; right: Expression } {
   const condition = qualify(on, inputs);
   if (condition.kind !== "comparison" || condition.operator !== "=") {
@@ -82,6 +88,7 @@ function sidesOf({ on }: Join, inputs: readonly Input[]): { left: Expression; ri
   return isSecondRight ? condition : { left: condition.right, right: condition.left };
 }
 
+/** Chooses how a join is computed, from the kinds of its sides and their keys. Rejects the combinations that are not supported. */
 function methodOf(join: Omit<JoinStep, "method">, first: Input, earlier: readonly JoinStep[]): JoinStep["method"] {
   const { kind, within, input, left, right, at } = join;
   if (input.source.kind === "STREAM") {

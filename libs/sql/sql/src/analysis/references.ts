@@ -4,6 +4,7 @@ import { childrenOf, type Expression, rewrite, SqlError, STATEMENT_LENGTH_MAX } 
 import { idOf } from "./inputs";
 import type { Selected } from "./select-list";
 
+/** Replaces such references with the expressions of the select list. */
 export class References {
   private readonly byName: ReadonlyMap<string, Expression>;
   /** Each reference repeats an expression, so the length of a statement does not bound their total. */
@@ -21,17 +22,20 @@ export class References {
   /** As in standard SQL, a selected column takes precedence over a column of a source. */
   sortKey(key: Expression): Expression {
     const position = positionOf(key);
-    if (position === undefined) return this.named(key) ?? this.qualify(key);
+    if (position === undefined) return this.selectedByName(key) ?? this.qualify(key);
     const column = this.selected[position - 1];
     if (!column) throw new SqlError(`A position in ORDER BY is from 1 to ${this.selected.length}.`, key.at);
-    return this.repeated(column.expression, key);
+    return this.countRepetition(column.expression, key);
   }
 
   /** A column of a source takes precedence over an alias. */
   withAliases(expression: Expression): Expression {
     return rewrite(expression, (node) => {
       if (node.kind !== "column") return undefined;
-      return (this.isColumn(spellingOf(node.name, this.isColumn)) ? undefined : this.named(node)) ?? this.qualify(node);
+      return (
+        (this.isColumn(spellingOf(node.name, this.isColumn)) ? undefined : this.selectedByName(node)) ??
+        this.qualify(node)
+      );
     });
   }
 
@@ -47,18 +51,19 @@ export class References {
     return keys.map((key, index) => {
       const expression = this.selected[(positionOf(written[index]!) ?? 0) - 1]?.expression;
       if (!expression) return key;
-      this.repeated(expression, key);
+      this.countRepetition(expression, key);
       return !hasAggregate(expression) && isUngrouped(expression) ? expression : key;
     });
   }
 
-  private named(node: Expression): Expression | undefined {
+  private selectedByName(node: Expression): Expression | undefined {
     if (node.kind !== "column" || node.source !== undefined) return undefined;
     const expression = this.byName.get(spellingOf(node.name, (name) => this.byName.has(name)));
-    return expression && this.repeated(expression, node);
+    return expression && this.countRepetition(expression, node);
   }
 
-  private repeated(expression: Expression, { at }: Expression): Expression {
+  /** Returns the expression, and rejects a query whose references expand to too much text. */
+  private countRepetition(expression: Expression, { at }: Expression): Expression {
     this.repeatedLength += expression.at.end - expression.at.start;
     if (this.repeatedLength <= 2 * STATEMENT_LENGTH_MAX) return expression;
     throw new SqlError("The query refers to its selected columns too often. Split it into simpler parts.", at);

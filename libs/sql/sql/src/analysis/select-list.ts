@@ -23,6 +23,7 @@ export interface SelectListOptions {
   typeOf(expression: Expression): DataType;
 }
 
+/** Returns the columns of the result. In a join, `*` and ambiguous columns get their source's alias as a prefix, as in `O_ID`. */
 export function selectListOf(items: readonly SelectItem[], options: SelectListOptions): Selected[] {
   const { inputs } = options;
   const names = new NameGenerator(inputs);
@@ -71,12 +72,15 @@ export function selectListOf(items: readonly SelectItem[], options: SelectListOp
   return selected;
 }
 
+/** The columns of `*` or `alias.*`, in ksqlDB's order. The keys that PARTITION BY or a join generates come first. */
 function expandStar(alias: Name | undefined, options: SelectListOptions, at: Span): Expression[] {
   const { inputs, isPersistent, syntheticKey, partitionBy } = options;
   const isJoin = inputs.length > 1;
   const columns = (alias ? [inputNamed(inputs, alias)] : inputs).flatMap((input) => {
     const { source } = input;
-    if ((source.changeFormat || source.view) && !isPersistent && !partitionBy)
+    // Views and sources of change events list their columns in the declared order. Others put their key first, as in ksqlDB.
+    const isRelational = source.changeFormat || source.view;
+    if (isRelational && !isPersistent && !partitionBy)
       return source.columns
         .filter(({ isHidden }) => !isHidden || !options.isPull)
         .map(({ name }) => input.reference(name, at));

@@ -1,4 +1,7 @@
-// Which fields of its sources a query reads. An invalid value elsewhere must not cost it a row.
+// Finds the columns and struct fields of a source that a query reads, so that an invalid value in another field does not
+// make the query skip the row. Each use of a column gives a path: `items[1]->price` reads `["PRICE"]` of ITEMS. The column's
+// type is then narrowed to the fields on its paths.
+
 import { type DataType, type Field, Types } from "@moldau/rows";
 import { spellingOf } from "../expressions/scope";
 import { childrenOf, type Expression } from "../syntax";
@@ -8,7 +11,10 @@ import { idOf, type Input } from "./inputs";
 /** The columns that a query reads, by name. Their types lack the struct fields that it does not read. */
 export type UsedColumns = ReadonlyMap<string, DataType>;
 
-/** The names of fields, from the outermost one; arrays and maps add none. A final null means that no field is read. */
+/**
+ * The field names that lead to a value, outermost first. Arrays and maps add no name. An empty path reads the whole value,
+ * and a final null reads none of its fields, as IS NULL does.
+ */
 type Path = readonly (string | null)[];
 
 export function usedColumnsIn(analysis: Analysis, input: Input): UsedColumns {

@@ -1,3 +1,7 @@
+// The catalog of a SQL service: its streams, tables, custom types and persistent queries, as plain data. Every server builds
+// it by applying the commands in the command topic. Query definitions are stored in those commands, so optional fields
+// record the semantics with which a query was created, and later releases keep them.
+
 import type { DataType } from "@moldau/rows";
 import { abbreviate, type Name, nearest, quoteName, SqlError } from "../syntax";
 import type { Source } from "./source";
@@ -79,6 +83,7 @@ export function queryOf({ queries }: Catalog, id: Name): PersistentQuery {
   return query;
 }
 
+/** The queries that read a declared stream or table. */
 export function readersOf({ queries }: Catalog, sourceName: string): PersistentQuery[] {
   return [...queries.values()].filter(
     ({ kind, sources }) =>

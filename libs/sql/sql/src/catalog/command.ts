@@ -1,5 +1,7 @@
-// Commands are stored in a topic, and every server of every later release applies them in order. So `applyCommand` parses and plans
-// nothing, and its rules for a version never change. It checks only what a concurrent command can have invalidated.
+// A command is the stored result of a statement that changes the catalog. Commands are appended to a topic, and every server
+// of every later release applies them in order. So `applyCommand` parses and plans nothing, and its rules for a version
+// never change. It checks only what a concurrent command can have invalidated.
+
 import type { DataType } from "@moldau/rows";
 import { quoteName, SqlError } from "../syntax";
 import {
@@ -61,6 +63,10 @@ export function commandOf(change: CatalogChange, statement: string): Command {
   return { ...change, version: versionOf(change), statement };
 }
 
+/**
+ * The first command version that supports everything that the change uses. The checks go from the newest version to the
+ * oldest.
+ */
 function versionOf(change: CatalogChange): Command["version"] {
   if (change.kind === "shareViews") return 5;
   if (change.kind === "createQuery" && (change.query.hasExtendedForms || change.query.sink.view?.isShared)) return 5;
@@ -74,6 +80,7 @@ function versionOf(change: CatalogChange): Command["version"] {
   return plan?.version === 4 || dialect || sink.changeFormat ? 3 : 2;
 }
 
+/** Whether the view needs version 4: it uses SQL that release 0.5 lacks, follows the commits of a capture, or replaces a view. */
 function isLaterView({ hasLaterForms, sink: { view } }: QueryDefinition): boolean {
   return Boolean(hasLaterForms || view?.followsCommits || view?.generation);
 }
@@ -186,7 +193,10 @@ function createQuery(before: Catalog, { query, queryId, replaces }: ChangeOf<"cr
   };
 }
 
-/** A view cannot keep its state, so a new query takes the place of the former one. `catalog` has its sink. */
+/**
+ * Starts a query with a new id for a replaced or rebuilt view, which cannot keep its state. `catalog` already has the new
+ * sink.
+ */
 function withNewView(catalog: Catalog, query: QueryDefinition, former: PersistentQuery | undefined): Applied {
   const started = { ...query, id: `${prefixOf(query)}_${catalog.queryCount}`, isPaused: former?.isPaused ?? false };
   const all = former ? [...catalog.queries.values()] : [...catalog.queries.values(), started];
@@ -223,7 +233,10 @@ function shareViews(catalog: Catalog, { queryIds }: ChangeOf<"shareViews">): App
   return { catalog: { ...catalog, queries, sources }, message: "Moved the views to the shared graph.", stopped: [] };
 }
 
-/** An id is part of the names of internal topics, which limits its characters and its length. */
+/**
+ * The start of a query's id, such as CSAS_ORDERS for CREATE STREAM AS SELECT. Ids appear in topic names, which limits their
+ * characters.
+ */
 function prefixOf({ kind, sink }: QueryDefinition): string {
   if (kind === "INSERT") return "INSERTQUERY";
   const name = sink.name

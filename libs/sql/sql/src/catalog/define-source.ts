@@ -27,7 +27,10 @@ const HEADERS_TYPE = Types.array(
   ]),
 );
 
-/** `earlier` are the columns to which ALTER adds. */
+/**
+ * Checks the column definitions of CREATE or ALTER, and appends them to the `earlier` columns. A source that is captured
+ * from a database may use that database's type names.
+ */
 export function declaredColumns(
   definitions: readonly ColumnDefinition[],
   kind: SourceKind,
@@ -114,7 +117,8 @@ function timestampOf(clause: WithClause, columns: readonly Column[]): TimestampC
     throw new SqlError(`The TIMESTAMP column ${quoteName(name)} does not exist.`, clause.at("TIMESTAMP"), suggestion);
   }
   const { kind } = column.type;
-  if (format === undefined ? !["BIGINT", "TIMESTAMP", "TIMESTAMP(6)"].includes(kind) : kind !== "STRING") {
+  const allowedKinds = format === undefined ? ["BIGINT", "TIMESTAMP", "TIMESTAMP(6)"] : ["STRING"];
+  if (!allowedKinds.includes(kind)) {
     throw clause.error(
       "TIMESTAMP",
       "must name a BIGINT or TIMESTAMP column, or a STRING column with TIMESTAMP_FORMAT.",
@@ -137,7 +141,7 @@ export function describeColumns(columns: readonly Column[]): string {
 
 /** A replacement must read the records that the topic already has, and keep the columns that other queries use. */
 export function checkReplacement(old: Source, next: Source, at: Span): void {
-  const bytesOf = ({ name, unwrapped = false, delimiter = ",", nullable }: Source["keyFormat"]) => [
+  const encodingOf = ({ name, unwrapped = false, delimiter = ",", nullable }: Source["keyFormat"]) => [
     name,
     unwrapped,
     delimiter,
@@ -147,8 +151,8 @@ export function checkReplacement(old: Source, next: Source, at: Span): void {
     "whether it is a stream or a table": ({ kind }) => kind,
     "its topic": ({ topic }) => topic,
     "its key columns": (source) => describeColumns(columnsOf(source, "key")),
-    "its key format": ({ keyFormat }) => bytesOf(keyFormat),
-    "its value format": ({ valueFormat }) => bytesOf(valueFormat),
+    "its key format": ({ keyFormat }) => encodingOf(keyFormat),
+    "its value format": ({ valueFormat }) => encodingOf(valueFormat),
     "its CHANGE_FORMAT": ({ changeFormat }) => changeFormat?.name,
     "its window": ({ window }) => window,
     "its timestamp column": ({ timestamp }) => timestamp,

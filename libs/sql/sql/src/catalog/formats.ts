@@ -12,10 +12,15 @@ const NAMED_DELIMITERS = new Map([
   ["SPACE", " "],
 ]);
 
-/** The part of a format that does not depend on the columns. @throws SqlError */
+/**
+ * Resolves the key or value format, without the settings that depend on the columns. The WITH clause takes precedence, then
+ * the format `inherited` from the query's source, and then the session's default.
+ * @throws SqlError
+ */
 export function formatOf(part: Part, clause: WithClause, properties: Properties, inherited?: DataFormat): DataFormat {
   const name = clause.format(part) ?? inherited?.name ?? defaultFormat(part, properties);
   const base = inherited?.name === name ? inherited : undefined;
+  // Returns the property's name, after rejecting its use with a format that does not support it.
   const option = (property: string, isSupported: boolean) => {
     if (clause.has(property) && !isSupported) throw clause.error(property, `does not apply to the ${name} format.`);
     return property;

@@ -1,4 +1,7 @@
-// What a restore needs to know about the queries of a command topic, and how it pauses and recomputes them.
+// After a cluster is restored from its bucket, the state of a persistent query may no longer match its topics. This file
+// replays a SQL service's command topic to list its queries. For those in which the restore finds a problem, it produces the
+// command records that pause them, and a SQL script that recomputes them.
+
 import { quoteName, quoteString } from "../syntax";
 import { EMPTY_CATALOG, type PersistentQuery } from "./catalog";
 import { applyCommand, commandOf } from "./command";
@@ -6,7 +9,10 @@ import { type LoggedCommand, loggedCommand, whyUnreadable } from "./command-log"
 
 type Records = readonly { readonly key: string; readonly value: string | null }[];
 
-/** Returns the `RestoredQueries` of the package `workloads`, or why a server would stop at one of the records. */
+/**
+ * Returns the queries in the form of `RestoredQueries` (package `workloads`), or a message if a record is unreadable. In the
+ * returned functions, `problems` maps the id of each affected query to a description of its problem.
+ */
 export function readRestoredQueries(records: Records) {
   const replayed = replay(records);
   if (typeof replayed === "string") return replayed;
@@ -34,6 +40,7 @@ export function readRestoredQueries(records: Records) {
   };
 }
 
+/** Applies the commands as a server does. A record that does not have the next sequence number is skipped. */
 function replay(records: Records) {
   let catalog = EMPTY_CATALOG;
   let sequence = -1;
@@ -56,7 +63,7 @@ function replay(records: Records) {
   return { queries: [...catalog.queries.values()], started, sequence };
 }
 
-/** Whether rebuilding `broken` replaces something that `query` reads or writes. */
+/** Whether rebuilding the second query replaces something that `query` reads or writes. */
 function dependsOn(query: PersistentQuery, { kind, sink }: PersistentQuery): boolean {
   return [query.sink, ...query.sources].some(({ name, topic }) =>
     kind === "SOURCE" ? name === sink.name : topic === sink.topic,

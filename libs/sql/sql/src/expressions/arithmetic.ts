@@ -1,3 +1,7 @@
+// Compiles `+`, `-`, `*`, `/`, `%` and the sign to functions of a row. Two settings of the environment change the rules.
+// With `isStandard`, an integer overflow is an error, instead of wrapping around as in ksqlDB. `isStrict` adds PostgreSQL's
+// rules for decimals and for the division of doubles by zero.
+
 import { type DataType, type Decimal, type Int64, int64, isReal, Types, type Value, ValueError } from "@moldau/rows";
 import { DEPARTURES } from "../functions/departures";
 import {
@@ -19,6 +23,9 @@ import { compileDayArithmetic, compileIntervalArithmetic } from "./times";
 
 type Operation = (a: never, b: never) => Value;
 type Operations<T> = Readonly<Record<ArithmeticOperator, (a: T, b: T) => Value>>;
+
+/** The fewest decimal places of a quotient in ksqlDB. */
+const KSQL_QUOTIENT_PLACES = 6;
 
 const DOUBLE: Operations<number> = {
   "+": (a, b) => a + b,
@@ -67,6 +74,7 @@ function concatenate(a: string, b: string): string {
   return a + b;
 }
 
+/** Chooses the operation by the types of the operands: times, strings, integers, doubles or decimals. */
 export function compileArithmetic(node: ExpressionOf<"arithmetic">, context: Context): Operand {
   const { operator, at } = node;
   const bare = [node.left, node.right].find((each) => each.kind === "literal" && each.value === null);
@@ -100,7 +108,7 @@ export function compileArithmetic(node: ExpressionOf<"arithmetic">, context: Con
     const compute = isStrict && operator === "/" ? divideDoubles : DOUBLE[operator];
     return apply(common, isReal(common) ? (x: number, y: number) => toReal(compute(x, y) as number) : compute);
   }
-  const type = decimalResult(operator, asDecimal(a), asDecimal(b), isStrict ? QUOTIENT_PLACES : 6);
+  const type = decimalResult(operator, asDecimal(a), asDecimal(b), isStrict ? QUOTIENT_PLACES : KSQL_QUOTIENT_PLACES);
   if (type.precision > DECIMAL_PRECISION_MAX) {
     throw new SqlError(`The result would have more than ${DECIMAL_PRECISION_MAX} digits. CAST an operand.`, at);
   }
@@ -133,9 +141,10 @@ function fold(
   { scope: { environment } }: Context,
 ): Operand | undefined {
   const { operator, at } = node;
+  if (a === undefined || a === null || b === undefined || b === null) return undefined;
   // A division by zero may be in a branch that is never taken.
-  if (a === undefined || a === null || b === undefined || b === null || (b === 0 && "/%".includes(operator)))
-    return undefined;
+  if (b === 0 && "/%".includes(operator)) return undefined;
+  // The callback receives the exact result only if it overflows.
   let exact: Int64 | undefined;
   const value = integerOperations(kind, (result) => (exact = result))[operator](a as Int64, b as Int64);
   if (exact === undefined) return constant(Types[kind], value, at);

@@ -34,6 +34,10 @@ export interface BoundCall<Bound> extends Pick<CallSite, "types" | "constants"> 
   readonly acceptsNull: boolean;
 }
 
+/**
+ * Chooses the variant (overload) that fits the arguments, and binds it: the variant receives the types and constants of this
+ * call, and returns its implementation, `bound`.
+ */
 export function bindCall<Bound>(node: Call, variants: readonly Variant<Bound>[], context: Context): BoundCall<Bound> {
   const given = node.args.map((arg) => {
     if (arg.kind === "timeUnit") return constant(Types.INTEGER, UNIT_MS.get(arg.unit)!, arg.at);
@@ -71,6 +75,7 @@ function shapeOf(node: Expression, operand: Operand | undefined): Argument {
   return { kind: "value", type: operand!.type, isConstant: operand!.constant !== undefined };
 }
 
+/** Inside a lambda, counts each result toward the limit on the lambda's work. */
 function counted(evaluate: Evaluate, { lambda }: Context): Evaluate {
   return lambda ? (row) => lambda.steps.count(evaluate(row)) : evaluate;
 }
@@ -120,7 +125,8 @@ function resultOfLambda(body: Operand, result: TypePattern, bindings: Bindings):
   }
   const type = instantiate(result, bindings);
   const common = commonType(type, body.type ?? type);
-  if (common === undefined || !(typesEqual(common, type) || (common.kind === "DECIMAL" && type.kind === "DECIMAL"))) {
+  const areDecimals = common?.kind === "DECIMAL" && type.kind === "DECIMAL";
+  if (common === undefined || !(areDecimals || typesEqual(common, type))) {
     throw mismatch(body, typeName(type));
   }
   return type;
@@ -139,31 +145,32 @@ export function invocation<Result>(name: string, call: BoundCall<Implementation<
 }
 
 /** Avoids an array of arguments for the usual counts. */
-function specialize<Result>(run: (...args: Value[]) => Result, args: readonly Evaluate[], isStrict: boolean) {
+function specialize<Result>(run: (...args: Value[]) => Result, args: readonly Evaluate[], propagatesNull: boolean) {
   const [first, second, third] = args as [Evaluate, Evaluate, Evaluate];
   switch (args.length) {
     case 1:
       return (row: Row) => {
         const a = first(row);
-        return isStrict && a === null ? null : run(a);
+        return propagatesNull && a === null ? null : run(a);
       };
     case 2:
       return (row: Row) => {
         const a = first(row);
         const b = second(row);
-        return isStrict && (a === null || b === null) ? null : run(a, b);
+        return propagatesNull && (a === null || b === null) ? null : run(a, b);
       };
     case 3:
       return (row: Row) => {
         const a = first(row);
         const b = second(row);
         const c = third(row);
-        return isStrict && (a === null || b === null || c === null) ? null : run(a, b, c);
+        const hasNull = a === null || b === null || c === null;
+        return propagatesNull && hasNull ? null : run(a, b, c);
       };
     default:
       return (row: Row) => {
         const values = args.map((arg) => arg(row));
-        return isStrict && values.includes(null) ? null : run(...values);
+        return propagatesNull && values.includes(null) ? null : run(...values);
       };
   }
 }
@@ -188,6 +195,7 @@ export function functionOf<Kind extends FunctionDefinition["kind"]>(node: Call, 
 
 export function compileScalarCall(node: Call, context: Context): Operand {
   const { functions, environment } = context.scope;
+  // The standard dialect (`isStrict`) has functions of its own, which apply only if the registry has none of that name.
   const isPlain = environment.isStrict && !node.distinct && !node.filter && !functions.find(node.name.text);
   const own = isPlain ? standardFunction(node.name.text) : undefined;
   const {

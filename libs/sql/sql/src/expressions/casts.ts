@@ -1,3 +1,6 @@
+// Compiles CAST. The standard dialect (`isStrict`) converts as PostgreSQL does. ksqlDB's dialect follows Java, and warns
+// where the result differs from standard SQL (`DEPARTURES`).
+
 import { type DataType, Decimal, hasMicros, Types, type Value, ValueError, withMicros } from "@moldau/rows";
 import { DEPARTURES } from "../functions/departures";
 import {
@@ -37,19 +40,19 @@ export function compileCast(node: ExpressionOf<"cast">, context: Context): Opera
   return { type, evaluate: convert === unchanged ? evaluate : (row) => convert(evaluate(row)), at };
 }
 
-/** PostgreSQL's NUMERIC, TIME and TIMESTAMP drop no digits of their operand. */
+/** Resolves the target type. In the standard dialect, NUMERIC, TIME and TIMESTAMP are widened so that they keep all digits. */
 function targetOf(written: TypeNode, { type: from, constant: known }: Operand, { scope }: Context): DataType {
   const type = (scope.environment.isStrict ? resolveDatabaseType : resolveType)(written, scope.customTypes);
-  const isFineText = typeof known === "string" && /\.\d{3}0*[1-9]/.test(known);
-  if (isFineText && !scope.environment.isStrict && withMicros(type) !== type)
+  const textHasMicros = typeof known === "string" && /\.\d{3}0*[1-9]/.test(known);
+  if (textHasMicros && !scope.environment.isStrict && withMicros(type) !== type)
     scope.environment.warn?.(
       `A ${type.kind} drops the digits after the milliseconds. To keep them, cast to ${type.kind}(6).`,
     );
   if (!scope.environment.isStrict || from === null) return type;
   if (written.kind === "CUSTOM" && written.name === "NUMERIC" && !scope.customTypes?.has(written.name))
     return isNumeric(from) && from.kind !== "DOUBLE" ? asDecimal(from) : type;
-  const isFine = typeof known === "string" ? isFineText : from.kind === "STRING" || hasMicros(from);
-  const target = isFine ? withZoneOf(type, withMicros(type)) : type;
+  const needsMicros = typeof known === "string" ? textHasMicros : from.kind === "STRING" || hasMicros(from);
+  const target = needsMicros ? withZoneOf(type, withMicros(type)) : type;
   return written.kind.startsWith("TIMESTAMP") ? ({ ...target, isLocal: true } as DataType) : target;
 }
 
@@ -57,7 +60,10 @@ function isRounded(node: Expression): boolean {
   return node.kind === "call" && node.args.length === 1 && /^(?:ROUND|FLOOR|CEIL|CEILING|TRUNC)$/.test(node.name.text);
 }
 
-/** Notices a number that does not fit an integer type, which the conversion itself wraps or saturates. */
+/**
+ * The converter for a cast, or undefined if there is none. A cast to a narrower integer type also checks for overflow, which
+ * is an error in standard SQL and is reported in ksqlDB's dialect.
+ */
 function castOf(
   from: DataType,
   to: DataType,
@@ -70,8 +76,8 @@ function castOf(
   const isInteger = to.kind === "INTEGER" || to.kind === "BIGINT";
   if (!convert || !isInteger || !isNumeric(from) || numericRank(from.kind) <= numericRank(to.kind)) return convert;
   if (!environment.isStandard) environment.warn?.(DEPARTURES.narrowing);
-  if (hasFraction && !environment.isStrict && (from.kind === "DOUBLE" || (from.kind === "DECIMAL" && from.scale > 0)))
-    environment.warn?.(DEPARTURES.truncation);
+  const isFractionalType = from.kind === "DOUBLE" || (from.kind === "DECIMAL" && from.scale > 0);
+  if (hasFraction && isFractionalType && !environment.isStrict) environment.warn?.(DEPARTURES.truncation);
   const limit = to.kind === "INTEGER" ? 2 ** 31 : 2 ** 63;
   const fits = (value: Value) => {
     let whole = value;

@@ -1,4 +1,7 @@
-// The entry points of the compiler. Each throws a SqlError for an invalid expression.
+// The entry points of the expression compiler, for values, conditions, assignments, table functions and aggregates. Each
+// checks the types, throws a SqlError for an invalid expression, and returns functions of a row. In the environment,
+// `isStandard` selects standard SQL's rules for NULL and overflow, and `isStrict` the rest of PostgreSQL's behavior.
+
 import {
   checkedInt64,
   type DataType,
@@ -38,6 +41,7 @@ function contextOf(scope: Scope): Context {
   return { scope, compile: compileNode };
 }
 
+/** Charges each evaluation to the budget that limits the work for one row. Reading a column is free. */
 function perRow<Result>(node: Expression, evaluate: (row: Row) => Result, scope: Scope): (row: Row) => Result {
   return node.kind === "column" ? evaluate : budgetOf(scope.environment).perCall(evaluate, fixedStepsOf(node));
 }
@@ -97,7 +101,8 @@ function isAssignable(from: DataType, to: DataType): boolean {
     const targets = new Map(to.fields.map(({ name, type }) => [name, type]));
     return from.fields.every(({ name, type }) => !targets.has(name) || isAssignable(type, targets.get(name)!));
   }
-  return withMicros(from).kind === to.kind || from.kind === to.kind || (from.kind === "STRING" && isTemporal(to));
+  if (from.kind === "STRING" && isTemporal(to)) return true;
+  return withMicros(from).kind === to.kind || from.kind === to.kind;
 }
 
 export interface CompiledTableFunction {
@@ -137,7 +142,8 @@ function withWideSum(node: Call, scope: Scope): Call {
   const [operand, other] = node.args;
   const { isStrict } = scope.environment;
   const isAverage = isStrict && node.name.text === "AVG";
-  if ((node.name.text !== "SUM" && !isAverage) || operand === undefined || other !== undefined) return node;
+  if (node.name.text !== "SUM" && !isAverage) return node;
+  if (operand === undefined || other !== undefined) return node;
   const { at } = operand;
   const as = (type: TypeNode): Call => ({ ...node, args: [{ kind: "cast", operand, type, at }] });
   const { type } = compileNode(operand, contextOf(scope));
@@ -155,6 +161,10 @@ export interface AggregateCall extends BoundCall<Aggregator> {
   readonly filter: ((row: Row) => boolean) | undefined;
 }
 
+/**
+ * Binds an aggregate call, with the special cases of database types: COUNT(DISTINCT) compares citext and JSON by a
+ * normalized text, and SUM and AVG of intervals are computed on microseconds and then rounded.
+ */
 export function bindAggregate(call: Call, scope: Scope): AggregateCall {
   const [first] = call.args;
   const operand =
@@ -227,6 +237,10 @@ export interface AggregateOptions {
 
 const COMMUTATIVE = /^(?:COUNT|SUM|AVG|MIN|MAX|STDDEV(?:_POP|_SAMP|_SAMPLE)?|VAR(?:IANCE|_POP|_SAMP))$/;
 
+/**
+ * Applies DISTINCT. With a counter, only the first and last row of each value reach the function. Without one, the state
+ * holds all values.
+ */
 function aggregatorOf(
   node: Call,
   { name, bound, types, constants }: AggregateCall,

@@ -70,7 +70,9 @@ export function compileSubscript({ base, index, at }: ExpressionOf<"subscript">,
       type: type.element,
       evaluate(row) {
         const n = position(row) as number | null;
-        return n && (n > 0 || !isStrict) ? ((evaluate(row) as List | null)?.at(n > 0 ? n - 1 : n) ?? null) : null;
+        // PostgreSQL, which the standard dialect follows, has no negative indexes.
+        if (!n || (n < 0 && isStrict)) return null;
+        return (evaluate(row) as List | null)?.at(n > 0 ? n - 1 : n) ?? null;
       },
       at,
     };

@@ -1,4 +1,7 @@
-// Intervals as values of the standard dialect, in microseconds. A month has no such length, so it can only be added to a time.
+// Intervals as values of the standard dialect. An interval is a BIGINT of microseconds, whose type has a `meaning`:
+// "interval", "difference" for the result of subtracting two times, or "storedInterval" for a database column whose months
+// were lost. A month has no fixed length, so an interval with months is never a value, and can only be added to a time.
+
 import {
   checkedInt64,
   type DataType,
@@ -45,7 +48,7 @@ export function intervalConstant({ months, ms, at }: ExpressionOf<"interval">): 
   return constant(INTERVAL, int64(BigInt(ms) * 1000n), at);
 }
 
-/** NULL if an operand is NULL. */
+/** An operand that is computed from other operands. It is NULL if one of them is NULL. */
 export function derived(
   type: DataType,
   operands: readonly Operand[],
@@ -94,7 +97,10 @@ function lengthOf(text: string): Length {
   }
 }
 
-/** Undefined unless the arithmetic is on an interval that is a value, or gives one. */
+/**
+ * Compiles time ± months, time − time, interval ± interval, time ± interval, and an interval multiplied or divided by a
+ * number. Returns undefined for other arithmetic, including a time plus an interval literal.
+ */
 export function compileIntervalValues(node: ExpressionOf<"arithmetic">, operandOf: OperandOf): Operand | undefined {
   const { operator, at } = node;
   let sign: -1 | 0 | 1 = 0;
@@ -102,14 +108,15 @@ export function compileIntervalValues(node: ExpressionOf<"arithmetic">, operandO
   else if (operator === "-") sign = -1;
   const calendar = sign !== 0 && calendarLength(node.right, operandOf);
   if (calendar) {
+    const [amount, lengthFor] = calendar;
     const base = operandOf(node.left);
     if (!isPointInTime(base)) throw mismatch(base, "a date or a timestamp");
     const time = asMicros(base);
     const shift = (micros: Int64, value: never) => {
-      const { months, ms } = calendar[1](value);
+      const { months, ms } = lengthFor(value);
       return shiftMicros(micros, (start) => addInterval(start, { months: sign * months, ms: sign * ms }));
     };
-    return derived(time.type!, [time, calendar[0]], shift, at);
+    return derived(time.type!, [time, amount], shift, at);
   }
   for (const side of [node.left, node.right])
     if (side.kind !== "interval") rejectStoredInterval(operandOf(side).type, side.at);
@@ -124,14 +131,10 @@ export function compileIntervalValues(node: ExpressionOf<"arithmetic">, operandO
   const [length, other] = isInterval(right.type) ? [right, left] : [left, right];
   if (!isInterval(length.type)) return undefined;
   if (sign !== 0 && isInterval(other.type)) return sum(INTERVAL, left, right);
-  if (isPointInTime(other) && (sign > 0 || (sign < 0 && other === left)))
-    return sum(asMicros(other).type!, asMicros(other), length);
-  if (
-    other.type &&
-    isNumeric(other.type) &&
-    !meaningOf(other.type) &&
-    (operator === "*" || (operator === "/" && other === right))
-  )
+  const isShift = sign > 0 || (sign < 0 && other === left);
+  if (isPointInTime(other) && isShift) return sum(asMicros(other).type!, asMicros(other), length);
+  const isScaling = operator === "*" || (operator === "/" && other === right);
+  if (isScaling && other.type && isNumeric(other.type) && !meaningOf(other.type))
     return derived(
       INTERVAL,
       [length, coerce(other, Types.DOUBLE)],

@@ -48,7 +48,10 @@ type Compile = (node: Expression, context: Context) => Operand;
 interface Site {
   readonly context: Context;
   operandOf(this: void, child: Expression): Operand;
-  /** Applies the rules that know no meanings. */
+  /**
+   * Compiles the node by the ordinary rules. `replaced` has operands to use for some children. The others lose their
+   * meaning, unless it is kept.
+   */
   plain(node: Expression, replaced?: ReadonlyMap<Expression, Operand>, keepsMeanings?: boolean): Operand;
 }
 
@@ -77,12 +80,13 @@ export function compileWithMeanings(node: Expression, context: Context, compile:
     };
     return compile(other, { ...context, compile: compileChild });
   };
-  const result = special(node, { context, operandOf, plain }) ?? plain(node);
+  const result = compileSpecial(node, { context, operandOf, plain }) ?? plain(node);
   if (isInterval(result.type)) context.scope.environment.onLaterForm?.();
   return result;
 }
 
-function special(node: Expression, site: Site): Operand | undefined {
+/** Compiles a node that needs a rule for meanings. Returns undefined if the plain rules apply. */
+function compileSpecial(node: Expression, site: Site): Operand | undefined {
   const { operandOf, plain } = site;
   const asTheyAre = () => plain(node, new Map(childrenOf(node).map((child) => [child, operandOf(child)])));
   switch (node.kind) {
@@ -114,7 +118,7 @@ function special(node: Expression, site: Site): Operand | undefined {
         site,
       );
       const tests = node.operand ? compared([node.operand, ...node.branches.map(({ when }) => when)], site, false) : [];
-      return marked(plain(node, new Map([...operands, ...tests])), meaning);
+      return withOperandMeaning(plain(node, new Map([...operands, ...tests])), meaning);
     }
     case "cast":
       return castOfStoredInterval(node, site) ?? asLaterForm(compileCast(node, site), site);
@@ -131,7 +135,7 @@ function asLaterForm(operand: Operand | undefined, { context }: Site): Operand |
   return operand;
 }
 
-function marked(operand: Operand, meaning: DatabaseMeaning | undefined): Operand {
+function withOperandMeaning(operand: Operand, meaning: DatabaseMeaning | undefined): Operand {
   return meaning && operand.type ? { ...operand, type: withMeaning(operand.type, meaning) } : operand;
 }
 
@@ -152,7 +156,7 @@ function canonicalLiteral({ value, at }: Expression & { value: string }, meaning
   }
 }
 
-/** A literal takes the type of the other operands. */
+/** Finds the common meaning of some operands, and reads the string literals among them as values of that type. */
 function unified(nodes: readonly Expression[], { context, operandOf }: Site) {
   const meaning = commonMeaning(
     nodes.flatMap((node) => (isText(node) ? [] : (operandOf(node).type ?? []))),
@@ -172,6 +176,7 @@ function unified(nodes: readonly Expression[], { context, operandOf }: Site) {
   return { meaning: hasLiteral && meaning === "difference" ? ("interval" as const) : meaning, operands };
 }
 
+/** Normalizes a citext or JSON operand, so that equal values have the same text. */
 function comparable(operand: Operand, meaning: DatabaseMeaning | undefined, { context }: Site): Operand {
   const isLoose = operand.type !== null && hasLooseEquality(withMeaning(operand.type, meaning));
   if (!isLoose) return operand;
@@ -180,11 +185,13 @@ function comparable(operand: Operand, meaning: DatabaseMeaning | undefined, { co
   return mapped(metered(operand, context), Types.STRING, convert);
 }
 
+/** Prepares the operands of a comparison. `isOrdered` is true for `<`, BETWEEN and the like, which some types do not support. */
 function compared(nodes: readonly Expression[], site: Site, isOrdered: boolean): Map<Expression, Operand> {
   const { meaning, operands } = unified(nodes, site);
   if (isOrdered) for (const { type, at } of operands.values()) rejectUnordered(type, at);
   if (isOrdered && meaning === "json") throw unorderedJson(nodes[0]!.at);
-  // Release 0.6 must be able to run a stored query.
+  // Only a pull query, which has `startMs`, accepts the extra forms of times. A stored query must also run on release 0.6,
+  // which lacks them.
   const readsTimes =
     site.context.scope.environment.startMs !== undefined &&
     [...operands.values()].some(({ type }) => type?.kind.startsWith("TIMESTAMP"));
@@ -192,6 +199,7 @@ function compared(nodes: readonly Expression[], site: Site, isOrdered: boolean):
   return new Map([...operands].map(([node, operand]) => [node, read(operand)]));
 }
 
+/** Compiles the functions that produce, accept or reject a type with a meaning. Returns undefined for all others. */
 function compileCall(node: Call, site: Site): Operand | undefined {
   const { context, operandOf, plain } = site;
   const { name, args, at } = node;
@@ -233,12 +241,12 @@ function compileCall(node: Call, site: Site): Operand | undefined {
   if (!/^(?:COALESCE|GREATEST|LEAST|NULLIF)$/.test(name.text)) return undefined;
   const { meaning, operands } = unified(args, site);
   if (name.text !== "NULLIF" || args.length !== 2 || !hasLooseEquality(withMeaning(Types.STRING, meaning)))
-    return marked(plain(node, operands), meaning);
+    return withOperandMeaning(plain(node, operands), meaning);
   if (context.scope.environment.startMs === undefined && args.some((arg) => operandOf(arg).type === null))
     throw new MeaningError(meaning!, "NULLIF cannot compare CITEXT or JSON with NULL.", at);
   const [value, isEqual] = [
     operands.get(first)!,
-    special({ kind: "comparison", operator: "=", left: first, right: second!, at }, site)!,
+    compileSpecial({ kind: "comparison", operator: "=", left: first, right: second!, at }, site)!,
   ];
   return {
     type: withMeaning(Types.STRING, meaning),
@@ -293,7 +301,7 @@ function compileCast(node: ExpressionOf<"cast">, { context, operandOf, plain }: 
     const convert = standardConverterOf(Types.STRING, type.element);
     return convert && mapped(metered(operand, context), type, (text: string) => parseArrayText(text).map(convert));
   }
-  if (meaning === "citext") return marked(asText(), meaning);
+  if (meaning === "citext") return withOperandMeaning(asText(), meaning);
   if (!meaning) return type.kind === "STRING" && !type.paddedTo && isInterval(operand.type) ? asText() : undefined;
   if (operand.type !== null && operand.type.kind !== "STRING") throw mismatch(operand, "text");
   const readJson =

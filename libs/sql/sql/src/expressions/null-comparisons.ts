@@ -9,6 +9,7 @@ type Use = "condition" | "negated" | "value";
 
 const OPPOSITES = { condition: "negated", negated: "condition", value: "value" } as const;
 
+/** Warns of each comparison in the tree whose result would differ in standard SQL. `use` is how the result of `node` is used. */
 export function warnOfNullComparisons(node: Expression, use: Use, environment: Environment): void {
   const { isStandard, warn } = environment;
   if (isStandard || warn === undefined) return;
@@ -26,10 +27,10 @@ export function warnOfNullComparisons(node: Expression, use: Use, environment: E
   for (const child of children) visit(child, conditions.has(child) ? "condition" : inherited);
 }
 
+/** Whether ksqlDB returns false for the node where standard SQL returns NULL. */
 function isTwoValued(node: Expression): boolean {
-  return (
-    node.kind === "in" || node.kind === "between" || (node.kind === "comparison" && !node.operator.startsWith("IS"))
-  );
+  if (node.kind === "comparison") return !node.operator.startsWith("IS");
+  return node.kind === "in" || node.kind === "between";
 }
 
 function canBeNull(node: Expression): boolean {

@@ -95,10 +95,11 @@ export function compileGuarded(node: Expression, context: Context): Operand {
 
 /** Whether the values of the type have no fixed size. */
 export function hasSize(type: DataType | null): boolean {
-  return type !== null && (type.kind === "STRING" || type.kind === "BYTES" || isContainer(type));
+  if (type === null) return false;
+  return type.kind === "STRING" || type.kind === "BYTES" || isContainer(type);
 }
 
-/** For an operand that an operation reads in full, which counts toward the row's budget. */
+/** Charges the size of each value to the budget that limits the work for one row. Use it for an operand that is read in full. */
 export function metered(operand: Operand, { scope }: Context): Operand {
   if (operand.constant !== undefined || !hasSize(operand.type)) return operand;
   const { evaluate } = operand;
@@ -106,7 +107,10 @@ export function metered(operand: Operand, { scope }: Context): Operand {
   return { ...operand, evaluate: (row) => budget.read(evaluate(row)) };
 }
 
-/** The steps of an expression apart from the sizes of its values. They follow from the length of its text. */
+/**
+ * Estimates the work of evaluating an expression, apart from the sizes of its values: one step for every four characters of
+ * its text.
+ */
 export function fixedStepsOf({ at }: Expression): number {
   return 1 + ((at.end - at.start) >> 2);
 }

@@ -1,4 +1,7 @@
-// Comparisons. One with a NULL value is NULL in standard SQL, and false in ksqlDB.
+// Compiles comparisons, BETWEEN, IN, LIKE, AND and OR. The operands of a comparison are first converted to one type. A
+// comparison with a NULL value is NULL in standard SQL, and false in ksqlDB. `isStrict` selects the standard dialect, which
+// follows PostgreSQL.
+
 import { type DataType, isoPartsOf, isReal, parseTimestamp, Types, type Value } from "@moldau/rows";
 import { hasStandardNulls, rememberLast } from "../functions/definition";
 import { type ComparisonOperator, type Expression, type ExpressionOf, type Span, SqlError } from "../syntax";
@@ -68,6 +71,10 @@ function comparable(operands: readonly Operand[], { scope }: Context): readonly 
   );
 }
 
+/**
+ * The type to which all operands are converted. A STRING type can mark its values as times or as enum labels, which have
+ * their own order.
+ */
 function comparisonType(
   operator: ComparisonOperator,
   operands: readonly Operand[],
@@ -92,9 +99,14 @@ function comparisonType(
       scope.environment.warn?.(
         "A STRING is compared with a time as text. To compare times, write TIMESTAMP before the literal.",
       );
-    return (areTimes && types.find(holdsTimes)) || (types.find(labelRanks) ?? Types.STRING);
+    const timeTextType = areTimes ? types.find(holdsTimes) : undefined;
+    const enumType = types.find(labelRanks);
+    return timeTextType ?? enumType ?? Types.STRING;
   }
-  if (type && !(needsOrder && (isContainer(type) || (type.kind === "BOOLEAN" && !isStrict)))) return type;
+  if (type) {
+    const isUnordered = isContainer(type) || (type.kind === "BOOLEAN" && !isStrict);
+    if (!needsOrder || !isUnordered) return type;
+  }
   throw new SqlError(`Cannot compare ${types.map(typeName).join(" to ")} with ${operator}.`, at);
 }
 

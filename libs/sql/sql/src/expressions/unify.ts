@@ -32,6 +32,10 @@ export function unifyWithLiterals(operands: readonly Operand[]): DataType {
   return typeOfAlternatives(unify(operands.filter(isText), type) ?? Types.STRING, types);
 }
 
+/**
+ * The type that holds both `target` and the operand, or undefined. The parts of a constructor, and literals, adapt to
+ * `target`.
+ */
 function widen(target: DataType, operand: Operand): DataType | undefined {
   const { type, parts, constant } = operand;
   if (type === null) return target;

@@ -20,6 +20,7 @@ export interface Match<Bound> {
   /** One for each argument. */
   readonly parameters: readonly Parameter[];
   readonly bindings: Bindings;
+  /** The number of implicit widening steps that the arguments need, or `NO_MATCH`. */
   readonly cost: number;
 }
 
@@ -38,11 +39,9 @@ export function chooseVariant<Bound>(
     throw new SqlError(`Function ${name.text} does not accept parameters (${given()}). Use ${valid}.`, name.at);
   }
   // As in ksqlDB, a variadic function does not choose between several possible casts.
-  const cutsTimes = best.cost > 0 && args.some((arg) => arg.kind === "value" && arg.type && hasMicros(arg.type));
-  if (
-    (cutsTimes || (second && (best.cost > 0 || second.cost === 0))) &&
-    best.parameters.some(({ isVariadic }) => isVariadic)
-  ) {
+  const dropsMicros = best.cost > 0 && args.some((arg) => arg.kind === "value" && arg.type && hasMicros(arg.type));
+  const hasRival = second !== undefined && (best.cost > 0 || second.cost === 0);
+  if ((dropsMicros || hasRival) && best.parameters.some(({ isVariadic }) => isVariadic)) {
     throw new SqlError(`The call ${name.text}(${given()}) is ambiguous. CAST the arguments to one type.`, name.at);
   }
   return best;

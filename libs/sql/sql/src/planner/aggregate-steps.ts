@@ -1,4 +1,8 @@
-// GROUP BY. The store `aggregate` holds the states of the aggregate functions; the grouped values are in its keys.
+// Adds the steps of GROUP BY to a topology: it computes each row's group key, repartitions by that key if necessary, and
+// aggregates. The store `aggregate` has one entry for each group and window, with the state of each aggregate function.
+// `node.sends` selects what passes through the repartition topic: rows, partially aggregated states, or nothing if the
+// records are already in place.
+
 import type { Row, Value } from "@moldau/rows";
 import { aggregateSlices, combineByKey, mergeByTime, SessionWindows, SLICES_MAX, TimeWindows } from "@moldau/topology";
 import { idOf } from "../analysis/inputs";
@@ -32,10 +36,14 @@ export function windowsPerRecord(window: Window | undefined): number {
   return window?.kind === "HOPPING" ? Math.ceil(window.size.ms / window.advance.ms) : 1;
 }
 
-/** With EMIT CHANGES, each record needs the results of all its windows, so slices would save nothing. */
-function hasSlices({ hasVersion4, isFinal, sends, window }: AggregateNode): boolean {
+/**
+ * Whether a row is stored once, in a slice of time, instead of in each hopping window that contains it. The slices are
+ * merged when a window closes. With EMIT CHANGES, each record needs the results of all its windows, so slices would save
+ * nothing.
+ */
+function hasSlices({ usesOptimizedState, isFinal, sends, window }: AggregateNode): boolean {
   const count = windowsPerRecord(window);
-  return hasVersion4 && isFinal && sends === "states" && count > 1 && count <= SLICES_MAX;
+  return usesOptimizedState && isFinal && sends === "states" && count > 1 && count <= SLICES_MAX;
 }
 
 type Step = (key: unknown, row: Row | null, state: Row | null) => Row;
@@ -59,6 +67,10 @@ interface Grouping {
   readonly windowing: ReturnType<typeof windowsOf> | undefined;
 }
 
+/**
+ * Builds the aggregation, and registers the clauses on which its stored state depends, so that CREATE OR REPLACE can check
+ * them.
+ */
 export function aggregate(planning: Planning, input: Flow, node: AggregateNode): TableFlow {
   const { from, groupBy, window, isFinal } = node;
   const { keys, keyOf } = groupKeysOf(planning, input, node);
@@ -124,8 +136,8 @@ function groupingOf(
       : new DistinctValues(isTable);
   const functions = calls.map((call, index) =>
     compileAggregate(call, compiler.scope(call), {
-      isReversible: node.hasVersion4 && isTable,
-      openCounter: node.hasVersion4 ? (each) => distinct.counterOf(index, each) : undefined,
+      isReversible: node.usesOptimizedState && isTable,
+      openCounter: node.usesOptimizedState ? (each) => distinct.counterOf(index, each) : undefined,
     }),
   );
   const grouping: Grouping = {

@@ -1,4 +1,7 @@
-// What the planner knows about the records between two steps.
+// The planner builds a topology step by step. A flow is the output of the steps so far: a KStream or KTable, with the layout
+// of its rows (the expression at each index) and its keying (the types and serialization of its keys). Each step takes a
+// flow and returns a new one. `Planning` holds what the steps share.
+
 import { type DataType, formatType, type Row } from "@moldau/rows";
 import { type KStream, type KTable, type Serde, Serdes, StreamsBuilder } from "@moldau/topology";
 import type { Analysis } from "../analysis/analyze";
@@ -30,7 +33,7 @@ interface Records {
 export interface StreamFlow extends Records {
   readonly stream: Stream;
   readonly table?: undefined;
-  /** Whether a `FanOut` has started to count for the input record that a row comes from. */
+  /** Whether an earlier step already counts the rows that each input record produces, which `FanOut` limits. */
   readonly isCounted?: boolean | undefined;
 }
 
@@ -48,7 +51,10 @@ export type Flow = StreamFlow | TableFlow;
 /** Data that outlives a restart: a store, or the records in a repartition topic. */
 export interface StateDescription {
   readonly name: string;
-  /** What must stay the same for the data to keep its meaning, by a phrase for error messages. */
+  /**
+   * What must stay the same for the data to remain valid. Each key is a phrase for error messages, such as "the GROUP BY
+   * clause".
+   */
   readonly aspects: Readonly<Record<string, string>>;
   /** What each stored row holds. */
   readonly slots: Layout;
@@ -87,6 +93,7 @@ export class Planning {
     return internalKeying(types, this.context);
   }
 
+  /** Records a store or repartition topic, so that CREATE OR REPLACE can check whether its data stays valid. */
   addState(
     name: string,
     { layout, keying }: Records,

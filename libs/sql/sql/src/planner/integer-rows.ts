@@ -1,4 +1,7 @@
-// JSON arrays of integers, which most keys and many rows are. A loop is several times faster than the calls into the runtime.
+// A fast path for rows that contain only integers, as most keys do. It writes and reads the same text as JSON.stringify and
+// JSON.parse, such as `[12,-3]`, several times faster. Each function returns undefined for a row that it cannot handle, and
+// the caller then uses JSON.
+
 import type { Row } from "@moldau/rows";
 
 const [OPEN, CLOSE, COMMA, MINUS, ZERO] = [0x5b, 0x5d, 0x2c, 0x2d, 0x30];
@@ -21,6 +24,7 @@ function print(row: Row): number {
     if (typeof value !== "number") return 0;
     let rest = Math.abs(value);
     for (; rest > INT32_MAX; rest = (rest - (rest % 10)) / 10) scratch[--at] = ZERO + (rest % 10);
+    // Digits are written from right to left. The remaining value fits 32 bits, whose division is faster.
     let small = rest | 0;
     do scratch[--at] = ZERO + (small % 10);
     while ((small = (small / 10) | 0) > 0);

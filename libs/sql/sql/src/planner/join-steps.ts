@@ -1,4 +1,8 @@
-// The steps of joins. The plan has given both sides the same keys and partitions.
+// Adds the four kinds of join to a topology: stream-stream, stream-table, table-table and foreign-key. Except for a
+// foreign-key join, the logical plan has already given both sides the same keys and partitions. The DSL has no right join,
+// so that is a left join with swapped sides. `planning.addState` records what each store depends on, for CREATE OR REPLACE,
+// and `fanOut` limits the rows that one record can produce.
+
 import { type DataType, formatType, type Row, typesEqual } from "@moldau/rows";
 import { JoinWindows, type KTable, type Materialized } from "@moldau/topology";
 import { idOf } from "../analysis/inputs";

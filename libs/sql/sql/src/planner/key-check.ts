@@ -20,6 +20,11 @@ export function partitionOf({ serde }: Keying, key: Row, topic: string, partitio
   return data === null ? 0 : partitionOfKey(toBytes(data), partitionCount);
 }
 
+/**
+ * Adds a step that checks the partition of each key. With "hash", it must be the partition of the key's hash. With
+ * "onePartition", it must be the one in which the key was seen before. The 1st, 10th and 100th misplaced record are logged,
+ * and so on.
+ */
 export function checkKeys(
   { stream, keying }: StreamFlow,
   { topic }: Source,
@@ -33,7 +38,7 @@ export function checkKeys(
   const recent = new BoundedMap<string, number>(RECENT_KEYS_MAX);
   // Keys that are all in the partitions of their hashes need not be remembered.
   let areHashed = true;
-  let hasDoubted = false;
+  let hasReportedUnverified = false;
   const expectedOf = (key: Row, record: InputRecord, partitionCount: number): number => {
     if (check === "hash") return partitionOf(keying, key, topic, partitionCount);
     const { partition } = record;
@@ -44,24 +49,25 @@ export function checkKeys(
     if (earlier !== undefined) return earlier;
     const isLong = text.length > KEY_CHARACTERS_MAX;
     areHashed &&= partitionOfKey(record.key!, partitionCount) === partition;
-    if (!areHashed && !hasDoubted && (isLong || recent.size >= RECENT_KEYS_MAX)) {
-      hasDoubted = true;
+    const cannotRememberAll = isLong || recent.size >= RECENT_KEYS_MAX;
+    if (!areHashed && !hasReportedUnverified && cannotRememberAll) {
+      hasReportedUnverified = true;
       report(UNVERIFIED, record);
     }
     if (!isLong) recent.set(text, partition);
     return partition;
   };
-  let count = 0;
+  let misplacedCount = 0;
   let nextReport = 1;
   return inspectKeys(stream, (key, record, partitionCount) => {
     const row = keyRowOf(key);
     if (row === null || partitionCount === 1 || row.every((value) => value === null)) return;
     const expected = expectedOf(row, record, partitionCount);
     // With another partitioner, most records are misplaced.
-    if (expected === record.partition || ++count < nextReport) return;
+    if (expected === record.partition || ++misplacedCount < nextReport) return;
     nextReport *= 10;
     report(
-      `The query expects this key in partition ${expected}, so its results may be wrong (misplaced records so far: ${count}).`,
+      `The query expects this key in partition ${expected}, so its results may be wrong (misplaced records so far: ${misplacedCount}).`,
       record,
     );
   });

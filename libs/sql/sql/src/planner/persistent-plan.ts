@@ -29,6 +29,9 @@ import { planQuery } from "./logical/plan-query";
 import { querySteps } from "./query-steps";
 import { fieldReader, recordReader, timestampReader } from "./record-rows";
 
+/** The partition and offset of a result that has no position in a topic. */
+const UNKNOWN = -1;
+
 /** How pull queries read a table from a store of its query. The store's keys are rows of the key columns. */
 export interface Materialization {
   readonly store: string;
@@ -77,7 +80,11 @@ export interface PersistentOptions {
   readonly isReadOnly?: boolean;
 }
 
-/** @throws SqlError */
+/**
+ * Plans the query up to its select list. The caller defines or looks up the sink with the returned columns, and then calls
+ * `into`.
+ * @throws SqlError
+ */
 export function planPersistent(
   query: Query,
   sources: readonly Source[],
@@ -104,7 +111,7 @@ export function planPersistent(
   ];
 
   // As in ksqlDB, a join takes the key format of its first side that keeps its key.
-  const keptKeys = analysis.joins.steps.reduce<Source | undefined>(
+  const keySource = analysis.joins.steps.reduce<Source | undefined>(
     (kept, { method, isLeftKeyed, isRightKeyed, input }) =>
       (isLeftKeyed || method === "foreignKey" ? kept : undefined) ?? (isRightKeyed ? input.source : undefined),
     sources[0],
@@ -113,14 +120,14 @@ export function planPersistent(
     kind: analysis.resultKind,
     columns,
     window,
-    keyFormat: [keptKeys, ...sources].find((source) => source && source.keyFormat.name !== "NONE")?.keyFormat,
+    keyFormat: [keySource, ...sources].find((source) => source && source.keyFormat.name !== "NONE")?.keyFormat,
     state: planning.state,
     uncheckedColumns: planning.uncheckedColumns,
     into(sink) {
       const writes = !isReadOnly;
       const targets = columnsOf(sink, "value");
       const fitted = compiled.map((value, index) =>
-        writes ? fit(compiler, values[index]!.expression, value, targets[index]) : value,
+        writes ? widenToSink(compiler, values[index]!.expression, value, targets[index]) : value,
       );
       const actual = columns.map((column, index) => ({
         ...column,
@@ -151,7 +158,7 @@ function asStored(column: Column): Column {
 }
 
 /** A number is widened to the type of an existing sink's DECIMAL column. */
-function fit(
+function widenToSink(
   compiler: Compiler,
   expression: Expression,
   value: CompiledExpression,
@@ -192,7 +199,7 @@ function write(context: PlanContext, results: Stream, sink: Source): void {
         process({ key, value, timestampMs, headers }) {
           step.forward({
             value,
-            timestampMs: timestampOf(key, value, { timestampMs, headers, partition: -1, offset: -1 }),
+            timestampMs: timestampOf(key, value, { timestampMs, headers, partition: UNKNOWN, offset: UNKNOWN }),
           });
         },
       }));
@@ -227,7 +234,7 @@ function materializationOf(
     rowOf(keyRow, stored, timestampMs, bounds) {
       const key = bounds ? { key: keyRow, window: bounds } : keyRow;
       const value = rowOf(key, stored as Row);
-      return value && sourceRowOf(key, value, { timestampMs, partition: -1, offset: -1, headers: [] });
+      return value && sourceRowOf(key, value, { timestampMs, partition: UNKNOWN, offset: UNKNOWN, headers: [] });
     },
   };
 }

@@ -57,6 +57,10 @@ export interface Projection extends SelectShape {
   tombstoneOf(key: Row | null, window: Window | undefined): Row;
 }
 
+/**
+ * Compiles the select list. ORDER BY expressions that are not selected are appended to each row, so that the caller can sort
+ * by them.
+ */
 export function projection(compiler: Compiler, { selected, orderBy, keys, joins, groupBy }: Analysis): Projection {
   const expressions = selected.map(({ expression }) => expression);
   const ids = expressions.map(idOf);

@@ -20,7 +20,10 @@ export function querySteps(planning: Planning, node: PlanNode): Flow {
   return join(planning, left(), right(), node);
 }
 
-/** The ids of tasks follow the order of steps. A join reads both sources before it repartitions one, as stored queries have done. */
+/**
+ * Adds the steps of a join's input, except for its final repartition and table steps, which the returned function adds. Task
+ * ids follow the order of steps, and stored queries expect both sources to be read before either is repartitioned.
+ */
 function joinSide(planning: Planning, node: PlanNode): () => Flow {
   if (node.kind === "repartition" || node.kind === "table") {
     const input = joinSide(planning, node.from);
@@ -67,6 +70,7 @@ function expanded(planning: Planning, flow: StreamFlow, { calls }: ExpandNode): 
   return { ...flow, layout, stream };
 }
 
+/** PARTITION BY. It only replaces the key, because writing to the sink's topic moves the record to its partition. */
 function rekey(planning: Planning, flow: StreamFlow, { by, from }: RekeyNode): StreamFlow {
   const compiler = planning.compiler(flow);
   const keys = by.map((expression) => compiler.value(expression));

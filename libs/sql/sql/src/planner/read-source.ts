@@ -21,6 +21,8 @@ import { firstSourceOf, type ReadNode, type TableNode } from "./logical/nodes";
 import { fieldReader, type Key, type RecordMetadata, recordReader, timestampReader } from "./record-rows";
 import { olderRowEntry, RowOrder, watchRows } from "./row-order";
 
+const STEP_NAME_LENGTH_MAX = 249;
+
 /** The records of a source as a stream, whose rows hold at least the columns of the node. */
 export function readSource(planning: Planning, { input, columns, needsKey, check, checksOrder }: ReadNode): StreamFlow {
   const { source } = input;
@@ -32,20 +34,22 @@ export function readSource(planning: Planning, { input, columns, needsKey, check
   const isTable = source.kind === "TABLE";
   const parts = usedColumnsIn(analysis, input);
   const used = new Map(values.filter(isUsed).map(({ name, type }) => [name, parts.get(name) ?? type]));
+  // Tables and joins store rows. An invalid value in a stored field that the query does not use becomes NULL without a
+  // report, so those fields are noted as unchecked.
   const joined = analysis.joins.steps.length > 0 ? values.filter(isUsed) : [];
   const stored = isTable ? values : joined;
   for (const path of stored.flatMap((field) => uncheckedPaths(field, used.get(field.name), source)))
     planning.uncheckedColumns.add(`${quoteName(source.name)}.${path}`);
   const decoded = isTable || !isReadByName(source) ? values : atLeastOne(values.filter(isUsed), values);
-  const others = input.fields.filter(
-    (field) => !values.includes(field) && (isNeeded(field) || (isTable && !isSystemColumn(field.name))),
-  );
+  const belongsInRow = (field: Field) => isNeeded(field) || (isTable && !isSystemColumn(field.name));
+  // These fields come from the key, the headers or the metadata of a record.
+  const nonValueFields = input.fields.filter((field) => !values.includes(field) && belongsInRow(field));
   // Values come last in a table's rows, because ALTER appends to them.
-  const fields = [...others, ...decoded];
+  const fields = [...nonValueFields, ...decoded];
   const timestampOf = source.timestamp && timestampReader(source, decoded, source.timestamp);
   const readsKey = needsKey || input.fields.some((field) => isInKey(field) && isUsed(field));
   const records: Stream = planning.builder.stream(source.topic, {
-    name: `read-${source.topic}`.slice(0, 249),
+    name: `read-${source.topic}`.slice(0, STEP_NAME_LENGTH_MAX),
     key: withWindow(
       context.serdeOf(source, "key", readsKey ? columnsOf(source, "key") : []),
       readsKey ? source.window : undefined,
@@ -58,9 +62,9 @@ export function readSource(planning: Planning, { input, columns, needsKey, check
   const flow = { stream: records, layout, keying: keyingOf(source, context) };
   let stream = check ? checkKeys(flow, source, check, context) : records;
   if (checksOrder) stream = watchRows(stream, new RowOrder(source, context.log).check);
-  if (others.length === 0) return { ...flow, stream };
+  if (nonValueFields.length === 0) return { ...flow, stream };
   const rowOf = recordReader(fields.map(({ name }) => fieldReader(source, decoded, name)));
-  if (!others.every(isInKey)) return { ...flow, stream: withMetadata(stream, rowOf) };
+  if (!nonValueFields.every(isInKey)) return { ...flow, stream: withMetadata(stream, rowOf) };
   return { ...flow, stream: stream.mapValues((value, key) => value && rowOf(key, value, NO_METADATA)) };
 }
 
@@ -97,6 +101,7 @@ export function atLeastOne<T>(chosen: readonly T[], all: readonly T[]): readonly
   return chosen.length > 0 ? chosen : all.slice(0, 1);
 }
 
+/** Turns the records into a table, which keeps the latest row of each key in the node's store, if it has one. */
 export function toTable(
   planning: Planning,
   { stream, layout, keying }: StreamFlow,

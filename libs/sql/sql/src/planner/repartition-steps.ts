@@ -11,6 +11,12 @@ import { type Layout, narrowing } from "./layout";
 import type { RepartitionNode } from "./logical/nodes";
 import { type Key, keyRowOf } from "./record-rows";
 
+/**
+ * Sends the records through an internal topic, with the new key `by` if there is one. With `like`, the key is serialized as
+ * that source's keys are, so that both land in the same partitions. `isLabeled` rows name their columns, so that a replaced
+ * query can still read them. `hasOrigins` adds each record's source partition, and `isMerged` makes the reader order the
+ * records by time.
+ */
 export function repartition(planning: Planning, flow: Flow, node: RepartitionNode): StreamFlow {
   const { name, by, like, carries, columns, isLabeled, isMerged, hasOrigins } = node;
   const { context } = planning;

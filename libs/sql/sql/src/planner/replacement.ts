@@ -24,6 +24,10 @@ export function replacementProblem(old: Version, next: Version): string | undefi
   return added && `${added.name} would lack the records that the query has already read`;
 }
 
+/**
+ * Compares one store or repartition topic. Its `aspects` are the clauses that its data depends on, and its `slots` are the
+ * stored columns.
+ */
 function stateProblem(before: StateDescription, after: StateDescription): string | undefined {
   const { name } = before;
   const changed = Object.keys(before.aspects).find((aspect) => before.aspects[aspect] !== after.aspects[aspect]);

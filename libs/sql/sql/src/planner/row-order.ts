@@ -1,5 +1,8 @@
-// Notices that a row of a table replaces a newer one while its key is in several partitions, for queries that have no state on disk.
-// Recent keys are checked exactly. For older keys, only the highest timestamps are kept, which show whether it may have happened.
+// If a key of a table is in several partitions, an older row can be read after a newer one, and replace it. This file
+// reports that for queries without state on disk. It remembers the last partition and timestamp of recent keys in two
+// generations, and drops the old one when the young one is full. Of the dropped keys it keeps only the highest timestamps.
+// An unknown key with a lower timestamp may be such a row, which is reported once as a warning.
+
 import type { Value } from "@moldau/rows";
 import { inspectKeys } from "@moldau/topology";
 import type { Source } from "../catalog";
@@ -33,7 +36,7 @@ export class RowOrder {
   /** The newest row that was forgotten, and the time of the newest one from any other partition. */
   private forgotten: Position = { partition: SEVERAL, timestampMs: -Infinity };
   private otherForgottenMs = -Infinity;
-  private hasDoubted = false;
+  private hasWarned = false;
 
   constructor(
     private readonly source: Pick<Source, "topic">,
@@ -59,7 +62,8 @@ export class RowOrder {
     const last = this.young.get(id) ?? this.old.get(id);
     if (last === undefined) {
       const { forgotten, otherForgottenMs } = this;
-      if (timestampMs < (partition === forgotten.partition ? otherForgottenMs : forgotten.timestampMs)) this.doubt();
+      if (timestampMs < (partition === forgotten.partition ? otherForgottenMs : forgotten.timestampMs))
+        this.warnOfPossibleReorder();
       return false;
     }
     if (last.partition === partition) return false;
@@ -78,9 +82,9 @@ export class RowOrder {
     [this.old, this.young, this.bytes] = [this.young, new Map(), 0];
   }
 
-  private doubt(): void {
-    if (this.hasDoubted) return;
-    this.hasDoubted = true;
+  private warnOfPossibleReorder(): void {
+    if (this.hasWarned) return;
+    this.hasWarned = true;
     const { topic } = this.source;
     const message =
       `Rows of topic ${topic} are far out of order. If a key is in several partitions, an older row may have replaced a newer one. ` +

@@ -25,11 +25,19 @@ const setsOf = (state: Row) => state.at(-1) as readonly ValueSet[];
 const sizeOf = (state: Row) => setsOf(state)[0]?.[1] ?? -1;
 const expiryKey = (period: number, id: number) => `x ${String(period).padStart(16, "0")} ${id}`;
 
-/** All tasks of a query share one instance, which is safe because they process each record synchronously. */
+/**
+ * Wraps the `add` and `merge` steps of a session aggregation. All tasks of a query share one instance, which is safe because
+ * each record is processed synchronously. Time is divided into periods of `periodMs`, and sets are deleted a whole period at
+ * a time.
+ */
 export class SessionValues {
   /** The calls, by their positions in the state. */
   private readonly calls = new Map<number, RowText & { addValue: NonNullable<DistinctCall["addValue"]> }>();
   private readonly expiredPeriods = new WeakMap<Store, number>();
+  /**
+   * These four fields belong to the record that is being processed: its task's store, its time, and the id and size of its
+   * set.
+   */
   private store!: Store;
   private recordMs = 0;
   private id = 0;
@@ -63,11 +71,18 @@ export class SessionValues {
     };
   }
 
+  /**
+   * Wraps the step that adds a row. It completes a preceding merge by moving all values into the first set, and postpones
+   * that set's expiry.
+   */
   adding(add: Step): Step {
     return (key, row, merged) => {
       const { store } = this;
       const [state, sets] = [merged!.slice(), setsOf(merged!)];
-      const period = Math.max(Math.floor(this.recordMs / this.periodMs) + 2, ...sets.map((set) => set[2]));
+      const period = Math.max(
+        Math.floor(this.recordMs / this.periodMs) + 2,
+        ...sets.map(([, , expiryPeriod]) => expiryPeriod),
+      );
       [this.id, this.size] = sets[0] ?? [this.nextId(), 0];
       for (const [id] of sets.slice(1)) this.absorb(id, state);
       const next = add(key, row, state);
@@ -111,6 +126,7 @@ export class SessionValues {
     return true;
   }
 
+  /** Moves the values of set `id` to the current set, and adds those that are new there to the states of their calls. */
   private absorb(id: number, state: Value[]): void {
     for (const [index, { parse, addValue }] of this.calls) {
       for (const entry of this.store.prefixScan(`v ${id} ${index} `)) {

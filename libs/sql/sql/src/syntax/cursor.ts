@@ -24,7 +24,10 @@ export interface StandardDialect {
   hasExtendedSyntax?: true;
 }
 
-/** The parser's position in the tokens. It remembers what was tried there, which makes the error message. */
+/**
+ * The parser's position in the tokens of a statement. `sees` looks ahead, `accept` consumes a token if it is next, and
+ * `expect` requires it. The cursor remembers which tokens were tried at its position, so that a syntax error can list them.
+ */
 export class Cursor {
   token: Token;
   /** Undefined in ksqlDB's dialect. */
@@ -193,7 +196,10 @@ export function isToken({ kind, value }: Token, text: string): boolean {
   return value === text && (kind === "word" || kind === "symbol");
 }
 
-/** Notes a form of the standard dialect that release 0.6 rejects, and returns its node. */
+/**
+ * Notes that the statement uses syntax that release 0.6 lacks, and returns the node. A view with such syntax is stored with
+ * a newer command version, so that an older server stops instead of misreading it.
+ */
 export function extended<T>({ standard }: Cursor, node: T): T {
   standard!.hasExtendedSyntax = true;
   return node;

@@ -81,6 +81,7 @@ export function formatExpressions(nodes: readonly Expression[]): string {
 }
 
 export function formatExpression(node: Expression): string {
+  // Operators associate to the left, so only a left operand may have the same precedence without parentheses.
   const left = (operand: Expression) => formatOperand(operand, precedenceOf(node));
   const tight = (operand: Expression) => formatOperand(operand, precedenceOf(node) + 1);
   const not = "negated" in node && node.negated ? "NOT " : "";

@@ -16,6 +16,7 @@ function logical(operator: "AND" | "OR", operands: Row, at: Span): Expression {
   return operands.length > 1 ? { kind: "logical", operator, operands, at } : operands[0]!;
 }
 
+/** Expands a comparison of rows field by field: `(a, b) < (x, y)` becomes `a < x OR (a = x AND b < y)`. */
 function compared(left: Row, operator: ComparisonOperator, right: Row, at: Span): Expression {
   if (left.length !== right.length) throw new SqlError("The rows have different numbers of fields.", at);
   const pair = (index: number, by: ComparisonOperator): Expression => ({
@@ -36,6 +37,8 @@ function compared(left: Row, operator: ComparisonOperator, right: Row, at: Span)
 /** Reads an expression in parentheses, or a row and its predicate, as in `(a, b) < (1, 2)` and `(a, b) IN ((1, 2), (3, 4))`. */
 export function parseEnclosed(cursor: Cursor, parse: () => Expression): Expression {
   const { standard, token: first } = cursor;
+  // The expansion repeats fields, and nested rows multiply that. The repeated text therefore counts toward the statement's
+  // length limit.
   const start = first.start - (standard?.repeatedLength ?? 0);
   const left = cursor.parenthesized(() => (standard ? cursor.list(parse) : [parse()]));
   if (left.length === 1) return left[0]!;

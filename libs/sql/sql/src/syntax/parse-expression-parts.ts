@@ -90,10 +90,15 @@ export function acceptStandardOperand(cursor: Cursor): Expression | undefined {
   return acceptEscapedString(cursor) ?? acceptTypedText(cursor);
 }
 
+/**
+ * Whether the arguments of TRIM use the keyword form, such as `LEADING 'x' FROM text`. Before an operator, BOTH and the like
+ * are columns.
+ */
 export function seesTrimmedSide(cursor: Cursor): boolean {
   const next = cursor.peek();
   const isSide = cursor.token.kind === "word" && Object.hasOwn(TRIM_FUNCTIONS, cursor.token.value);
-  return isToken(next, "FROM") || (isSide && (next.kind !== "symbol" || isToken(next, "(")));
+  const isBeforeOperand = next.kind !== "symbol" || isToken(next, "(");
+  return isToken(next, "FROM") || (isSide && isBeforeOperand);
 }
 
 /** `TRIM([BOTH | LEADING | TRAILING] [characters] FROM text)` */

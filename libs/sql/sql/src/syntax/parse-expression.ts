@@ -1,4 +1,7 @@
-// A Pratt parser: `operand` reads what can start an expression, and `extend` applies one operator to its left side.
+// The parser of expressions, for both dialects. It is a Pratt parser: `operand` reads what can start an expression, and
+// `extend` applies one operator to its left side. `cursor.standard` is set in the standard (PostgreSQL) dialect, which has
+// further forms.
+
 import type { ArithmeticOperator, Call, CaseBranch, ComparisonOperator, Expression, Name } from "./ast";
 import { type Cursor, extended, isToken, NESTING_MAX, requireDistinct } from "./cursor";
 import type { Token } from "./lexer";
@@ -62,8 +65,12 @@ export function parseExpressionList(cursor: Cursor): Expression[] {
 }
 
 class ExpressionParser {
-  /** A chain such as `a + b + c` makes a deep tree without any recursion of the parser. */
+  /**
+   * The height of each node's tree. It needs a limit of its own, because `a + b + c` makes a deep tree without recursion in
+   * the parser.
+   */
   private readonly heights = new Map<Expression, number>();
+  /** The parameters of the enclosing lambdas. */
   private parameters: readonly string[] = [];
   /** Inside `POSITION(a IN b)`. */
   private isInPosition = false;
@@ -94,12 +101,12 @@ class ExpressionParser {
 
   /** Applies the following operators that bind more tightly than `floor` to an operand that starts at `first`. */
   private withOperators(operand: Expression, first: Token, floor: number): Expression {
-    let left = this.measured(operand);
+    let left = this.checkHeight(operand);
     for (;;) {
       const precedence = this.precedence();
       if (precedence === undefined || precedence <= floor || !this.isOperator()) return left;
       const node = this.extend(left, precedence);
-      left = this.measured({ ...node, at: this.cursor.since(first) });
+      left = this.checkHeight({ ...node, at: this.cursor.since(first) });
     }
   }
 
@@ -124,7 +131,7 @@ class ExpressionParser {
     return next.kind !== "end" && !["FROM", ",", ";"].some((text) => isToken(next, text));
   }
 
-  private measured(node: Expression): Expression {
+  private checkHeight(node: Expression): Expression {
     const height = 1 + childrenOf(node).reduce((max, child) => Math.max(max, this.heights.get(child) ?? 1), 0);
     if (height > NESTING_MAX) throw this.cursor.tooDeep();
     this.heights.set(node, height);
@@ -303,7 +310,8 @@ class ExpressionParser {
       throw cursor.error(needsDuckDb("Aggregates with ORDER BY"));
     let orderBy = standard && !isEmpty ? acceptOrder(cursor, parse) : undefined;
     if (!isEmpty) cursor.expect(")");
-    const isWithinGroup = (standard && !orderBy && cursor.acceptPhrase("WITHIN", "GROUP")) || undefined;
+    const allowsWithinGroup = standard !== undefined && !orderBy;
+    const isWithinGroup = allowsWithinGroup && cursor.acceptPhrase("WITHIN", "GROUP") ? true : undefined;
     if (isWithinGroup) orderBy = cursor.parenthesized(() => acceptOrder(cursor, parse) ?? cursor.fail());
     let filter: Expression | undefined;
     if (cursor.acceptPhrase("FILTER", "(", "WHERE")) {
@@ -363,7 +371,7 @@ class ExpressionParser {
     this.parameters = [...outer, ...parameters];
     const body = this.expression();
     this.parameters = outer;
-    return this.measured({ kind: "lambda", parameters, body, at: cursor.since(first) });
+    return this.checkHeight({ kind: "lambda", parameters, body, at: cursor.since(first) });
   }
 
   private seesLambda(): boolean {

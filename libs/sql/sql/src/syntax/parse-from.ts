@@ -1,4 +1,7 @@
-// FROM and its joins, in both dialects.
+// Parses FROM and its joins. `cursor.standard` is set in the standard dialect, which adds subqueries, functions, LATERAL and
+// more kinds of join. `extended` marks syntax that servers of release 0.6 cannot read. `needsDuckDb` and `notInViews` word
+// the errors for unsupported SQL.
+
 import type { FunctionTable, Name, TableExpression } from "./ast";
 import { type Cursor, extended, isToken } from "./cursor";
 import type { Token } from "./lexer";
@@ -25,7 +28,7 @@ export function acceptFrom(cursor: Cursor): TableExpression[] {
   return [parseJoined(cursor)];
 }
 
-/** Such a word is an alias where no clause can follow, as in `SELECT a offset FROM t`. */
+/** Whether the next word begins a clause. Such words are not reserved, so one is an alias in `SELECT a offset FROM t`. */
 function seesStandardClause(cursor: Cursor): boolean {
   const next = cursor.peek();
   const isNext = (...texts: string[]) => texts.some((text) => isToken(next, text));
@@ -73,8 +76,8 @@ function parseJoinCondition(cursor: Cursor) {
   if (standard && cursor.sees("WITHIN"))
     throw notInViews("WITHIN", cursor.spanOf(cursor.token), "Use CREATE TABLE … AS SELECT.");
   const within = !standard && cursor.accept("WITHIN") ? parseWithin(cursor) : undefined;
-  if (!standard && (cursor.token.kind === "end" || cursor.sees(";") || cursor.sees("WHERE")))
-    throw cursor.error(needsDuckDb("Joins without ON"));
+  const lacksCondition = cursor.token.kind === "end" || cursor.sees(";") || cursor.sees("WHERE");
+  if (!standard && lacksCondition) throw cursor.error(needsDuckDb("Joins without ON"));
   cursor.expect("ON");
   return { within, on: parseExpressionAt(cursor) };
 }

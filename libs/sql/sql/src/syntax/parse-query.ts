@@ -61,6 +61,10 @@ export function parseStandardQueryAt(cursor: Cursor, parameterOf?: ParameterOf):
 
 type Term = ViewSelect | ViewQuery;
 
+/**
+ * Parses a whole query of the standard dialect: WITH, set operations (INTERSECT binds most tightly), and ORDER BY, LIMIT and
+ * OFFSET.
+ */
 function parseCompound(cursor: Cursor): ViewQuery {
   const first = cursor.token;
   if (cursor.sees("WITH", "RECURSIVE")) throw notInViews("WITH RECURSIVE", cursor.spanOf(first));
@@ -92,6 +96,7 @@ function combined(operator: SetOperator, terms: readonly Term[], at: Term["at"])
   return { kind: "viewQuery", common: [], operator, terms, orderBy: [], limit: undefined, offset: undefined, at };
 }
 
+/** Parses terms that `words` connect, from left to right. A run of the same operator becomes one node. */
 function parseChain(cursor: Cursor, words: readonly ("UNION" | "EXCEPT" | "INTERSECT")[], term: () => Term): ViewQuery {
   const first = cursor.token;
   let [operator, terms, depth] = ["UNION ALL" as SetOperator, [term()], 0];
@@ -107,6 +112,7 @@ function parseChain(cursor: Cursor, words: readonly ("UNION" | "EXCEPT" | "INTER
   return combined(operator, bounded(cursor, terms), cursor.since(first));
 }
 
+/** Parses a SELECT, a query in parentheses, or VALUES, which becomes a UNION ALL with one SELECT for each row. */
 function parseTerm(cursor: Cursor): Term {
   if (cursor.sees("(")) return cursor.parenthesized(() => cursor.standard!.subquery());
   const first = cursor.token;
@@ -129,6 +135,7 @@ function parseTerm(cursor: Cursor): Term {
   return rows.length > 1 ? combined("UNION ALL", bounded(cursor, rows), cursor.since(first)) : rows[0]!;
 }
 
+/** Parses one common table expression of WITH. */
 function parseCommon(cursor: Cursor): NamedQuery {
   const [name, columns] = [cursor.name(), parseColumnNames(cursor)];
   cursor.expect("AS");

@@ -38,7 +38,10 @@ export function parseSelect(cursor: Cursor): ViewSelect & Pick<Query, "window" |
   return { kind: "select", ...clauses, at: cursor.since(first) };
 }
 
-/** ALL is not reserved, so it is a column if what follows can only continue an expression. */
+/**
+ * Whether ALL is the keyword of `SELECT ALL`. It is not reserved, so it is a column if what follows can only continue an
+ * expression.
+ */
 function seesQuantifier(cursor: Cursor): boolean {
   if (!cursor.sees("ALL")) return false;
   const next = cursor.peek();
@@ -130,7 +133,9 @@ function withNamedWindows(cursor: Cursor, items: readonly SelectItem[]): readonl
 
 /** The expressions of GROUP BY or PARTITION BY, which may stand in one pair of parentheses. */
 function parseKeys(cursor: Cursor): Expression[] {
-  if (cursor.standard && (cursor.sees("GROUPING", "SETS") || cursor.sees("ROLLUP", "(") || cursor.sees("CUBE", "(")))
+  const seesGroupingSets = () =>
+    cursor.sees("GROUPING", "SETS") || cursor.sees("ROLLUP", "(") || cursor.sees("CUBE", "(");
+  if (cursor.standard && seesGroupingSets())
     throw notInViews("GROUPING SETS, ROLLUP and CUBE", cursor.spanOf(cursor.token), "Use UNION ALL.");
   return bounded(cursor, parseExpressionList(cursor));
 }

@@ -1,3 +1,6 @@
+// Parses type names to syntax nodes, and resolves those to data types. A name that is not built in becomes a CUSTOM node. It
+// is resolved later, as a type of CREATE TYPE or as one of PostgreSQL's names.
+
 import { type DatabaseMeaning, type DataType, type PrimitiveKind, Types } from "@moldau/rows";
 import type { TypeNode } from "./ast";
 import { type Cursor, requireDistinct } from "./cursor";

@@ -45,6 +45,10 @@ export function parseWindow(cursor: Cursor): Window {
   return { ...extent, retention, grace, at: cursor.since(first) };
 }
 
+/**
+ * Parses a frame such as `ROWS BETWEEN 2 PRECEDING AND CURRENT ROW`. Each end becomes a signed distance from the current
+ * row: negative for PRECEDING, 0 for CURRENT ROW, and infinite for UNBOUNDED.
+ */
 export function acceptFrame(cursor: Cursor): Frame | undefined {
   const first = cursor.token;
   const unit = cursor.acceptOneOf("ROWS", "RANGE", "GROUPS");

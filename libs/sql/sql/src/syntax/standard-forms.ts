@@ -1,8 +1,12 @@
-// Expressions that have one text in both dialects, but two meanings. Their standard meaning has a text of its own, which can be stored.
+// Some expressions are written alike in ksqlDB and in standard SQL, but mean different things: `||`, SUBSTRING,
+// COUNT_DISTINCT, LIKE and casts to a time with a zone. This file rewrites them to forms that have the standard meaning in
+// both dialects, such as TEXTCAT for `||`. The formatted text can then be stored and parsed again without changing its
+// meaning.
+
 import type { Expression } from "./ast";
 import { isConcatenationOperator, mapChildren } from "./traverse";
 
-/** Without `isStrict`, only `||` changes, as in pull queries. */
+/** Rewrites the whole tree. With `isStrict` false, as for pull queries in ksqlDB's dialect, only `||` is rewritten. */
 export function standardForm(written: Expression, isStrict = true): Expression {
   const node = mapChildren(written, (child) => standardForm(child, isStrict));
   if (node.kind === "like" && isStrict) return { ...node, escape: node.escape ?? "\\" };

@@ -52,6 +52,7 @@ export function acceptEscapedString(cursor: Cursor): Literal | undefined {
   cursor.advance();
   const { text } = cursor.string();
   const at = cursor.since(first);
+  // An escape is an octal number, `x` or `u` with hexadecimal digits, or one character. Only `uXXXX` has five characters.
   const decoded = text.replace(/\\([0-7]{1,3}|x[\da-fA-F]{1,2}|u[\da-fA-F]{4}|[^]|$)/g, (_all, escape: string) => {
     if (escape.length === 5) return String.fromCharCode(parseInt(escape.slice(1), 16));
     let code: number | undefined;

@@ -94,7 +94,10 @@ export function isConcatenationOperator(node: Expression): node is Call {
   return node.kind === "call" && node.name.at.source.text.startsWith("||", node.name.at.start);
 }
 
-/** The distinct streams, tables and topics that a query names. */
+/**
+ * The distinct streams, tables and topics that a query reads, also in subqueries. `local` holds the names that WITH defines,
+ * which are skipped.
+ */
 export function relationsOf(query: ViewQuery): Name[] {
   const found = new Map<string, Name>();
   const search = (expressions: readonly (Expression | undefined)[], local: readonly string[]): void => {

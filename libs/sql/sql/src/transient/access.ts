@@ -85,12 +85,17 @@ function portableRange({ from, to }: Allowed, { type }: Field): Range<Value> {
   return { from: portable(from), to: portable(to) };
 }
 
+/**
+ * All keys that the allowed values form. Undefined if there are too many, or a column has no finite set, which makes the
+ * count NaN.
+ */
 function combinationsOf(columns: readonly Allowed[]): Row[] | undefined {
   const count = columns.reduce((product, { values }) => product * (values?.length ?? NaN), 1);
   if (columns.length === 0 || !(count <= KEYS_MAX)) return undefined;
   return columns.reduce<Row[]>((rows, { values }) => rows.flatMap((row) => values!.map((v) => [...row, v])), [[]]);
 }
 
+/** The values of `column` for which the condition can be true. An empty object means that it does not restrict the column. */
 function allowedBy(node: Expression, column: Field, context: QueryContext): Allowed {
   const isColumn = (each: Expression) => each.kind === "column" && each.name === column.name;
   const valueOf = (each: Expression) => constantOf(each, column, context);

@@ -36,11 +36,15 @@ interface Groups {
 
 const chainOf = (node: PlanNode): PlanNode[] => [...inputsOfNode(node).flatMap(chainOf), node];
 
-/** @throws SqlError */
+/**
+ * Compiles the plan's nodes in order, from the source to the select list. Each node that changes the layout of the rows
+ * starts a new compiler.
+ * @throws SqlError
+ */
 export function planScan(query: Query, source: Source, context: QueryContext): ScanPlan {
   const { analysis, logical } = planSelection(query, [source], context);
   const input = analysis.inputs[0]!;
-  const first = new Compiler(
+  const sourceCompiler = new Compiler(
     input.fields.map(({ name, type }) => ({ id: idOf(input.reference(name)), type })),
     context,
   );
@@ -50,14 +54,14 @@ export function planScan(query: Query, source: Source, context: QueryContext): S
     return null;
   };
 
-  let compiler = first;
+  let compiler = sourceCompiler;
   let matches: ScanPlan["matches"] = () => true;
-  let isKept = matches;
+  let passesHaving = matches;
   let expand: ((row: Row) => Row[]) | undefined;
   let grouping: Grouping | undefined;
   // The other nodes place and store records, which is the work of the caller.
   for (const node of chainOf(logical.root)) {
-    if (node.kind === "filter" && grouping) isKept = compiler.predicate(node.condition);
+    if (node.kind === "filter" && grouping) passesHaving = compiler.predicate(node.condition);
     else if (node.kind === "filter") matches = compiler.predicate(node.condition);
     else if (node.kind === "expand") {
       const expanded = expansion(compiler, node.calls, Math.floor(FAN_OUT_MAX / windowsPerRecord(query.window)));
@@ -77,9 +81,9 @@ export function planScan(query: Query, source: Source, context: QueryContext): S
     }
   }
   const { columns, sortKeys, project, tombstoneOf } = projection(compiler, analysis);
-  const keyOf = first.row(grouping ? [] : analysis.keys.map(([key]) => first.value(key!)));
+  const keyOf = sourceCompiler.row(grouping ? [] : analysis.keys.map(([key]) => sourceCompiler.value(key!)));
   const eachRow = <T>(visit: (row: Row) => T) =>
-    first.budget.perCall((row: Row): T[] => {
+    sourceCompiler.budget.perCall((row: Row): T[] => {
       try {
         return expand ? expand(row).map((each) => visit(each)) : [visit(row)];
       } catch (error) {
@@ -91,7 +95,7 @@ export function planScan(query: Query, source: Source, context: QueryContext): S
     return {
       add: eachRow(groups.add),
       *results() {
-        for (const row of groups.rows()) yield isKept(row) ? project(row) : undefined;
+        for (const row of groups.rows()) yield passesHaving(row) ? project(row) : undefined;
       },
     };
   };
@@ -101,6 +105,7 @@ export function planScan(query: Query, source: Source, context: QueryContext): S
     used: usedColumnsIn(analysis, input),
     matches,
     project: eachRow(project),
+    // A row of a windowed source ends with WINDOWSTART and WINDOWEND.
     keyOnly: (row) =>
       tombstoneOf(keyOf(row), source.window && { startMs: row.at(-2) as number, endMs: row.at(-1) as number }),
     startGroups: grouping && startGroups,

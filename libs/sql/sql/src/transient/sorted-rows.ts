@@ -1,4 +1,7 @@
-// Rows in the order of their keys. A change makes a new version that shares the unchanged pages, so a scan may keep an old one.
+// An immutable list of rows in the order of their keys, divided into pages. A change makes a new version that shares the
+// unchanged pages, so a running scan can keep an old version. `of` and `with` are generators that yield between steps, so
+// that the caller can let other work run.
+
 import { type DataType, type Row, Types, type Value } from "@moldau/rows";
 import { canonicalText, compareValues, isContainer } from "../values/compare";
 import { hasLooseEquality } from "../values/meanings";
@@ -73,13 +76,9 @@ export class SortedRows {
       if (++count % CHANGES_IN_STEP === 0) yield;
       const row = rowOf(key);
       const isBefore = (each: Row) => this.compareToKey(each, key) < 0;
-      const number = Math.max(
-        0,
-        Math.min(
-          lowerBound(pages, (page) => isBefore(page.at(-1)!)),
-          pages.length - 1,
-        ),
-      );
+      // A key beyond the last row goes into the last page.
+      const firstCandidate = lowerBound(pages, (page) => isBefore(page.at(-1)!));
+      const number = Math.max(0, Math.min(firstCandidate, pages.length - 1));
       const old = pages[number] ?? [];
       const place = lowerBound(old, isBefore);
       const replaced = old[place] && this.compareToKey(old[place], key) === 0 ? old[place] : undefined;

@@ -50,9 +50,8 @@ function adjustment(from: DataType, to: DataType): Conversion {
 }
 
 function plainConverterOf(from: DataType, to: DataType, implicit: boolean): Converter | undefined {
-  if (typesEqual(from, to) || (from.kind === "INTEGER" && (to.kind === "BIGINT" || to.kind === "DOUBLE"))) {
-    return unchanged;
-  }
+  const isWidenedInteger = from.kind === "INTEGER" && (to.kind === "BIGINT" || to.kind === "DOUBLE");
+  if (typesEqual(from, to) || isWidenedInteger) return unchanged;
   const convert = conversion(from, to, implicit) as Converter | undefined;
   return convert && ((value) => (value === null ? null : convert(value)));
 }

@@ -16,25 +16,35 @@ export function overflowHandler({ isStandard, report }: Environment, subject: st
   };
 }
 
+/**
+ * The operators for one integer type. Each computes with numbers while the result is certainly in range, and otherwise with
+ * bigints.
+ */
 export function integerOperations(
   kind: IntegerKind,
   onOverflow: OverflowHandler,
 ): Readonly<Record<ArithmeticOperator, (a: Int64, b: Int64) => Int64>> {
   const [bits, max] = kind === "INTEGER" ? [32, 2 ** 31 - 1] : [64, Number.MAX_SAFE_INTEGER];
-  const fit = (exact: bigint): Int64 => {
+  const wrapToType = (exact: bigint): Int64 => {
     const wrapped = BigInt.asIntN(bits, exact);
     if (wrapped !== exact) onOverflow(exact, kind);
     return int64(wrapped);
   };
   return {
     "+": (a, b) =>
-      typeof a === "number" && typeof b === "number" && Math.abs(a + b) <= max ? a + b : fit(BigInt(a) + BigInt(b)),
+      typeof a === "number" && typeof b === "number" && Math.abs(a + b) <= max
+        ? a + b
+        : wrapToType(BigInt(a) + BigInt(b)),
     "-": (a, b) =>
-      typeof a === "number" && typeof b === "number" && Math.abs(a - b) <= max ? a - b : fit(BigInt(a) - BigInt(b)),
+      typeof a === "number" && typeof b === "number" && Math.abs(a - b) <= max
+        ? a - b
+        : wrapToType(BigInt(a) - BigInt(b)),
     // Adding 0 turns a negative zero into zero.
     "*": (a, b) =>
-      typeof a === "number" && typeof b === "number" && Math.abs(a * b) <= max ? a * b + 0 : fit(BigInt(a) * BigInt(b)),
-    "/": (a, b) => (b === -1 ? fit(-BigInt(a)) : divideInt64(a, b)),
+      typeof a === "number" && typeof b === "number" && Math.abs(a * b) <= max
+        ? a * b + 0
+        : wrapToType(BigInt(a) * BigInt(b)),
+    "/": (a, b) => (b === -1 ? wrapToType(-BigInt(a)) : divideInt64(a, b)),
     "%": remainderInt64,
   };
 }

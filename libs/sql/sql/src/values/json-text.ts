@@ -35,11 +35,16 @@ export function jsonPartsOf(json: string): string[] {
   const parts: string[] = [];
   let [depth, start] = [0, 1];
   for (const { 0: token, index } of json.matchAll(TOKEN)) {
-    if (token === "[" || token === "{") depth++;
-    else if (token === "]" || token === "}" ? depth-- === 1 : depth === 1 && token[0] !== '"') {
+    const isOpening = token === "[" || token === "{";
+    const isClosing = token === "]" || token === "}";
+    const isSeparator = token === "," || token === ":";
+    // A part ends at a separator or at the closing bracket of the outermost level.
+    if (depth === 1 && (isSeparator || isClosing)) {
       parts.push(json.slice(start, index).trim());
       start = index + 1;
     }
+    if (isOpening) depth++;
+    else if (isClosing) depth--;
   }
   return parts[0] === "" ? [] : parts;
 }

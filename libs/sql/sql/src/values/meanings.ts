@@ -5,7 +5,7 @@ import { type Span, SqlError } from "../syntax";
 import { checkedJson, jsonbText } from "./json-text";
 import { simpleLowerCase } from "./letter-case";
 
-/** Release 0.5 knew no meanings, so the statement may be valid if the columns with this one are read as plain text or numbers. */
+/** An error that only the meaning of a type causes. Release 0.5 ignored meanings, so it may have accepted the same statement. */
 export class MeaningError extends SqlError {
   constructor(
     readonly meaning: DatabaseMeaning,

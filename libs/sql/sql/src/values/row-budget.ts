@@ -1,5 +1,8 @@
-// A record is processed without a pause, and brokers may run in the same process. The limits of single functions do not
-// bound that time, because a statement can have thousands of calls, and a table function repeats them for each element.
+// Limits the time and memory that the expressions of a query spend on one record. A record is processed without a pause, and
+// brokers may run in the same process. The limits of single functions do not bound that time, because a statement can have
+// thousands of calls, and a table function repeats them for each element. So all expressions count their steps together, and
+// many steps start a timer.
+
 import type { Value } from "@moldau/rows";
 import { SqlError } from "../syntax";
 
@@ -102,14 +105,19 @@ export class RowBudget {
   }
 }
 
+/** One step stands for 16 characters or bytes. */
+function stepsOfLength(length: number): number {
+  return 1 + (length >> 4);
+}
+
 /** The size of a value in steps. Shared elements can make it exponential, so counting stops at the limit. */
 function stepsOf(value: Value): number {
-  if (typeof value === "string") return 1 + (value.length >> 4);
+  if (typeof value === "string") return stepsOfLength(value.length);
   if (typeof value !== "object" || value === null) return 1;
   if (Array.isArray(value) || value instanceof Map) {
     let steps = 1;
     for (const element of value as Iterable<Value>) if ((steps += stepsOf(element)) > RESULTS_MAX) break;
     return steps;
   }
-  return value instanceof Uint8Array ? 1 + (value.length >> 4) : 1;
+  return value instanceof Uint8Array ? stepsOfLength(value.length) : 1;
 }

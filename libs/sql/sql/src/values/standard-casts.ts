@@ -1,4 +1,7 @@
-// The casts of the standard dialect, where PostgreSQL differs from Java.
+// The casts of the standard dialect, where PostgreSQL differs from Java. Release 0.5 printed arrays in ksqlDB's format, and
+// timestamps without the `+00` of their zone. Views that it created keep those texts, because their stored rows contain
+// them.
+
 import {
   type DataType,
   Decimal,

@@ -13,8 +13,9 @@ export function followsTruncations({ changeFormat, partitions }: Source): boolea
 }
 
 /**
- * Returns a function that receives the absent columns of each row of one partition, in order. Undefined if there is nothing to
- * report.
+ * Returns a function that receives the absent columns of each row of one partition, in order, and reports each column's
+ * state to `onColumn`. An absent column is "removed" if an earlier record had it or this record is new, and otherwise
+ * "unseen". Returns undefined if the source is not in Debezium's format, or there is no listener.
  */
 export function watchColumns(
   { onColumn, environment }: Pick<QueryContext, "onColumn" | "environment">,

@@ -1,6 +1,8 @@
-// The views that release 0.5 can run. Their commands keep that release's format, so that its servers can still read the command topic.
-// Both checks list the constructs that release 0.5 has, so any new construct counts as a "later form". The compiler reports other
-// later forms through `onLaterForm`.
+// Decides whether a server of release 0.5 can run a view. All servers read one command topic, and a server stops at a
+// command version that it does not know. So a view gets the newer version only if it needs it. "Former" means that release
+// 0.5 supports a construct, and "later" that it does not. Both checks list the former constructs, so a new one counts as
+// later by default. The compiler reports other later forms through `onLaterForm`.
+
 import { containsType, type DataType } from "@moldau/rows";
 import type { FunctionRegistry } from "../functions";
 import { standardFunction } from "../functions/standard";
@@ -55,6 +57,7 @@ export function hasFormerSyntax(root: ViewQuery, functions: FunctionRegistry): b
   const isFormerQuery = ({ common, operator, terms, orderBy, limit, offset }: ViewQuery): boolean =>
     operator === "UNION ALL" &&
     offset === undefined &&
+    // Release 0.5 has ORDER BY and LIMIT only together.
     orderBy.length > 0 === (limit !== undefined) &&
     areFormer(orderBy.map(({ expression }) => expression)) &&
     common.every(({ query }) => isFormerQuery(query)) &&

@@ -1,4 +1,7 @@
-// CREATE VIEW: a query in standard SQL whose result is kept up to date by applying the changes of its sources.
+// Plans CREATE VIEW: a query in standard SQL whose result is kept up to date by applying the changes of its sources. The
+// plan also records which releases can run the view, because that decides the version of its command, and an older server
+// stops at a version that it does not know. "Later" forms need a release after 0.5, and "extended" forms one after 0.6.
+
 import { assert } from "@moldau/base";
 import { containsType, Types } from "@moldau/rows";
 import { idOf } from "../analysis/inputs";

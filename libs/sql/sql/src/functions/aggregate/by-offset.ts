@@ -1,3 +1,5 @@
+// EARLIEST_BY_OFFSET and LATEST_BY_OFFSET, which keep the first or last values of a group in the order of processing.
+
 import { Types, type Value } from "@moldau/rows";
 import { aggregate, type Aggregator, bound, type CallSite } from "../definition";
 import { checkedCount } from "./collecting";
@@ -25,7 +27,8 @@ function byOffset(
     ),
     initial: [],
     add(entries, value: Value) {
-      if ((value === null && ignoresNull !== false) || (end === "earliest" && entries.length >= count)) return entries;
+      if (value === null && ignoresNull !== false) return entries;
+      if (end === "earliest" && entries.length >= count) return entries;
       sequence = Math.max(sequence + 1, site.environment.now() * 1000);
       return count === 1 ? [[sequence, value]] : keep([...entries, [sequence, value]]);
     },

@@ -87,7 +87,10 @@ function histogram({ environment }: CallSite): Aggregator<Dictionary> {
   };
 }
 
-/** With other columns, an element is a struct whose first field is the value. */
+/**
+ * Keeps the k greatest values in descending order. If the call has further columns, an element is a struct that begins with
+ * the value.
+ */
 function topK({ resultType, constants, types }: CallSite, isDistinct: boolean): Aggregator<List> {
   const k = checkedCount(constants.at(-1), "k");
   const hasColumns = types.length > 2;
@@ -96,7 +99,9 @@ function topK({ resultType, constants, types }: CallSite, isDistinct: boolean): 
     const key = keyOf(element);
     if (key === null) return list;
     const index = list.findLastIndex((other) => compareValues(keyOf(other), key) >= 0) + 1;
-    if (index >= k || (isDistinct && index > 0 && valuesEqual(list[index - 1]!, element))) return list;
+    if (index >= k) return list;
+    const isDuplicate = isDistinct && index > 0 && valuesEqual(list[index - 1]!, element);
+    if (isDuplicate) return list;
     return list.toSpliced(index, 0, element).slice(0, k);
   };
   return {
@@ -146,7 +151,10 @@ function attr({ resultType }: CallSite): Aggregator<Tally> {
   return tallying(resultType, (tally) => (tally.length === 1 ? tally[0]![0] : null));
 }
 
-/** For `f(DISTINCT value, …)`. `constants` are the other arguments. */
+/**
+ * Implements `f(DISTINCT value, …)`: the state holds the distinct values, and `inner` aggregates them for each result.
+ * `constants` are the other arguments.
+ */
 export function overDistinct(inner: Aggregator, type: DataType, constants: List): Aggregator {
   const add = (state: Value, [value]: Tally[number]) => inner.add(state, ...([value, ...constants] as never[]));
   return tallying(type, (tally) => inner.result(tally.reduce(add, inner.initial)));

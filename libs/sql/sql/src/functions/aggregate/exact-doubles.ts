@@ -8,6 +8,10 @@ type Binary = readonly [digits: bigint, exponent: number];
 
 const bits = new DataView(new ArrayBuffer(8));
 
+/**
+ * Decodes an IEEE 754 double: 11 bits of biased exponent, and 52 bits of fraction with an implicit leading 1 unless it is
+ * subnormal.
+ */
 function binaryOf(value: number): Binary {
   if (Number.isSafeInteger(value)) return [BigInt(value), 0];
   bits.setFloat64(0, Math.abs(value));
@@ -30,11 +34,15 @@ function numberOf([digits, exponent]: Binary): number {
   const excess = Math.max(0, 4 * digits.toString(16).length - 64);
   // The lowest bit stands for all that are cut, so that a value just above a tie rounds up.
   const kept = (digits >> BigInt(excess)) | (BigInt.asUintN(excess, digits) === 0n ? 0n : 1n);
+  // The power of two is applied in two halves, because it may be outside the range of a double although the result is not.
   const half = (exponent + excess) >> 1;
   return Number(kept) * 2 ** half * 2 ** (exponent + excess - half);
 }
 
-/** A NaN counts as both infinities, whose sum it is. */
+/**
+ * The number of rows, how many of them are +Infinity and −Infinity, and the exact sums of the finite ones. A NaN counts as
+ * both infinities.
+ */
 type Totals = readonly [count: number, aboveAll: number, belowAll: number, sums: readonly (readonly Int64[])[]];
 
 const TOTALS_TYPE = Types.struct([
@@ -50,12 +58,11 @@ function totalling(
   finish: (count: number, sums: readonly Binary[], infinite: number) => Value,
 ): Aggregator<Totals> {
   const zeros = termsOf(ZERO, ZERO);
-  const merge = (a: Totals, b: Totals): Totals => [
-    a[0] + b[0],
-    a[1] + b[1],
-    a[2] + b[2],
-    a[3].map((sum, index) => plus(sum as Binary, b[3][index] as Binary)),
-  ];
+  const merge = ([count, above, below, sums]: Totals, other: Totals): Totals => {
+    const [otherCount, otherAbove, otherBelow, otherSums] = other;
+    const mergedSums = sums.map((sum, index) => plus(sum as Binary, otherSums[index] as Binary));
+    return [count + otherCount, above + otherAbove, below + otherBelow, mergedSums];
+  };
   const step =
     (sign: number) =>
     (state: Totals, x: number | null, y: number | null = 0): Totals => {

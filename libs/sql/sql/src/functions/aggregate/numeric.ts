@@ -1,3 +1,7 @@
+// COUNT, MIN, MAX and the statistical aggregates. An aggregator has an immutable state: `add` applies a row, `undo` takes
+// back a changed row of a table, and `merge` combines two states. `reversible` is an alternative whose `undo` leaves no
+// rounding error.
+
 import { type DataType, Types, type Value } from "@moldau/rows";
 import { orderOf } from "../../values/order";
 import { aggregate, type Aggregator, bound, type CallSite, hasStandardNulls, type Variant } from "../definition";

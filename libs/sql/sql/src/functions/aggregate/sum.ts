@@ -1,4 +1,7 @@
-// The total of integers or decimals has any size. Only a result can overflow its type, and it is right again when the total fits.
+// SUM, SUM_LIST and the exact AVG. The running total of integers or decimals has unlimited size. Only the result can
+// overflow its type, and it is correct again once the total fits. `undo` subtracts a changed row of a table, and
+// `reversible` is an alternative aggregator whose `undo` restores the state exactly.
+
 import {
   type DataType,
   Decimal,
@@ -47,6 +50,7 @@ function addIntegers(a: Int64, b: Int64): Int64 {
   return Number.isSafeInteger(Number(total)) ? Number(total) : total;
 }
 
+/** The sum as in ksqlDB, where the sum of no values is 0. */
 function sumFromZero({ resultType: type, environment }: CallSite): Aggregator {
   if (type.kind === "DECIMAL") {
     return summing(type, new Decimal(0n, type.scale), {
@@ -74,7 +78,7 @@ function sumFromZero({ resultType: type, environment }: CallSite): Aggregator {
 
 type Counted = readonly [count: number, total: Value];
 
-/** Only a count shows that the last value has been subtracted. */
+/** Adds a count of the values to a sum, so that the result becomes NULL again when the last value is subtracted. */
 function counted(sum: Aggregator): Aggregator<Counted> {
   const step = (change: number, apply: Aggregator["add"]) => (state: Counted, value: Value) =>
     value === null ? state : ([state[0] + change, apply(state[1], value as never)] as const);

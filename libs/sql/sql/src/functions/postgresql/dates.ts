@@ -1,3 +1,7 @@
+// PostgreSQL's date functions: NOW, DATE_TRUNC, DATE_PART and EXTRACT. `dateFunctions` exist in both dialects. In the
+// standard dialect, the variants (overloads) in `standardDates` replace theirs, with PostgreSQL's result types and
+// microseconds. Times are milliseconds since the epoch in UTC, unless a name says otherwise.
+
 import {
   type DataType,
   DAY_MS,

@@ -1,4 +1,7 @@
-// As in PostgreSQL, and unlike in ksqlDB's functions, lengths and positions count code points.
+// PostgreSQL's string functions. Lengths and positions count code points, unlike in ksqlDB's functions. `stringFunctions`
+// exist in both dialects, and `standardStrings` apply only in the standard dialect. A `strict` variant returns NULL if an
+// argument is NULL, and a `bound` variant is created for the argument types of each call.
+
 import { Types, type Value, ValueError } from "@moldau/rows";
 import { converterOf } from "../../values/convert";
 import { simpleLowerCase, simpleUpperCase } from "../../values/letter-case";

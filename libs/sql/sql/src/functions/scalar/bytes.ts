@@ -1,3 +1,6 @@
+// The functions that encode, decode and hash bytes. A `strict` variant (overload) returns NULL for a NULL argument, a
+// `nullable` one receives NULLs, and a `bound` one is created for each call in a statement.
+
 import { excerpt, int64, type Value, ValueError } from "@moldau/rows";
 import { checkLength } from "../../values/limits";
 import { bound, type Environment, scalarsOf, strict } from "../definition";

@@ -1,3 +1,6 @@
+// The functions of arrays and maps, including those that take a lambda. A `strict` variant (overload) returns NULL for a
+// NULL argument, a `nullable` one receives NULLs, and a `bound` one is created for each call in a statement.
+
 import { addInt64, type DataType, type Int64, Types, type Value, ValueError } from "@moldau/rows";
 import {
   compareValues,

@@ -1,3 +1,6 @@
+// The functions that choose one of their arguments. A `strict` variant (overload) returns NULL for a NULL argument, a
+// `nullable` one receives NULLs, and a `bound` one is created for each call in a statement.
+
 import { type Decimal, Types, type Value } from "@moldau/rows";
 import { commonType, type DecimalType } from "../../values/common-type";
 import { compareValues, valuesEqual } from "../../values/compare";

@@ -1,3 +1,6 @@
+// ksqlDB's functions for strings that hold JSON. A `strict` variant (overload) returns NULL for a NULL argument, a
+// `nullable` one receives NULLs, and a `bound` one is created for each call in a statement.
+
 import { type DataType, Decimal, excerpt, type Value, ValueError } from "@moldau/rows";
 import { isArray, isObject, type Json, JsonError, JsonNumber, parseJson, printJson } from "@moldau/schema-language";
 import type { Dictionary, List } from "../../values/compare";

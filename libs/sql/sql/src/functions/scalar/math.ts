@@ -1,3 +1,6 @@
+// The mathematical functions. A `strict` variant (overload) returns NULL for a NULL argument, a `nullable` one receives
+// NULLs, and a `bound` one is created for each call in a statement.
+
 import { type DataType, Decimal, excerpt, type Int64, int64, type Rounding, Types, ValueError } from "@moldau/rows";
 import type { DecimalType } from "../../values/common-type";
 import { doubleToInt64 } from "../../values/convert";
@@ -46,6 +49,10 @@ function toWhole(name: string, description: string, compute: (value: number) => 
   return scalar(name, description, ...wholeNumbers, decimal, strict("value DOUBLE", "DOUBLE", compute));
 }
 
+/**
+ * The variants of ROUND or TRUNC. `compute` rounds a double to a whole number, and `modeOf` gives the rounding mode for a
+ * decimal.
+ */
 function toPlaces(compute: (value: number) => number, modeOf: (value: Decimal) => Rounding): Variant<Implementation>[] {
   // No digit is further than this from the point, so more places have no effect.
   const round = (value: Decimal, places: number) =>
@@ -64,6 +71,7 @@ function toPlaces(compute: (value: number) => number, modeOf: (value: Decimal) =
   ];
 }
 
+/** Standard SQL rounds halves away from zero, and ksqlDB rounds them upward. The environment of each call selects the rule. */
 function roundVariants(): Variant<Implementation>[] {
   const standard = toPlaces(
     (value) => (value < 0 ? -Math.round(-value) : Math.round(value)),

@@ -17,6 +17,9 @@ import { split } from "./strings";
 const scalar = scalarsOf("REGULAR EXPRESSION");
 
 const PATTERN_LENGTH_MAX = 2000;
+/** These two limits bound the time of the compilation, which expands counted repetitions and wide character ranges. */
+const EXPANDED_LENGTH_MAX = 150_000;
+const WIDE_RANGES_MAX = 8;
 const PROGRAM_SIZE_MAX = 10_000;
 /** One search costs at most the size of the program times the length of the text. */
 const SEARCH_STEPS_MAX = 20_000_000;
@@ -26,7 +29,11 @@ type Matcher = ReturnType<RE2JS["matcher"]>;
 function compile(pattern: string): RE2JS {
   const { copies, wideRanges } = re2CompileCost(pattern);
   const tooLarge = () => new ValueError(`the regular expression ${excerpt(pattern)} is too large`);
-  if (pattern.length > PATTERN_LENGTH_MAX || pattern.length * copies > 150_000 || wideRanges > 8) {
+  if (
+    pattern.length > PATTERN_LENGTH_MAX ||
+    pattern.length * copies > EXPANDED_LENGTH_MAX ||
+    wideRanges > WIDE_RANGES_MAX
+  ) {
     throw tooLarge();
   }
   try {

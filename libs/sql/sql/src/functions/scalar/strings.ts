@@ -1,3 +1,6 @@
+// ksqlDB's string functions, which count UTF-16 code units as Java does. A `strict` variant (overload) returns NULL for a
+// NULL argument, a `nullable` one receives NULLs, and a `bound` one is created for each call in a statement.
+
 import { type Value, ValueError } from "@moldau/rows";
 import { checkElements, checkLength, ELEMENTS_MAX, joinBounded } from "../../values/limits";
 import { bound, type CallSite, type Implementation, nullable, scalarsOf, strict, type Variant } from "../definition";

@@ -17,6 +17,7 @@ export function quoteLiteral(text: string): string {
   return `${text.includes("\\") ? "E" : ""}'${text.replace(/['\\]/g, "$&$&")}'`;
 }
 
+/** Implements FORMAT: `%s` inserts the next value, `%L` inserts it as a quoted literal, and `%2$s` selects a value by position. */
 function formatted(pattern: string, values: readonly (string | null)[]): string {
   let [next, length] = [0, pattern.length];
   return pattern.replace(/%%|%(?:([1-9]\d*)\$)?([sL])?/g, (all, position?: string, conversion?: string) => {
@@ -53,6 +54,10 @@ function wholeText(places: string, digits: string): string {
   return text;
 }
 
+/**
+ * Compiles a pattern of TO_CHAR, such as `FM9,990.09`. A 9 is an optional digit, a 0 is always printed, G and D stand for
+ * the comma and the point, and FM removes the padding. A number that does not fit is printed as `#` signs.
+ */
 function numberPrinterOf(pattern: string): (value: Decimal) => string {
   const plain = pattern.toUpperCase().replaceAll("G", ",").replace("D", ".");
   const [, fill, whole, fraction = ""] = /^(FM)?([09](?:,?[09])*)(?:\.([09]+))?$/.exec(plain) ?? [];

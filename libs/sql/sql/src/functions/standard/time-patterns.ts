@@ -8,6 +8,7 @@ import { partOf } from "../postgresql/dates";
 const MONTHS = "January February March April May June July August September October November December".split(" ");
 const DAYS = "Sunday Monday Tuesday Wednesday Thursday Friday Saturday".split(" ");
 
+/** Prints one field of a pattern, such as YYYY. `micros` is the part below a millisecond, and the prefix FM turns padding off. */
 type Field = (ms: number, micros: number, isPadded: boolean) => string;
 
 const digits =
@@ -74,6 +75,7 @@ const NAMES = [...OTHERS, ...FIELDS.keys()].sort((a, b) => b.length - a.length);
 
 type Part = string | { readonly name: string; readonly isPadded: boolean };
 
+/** Splits a pattern into fields and literal text. */
 function partsOf(pattern: string): Part[] {
   const token = new RegExp(`(FM|fm)?(${NAMES.join("|")})|"([^"\\\\]*)"|[^A-Za-z"\\\\]`, "y");
   const parts: Part[] = [];
@@ -120,7 +122,10 @@ const isFraction = (name: string) => name === "MS" || name === "US";
 const namesIn = (parts: readonly Part[]) =>
   parts.flatMap((part) => (typeof part === "string" ? [] : part.name.toUpperCase()));
 
-/** Unlike in PostgreSQL, the text must have the separators of the pattern. Text after them is ignored. */
+/**
+ * The variant of TO_DATE or TO_TIMESTAMP, which turns the pattern into a regular expression with one group for each field.
+ * Unlike in PostgreSQL, the text must have the separators of the pattern. Text after the last field is ignored.
+ */
 function parsing(returns: string, fromMs: (ms: number, micros: number | undefined) => Int64) {
   return bound("text STRING, pattern CONST STRING", returns, ({ constants, environment }) => {
     const parts = partsOf((constants[1] as string | null) ?? "");

@@ -14,6 +14,10 @@ function isCombinable({ name, args, distinct }: Call, typeOf: TypeOf): boolean {
   return kind === "INTEGER" || kind === "BIGINT";
 }
 
+/**
+ * Marks an aggregate to send partial states instead of rows where that is safe. Otherwise, one that depends on the order of
+ * rows has them merged by timestamp.
+ */
 export function combineAggregates(node: PlanNode, typeOf: TypeOf): PlanNode {
   if (node.kind !== "aggregate") return mapInputs(node, (input) => combineAggregates(input, typeOf));
   const canCombine =

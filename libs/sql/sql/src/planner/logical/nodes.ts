@@ -8,7 +8,7 @@ import type { Call, ColumnReference, Expression, Window } from "../../syntax";
 /** The ids of columns. */
 export type Columns = ReadonlySet<string>;
 
-/** ksqlDB's planner and version 1 of ours assume that a key is in the partition of its hash. */
+/** What a query verifies for each record of a source that it does not repartition. */
 export type KeyCheck =
   /** Each record is in the partition that we would choose for its key. */
   | "hash"
@@ -47,7 +47,7 @@ export interface RepartitionNode {
   readonly carries: "events" | "table";
   /** Whether the readers merge the input partitions by timestamp, although no window or stream follows. */
   readonly isMerged?: boolean;
-  /** Whether the table after it stores from which partitions its keys come. */
+  /** Whether the table after the topic stores the source partition of each key, to detect rows that arrive out of order. */
   readonly hasOrigins?: boolean;
   /** Whether each row names its columns, so that CREATE OR REPLACE can change them. */
   readonly isLabeled?: boolean;
@@ -88,6 +88,7 @@ export interface RekeyNode {
   readonly by: readonly Expression[];
 }
 
+/** Applies table functions, such as EXPLODE, which turn one row into several. */
 export interface ExpandNode {
   readonly kind: "expand";
   readonly from: PlanNode;
@@ -106,8 +107,11 @@ export interface AggregateNode {
   readonly sends: "nothing" | "rows" | "states";
   /** Whether the rows of all partitions apply in the order of their timestamps, although there is no window. */
   readonly isMerged?: boolean;
-  /** Whether the aggregate may use the stores and states that version 4 of `PlanChoices` has added. */
-  readonly hasVersion4: boolean;
+  /**
+   * Whether the aggregate may use a separate store for distinct values, exact sums of doubles, and slices for final hopping
+   * windows. These change the stored state, so it is false for a persistent query whose plan version is below 4.
+   */
+  readonly usesOptimizedState: boolean;
   /** Whether NULL forms a group. In ksqlDB, such a row is skipped. */
   readonly groupsNulls: boolean;
   /** The columns of the rows that the node sends; undefined for all. */

@@ -23,6 +23,7 @@ import {
  */
 export type Placement = "unknown" | "unchecked" | "assumed" | "hashed";
 
+/** A rewritten part of the plan, with what is known about the partitions of its output. */
 interface Placed {
   readonly node: PlanNode;
   /** The source whose key format the records have; undefined for the internal one. */
@@ -43,7 +44,7 @@ function isRoutable(placed: Placed): boolean {
 }
 
 /** Marks the sources whose records reach a step without a repartition topic. */
-function checked(placed: Placed, needed: KeyCheck): Placed {
+function withKeyCheck(placed: Placed, needed: KeyCheck): Placed {
   const { placement } = placed;
   if (placement !== "assumed" && placement !== "hashed") return placed;
   const check = (node: ReadNode): KeyCheck => {
@@ -59,7 +60,7 @@ function checked(placed: Placed, needed: KeyCheck): Placed {
 
 type Move = Pick<RepartitionNode, "name" | "by" | "like" | "isMerged" | "isLabeled">;
 
-function moved({ node }: Placed, move: Move, isTable: boolean): Placed {
+function withRepartition({ node }: Placed, move: Move, isTable: boolean): Placed {
   const repartition = (from: PlanNode): PlanNode => ({
     kind: "repartition",
     from,
@@ -78,12 +79,12 @@ function moved({ node }: Placed, move: Move, isTable: boolean): Placed {
  * Repartitions a table by its own key. If a key occurs in several partitions, as after partitions were added, only the timestamps show
  * which row is the latest.
  */
-function gathered(table: Placed, name: string): Placed {
+function repartitionByOwnKey(table: Placed, name: string): Placed {
   const isUnknown = table.placement === "unknown";
   let like: typeof table.like | undefined;
   if (encodingOf(table) !== undefined) like = table.like;
   else if (isUnknown) like = withPlainKey(table.like!);
-  return moved(table, { name, by: undefined, like, isMerged: isUnknown }, true);
+  return withRepartition(table, { name, by: undefined, like, isMerged: isUnknown }, true);
 }
 
 /** The KAFKA format keeps the order of keys, so that a pull query can scan a range of the store. */
@@ -93,11 +94,14 @@ function withPlainKey(source: Source): Source | undefined {
   return isPlain ? { ...source, keyFormat: { name: "KAFKA", unwrapped: true } } : undefined;
 }
 
+/** Co-partitions the sides of a join. One side stays in place if it can, and the other is repartitioned to match it. */
 function placeJoin(node: JoinNode, left: Placed, right: Placed): Placed {
   const { step, name } = node;
   if (step.method === "foreignKey") {
     const [first, second] = [left, right].map((side, index) =>
-      isRoutable(side) ? checked(side, "hash") : gathered(side, `${name}-${index === 0 ? "left" : "right"}`),
+      isRoutable(side)
+        ? withKeyCheck(side, "hash")
+        : repartitionByOwnKey(side, `${name}-${index === 0 ? "left" : "right"}`),
     ) as [Placed, Placed];
     return { ...first, node: { ...node, left: first.node, right: second.node } };
   }
@@ -105,7 +109,8 @@ function placeJoin(node: JoinNode, left: Placed, right: Placed): Placed {
   const like = kept?.like;
   const align = (placed: Placed, side: "left" | "right"): Placed => {
     const isKeyed = side === "left" ? step.isLeftKeyed : step.isRightKeyed;
-    if (placed === kept || (kept && isKeyed && isCopartitioned(placed, kept))) return checked(placed, "hash");
+    if (placed === kept) return withKeyCheck(placed, "hash");
+    if (kept && isKeyed && isCopartitioned(placed, kept)) return withKeyCheck(placed, "hash");
     const isTable = step.method === "tables" || (step.method === "streamTable" && side === "right");
     const isUnknown = isKeyed && placed.placement === "unknown";
     const move = {
@@ -115,7 +120,7 @@ function placeJoin(node: JoinNode, left: Placed, right: Placed): Placed {
       isMerged: isUnknown && step.method === "tables",
       isLabeled: isUnknown && !isTable && step.method === "streamTable",
     };
-    return moved(placed, move, isTable);
+    return withRepartition(placed, move, isTable);
   };
   const [first, second] = [align(left, "left"), align(right, "right")];
   return {
@@ -136,7 +141,10 @@ function isCopartitioned(side: Placed, kept: Placed): boolean {
   return side.placement === "unchecked" || side.like?.partitions === kept.like?.partitions;
 }
 
-/** `isKeyRouted` tells whether the hash of a key in the last store gives its partition. */
+/**
+ * Rewrites the plan from its sources upward. `isKeyRouted` tells whether the hash of a key in the last store gives its
+ * partition.
+ */
 export function placeKeys(
   root: PlanNode,
   placementOf: (source: Source) => Placement,
@@ -152,9 +160,11 @@ export function placeKeys(
     const input = place(node.from, isJoined);
     const own = { ...input, node: { ...node, from: input.node } };
     if (node.kind === "table" && node.store !== undefined && !isJoined) {
-      return input.placement === "unknown" ? gathered(own, node.store) : checked(own, "onePartition");
+      return input.placement === "unknown" ? repartitionByOwnKey(own, node.store) : withKeyCheck(own, "onePartition");
     }
     if (node.kind !== "aggregate") return own;
+    // An aggregate needs no repartition topic only if it reads a stream without windows that is already partitioned by its
+    // group key.
     const { kind, window } = firstSourceOf(node);
     if (
       kind === "TABLE" ||
@@ -165,7 +175,7 @@ export function placeKeys(
     ) {
       return { node: own.node, like: undefined, placement: "repartitioned" };
     }
-    return { ...input, node: { ...node, from: checked(input, "onePartition").node, sends: "nothing" } };
+    return { ...input, node: { ...node, from: withKeyCheck(input, "onePartition").node, sends: "nothing" } };
   };
   const result = place(root);
   return { root: result.node, isKeyRouted: isRoutable(result) && result.placement !== "assumed" };

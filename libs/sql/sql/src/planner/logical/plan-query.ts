@@ -21,11 +21,16 @@ export interface PlanOptions {
   readonly choices: PlanChoices | undefined;
 }
 
+/**
+ * Builds the plan, moves filters before joins, adds repartition topics and partial aggregates, and removes unused columns. A
+ * persistent query gets only the rewrites of its stored plan version, because its state depends on them.
+ */
 export function planQuery(analysis: Analysis, context: QueryContext, { results, choices }: PlanOptions): LogicalPlan {
   const isPersistent = choices !== undefined;
   const filtered = pushFilters(buildPlan(analysis, choices), analysis);
   const { root, isKeyRouted } = placeKeys(filtered, (source) => placementOf(source, choices));
   const combined = choices && choices.version >= 2 ? combineAggregates(root, typerOf(analysis, context)) : root;
+  // A repartitioned table is checked for rows that arrive out of order from different source partitions.
   const watched = choices ? watchOrigins(combined, choices) : combined;
   // Stored queries keep the columns of PARTITION BY even if the records already have that key.
   const used = [...results, ...(analysis.partitionBy ?? [])];

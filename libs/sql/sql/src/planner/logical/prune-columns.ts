@@ -16,6 +16,10 @@ function argumentsOf({ calls, from }: AggregateNode): Columns {
   return withColumnsOf(new Set(calls.flatMap(within).map(idOf)), calls);
 }
 
+/**
+ * Walks from the result toward the sources. `needed` and `needsKey` are what later steps use, and each node adds what it
+ * reads itself.
+ */
 function prune(node: PlanNode, needed: Columns, needsKey: boolean): PlanNode {
   switch (node.kind) {
     case "read":
@@ -58,7 +62,10 @@ function prune(node: PlanNode, needed: Columns, needsKey: boolean): PlanNode {
   }
 }
 
-/** The stores of an earlier join hold the columns of each later condition, even of one that is their key. */
+/**
+ * Prunes the left input of a join. If that is an earlier join, its stores keep the columns of this condition, even if they
+ * are its key.
+ */
 function pruneLeft(node: PlanNode, needed: Columns, condition: Expression): PlanNode {
   if (node.kind === "join") return prune(node, withColumnsOf(needed, [condition]), true);
   if (node.kind !== "repartition" || node.from.kind !== "join") return prune(node, needed, true);

@@ -1,4 +1,7 @@
-// The rows of a partition that belong to the frame of each row.
+// Computes the frame of a window function: for each row of a sorted partition, the range of rows that the function reads.
+// The ends of a frame are signed distances from the current row, where 0 is CURRENT ROW and an infinity is UNBOUNDED. ROWS
+// counts rows, GROUPS counts groups of equal rank, and RANGE measures the difference in the ORDER BY key.
+
 import { Decimal, type Row, Types, type Value } from "@moldau/rows";
 import type { Compiler } from "../../planner/layout";
 import { type Frame, isDistance, type SortKey, type Span, SqlError } from "../../syntax";
@@ -39,6 +42,7 @@ export function framesOf(frame: Frame, orderBy: readonly SortKey[], compiler: Co
       positions.findIndex((each) => each !== null),
       positions.findLastIndex((each) => each !== null),
     ];
+    // The positions are sorted, so both ends only move forward.
     let [low, high] = [first, first];
     return positions.map((position, index): Range => {
       const [from, to] = rangeOf(withPeers, index, partition);
@@ -52,7 +56,10 @@ export function framesOf(frame: Frame, orderBy: readonly SortKey[], compiler: Co
   };
 }
 
-/** A position grows in the order of the rows. `unit` is a distance of 1 in it. */
+/**
+ * Maps the ORDER BY key to an integer position that grows in the order of the rows. `unit` is the size of a distance of 1 on
+ * that scale.
+ */
 function scaleOf({ expression, descending, at }: SortKey, { isOfTime }: Frame, compiler: Compiler) {
   const { type, evaluate } = compiler.value(expression);
   const fits = isOfTime
@@ -63,6 +70,7 @@ function scaleOf({ expression, descending, at }: SortKey, { isOfTime }: Frame, c
       "The distance of RANGE must be an interval for a time, and a whole number for an exact number.",
       at,
     );
+  // A distance in time is in milliseconds, and a position in microseconds.
   const scale = isOfTime ? 3 : asDecimal(type).scale;
   const convert = converterOf(type, isOfTime ? Types.MICRO_TIMESTAMP : asDecimal(type))!;
   const exactly = (value: Value) =>

@@ -23,6 +23,7 @@ interface Collector {
   result(entries: readonly Row[], isSame: (a: Row, b: Row) => boolean): Value;
 }
 
+/** Creates the collector for a call, or returns undefined if the function does not accept these types and constants. */
 type Define = (types: readonly DataType[], constants: readonly Value[]) => Collector | undefined;
 
 const OF_ARGUMENTS: Readonly<Record<string, Define>> = {
@@ -109,6 +110,7 @@ function mostFrequent(entries: readonly Row[], isSame: (a: Row, b: Row) => boole
   return best;
 }
 
+/** Whether the call is one of the functions in this file, which cannot be computed from a running state. */
 export function needsAllRows({ name, isWithinGroup }: Call, functions: FunctionRegistry): boolean {
   // A user-defined JSON_AGG or JSONB_AGG takes precedence, because it may be older than the built-in one.
   if (name.text.startsWith("JSON") && functions.find(name.text)) return false;

@@ -17,6 +17,7 @@ interface WindowFunction {
 const COLLECTED_MAX = 1_000_000;
 const DEFAULT_FRAME: Frame = { unit: "RANGE", start: -Infinity, end: 0 };
 
+/** `groups[index]` numbers the row's group of equal rank, and `starts[group]` is the index of that group's first row. */
 type Ranking = (index: number, partition: Partition) => number;
 
 const RANKINGS: Readonly<Record<string, readonly [DataType, Ranking]>> = {
@@ -80,7 +81,11 @@ export function compileWindowValues(
   };
 }
 
-/** @throws SqlError */
+/**
+ * Compiles one call: a ranking, NTILE, LAG or LEAD, a function that picks one row of the frame, or an aggregate over the
+ * frame.
+ * @throws SqlError
+ */
 export function compileWindowCall(
   { call, frame = DEFAULT_FRAME, orderBy }: ExpressionOf<"window">,
   compiler: Compiler,
@@ -183,6 +188,7 @@ function overFrames(call: Call, frame: Frame, rangesOf: Frames, compiler: Compil
   };
 }
 
+/** Computes a value for each range, and reuses it while consecutive ranges are equal. */
 function oncePerRange(ranges: readonly Range[], compute: (range: Range) => Value): Value[] {
   let last: Value = null;
   return ranges.map((range, index) => {

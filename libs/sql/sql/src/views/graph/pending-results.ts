@@ -1,5 +1,8 @@
-// The net changes of a view's result since its last commit. At a commit, each key has at most one row. Before it, the new row of a key
-// can precede the removal of the old one, and rows can come and go.
+// Collects the changes of a view's result between two commits, and then returns one change for each key. A change is a row
+// with a weight: +1 adds it, and -1 removes it. Before the commit, a key can have several candidate values, because its new
+// row can arrive before the old one is removed. Weights of the same value are summed, so at the commit at most one candidate
+// is positive.
+
 import { assert } from "@moldau/base";
 import { type Row, Types } from "@moldau/rows";
 import type { Source } from "../../catalog";
@@ -56,6 +59,7 @@ export class PendingResults {
     else rows.delete(key);
   };
 
+  /** Yields the changes a page at a time, and then frees their state. The empty pages let the caller pause. */
   *take(): Iterable<readonly ResultChange[]> {
     const { current } = this;
     if (!current) return;

@@ -1,4 +1,8 @@
-// Runs an operator with state in a graph. If it prefers batches, its changes wait until there are enough, or until the next commit.
+// Runs one stateful operator of a view, such as a join or an aggregation. A change is a row with a weight, which is negative
+// for a removal. Most changes are processed at once. For an operator that prefers batches, they are grouped by key, and wait
+// until there are enough or until the next commit. Generators yield between steps, so that the caller can let other work
+// run.
+
 import type { Row } from "@moldau/rows";
 import type { Emit, Operator, OperatorTask, Process } from "../operators/operator";
 import { HashTable } from "../state/hash-table";
@@ -34,6 +38,7 @@ export class RunningOperator {
     this.process = operator.open(task);
   }
 
+  /** Returns the function that receives the changes of one input. Only a join has a side 1. */
   input(side: number): Emit {
     const { process } = this;
     const { keyOf } = this.operator.inputs[side]!;
@@ -52,6 +57,8 @@ export class RunningOperator {
 
   /** Processes the waiting changes. The operators that feed this one must be flushed first. */
   flush(): Iterable<void> {
+    // Some operators must run without input: a total has a result for no rows, and a comparison with NOW() changes with
+    // time.
     const { wakes } = this.operator;
     if (wakes === "withTime" || (wakes === "atStart" && !this.hasStarted)) this.changesOf(NO_KEY);
     this.hasStarted = true;

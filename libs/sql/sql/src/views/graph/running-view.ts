@@ -1,4 +1,6 @@
-// One view of a graph. Its operators form a tree of calls from the readers of its tables to its pending results.
+// One view in a graph of views that share their decoded tables. `open` connects its operators to a tree of calls, through which
+// changes (rows with a positive or negative weight) flow from the tables to the pending results. `commit` flushes that tree, and
+// yields the net changes of the result. Generators yield between steps, so that the caller can let other work run.
 //
 //   new → built      its first commit has passed the rows of its tables through the operators
 //   any → failed     an operator has thrown, or a record was unreadable and must not be skipped
@@ -146,6 +148,10 @@ export class RunningView implements GraphView {
     return running;
   }
 
+  /**
+   * Makes `node` send its changes to `emit`. `isReplayed` tells whether the first commit passes the existing rows of its
+   * tables through it.
+   */
   private connect(node: ViewNode, emit: Emit, isReplayed: boolean): void {
     const { context } = this.plan;
     const rows = constantRowsOf(node, context);
@@ -192,6 +198,10 @@ export class RunningView implements GraphView {
     };
   }
 
+  /**
+   * A side that only filters and projects one table is "shared": the join looks its rows up in that table, instead of
+   * storing them.
+   */
   private connectJoin(node: NodeOf<"join">, emit: Emit): void {
     const sides = inputsOf(node);
     const shared = sharedSidesOf(node, this.tableOf);
@@ -208,9 +218,11 @@ export class RunningView implements GraphView {
     const running = this.start(operatorOf(node, this.plan.context), emit, state);
     // A join of a whole side with an empty one has no result, so one shared side needs no replay. Lookups by a table's key are cheapest.
     const [left, right] = shared;
-    const kept = right && !(left?.table.isKey(left.positions) && !right.table.isKey(right.positions)) ? right : left;
+    const isByKey = (side: SharedSide | undefined) => side !== undefined && side.table.isKey(side.positions);
+    const prefersLeft = !right || (isByKey(left) && !isByKey(right));
+    const notReplayed = prefersLeft ? left : right;
     for (const [index, side] of sides.entries())
-      this.connect(side, running.input(index), kept === undefined || shared[index] !== kept);
+      this.connect(side, running.input(index), notReplayed === undefined || shared[index] !== notReplayed);
   }
 
   /**

@@ -1,5 +1,10 @@
-// The rows of a source, and their indexes, which the views of a graph share. A change of a row reaches all readers before the next one
-// is applied, so a join can look up the present rows of a table instead of keeping its own copy.
+// The rows of a source, and their indexes, which the views of a graph share. A change of a row reaches all readers before
+// the next one is applied, so a join can look up the present rows of a table instead of keeping its own copy.
+//
+// The table decodes only the columns that its users (views) need. When a new view needs more, the table becomes incomplete,
+// and the driver reads the topic again: `fill` adds the new columns to the existing rows, and `complete` ends that. `apply`
+// takes ordinary changes.
+
 import { assert } from "@moldau/base";
 import { type Field, type Row, Types } from "@moldau/rows";
 import type { InputRecord } from "@moldau/topology";
@@ -132,6 +137,7 @@ export class SharedTable implements GraphTable {
     return undefined;
   }
 
+  /** Copies the newly added columns from a record that is read again into the stored row. The readers see no change. */
   fill(event: TableEvent): void {
     this.reports.note(event, "fill", event.kind === "skip");
     if (event.kind !== "put") return;
@@ -187,6 +193,7 @@ export class SharedTable implements GraphTable {
     this.readers = [...this.readers, ...readers];
   }
 
+  /** Whether the positions are exactly those of the key columns, in any order. */
   isKey(positions: readonly number[]): boolean {
     const { keyLength } = this;
     return positions.length === keyLength && new Set(positions.filter((each) => each < keyLength)).size === keyLength;
@@ -263,6 +270,10 @@ export class SharedTable implements GraphTable {
     }
   }
 
+  /**
+   * Stores the change, and sends each reader the new row with weight 1 and the old one with -1, unless the reader's columns
+   * are unchanged.
+   */
   private change(event: RowEvent): void {
     const key = keyedRowOf(event);
     const [after, invalid] = event.kind === "put" ? [event.row, event.invalidColumns] : [];

@@ -1,4 +1,7 @@
-// The records of a topic as the events of a shared table. A value that is invalid must not cost a row in views that do not use it.
+// Decodes the records of a topic to the events of a table that several views share: put, delete, truncate or skip. An
+// invalid value must not remove the row from views that do not use its column. So if a record fails, each column is decoded
+// separately, and the event has the valid columns and the names of the others.
+
 import { containsType, type Field, type Row, TableTruncated, ValueError } from "@moldau/rows";
 import { type InputRecord, isPromise } from "@moldau/topology";
 import { columnsOf, type Source } from "../../catalog";

@@ -1,4 +1,8 @@
-// What is wrong with the records of a shared table. Each view learns what concerns its own columns, also if it is added later.
+// Distributes the problems of a shared table's records to the views that use it: unreadable records, warnings of the serdes,
+// and missing columns. Each view learns only what concerns its own columns. The first problems are remembered for views that
+// are added later. "apply" is the ordinary reading of the topic, and "fill" is a second reading that adds columns for a new
+// view.
+
 import type { InputRecord } from "@moldau/topology";
 import type { Source } from "../../catalog";
 import type { ColumnState, LogEntry, QueryContext } from "../../planner/context";

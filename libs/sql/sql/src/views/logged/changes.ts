@@ -1,5 +1,8 @@
-// Runs the operators of a view in a topology, on logged stores. Between its steps, a record is a list of changes. Changes commute, so
-// the result does not depend on the order in which partitions are read.
+// Runs the operators of a view in a Streams topology, on stores with changelogs. Between its steps, a record is a list of
+// changes: rows with a weight, which is negative for a removal. Each stateful step sums the weights of equal rows in memory,
+// and passes the net changes of each key to its operator when the task flushes. Changes commute, so the result does not
+// depend on the order in which partitions are read.
+
 import type { Row } from "@moldau/rows";
 import {
   barrierOfTask,
@@ -143,6 +146,8 @@ export class ViewSteps {
     const placed = inputs.map((input) => ({
       ...input,
       branches: input.branches.map((branch) => {
+        // With one partition, any internal branch is already in the right task. Otherwise, only a sole input with the same
+        // key is.
         const isInPlace =
           this.partitions === 1
             ? branch.isInternal
@@ -201,7 +206,7 @@ export class ViewSteps {
     return customStep(merged, { name, stores }, (step) => {
       const { task, forward } = step;
       let pending = inputs.map(() => new Map<string, NetChange>());
-      let [bytes, latestMs, isStarting] = [0, 0, needsStart && task.partition === 0];
+      let [bytes, latestMs, isEmptyKeyDue] = [0, 0, needsStart && task.partition === 0];
       let latestHeaders: readonly Header[] = [];
       let results: Change[] = [];
       const forwardResults = (): void => {
@@ -217,11 +222,11 @@ export class ViewSteps {
 
       const barrier = task.shared(barrierOfTask);
       const flush = (isLast = barrier.isPassing): boolean => {
-        if (bytes === 0 && !isStarting) return false;
+        if (bytes === 0 && !isEmptyKeyDue) return false;
         const groups = new Map<string, KeyChanges>();
         const groupOf = (key: Row, text: string) =>
           groups.get(text) ?? groups.set(text, { key, text, inputs: inputs.map(() => []) }).get(text)!;
-        if (isStarting) groupOf([], EMPTY_KEY);
+        if (isEmptyKeyDue) groupOf([], EMPTY_KEY);
         for (const [side, { keyOf, printKey }] of codecs.entries()) {
           for (const change of pending[side]!.values()) {
             if (change.weight === 0) continue;
@@ -230,7 +235,7 @@ export class ViewSteps {
           }
         }
         task.cache.bytes -= bytes;
-        [pending, bytes, isStarting] = [inputs.map(() => new Map<string, NetChange>()), 0, false];
+        [pending, bytes, isEmptyKeyDue] = [inputs.map(() => new Map<string, NetChange>()), 0, false];
         [task.timestampMs, task.headers] = [latestMs, latestHeaders];
         for (const group of groups.values()) process(group, isLast);
         forwardResults();
@@ -242,20 +247,20 @@ export class ViewSteps {
       const flushAll = () => flushes.filter((each) => each()).length > 0;
       flushes.unshift(flush);
       if (flushes.length === 1) step.onFlush(flushAll);
-      if (isStarting && tickMs !== undefined) {
+      if (isEmptyKeyDue && tickMs !== undefined) {
         step.schedule(tickMs, "wallClockTime", () => {
-          isStarting = true;
+          isEmptyKeyDue = true;
           flushAll();
         });
       }
-      if (isStarting) {
+      if (isEmptyKeyDue) {
         step.track({
           isIdle: true,
           isFull: false,
           get deadlineMs() {
-            return isStarting ? 0 : Infinity;
+            return isEmptyKeyDue ? 0 : Infinity;
           },
-          poll: () => void (isStarting && flushAll()),
+          poll: () => void (isEmptyKeyDue && flushAll()),
           close() {},
         });
       }

@@ -1,4 +1,7 @@
-// From changes to the records of a table, and to the store that pull queries read.
+// The last step of a view's topology. It turns changes (rows with weights) into the records of the view's topic, and keeps
+// the store that pull queries read. A view that is computed again has a `generation`, and deletes the keys that only its
+// predecessor wrote. A view that follows the commits of a database withholds its results until such a commit is complete.
+
 import { type Row, Types } from "@moldau/rows";
 import { customStep, type Header, type KeyValueStore, type Serde, storeIn, Stores } from "@moldau/topology";
 import { columnsOf, type Source } from "../../catalog";
@@ -97,7 +100,8 @@ export function writeResult(
           candidates.set(text, [(candidates.get(text)?.[0] ?? 0) + weight, row]);
         const after = [...candidates.values()].filter(([count]) => count > 0);
         store.put(key, after.length > 0 ? [after] : null);
-        if (after.at(-1) === before.at(-1) && (after.length > 0 || inherited.length === 0)) return;
+        const needsTombstone = after.length === 0 && inherited.length > 0;
+        if (after.at(-1) === before.at(-1) && !needsTombstone) return;
         forward(
           key,
           after.at(-1)?.[1].filter((value, index) => !isKey(value, index)) ?? null,
@@ -120,6 +124,7 @@ export function writeResult(
     isKeyRouted: !isGenerated,
     hasPlainKeys: false,
     wholeMark: waiting && { store: WITHHELD, key: WHOLE_MARK },
+    // The row ends with ROWTIME, ROWPARTITION and ROWOFFSET, of which a stored row has only the first.
     rowOf: (_key, stored, timestampMs) => [...(stored as [Candidate[]])[0].at(-1)![1], timestampMs, null, null],
   };
 }

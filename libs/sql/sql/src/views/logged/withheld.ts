@@ -19,13 +19,17 @@ interface Withholding {
   readonly rows: RowText;
 }
 
-/** The first input of a key has its changes. The second has one if the topic has the key from an earlier query. */
+/**
+ * Wraps `apply`. Changes pass at once if they are the last before a database commit (`isLast`) and nothing is withheld.
+ * Others are stored, and released in portions when the task reaches the commit. The first input of a key has its changes,
+ * and the second is not empty if an earlier query wrote that key to the topic.
+ */
 export function withheld(
   { step, store, keys, rows }: Withholding,
   apply: (changes: KeyChanges) => void,
 ): (changes: KeyChanges, isLast: boolean) => void {
   /** A lower bound of the withheld keys in the store. Undefined if nothing is withheld. */
-  let next: string | undefined = FIRST_KEY;
+  let nextWithheldKey: string | undefined = FIRST_KEY;
   let isWhole = store.get(WHOLE_MARK) !== null;
   const weightsOf = (stored: string) =>
     stored
@@ -52,8 +56,8 @@ export function withheld(
     return entries[RELEASED_KEYS_MAX]?.key;
   };
   step.task.shared(barrierOfTask).releases.push(() => {
-    if (next !== undefined) next = release(next);
-    const isAllReleased = next === undefined;
+    if (nextWithheldKey !== undefined) nextWithheldKey = release(nextWithheldKey);
+    const isAllReleased = nextWithheldKey === undefined;
     if (isWhole !== isAllReleased) {
       isWhole = isAllReleased;
       store.put(WHOLE_MARK, isWhole ? "1" : null);
@@ -62,7 +66,7 @@ export function withheld(
   });
 
   return (changes, isLast) => {
-    if (isLast && next === undefined) return apply(changes);
+    if (isLast && nextWithheldKey === undefined) return apply(changes);
     const [added = [], inherited = []] = changes.inputs;
     const stored = store.get(changes.text) ?? "0";
     const weights = new Map(weightsOf(stored));
@@ -70,6 +74,6 @@ export function withheld(
     let value = inherited.length > 0 ? "1" : stored[0]!;
     for (const [text, weight] of weights) if (weight !== 0) value += `\n${weight} ${text}`;
     store.put(changes.text, value === "0" ? null : value);
-    next = FIRST_KEY;
+    nextWithheldKey = FIRST_KEY;
   };
 }

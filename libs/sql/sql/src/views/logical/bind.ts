@@ -1,4 +1,8 @@
-// From a query to its logical plan, with all names resolved and all types checked. This file reads WITH, set operations and FROM.
+// Turns a query of the standard dialect into its logical plan, with all names resolved and all types checked. This file
+// handles WITH, set operations and FROM. A `scope` lists the columns that names can refer to. A `Product` is a set of
+// inner-joined tables with their conditions, whose join order is chosen later. `onLaterForm` notes a construct that servers
+// of release 0.5 cannot run. `environment.startMs` is set only for a query that runs once, and not for a stored view.
+
 import { columnsIn, idOf } from "../../analysis/inputs";
 import { isSystemColumn, rowFieldsOf, type Source } from "../../catalog";
 import type { QueryContext } from "../../planner/context";
@@ -50,9 +54,10 @@ interface Lateral {
 
 const independent = (product: Product): Lateral => ({ product, attach: ({ left }) => productOf([left, product]) });
 
-/** The limit of release 0.5. */
+/** Release 0.5 rejects a view with more tables and subqueries than this. */
 const FORMER_RELATIONS_MAX = 64;
 
+/** The names of the outer query stay visible, but using one is an error. */
 const outOfReach = (outer: Outer | undefined): Outer | undefined => outer && { ...outer, isOutOfReach: true };
 
 export class Binder {
@@ -121,13 +126,13 @@ export class Binder {
 
   private resolverIn({ common, outer }: Surroundings): Resolver {
     return new Resolver(this.columns, outer, (subquery, around, isCondition) => {
-      this.count(subquery);
+      this.countRelation(subquery);
       const query = this.query(subquery.query, { common, outer: around, isScalar: subquery.use === "VALUE" });
       return planSubquery(subquery, query, isCondition, this.columns);
     });
   }
 
-  private count({ at }: Pick<Name, "at">): void {
+  private countRelation({ at }: Pick<Name, "at">): void {
     this.relationCount++;
     if (this.relationCount > FORMER_RELATIONS_MAX) this.columns.context.environment.onLaterForm?.();
     if (this.relationCount <= VIEW_RELATIONS_MAX) return;
@@ -190,7 +195,7 @@ export class Binder {
     resolver: Resolver,
   ): Lateral | undefined {
     if (table.kind === "function") {
-      this.count(table.name);
+      this.countRelation(table.name);
       const call = resolver.resolve(table.call, scope);
       const attach = (attachment: Attachment) => withFunction(table, call, attachment);
       return columnsIn([call]).length > 0
@@ -198,7 +203,7 @@ export class Binder {
         : independent(attach({ left: productOf([]), resolver, columns: this.columns }));
     }
     if (table.kind !== "subquery" || !table.isLateral) return undefined;
-    this.count(table.name);
+    this.countRelation(table.name);
     const selected = this.subquery(table, { common: around.common, outer: { resolver, scope } });
     if (selected.correlation.keys.length === 0) return independent(productOfOne(selected));
     return { attach: (attachment) => withLateral(selected, table.name.at, attachment) };
@@ -208,7 +213,7 @@ export class Binder {
     if (table.kind === "function" || (table.kind === "subquery" && table.isLateral))
       return this.after({ left: productOf([]), resolver, columns: this.columns }, table, around);
     if (table.kind !== "name" && table.kind !== "subquery") return this.join(table, around, resolver);
-    this.count(table.name);
+    this.countRelation(table.name);
     return productOfOne(
       table.kind === "name"
         ? this.relation(table.name, table.alias ?? table.name, around)
@@ -216,6 +221,10 @@ export class Binder {
     );
   }
 
+  /**
+   * Binds an explicit join. An inner join only adds to the product. An outer join becomes a node at once, because it cannot
+   * be reordered.
+   */
   private join(
     { kind, left, right, on, using: named, isNatural, at }: JoinedTables,
     around: Surroundings,
@@ -259,6 +268,7 @@ export class Binder {
         "Move the condition to WHERE.",
       );
     const nodes = (kind === "RIGHT" ? sides.toReversed() : sides).map((side) => joinedOf(side, resolver, columns));
+    // A subquery in ON is computed on the side that has all the columns that it needs.
     for (const column of columnsIn(conditions).filter((each) => resolver.isDerived(idOf(each)))) {
       const isOwn = (each: Expression) => !resolver.isDerived(idOf(each)) && idOf(each) !== CLOCK.id;
       const needs = columnsIn(resolver.expanded([column])).filter(isOwn);

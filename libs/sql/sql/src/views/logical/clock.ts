@@ -50,7 +50,10 @@ const cast = (operand: Expression, type: string): Expression => ({
   at: operand.at,
 });
 
-/** Undefined unless the call is the current time. A query that runs once has one time. */
+/**
+ * The expression for NOW(), CURRENT_DATE and the like, or undefined for another call. `isBare` tells that it had no
+ * parentheses. A query that runs once (`isOnce`) has a fixed time, and needs no clock.
+ */
 export function clockOf({ name: { text }, at }: Call, isOnce: boolean, isBare: boolean): Expression | undefined {
   if (!CASTS.has(text) || text === (isBare ? "NOW" : "LOCALTIMESTAMP")) return undefined;
   const now = isOnce ? callOf("NOW", [], at) : { ...reference, at };
@@ -68,7 +71,11 @@ const MIRRORED: Partial<Record<ComparisonOperator, ComparisonOperator>> = {
 
 type Remember = (key: string, plan: () => { expression: Expression; derived: Derived }) => Expression;
 
-/** @throws SqlError for a value that would change all the time */
+/**
+ * Replaces each use of the current time with a column of a `clock` node. `remember` plans an expression once, and returns
+ * its column.
+ * @throws SqlError for a value that would change all the time
+ */
 export function withoutClock(root: Expression, columns: Columns, remember: Remember): Expression {
   if (!usesClock(root)) return root;
   const isTime = (node: Expression) =>
@@ -115,6 +122,7 @@ export function withoutClock(root: Expression, columns: Columns, remember: Remem
   return rewrite(root, visit);
 }
 
+/** Whether an expression of the time changes at most once a minute. */
 function isCoarse(node: Expression, { typeOf }: Columns): boolean {
   if (["DATE", "BOOLEAN"].includes(typeOf(node).kind)) return true;
   if (node.kind !== "call") return false;

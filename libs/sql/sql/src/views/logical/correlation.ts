@@ -40,7 +40,10 @@ export function correlationOf(free: readonly ViewColumn[]): Correlation {
   };
 }
 
-/** `others` are the expressions of the subquery outside WHERE. Returns the conditions that remain. */
+/**
+ * Chooses between the two methods above, and returns the conditions of WHERE that remain. `others` are the subquery's other
+ * expressions.
+ */
 export function correlate(
   conditions: readonly Expression[],
   others: readonly Expression[],

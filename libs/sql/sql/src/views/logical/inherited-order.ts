@@ -22,8 +22,8 @@ const COUNTS_ROWS = /^(?:ROW_NUMBER|NTILE|LAG|LEAD)$/;
 const PICKS_ROW = /^(?:FIRST|LAST|NTH)_VALUE$/;
 
 /**
- * Appends the inherited keys to `own`. PostgreSQL does not sort again by a part of the order that the rows have, so the other
- * keys still decide the ties.
+ * Appends the remaining inherited keys to `own`, if all of `own` are inherited keys. PostgreSQL does not sort again by a
+ * part of the order that the rows already have, so the other keys still decide the ties.
  */
 export function completed(own: readonly SortKey[], order: readonly SortKey[]): readonly SortKey[] {
   const idsOf = (keys: readonly SortKey[]) => new Set(keys.map(({ expression }) => idOf(expression)));
@@ -63,7 +63,8 @@ function orderedWindow(
   if (COUNTS_ROWS.test(call.name.text) || (frame?.unit === "ROWS" && !/RANK$|^CUME_DIST$/.test(call.name.text)))
     return { ...node, orderBy: completed(orderBy, order) };
   const readsInOrder = PICKS_ROW.test(call.name.text) || needsAllRows(call, functions);
-  if (!readsInOrder || orderBy.length > 0 || (frame && [frame.start, frame.end].some(isDistance))) return node;
+  const hasDistance = frame !== undefined && [frame.start, frame.end].some(isDistance);
+  if (!readsInOrder || orderBy.length > 0 || hasDistance) return node;
   // Without ORDER BY, all rows are peers, so the frame is the whole partition.
   return { ...node, orderBy: completed([], order), frame: { unit: "ROWS", start: -Infinity, end: Infinity } };
 }

@@ -16,7 +16,10 @@ function operandsOf(node: Expression, operator: "AND" | "OR"): Expression[] {
     : [node];
 }
 
-/** Includes what all alternatives of an OR have in common, which can be the equality of a join. */
+/**
+ * Splits a condition at AND. It adds the parts that all alternatives of an OR share, because one can be the equality of a
+ * join.
+ */
 export function conjunctsOf(condition: Expression | undefined): Expression[] {
   return (condition ? operandsOf(condition, "AND") : []).flatMap((part) => {
     const [first, ...others] = operandsOf(part, "OR").map((each) => operandsOf(each, "AND"));
@@ -86,9 +89,13 @@ export function widerType(a: DataType, b: DataType): DataType | undefined {
   return type && (a.kind === "STRING" || b.kind === "STRING") ? withMicros(type) : type;
 }
 
-/** INTEGER and BIGINT have the same values, and a cast would hide that a column is a key. */
+/**
+ * Casts the operand unless it already has the type. INTEGER is not cast to BIGINT: the values are the same, and a cast would
+ * hide a key.
+ */
 export function converted(operand: Expression, from: DataType | undefined, to: DataType): Expression {
-  const isSame = from && typesEqual(from, to) && (!paddingOf(from) || paddingOf(to));
+  const removesPadding = from && paddingOf(from) && !paddingOf(to);
+  const isSame = from && typesEqual(from, to) && !removesPadding;
   if (isSame || (from?.kind === "INTEGER" && to.kind === "BIGINT")) return operand;
   return { kind: "cast", operand, type: parseType(isReal(to) ? "REAL" : formatType(to, quoteName)), at: operand.at };
 }
@@ -160,30 +167,26 @@ export function outerJoin(
 
 /** Keeps the written order where it can, but prefers an input whose key is compared, because that multiplies no rows. */
 export function innerJoins(inputs: readonly ViewNode[], conditions: readonly Expression[], columns: Columns): ViewNode {
-  let open = conditions;
+  let unplaced = conditions;
   const take = (...nodes: ViewNode[]): Expression[] => {
     const applies = within(...nodes);
-    const taken = open.filter(applies);
-    open = open.filter((each) => !applies(each));
+    const taken = unplaced.filter(applies);
+    unplaced = unplaced.filter((each) => !applies(each));
     return taken;
   };
   const remaining = inputs.map((input) => filtered(input, take(input)));
   let left = remaining.shift()!;
   while (remaining.length > 0) {
     const joins = remaining.map((right) =>
-      joinOf({ left, right, isLeft: false }, open.filter(within(left, right)), columns),
+      joinOf({ left, right, isLeft: false }, unplaced.filter(within(left, right)), columns),
     );
     const keyed = joins.filter(({ equalities }) => equalities.length > 0);
-    const join =
-      keyed.find(({ equalities, right }) =>
-        coversKey(
-          equalities.map((pair) => pair[1]),
-          uniqueKeysOf(right),
-        ),
-      ) ??
-      keyed[0] ??
-      joins.find(isCheap) ??
-      withWarning(joins[0]!, columns);
+    const isOnUniqueKey = ({ equalities, right }: NodeOf<"join">) =>
+      coversKey(
+        equalities.map(([, ofRight]) => ofRight),
+        uniqueKeysOf(right),
+      );
+    const join = keyed.find(isOnUniqueKey) ?? keyed[0] ?? joins.find(isCheap) ?? withWarning(joins[0]!, columns);
     remaining.splice(joins.indexOf(join), 1);
     take(join);
     left = join;

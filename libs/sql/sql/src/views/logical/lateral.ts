@@ -32,7 +32,10 @@ export function productOf(parts: readonly Product[]): Product {
 
 export const asOptional = (scope: readonly Named[]): Named[] => scope.map((each) => ({ ...each, isOptional: true }));
 
-/** Replaces the input that has the columns of `needs`, so that the others can still be joined by the conditions of WHERE. */
+/**
+ * Adds the lateral table to the one input that has all columns in `needs`, so that WHERE can still order the joins of the
+ * other inputs. If no single input has them, the inputs are joined first.
+ */
 function extending(
   { left, outer, resolver, columns }: Attachment,
   needs: readonly Expression[],

@@ -41,7 +41,7 @@ export function matchOf({ source, name, at }: ColumnReference, scope: readonly N
   return match;
 }
 
-/** Release 0.5 found a name only as it is written, or in upper case. */
+/** Whether release 0.5, which does not try lower case, also resolves this name. If not, its servers cannot run the view. */
 export function hasFormerSpelling({ source, name }: ColumnReference, match: Named): boolean {
   const isFormer = (written: string, found: string | undefined) => found === written || found === written.toUpperCase();
   return isFormer(name, match.name) && (source === undefined || isFormer(source, match.relation));

@@ -10,6 +10,7 @@ const idsIn = (expressions: readonly (Expression | undefined)[], others: Iterabl
 const expressionsOf = (list: readonly { readonly expression: Expression }[]) =>
   list.map(({ expression }) => expression);
 
+/** Rewrites the plan from the result toward the sources. `needed` has the ids of the columns that later steps use. */
 export function pruned(node: ViewNode, needed: Ids): ViewNode {
   switch (node.kind) {
     case "read":
@@ -53,7 +54,10 @@ export function pruned(node: ViewNode, needed: Ids): ViewNode {
   }
 }
 
-/** Numbers all rows. The condition that has set a limit is still above it. */
+/**
+ * Replaces a `top` node whose limit is too large with a window that numbers all rows. A filter above it still applies the
+ * limit.
+ */
 function numbering({ from, partitionBy, orderBy, rank, at }: NodeOf<"top">): ViewNode {
   const expression = { kind: "window", call: callOf("ROW_NUMBER", [], at), partitionBy, orderBy, at } as const;
   return { kind: "window", from, partitionBy, orderBy, calls: [{ ...rank!, expression }] };

@@ -42,7 +42,11 @@ const NODES_MAX = 2000;
 
 const TAKES_ROW = /^(?:JSONB?_AGG|(?:ROW_)?TO_JSONB?)$/;
 
-/** Undefined unless the node is the name of a relation, and of no column. @throws SqlError */
+/**
+ * Turns a table's name that is used as a value, as in `TO_JSON(o)`, into a struct of its columns. Undefined for any other
+ * node.
+ * @throws SqlError
+ */
 function wholeRowOf(node: Expression | undefined, scope: readonly Named[]): Expression | undefined {
   if (node?.kind !== "column" || node.source !== undefined || matchOf(node, scope)) return undefined;
   const { at } = node;
@@ -73,6 +77,10 @@ export class Resolver {
     private readonly planSubquery: PlanSubquery,
   ) {}
 
+  /**
+   * Replaces names with the columns of the plan, and subqueries and uses of the time with derived columns. It rejects what a
+   * view cannot maintain. `isCondition` tells that NULL has the same effect as FALSE, which makes a subquery cheaper.
+   */
   resolve(written: Expression, scope: readonly Named[], isCondition = false): Expression {
     const { columns } = this;
     const isOnce = columns.context.environment.startMs !== undefined;
@@ -80,7 +88,8 @@ export class Resolver {
       if (node.kind === "column") {
         const found = this.find(node, scope);
         const bare = node.source === undefined ? clockOf(callOf(node.name, [], node.at), isOnce, true) : undefined;
-        if (found || bare) return found ? { ...found.reference, at: node.at } : bare!;
+        if (found) return { ...found.reference, at: node.at };
+        if (bare) return bare;
         throw unknownColumn(
           node,
           scope.map(({ name }) => name),
@@ -139,7 +148,9 @@ export class Resolver {
     const match = matchOf(reference, scope);
     if (match && !hasFormerSpelling(reference, match)) this.columns.context.environment.onLaterForm?.();
     const own = match?.column;
-    if (own || !outer || (reference.source !== undefined && ofRelation(reference.source, scope).length > 0)) return own;
+    if (own || !outer) return own;
+    // A table of this query hides an outer table with the same name, even if it lacks the column.
+    if (reference.source !== undefined && ofRelation(reference.source, scope).length > 0) return undefined;
     const column = outer.resolver.find(reference, outer.scope);
     if (column && outer.isOutOfReach)
       throw notInViews(

@@ -1,4 +1,8 @@
-// The clauses of one SELECT after FROM, in the order in which SQL applies them. Stored views depend on the order of the aggregate calls.
+// Plans the clauses of one SELECT after FROM, in the order in which SQL applies them: WHERE, GROUP BY, HAVING, window
+// functions, the select list and DISTINCT. After the aggregation, a `lift` function rewrites an expression over the rows to
+// one over the groups. In a correlated subquery, each step also carries the keys that identify the outer row. Stored views
+// depend on the order of the aggregate calls, so it must not change.
+
 import { Types } from "@moldau/rows";
 import { callsIn } from "../../analysis/analyze";
 import { idOf } from "../../analysis/inputs";
@@ -164,6 +168,7 @@ export function planSelect(select: ViewSelect, product: Product, context: Select
   const { items, orderBy, distinctOn, groupBy, having } = hasExtendedForms(columns.context.environment)
     ? withOrderAndSets(written, product.order, select.distinct, context)
     : written;
+  // Keys of ORDER BY and DISTINCT ON that are not selected become hidden columns.
   const unselected = [...orderBy.map(({ expression }) => expression), ...distinctOn].filter(
     (key) => !items.some(({ expression }) => idOf(expression) === idOf(key)),
   );
@@ -173,6 +178,8 @@ export function planSelect(select: ViewSelect, product: Product, context: Select
   const outputs = all.map(({ expression }) => expression);
 
   const windows = windowsIn(resolver.expanded(outputs));
+  // These expressions are evaluated after the aggregation. A window function stands for its arguments and keys, because it
+  // is no aggregate of the query.
   const later = resolver.expanded([
     ...outputs.map((each) =>
       rewrite(each, (node) => (node.kind === "window" ? literal(null, null, node.at) : undefined)),
@@ -197,6 +204,7 @@ export function planSelect(select: ViewSelect, product: Product, context: Select
   const rows = joinedOf({ inputs: [...domain, ...product.inputs], conditions }, resolver, columns);
   const calls = aggregatesIn(later, columns.context.functions);
   const empty = context.isScalar && having.length === 0 ? resultWithoutRows(outputs[0]!, calls) : undefined;
+  // GROUP BY and HAVING.
   const stage: Stage =
     groupBy.length + having.length + calls.length > 0
       ? withGroups(rows, { groupBy, calls, later, correlation, empty }, context)
@@ -207,6 +215,7 @@ export function planSelect(select: ViewSelect, product: Product, context: Select
     stage.node,
   );
 
+  // Window functions, which see only the rows of one outer row.
   const lifted = windows
     .map((each) => stage.lift(each) as typeof each)
     .map((each) => ({ ...each, partitionBy: [...inner, ...each.partitionBy] }));
@@ -215,6 +224,7 @@ export function planSelect(select: ViewSelect, product: Product, context: Select
   const lift: Lift = (expression) =>
     stage.lift(rewrite(expression, (each) => (each.kind === "window" ? results.get(idOf(each)) : undefined)));
 
+  // The select list. The type of a NULL or a string literal can still change in a set operation.
   const computed = all.map(({ name, expression }) => {
     const column = columns.computed(
       name,

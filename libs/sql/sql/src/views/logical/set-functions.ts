@@ -71,6 +71,7 @@ export function setCallsIn(expressions: readonly Expression[], columns: Columns)
   return [...found.values()];
 }
 
+/** Whether the expression is valid only if the calls return arrays, as in `ARRAY_LENGTH(GENERATE_SERIES(1, 3))`. */
 function needsArrays(root: Expression, calls: readonly Expression[], columns: Columns): boolean {
   const isValid = (build: () => Expression): boolean => {
     try {

@@ -53,7 +53,10 @@ function commonScope(operator: SetOperator, terms: readonly Bound[], at: Span, c
   });
 }
 
-/** With ALL, the copies of a row are numbered, which makes them distinct rows. */
+/**
+ * Plans EXCEPT or INTERSECT of two sides: it unites them, counts the rows of each side for each distinct row, and filters by
+ * those counts. With ALL, the copies of a row are first numbered, which makes them distinct rows.
+ */
 function compared(
   operator: SetOperator,
   sides: readonly ViewNode[],

@@ -28,6 +28,10 @@ interface Keyed {
   readonly correlation: Correlation;
 }
 
+/**
+ * Returns the expression that replaces the subquery, and the `derived` columns that it reads, with a function that attaches
+ * their joins to the outer plan. `correlation` has the keys by which the subquery's rows belong to an outer row.
+ */
 export function planSubquery(
   { use, operand, at }: ExpressionOf<"subquery">,
   query: Selected,
@@ -116,7 +120,10 @@ function asTypeOf(operand: Expression, type: DataType): Expression {
   return { kind: "cast", operand, type: parseType(meaning), at: operand.at };
 }
 
-/** The keys are compared as they are, so they are grouped as they are too. */
+/**
+ * Groups the subquery's rows by the correlation's keys and by `more`, without normalizing them, because the join compares
+ * them exactly.
+ */
 function groups(
   { node, correlation }: Keyed,
   calls: NodeOf<"aggregate">["calls"],
@@ -131,7 +138,7 @@ function groups(
   };
 }
 
-/** Counts change with every row, but the outer rows should change only with what they use. */
+/** Keeps only the keys and `results`. A count changes with every row, and would otherwise update the outer rows each time. */
 function summarized({ node, correlation, keys }: ReturnType<typeof groups>, results: readonly Computed[]): Keyed {
   return { node: { kind: "project", from: node, columns: [...unchanged(keys), ...results] }, correlation };
 }

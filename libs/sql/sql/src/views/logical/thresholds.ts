@@ -22,8 +22,12 @@ export function withCondition(
   return asThreshold(from, node, condition, columns) ?? filtered(node, [condition]);
 }
 
+/**
+ * Rewrites `join`, the lookup of an uncorrelated subquery, to a threshold join. Undefined if the condition is not such a
+ * comparison.
+ */
 function asThreshold(from: ViewNode, join: ViewNode, condition: Expression, columns: Columns): ViewNode | undefined {
-  // Only a view with extended forms has the step. A query that runs once sees one value of the subquery.
+  // The callback is absent for a view with the plan of release 0.6, which lacks this step, and for a query that runs once.
   if (columns.context.environment.onExtendedForm === undefined) return undefined;
   if (join.kind !== "join" || join.left !== from || !join.isLookup || join.equalities.length > 0) return undefined;
   if (condition.kind !== "comparison" || !/^[<>]=?$/.test(condition.operator)) return undefined;

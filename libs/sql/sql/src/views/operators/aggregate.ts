@@ -1,5 +1,8 @@
-// GROUP BY and DISTINCT. A cell has the number of rows and the states of each group. The values of MIN, MAX and calls with DISTINCT
-// are in bags, so the cost of a change does not grow with its group, except for the functions that collect values.
+// Maintains GROUP BY and DISTINCT of a view. A change is a row with a weight: the number of copies that are added, or
+// removed if it is negative. Each group stores its number of rows and the state of each aggregate. MIN, MAX and calls with
+// DISTINCT also keep their values in a bag (a stored multiset), so that a removal can be applied. The cost of a change does
+// not grow with its group, except for the functions that collect values.
+
 import { type DataType, type Row, Types, type Value, ValueError } from "@moldau/rows";
 import { idOf } from "../../analysis/inputs";
 import { bindAggregate, columnAt } from "../../expressions";
@@ -19,6 +22,7 @@ import { copiesOf, joined, keyingOf, type Operator, typesOf } from "./operator";
 
 type Next = (total: Value, key: Row, changes: readonly Change[]) => Value;
 
+/** One aggregate call. `open` returns the function that applies a group's changes to its state. */
 interface Maintained {
   readonly type: DataType;
   readonly initial: Value;
@@ -29,7 +33,10 @@ interface Maintained {
 
 type Bound = ReturnType<typeof bindAggregate>;
 
-/** The states are sums, so many copies of a row take a few merges. */
+/**
+ * Adds or removes `weight` copies of a row. The states are sums, so repeated doubling needs only a logarithmic number of
+ * merges.
+ */
 function withCopies(aggregator: Aggregator, state: Value, args: readonly Value[], weight: number): Value {
   const step = weight > 0 ? aggregator.add : aggregator.undo!;
   if (Math.abs(weight) === 1) return step(state, ...(args as never[]));

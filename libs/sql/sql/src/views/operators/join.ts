@@ -1,5 +1,8 @@
-// An equi-join. It keeps the rows of both sides by their keys. The changes of the left side meet the earlier rows of the right side,
-// and those of the right side then meet the new rows of the left side, so each pair is counted once.
+// Maintains an equi-join of a view. A change is a row with a weight: the number of copies that are added, or removed if it
+// is negative. Both sides keep their rows by key. The changes of the left side meet the earlier rows of the right side, and
+// those of the right side then meet the new rows of the left side, so each pair is counted once. A row of an outer side also
+// stores its number of partners, and is emitted with NULLs while that is zero.
+
 import type { Row } from "@moldau/rows";
 import { idOf } from "../../analysis/inputs";
 import type { QueryContext } from "../../planner/context";
@@ -44,7 +47,7 @@ export function join(node: NodeOf<"join">, context: QueryContext): Operator {
       const right: Side = { rows: rowsOf(1), isOuter: isFull, pair: (own, other = leftNulls) => joined(other, own) };
 
       const change = (key: Row, own: Side, other: Side, changes: readonly Change[]): void => {
-        const found = own.isOuter ? changes.map(() => 0) : undefined;
+        const partnerCounts = own.isOuter ? changes.map(() => 0) : undefined;
         if (!key.includes(null)) {
           other.rows.scan(key, (stored) => {
             const { row: partner, count, partners: before } = stored;
@@ -54,7 +57,7 @@ export function join(node: NodeOf<"join">, context: QueryContext): Operator {
               const pair = own.pair(row, partner);
               if (matches && !matches(pair)) continue;
               emit(pair, weight * count);
-              if (found) found[index]! += count;
+              if (partnerCounts) partnerCounts[index]! += count;
               partners += weight;
             }
             if (!other.isOuter || partners === before) return;
@@ -62,10 +65,12 @@ export function join(node: NodeOf<"join">, context: QueryContext): Operator {
             if (before === 0) emit(other.pair(partner), -count);
             if (partners === 0) emit(other.pair(partner), count);
           });
-          for (let index = 0; index < changes.length; index++) own.rows.add(key, changes[index]!, found?.[index]);
+          for (let index = 0; index < changes.length; index++)
+            own.rows.add(key, changes[index]!, partnerCounts?.[index]);
         }
-        if (!found) return;
-        for (const [index, { row, weight }] of changes.entries()) if (found[index] === 0) emit(own.pair(row), weight);
+        if (!partnerCounts) return;
+        for (const [index, { row, weight }] of changes.entries())
+          if (partnerCounts[index] === 0) emit(own.pair(row), weight);
       };
 
       return (key, changes) => {

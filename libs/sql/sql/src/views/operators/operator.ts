@@ -1,5 +1,8 @@
-// An operator turns the changes of its inputs into changes of its result. A graph and a topology with logged stores run the same ones.
-// Changes commute, except that a row is added before it is removed. An update adds the new row first.
+// The interface of a view's stateful operators, and what they share. An operator turns the changes of its inputs into
+// changes of its result. A change is a row with a weight: the number of copies that are added, or removed if it is negative.
+// Changes commute, except that a row is added before it is removed, and an update adds the new row first. The same operators
+// run in an in-process graph of views and in a Streams topology.
+
 import type { DataType, Row, Value } from "@moldau/rows";
 import { idOf } from "../../analysis/inputs";
 import type { Compiler, Layout } from "../../planner/layout";

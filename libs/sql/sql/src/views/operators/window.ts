@@ -37,7 +37,9 @@ export function window(node: NodeOf<"window">, context: QueryContext): Operator 
         // Both lists are sorted by text, so they are compared in one pass.
         for (let [i, j] = [0, 0]; i < before.length || j < after.length;) {
           const [a, b] = [before[i], after[j]];
-          const [isRemoved, isAdded] = [a && (!b || a.text <= b.text), b && (!a || b.text <= a.text)];
+          // The smaller text is in only one list. An equal text is in both, and is emitted only if its values have changed.
+          const isRemoved = a && (!b || a.text <= b.text);
+          const isAdded = b && (!a || b.text <= a.text);
           const isSame = isRemoved && isAdded && isSameRow(old[i]!, current[j]!);
           if (isAdded && !isSame) emit(joined(b!.row, current[j]!), 1);
           if (isRemoved && !isSame) emit(joined(a!.row, old[i]!), -1);

@@ -1,4 +1,7 @@
-// Multisets of rows in memory.
+// Bags in memory, for the operators of views. A bag maps each key to a multiset of rows, in which an entry is a row with its
+// number of copies. `add` changes that number by a weight, and returns the previous number. `MemorySortedBag` keeps the rows
+// of a key in order, in pages. Both add their estimated size to `heap.bytes`.
+
 import { assert } from "@moldau/base";
 import type { Row, Value } from "@moldau/rows";
 import { orderOf } from "../../values/order";

@@ -14,6 +14,7 @@ const DIGITS = "0123456789abcdef";
 const LOW_DIGITS = 6;
 const LOW_RANGE = 16 ** LOW_DIGITS;
 
+/** Replaces each digit d with 15 − d, which inverts the order. */
 function reversed(digits: string): string {
   let result = "";
   for (let at = 0; at < digits.length; at++) {
@@ -30,18 +31,21 @@ function digitsOf(value: number | bigint): string {
   return digitsOf(high | 0) + hex((value - high * LOW_RANGE) | 0, LOW_DIGITS);
 }
 
+/** A sign digit, the number of digits, and the digits: 255 is `1` `002` `ff`. A negative number has its magnitude reversed. */
 function ofInteger(value: number | bigint): string {
   const digits = digitsOf(value < 0 ? -value : value);
   const magnitude = hex(digits.length, 3) + digits;
   return value < 0 ? `0${reversed(magnitude)}` : `1${magnitude}`;
 }
 
+/** The bits of a positive double have the order of its value. NaN follows all numbers. */
 function ofDouble(value: number): string {
   if (Number.isNaN(value)) return "2";
   bits.setFloat64(0, Math.abs(value));
   return ofInteger(value < 0 ? -bits.getBigInt64(0) : bits.getBigInt64(0));
 }
 
+/** Two digits for a small code, five for a larger one, and `00` at the end, so that a shorter text sorts first. */
 function ofCodes(codes: Iterable<number>): string {
   let digits = "";
   for (const code of codes) digits += code < 0xef ? hex(code + 1, 2) : `f${hex(code, 4)}`;
