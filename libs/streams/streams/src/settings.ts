@@ -148,8 +148,10 @@ export function readTopologyOptions(given: TopologyOptions): TopologyOptions {
 function completeTopologyOptions(options: TopologyOptions): TopologyOptions {
   if (options.streamTime === "java" && options.closeWindowsAfterIdleMs !== undefined)
     throw invalid('closeWindowsAfterIdleMs needs watermarks, so it cannot be used with streamTime "java"');
-  // A task that waited for an input, or merged its writers by time, could never reach a cut.
+  // A task in lockstep must read each input up to a given offset, so it must not wait for other inputs. The value -1 turns
+  // that off.
   if (options.inLockstep) options = { ...options, taskIdleMsMax: -1 };
+  // An environment variable can restore the earlier default, under which no timestamp is too far in the future.
   return usesFormerDefault("futureTimestamps", process.env) ? { futureMsMax: Infinity, ...options } : options;
 }
 

@@ -15,7 +15,10 @@ import { type RecordedApplication, withWorkloadRecord } from "./workload-record"
 export class StreamsRuntime {
   readonly #settings: RuntimeSettings;
   readonly #declaresWorkloads: boolean;
-  /** A topology stays here until its workload record shows that it has ended. */
+  /**
+   * The topologies that keep a workload record, the cluster's entry for their topics and incidents. One stays here until its
+   * record shows that it has ended.
+   */
   readonly #records = new Map<HostedTopology, RecordedApplication>();
   #opening: Promise<Engine> | undefined;
   #engine: Engine | undefined;

@@ -9,9 +9,13 @@ import { TaskFiles, type TaskLocation } from "./task-files";
 export type StoreGroup = Pick<SubtopologyPlan, "id" | "stores">;
 
 const BATCH_BYTES = 4 * 2 ** 20;
-/** A store's offsets have this partition while it is being copied. */
+/** A partition number that cannot exist. A store's offsets contain it while the store is being copied. */
 const INCOMPLETE = -(2 ** 31);
 
+/**
+ * Copies each store whose subtopology has a new number to the file of its new task, and then clears the original. An
+ * interrupted copy is repeated at the next start.
+ */
 export async function relocateStores(
   location: Omit<TaskLocation, "taskId">,
   tasks: ReadonlyMap<string, ChangelogOffsets>,
@@ -33,7 +37,7 @@ export async function relocateStores(
         if (source.layoutOf(store.name) !== store.layout || !hasCompleteStore(source, store.name)) continue;
         const target = await TaskFiles.open({ ...location, taskId: to }, [store]);
         // Closing syncs the copy before the original is removed.
-        await copy(store.name, { source, target }).finally(() => target.close());
+        await copyStore(store.name, { source, target }).finally(() => target.close());
         source.clear(store.name);
       }
     } finally {
@@ -48,7 +52,7 @@ function hasCompleteStore(files: TaskFiles, name: string): boolean {
 }
 
 /** Copies a store, unless the target has it already. The target's store is then more recent, or is a finished copy. */
-async function copy(name: string, { source, target }: { source: TaskFiles; target: TaskFiles }): Promise<void> {
+async function copyStore(name: string, { source, target }: { source: TaskFiles; target: TaskFiles }): Promise<void> {
   if (hasCompleteStore(target, name)) return;
   target.clear(name);
   const others = target.offsets;

@@ -1,3 +1,7 @@
+// A task keeps all its stores in one LMDB file, with the changelog offsets that match them. A small status file beside it
+// records whether the task is open, and in which boot of the operating system, because writes are not synced. Opening a task
+// verifies both files, and discards the state if it may be damaged, so that it is restored from the changelogs.
+
 import { existsSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";

@@ -1,3 +1,7 @@
+// The stores of an open task. Writes go to an overlay in memory, and a commit only makes them permanent there. The overlay
+// is written to the task's file when it has grown large, or after an interval. Both limits come from a write policy for the
+// whole process, which is "crowded" when there are more tasks than files that may stay open.
+
 import type { ByteStore, StorePlan } from "@moldau/topology";
 import { type ChangelogOffsets, filterOffsets, mergeOffsets } from "../offsets";
 import { openFiles } from "../lmdb/open-files";

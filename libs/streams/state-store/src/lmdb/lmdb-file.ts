@@ -149,6 +149,11 @@ export class LmdbFile {
     return stored && this.#decode(storedKey, stored)[1];
   }
 
+  /**
+   * Scans in growing batches, each of which moves `low` or `high` past its last key. LMDB stores a long key as its start and
+   * a hash, so the long keys with one start (a group) are adjacent but unordered. A batch therefore includes whole groups,
+   * and is then sorted.
+   */
   *#range(table: number, { from = "", to, reverse = false, needsValues = true }: KeyRange): Iterable<Entry> {
     // The bounds in LMDB include all long keys that start like a bound.
     let low = from.slice(0, SHORT_KEY_BYTES_MAX);

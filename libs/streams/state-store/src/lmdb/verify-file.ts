@@ -128,9 +128,12 @@ class FileCheck {
             .reverse()
             .toString("latin1");
         else key = page.toString("latin1", node + NODE.key, keyEnd);
-        check(key >= low && (high === undefined || key < high) && (kind !== "free" || key.length === 8), invalid);
+        const isInBounds = key >= low && (high === undefined || key < high);
+        const hasValidLength = kind !== "free" || key.length === 8;
+        check(isInBounds && hasValidLength, invalid);
       }
       if (!isLeaf) {
+        // A branch node holds the number of its child page in the fields for the size and the flags.
         stack.push({ page: size + flags * 2 ** 32, height: height - 1, low: key, high });
       } else if (kind === "main") {
         check(flags === NODE_FLAG.tree && size === TREE.bytes && /^\d+\0?$/.test(key), "it is not a state file");

@@ -68,6 +68,7 @@ export class OrderedMap<V> {
     let position = 0;
     let last: StoreKey | undefined;
     return () => {
+      // The first call, and each call after a modification, searches for the position after the last returned key.
       if (version !== this.#version) {
         version = this.#version;
         blocks = this.#blocks ??= this.#buildIndex();
@@ -85,10 +86,9 @@ export class OrderedMap<V> {
         if (position === blocks[index]?.length) [index, position] = [index + 1, 0];
         key = blocks[index]?.[position++];
       }
-      if (key === undefined || (reverse ? from !== undefined && key < from : to !== undefined && key >= to)) {
-        return undefined;
-      }
-      return (last = key);
+      if (key === undefined) return undefined;
+      const isPastEnd = reverse ? from !== undefined && key < from : to !== undefined && key >= to;
+      return isPastEnd ? undefined : (last = key);
     };
   }
 

@@ -73,6 +73,10 @@ export class OverlayStore implements ByteStore {
     if (this.expired && isWithin(this.expired, key)) this.expired = undefined;
   }
 
+  /**
+   * Marks a key range for deletion from the file after the next commit. Returns false without a file, and the caller must
+   * then delete the keys.
+   */
   expire(range: Bounds): boolean {
     if (this.#file) this.#expiring = range;
     return this.#file !== undefined;
@@ -188,6 +192,7 @@ export class OverlayStore implements ByteStore {
     return this.#undo;
   }
 
+  /** Records in the undo log what a write replaces, and updates the size estimates. */
   #remember(key: StoreKey, value: Uint8Array | null): void {
     // The scan of a snapshot has read ahead in the undo log.
     if (this.#snapshots.size > 0) this.#generation++;

@@ -1,4 +1,8 @@
-// Fences the producers of instances that have left the group, so that the next owners of their tasks can start safely.
+// Fences the producers of instances that have left the group, so that the next owners of their tasks can start safely. Each
+// instance has a transactional id for its transactions. With at-least-once, it also has that id plus "-results", which only
+// gives the non-transactional producer of its results an epoch that can be fenced. `members` are the transactional ids of
+// the current members.
+
 import { randomInt } from "node:crypto";
 import { setTimeout as delay } from "node:timers/promises";
 import { hasCode, KafkaError, timerMs } from "@moldau/base";

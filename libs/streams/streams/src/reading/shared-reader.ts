@@ -55,7 +55,8 @@ export class SharedReader {
   /** With `topicId`, the cursor fails rather than receive records of another topic with the same name. */
   add(cursor: Cursor, topicId?: string): void {
     const earlier = this.partitions.get(nameOf(cursor));
-    for (const other of earlier?.topicId === topicId ? [] : [...(earlier?.cursors ?? [])]) {
+    const ofDeletedTopic = earlier && earlier.topicId !== topicId ? [...earlier.cursors] : [];
+    for (const other of ofDeletedTopic) {
       this.remove(other);
       other.fail(new RestartNeeded(`The topic ${cursor.topic} was recreated`));
     }
@@ -125,8 +126,10 @@ export class SharedReader {
     }));
     if (reader.position !== from) reader.seek(from);
     let isWanted = false;
-    for (const cursor of partition.cursors)
-      if ((isWanted = cursor.position === from && cursor.demand() === "more")) break;
+    for (const cursor of partition.cursors) {
+      isWanted = cursor.position === from && cursor.demand() === "more";
+      if (isWanted) break;
+    }
     reader.isPaused = !isWanted;
     if (!isWanted) return false;
     let records: IncomingRecord[];
@@ -146,7 +149,8 @@ export class SharedReader {
     const isShared = partition.cursors.size > 1;
     for (const cursor of partition.cursors) {
       const { position } = cursor;
-      if (position < from || position > to || (position === to && cursor.endOffset === endOffset)) continue;
+      const isUpToDate = position === to && cursor.endOffset === endOffset;
+      if (position < from || position > to || isUpToDate) continue;
       if (cursor.demand() === "none") continue;
       const unread = position === from ? records : records.filter(({ offset }) => offset >= position);
       // The last epoch is recorded for the whole read. It ends no sooner than the earlier ones, so no false truncation results.

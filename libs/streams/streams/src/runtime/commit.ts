@@ -38,7 +38,10 @@ export interface CommitServices {
   isOverdue(): boolean;
 }
 
-/** `groups` has the tasks by application id, which is also the id of the consumer group that stores their offsets. */
+/**
+ * Commits the tasks. `groups` has them by application id, which is also the consumer group that stores their offsets. A
+ * runtime with many topologies is a member of one shared group instead, and commits to the others from outside.
+ */
 export async function commit(
   groups: ReadonlyMap<string, readonly ActiveTask[]>,
   services: CommitServices,

@@ -44,7 +44,7 @@ export class Engine {
   readonly topologies = new Map<string, HostedTopology>();
   /** Resolves when everything is released, with the error that has stopped the engine, if any. */
   readonly ended: Promise<Error | undefined>;
-  /** Undefined without `cuts`. */
+  /** Advances some topologies together between consistent end offsets of their inputs. Undefined without the option `cuts`. */
   readonly lockstep: Lockstep | undefined;
   private readonly parts: EngineParts;
   private readonly life: LifeCycle<HostedTopology>;
@@ -259,7 +259,10 @@ export class Engine {
     await within(LAST_OFFSET_CHECK_MS, restored, undefined);
   }
 
-  /** Restarts the topologies that must wait for other upstream tasks than before. */
+  /**
+   * Restarts the topologies that must wait for other upstream tasks than before. `links` knows which topologies read each
+   * other's output, so that a reader can process records in the order of their timestamps.
+   */
   private relinkSoon(): void {
     if (!this.settings.chainsTime) return;
     this.relinking ??= setImmediate(() => {

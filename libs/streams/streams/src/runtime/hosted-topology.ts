@@ -93,7 +93,10 @@ export class HostedTopology {
     this.setState(error === undefined ? "PENDING_SHUTDOWN" : "PENDING_ERROR");
   }
 
-  /** Without `onError`, exactly one of `started` and `stopped` is a rejection that the application must handle. */
+  /**
+   * Enters the final state, and settles the promises. After a failure, the application must handle one rejection: `started`
+   * if the topology never ran, and otherwise `stopped`. With `onError`, it need not handle either.
+   */
   finish(): void {
     const { error, options } = this;
     if (this.state === "NOT_RUNNING" || this.state === "ERROR") return;

@@ -100,12 +100,11 @@ export class Lockstep {
       const isOverdue = target !== published && nowMs > this.requestedMs + RECHECK_MS;
       // A step that follows the clock has results without new input.
       isDue ||= isNew || (published === current && outputEnd > current.ends.get(follower.output)!);
-      for (const topic of follower.inputs)
-        if (
-          (isNew || isOverdue || !current.ends.has(topic) || follower.hasMore(topic)) &&
-          !this.services.source.isDerived(topic)
-        )
-          changed.add(topic);
+      for (const topic of follower.inputs) {
+        const mayHaveNewEnd = isNew || isOverdue || !current.ends.has(topic) || follower.hasMore(topic);
+        // A derived topic is the output of another follower, which adds its end to the cut itself.
+        if (mayHaveNewEnd && !this.services.source.isDerived(topic)) changed.add(topic);
+      }
     }
     if (isDue || changed.size > 0) void this.takeCut([...changed], isDue);
   }
@@ -185,6 +184,7 @@ export class Lockstep {
     for (const listener of this.listeners) listener();
   }
 
+  /** Asks the source for consistent ends. They become the next cut if one has moved, or if `isDue` demands a cut in any case. */
   private async takeCut(changed: readonly string[], isDue: boolean): Promise<void> {
     const { source, gapMs, signal } = this.services;
     const sleep = (ms: number) => (ms > 0 ? delay(timerMs(ms), undefined, { signal }).catch(() => {}) : undefined);

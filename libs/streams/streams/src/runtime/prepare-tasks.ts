@@ -34,6 +34,11 @@ export interface PrepareServices extends Pick<
   readonly upstreamPrepared: Promise<unknown>;
 }
 
+/**
+ * Checks and creates the topics, verifies that no committed offsets were lost, prepares the serdes, and moves local stores
+ * whose task ids have changed. It then registers the topology in `links`, which finds the upstream tasks that it must wait
+ * for, and returns its set of tasks, which is empty until the first assignment.
+ */
 export async function prepareTasks(topology: HostedTopology, services: PrepareServices): Promise<TopologyTasks> {
   const { plan, options, counters, outages, warn, directory } = topology;
   const { settings, admin, signal, createReaders, links, samples, upstreamPrepared, ...shared } = services;
@@ -90,6 +95,7 @@ export async function prepareTasks(topology: HostedTopology, services: PrepareSe
   return tasks;
 }
 
+/** Lockstep advances topologies together between consistent input offsets, which works only for a topology with a single task. */
 function checkSingleTask(
   { plan }: HostedTopology,
   counts: ReadonlyMap<string, number>,

@@ -62,7 +62,7 @@ export class Processor {
 
   constructor(private readonly services: ProcessorServices) {}
 
-  /** Called when topologies or their tasks have changed. */
+  /** Updates the list of tasks after topologies or their tasks have changed, and divides the cache among them. */
   setTopologies(topologies: Iterable<HostedTopology>): void {
     this.setEntries(
       [...topologies].flatMap((topology) => topology.tasks?.all().map((task) => ({ task, topology })) ?? []),
@@ -88,7 +88,9 @@ export class Processor {
       const isOverfull = (): boolean =>
         output.heldBytes >= settings.uncommittedBytesMax ||
         this.active.reduce((sum, { stores }) => sum + stores.uncommittedBytes, 0) >= settings.uncommittedBytesMax;
-      const mayWork = mayProcess && this.state === "open" && (mayCommit || !isOverfull());
+      // Only a commit frees the memory of uncommitted work.
+      const hasRoom = (): boolean => mayCommit || !isOverfull();
+      const mayWork = mayProcess && this.state === "open" && hasRoom();
       lockstep?.step(performance.now());
       const isBusy = this.work(mayWork);
       lockstep?.step(performance.now());

@@ -1,4 +1,9 @@
-// Joins a task of the topology core to its readers, its stores and the producer.
+// An active task of the runtime. The `Task` of the topology package only computes, and this class connects it to I/O:
+// cursors feed it input, `TaskStores` restores its state, and a `TaskWriter` sends its output. The processing loop calls
+// `step`. A commit calls `drain`, `flush`, `positions` and `onCommitted`, in that order.
+//
+// A task in lockstep also has a `follower`, which lets it read only up to a cut: one consistent end offset for each input.
+
 import { setTimeout as delay } from "node:timers/promises";
 import { assert } from "@moldau/base";
 import { isOutage } from "@moldau/extensions";
@@ -67,6 +72,7 @@ export class ActiveTask extends LocalTask {
   private backfill: Iterator<OutputRecord> | undefined;
   /** The last stable offsets of the inputs, by topic. */
   private readonly ends = new Map<string, number>();
+  /** Tracks how much remains of the input that existed when the task started, which `status` reports. */
   private readonly initialInput: InitialInput;
 
   constructor(
@@ -254,6 +260,7 @@ export class ActiveTask extends LocalTask {
       const fetchedEnd = this.cursors.find((cursor) => cursor.topic === topic)?.endOffset ?? 0;
       lag += Math.max(offset, fetchedEnd, this.ends.get(topic) ?? 0) - offset;
     }
+    // Results for repartition topics reach their readers only with the commit, so until then their input counts as unread.
     const awaitsCommit = this.isDirty && this.initialInput.repartitionTopics.length > 0;
     const initialLag = this.initialInput.lagAt(
       this.committed.map((before) =>
@@ -304,6 +311,10 @@ export class ActiveTask extends LocalTask {
     return true;
   }
 
+  /**
+   * Ends the restoration: creates the computing task and its writer, and starts to read the inputs from the committed
+   * positions.
+   */
   private run(): void {
     const { context, partition } = this;
     this.backfill = this.stores.activate();
@@ -342,6 +353,7 @@ export class ActiveTask extends LocalTask {
       this.hasWork = true;
       context.keyPlacement.inspect(records);
     };
+    // A task can read one topic at several positions. Each such reading has a cursor of its own.
     const readingsOf = (topic: string) => Array.from({ length: task.readingsOf(topic) }, (_, reading) => reading);
     this.cursors = this.committed.flatMap(({ topic, offset, leaderEpoch }) =>
       readingsOf(topic).map(

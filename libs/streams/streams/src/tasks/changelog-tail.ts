@@ -1,6 +1,8 @@
-// Offsets alone do not show that a partition was truncated and has grown again, for example after an unclean election or from a copy of
-// the brokers' disks. A store therefore remembers its last records, and reads them again before it continues. Compaction may have removed
-// some of them, but no other record can have come between them.
+// Detects that a changelog no longer has the records that a local store was built from. Offsets alone do not show that a
+// partition was truncated and has grown again, for example after an unclean election. A store therefore remembers the
+// offsets and hashes of its last records (its tail), and reads them again before it continues. Compaction may have removed
+// some, but any other record there is foreign.
+
 import type { IncomingRecord } from "@moldau/client";
 import { type OutputRecord, toBytes } from "@moldau/topology";
 
@@ -38,7 +40,7 @@ export class ChangelogTail {
   private sentCount = 0;
   private loggedCount = 0;
 
-  /** `saved`: the result of `toNumbers`. */
+  /** `saved` is an earlier result of `toNumbers`. */
   constructor(saved: readonly (number | undefined)[] = []) {
     for (let i = 0; i < saved.length; i += 2) {
       const [offset = -1, hash = 0] = saved.slice(i, i + 2);

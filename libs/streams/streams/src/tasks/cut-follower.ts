@@ -11,7 +11,11 @@ export class CutFollower implements Follower {
   readonly applicationId: string;
   readonly output: string;
   readonly isPaused: () => boolean;
-  /** new → reading → releasing → reached → resting → reading or, after work without new input, releasing. */
+  /**
+   * The task is "reading" up to the ends of its cut, then "releasing" its results. It has "reached" the cut when all are
+   * released, and is "resting" after the commit. It leaves "resting" for the next cut, or to release results that needed no
+   * new input.
+   */
   phase: "new" | "reading" | "releasing" | "reached" | "resting" = "new";
   /** Whether it has a cut that it has not committed yet. */
   hasNewCut = false;

@@ -92,6 +92,10 @@ export class Follower implements Cursor {
     return this.state === "reading" ? "more" : "none";
   }
 
+  /**
+   * Compares the records before the store's offset with the remembered tail, and restores the others once their schemas are
+   * loaded.
+   */
   receive(fetched: readonly IncomingRecord[], position: number, endOffset: number): void {
     this.end = Math.max(this.end, endOffset);
     if (position === this.position) return;
@@ -105,6 +109,7 @@ export class Follower implements Cursor {
         `${topic}-${this.partition} was truncated, and has another record at offset ${foreign.offset}`,
       );
     }
+    // A gap in the offsets may be a tombstone that compaction has removed.
     if (records.length < position - from && Date.now() > this.trustedUntilMs) {
       return this.giveUp(`it is older than delete.retention.ms of ${topic}, and may have missed deletions`);
     }

@@ -5,12 +5,16 @@ import type { Cursor } from "../reading/shared-reader";
 /** A cursor that has buffered this many records beyond its limit stops accepting the records that are read for other cursors. */
 const HELD_RECORDS_MAX = 512;
 
-/** Fills the queue of one input partition of a task. */
+/**
+ * Fills the queue of one input partition of a task, with the records that a `SharedReader` delivers. A task in lockstep may
+ * read only up to a given offset, which `readUpTo` sets. The cursor holds the later records back until that limit is raised.
+ */
 export class InputCursor implements Cursor {
   readonly topic: string;
   readonly partition: number;
   endOffset = -1;
   readonly epochs = new ReadEpochs();
+  /** The number of this cursor among those of its topic, because a task can read one topic at several positions. */
   private readonly reading: number;
   private readonly startOffset: number;
   private readonly input: InputState;

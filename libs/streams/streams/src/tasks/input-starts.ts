@@ -55,7 +55,11 @@ export class InputStarts {
     return (this.checking ??= this.findLostOffsets().finally(() => (this.checking = undefined)));
   }
 
-  /** `known` is the last position of a task that restarts. It applies if the offset has been deleted, or was never committed. */
+  /**
+   * Returns where a task starts to read an input: at its committed offset if that is valid, and otherwise as `offsetReset`
+   * says. `known` is the last position of a task that restarts. It applies if the offset has been deleted, or was never
+   * committed.
+   */
   async startOf(input: TopicPartitionName, known: InputPosition | undefined): Promise<InputPosition> {
     const { offsets, plan, topics, warn } = this.services;
     const { topic, partition } = input;
@@ -140,7 +144,7 @@ export class InputStarts {
     return confirmed;
   }
 
-  /** Whether a failback has replaced the topic, which then has more than one id. */
+  /** Whether a failback has replaced the topic with a mirrored copy from another cluster. The topic then has more than one id. */
   private isReplaced({ topic }: TopicPartitionName): boolean {
     return idsOf(this.services.topics.get(topic)!).length > 1;
   }

@@ -62,6 +62,7 @@ export class Output {
   /** Records for which the producer has no space. */
   private readonly overflow: RecordSpool;
   private readonly held: RecordSpool;
+  /** Whether the cluster permits the transactions in which an at-least-once application commits changes of state. */
   private stateTransactions: "untried" | "available" | "unavailable" = "untried";
   private isFenceable = false;
   private registration: Promise<void> | undefined;
@@ -249,7 +250,8 @@ export class Output {
         () => false,
         () => true,
       );
-      if (hasFailed || spool.bytes === 0 || (producer !== this.producer && producer !== this.transactions)) return;
+      const isReplaced = producer !== this.producer && producer !== this.transactions;
+      if (hasFailed || spool.bytes === 0 || isReplaced) return;
       // The results of one record cannot be divided among transactions.
       this.services.timeouts.observe(performance.now() - startedMs);
     }

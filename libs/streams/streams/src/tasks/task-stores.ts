@@ -1,4 +1,8 @@
-// The local stores of one task, and their restoration. They stay open when the task changes between active and standby.
+// The local stores of one task, and their restoration from changelogs. They stay open when the task changes between active
+// and standby. A task calls `open`, `lookUpRanges` and `follow`, which discards stale stores and starts a `Follower` for
+// each changelog. An active task then calls `activate`, and `prepareCommit` and `commit` for each commit. A backfill writes
+// a store's entries to a changelog that lacks them, because logging was turned on later or the changelog was truncated.
+
 import { createHash } from "node:crypto";
 import { assert } from "@moldau/base";
 import type { IncomingRecord } from "@moldau/client";
@@ -34,14 +38,14 @@ export interface ChangelogWrites {
 type Log = Changelog & ChangelogRange & { readonly committedEnd: number | undefined };
 
 // Negative partitions in a store's offsets hold numbers that must be written atomically with the store.
-/** A hash of the changelog's topic id, or NO_CHANGELOG. */
+/** The slot for a hash of the changelog's topic id, or NO_CHANGELOG. */
 const TOPIC_ID = -1;
 const NO_CHANGELOG = 0;
-/** 1 while the store has entries from before its changelog that are not in the changelog yet. */
+/** The slot that holds 1 while the store has entries that its changelog lacks. */
 const IS_BACKFILLING = -2;
-/** When the store last had all records of a partition. */
+/** The slot for the time at which the store last had all records of a partition. */
 const currentAtOf = (partition: number): number => -3 - partition;
-/** The last records that the store has of a partition. */
+/** The slots for the offsets and hashes of the last records that the store has of a partition. */
 const tailOf = (partition: number, index: number): number => -(2 ** 30) - partition * TAIL_NUMBERS - index;
 
 /**

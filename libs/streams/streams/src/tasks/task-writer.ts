@@ -5,7 +5,11 @@ import { isTransient, RestartNeeded, StreamsRuntimeError } from "../errors";
 import type { TaskContext } from "./task-context";
 import type { ChangelogWrites, TaskStores } from "./task-stores";
 
-/** Sends the records of an active task, from its start until it stops. */
+/**
+ * Sends the records of an active task, from its start until it stops, and counts those that a commit must wait for. With
+ * at-least-once, records that carry state (`heldTopics`) are held until the results have been acknowledged, and are then
+ * sent with the commit.
+ */
 export class TaskWriter implements DeliveryListener {
   /** Records that are on their way, and have neither been acknowledged nor failed. */
   unacknowledged = 0;

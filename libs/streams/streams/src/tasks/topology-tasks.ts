@@ -12,6 +12,7 @@ import { GLOBAL, offsetSumOf, TaskStores } from "./task-stores";
 const KEEP_UNUSED_MS = 10 * 60_000;
 
 export class TopologyTasks {
+  /** What the group leader needs to assign the tasks. Instances whose tasks are not interchangeable have different versions. */
   readonly outline: TopologyOutline;
   readonly context: TaskContext;
   readonly global: ReplicaTask | undefined;
@@ -75,7 +76,10 @@ export class TopologyTasks {
     return this.global === undefined || this.global.phase === "running";
   }
 
-  /** Active tasks that are not listed must have been committed or rolled back. */
+  /**
+   * Starts, stops and converts tasks to match an assignment. Active tasks that are not listed must have been committed or
+   * rolled back.
+   */
   async assign(active: readonly string[], standby: readonly string[]): Promise<void> {
     const roles = new Map([
       ...standby.map((id) => [id, "standby"] as const),

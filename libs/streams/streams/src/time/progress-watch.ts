@@ -1,6 +1,9 @@
-// Samples committed offsets and log ends for the local tasks. `UpstreamProgress` and `IdleInputs` interpret them.
-//
-// A sample is one reading of these offsets. A writer is an upstream task that writes a topic which a local task merges by time.
+// A task that merges a topic by time must know whether an upstream task that writes it (a writer) can still send earlier
+// records. This watch repeatedly takes a sample: the committed offsets of those writers, and the log ends.
+// `UpstreamProgress` and `IdleInputs` derive from the samples which writers and inputs are idle, and the watch reports that
+// to the local tasks, so that their records and watermarks can proceed. It samples quickly while a record waits, slowly
+// while only watermarks need it, and otherwise not at all.
+
 import {
   IdleInputs,
   idleLimitsOf,
@@ -254,7 +257,8 @@ export class ProgressWatch {
         const found = idle.get(topic)?.[partition];
         if (found && (followsTopic || found.followsClock)) task.reportIdle?.(topic, found);
       }
-      if ((task.updateWatermarks?.(Date.now()) && this.needsWatermarks(subtopology)) || mayContinue) wake();
+      const hasAdvanced = task.updateWatermarks?.(Date.now());
+      if ((hasAdvanced && this.needsWatermarks(subtopology)) || mayContinue) wake();
     }
     for (const { holdsResults, sourceTopics } of plan.subtopologies)
       if (holdsResults) for (const topic of sourceTopics) this.checkStalled(topic, sample.atMs);

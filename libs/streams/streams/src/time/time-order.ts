@@ -1,6 +1,8 @@
-// Decides which inputs of a topology are merged by time, and finds the tasks that write them, in this topology or in others.
-//
-// A writer is a task that writes a topic. A reader that merges the topic by time waits for all of its writers.
+// Records that several tasks write to one partition are not in timestamp order, so the backlog of one task would make its
+// records late. A reader can therefore merge a topic by time: it waits for all tasks that write the topic (its writers), and
+// takes their records in timestamp order. This file decides which inputs of a topology are merged, and finds their writers,
+// in this topology or in others.
+
 import { addTo } from "@moldau/base";
 import {
   firstWriterIdOf,
@@ -86,6 +88,7 @@ export class Chain {
     const feedingWindows = new Set<number>();
     const beyondLimit = new Set<string>();
     const warnings: string[] = [];
+    // Finds the writers of a topic and, recursively, those of their inputs. It fills `upstreams` and `partitionCounts`.
     // A writer that depends on its own output would wait for itself, so it is left out.
     const trace = (topic: string): Upstream[] => {
       if (upstreams.has(topic)) return upstreams.get(topic)!;
@@ -129,6 +132,7 @@ export class Chain {
     };
     for (const part of merges(own) ? partsOf(own) : []) {
       const { subtopology, tasks } = part;
+      // Another topology that depends on time reads this subtopology's results.
       const feedsTime = ordersOutput && this.reaches(part, (reader, isOutput) => reader.isTimed && isOutput);
       if (feedsTime && subtopology.stores.length > 0) eager.add(subtopology.id);
       const writesOrdered = own.plan.repartitionTopics.some(
@@ -140,9 +144,12 @@ export class Chain {
       }
       for (const topic of subtopology.sourceTopics) {
         const internal = own.plan.repartitionTopics.find(({ name }) => name === topic);
-        if (internal && (internal.isOrdered || (feedsTime && trace(topic).length > 0))) merge(topic, WRITERS_MAX);
-        else if (internal !== undefined || !ordersOutput) continue;
-        else if (subtopology.isTimed || feedsTime) merge(topic, OUTPUT_WRITERS_MAX);
+        if (internal) {
+          if (internal.isOrdered || (feedsTime && trace(topic).length > 0)) merge(topic, WRITERS_MAX);
+          continue;
+        }
+        if (!ordersOutput) continue;
+        if (subtopology.isTimed || feedsTime) merge(topic, OUTPUT_WRITERS_MAX);
         // A topology that is added later may need the order of the output that has been written by then.
         else if (isPassThrough(part)) writers.set(topic, []);
       }

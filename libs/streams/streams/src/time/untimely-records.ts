@@ -26,7 +26,10 @@ export class UntimelyRecords {
     private readonly hasTooManyWriters: (topic: string) => boolean,
   ) {}
 
-  /** `write` adds a dead letter to the task's transaction. */
+  /**
+   * Returns the options and callbacks by which a task reports such records. `write` adds a dead letter to the task's
+   * transaction.
+   */
   taskOptions(
     write: (topic: string, failure: RecordFailure) => void,
   ): Pick<TaskOptions, "futureMsMax" | "waitsForClock" | "onLate" | "onAhead" | "onSkipped"> {

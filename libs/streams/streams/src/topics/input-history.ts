@@ -1,5 +1,8 @@
-// Tells why an input partition has no committed offset. Brokers delete offsets together with their topic, and also when they expire, so
-// the cluster alone cannot tell a recreated topic from one whose records are already part of the state.
+// Tells why an input partition has no committed offset: it may be new, or its offset may be lost although its records are
+// already part of the state. Brokers delete offsets together with their topic, and also when they expire, so the cluster
+// alone cannot tell these cases apart. The history has two sources: the notes in the instance's state directory, and the
+// metadata of the remaining commits, in which each stateful task names the inputs of the application.
+
 import { createHash } from "node:crypto";
 import type { CommittedOffset, TopicPartitionName } from "@moldau/client";
 import type { StorePlan, SubtopologyPlan, TopologyPlan } from "@moldau/topology";
@@ -67,6 +70,7 @@ export class InputHistory {
   get sources(): readonly SourceEntry[] {
     return (this.knownSources ??= [...this.inputs].flatMap(([topic, { topicId, committed }]) => {
       if (committed.length === 0 || this.plan.repartitionTopics.some(({ name }) => name === topic)) return [];
+      // This counts the partitions from 0 up to the first one without a commit.
       const partitions = committed.toSorted((a, b) => a - b).filter((partition, i) => partition === i).length;
       return [{ nameHash: hashOf(topic), idHash: hashOf(topicId), partitions }];
     }));
@@ -145,8 +149,8 @@ export class InputHistory {
           if (store.changelog === undefined) return [];
           const { name } = store.changelog;
           const hasContributed = wasCommitted && this.idsOf(name).some((id) => this.changelogIds.includes(id));
-          if (offsets.length === 0 || hasContributed || partition < (this.attested.get(topic) ?? 0))
-            return this.partitionsOf(name);
+          const isNamedByCommit = partition < (this.attested.get(topic) ?? 0);
+          if (offsets.length === 0 || hasContributed || isNamedByCommit) return this.partitionsOf(name);
           return !hasTaskCommit && own.includes(store) ? [{ topic: name, partition }] : [];
         });
         return {

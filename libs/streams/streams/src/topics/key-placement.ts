@@ -14,6 +14,7 @@ interface Evidence {
   isReported: boolean;
 }
 
+/** Samples the keys of joined input topics, and warns if one topic follows murmur2 and its partner does not. */
 export class KeyPlacement {
   private readonly inputs = new Map<string, Evidence>();
 

@@ -6,12 +6,16 @@ import type { SharedOptions } from "../api/options";
 import { draftOf, largestSizeOf, objectionTo, type OutputRules, outputRulesOf } from "./output-rules";
 import { readConfigs, type TopicConfigs } from "./topic-configs";
 
+/** The prefix of the headers that describe the failure in a dead letter. */
 const ERRORS = "__streams.errors.";
 /** Enough for a topic name, so that a dead letter always leads to its record. */
 const HEADER_BYTES_MIN = 255;
 const REJECTED_SIZES_MAX = 1000;
 
-/** Finds the records that the topics of one topology would reject. */
+/**
+ * Finds the records that the topics of one topology would reject, before they are sent. A rejection by the broker would end
+ * the whole transaction, whereas an objection here fails only one record, which can then become a dead letter.
+ */
 export class OutputChecks {
   private readonly rules = new Map<string, OutputRules>();
   /**
@@ -70,6 +74,7 @@ export class OutputChecks {
     if (fits(original)) return original;
     const letter = { ...original };
     if (this.rules.get(letter.topic)?.needsKey) letter.key ??= positionOf(letter.headers);
+    // If even an empty record is rejected, the cause is its timestamp.
     if (!fits({ ...letter, key: "", value: null, headers: [] })) letter.timestampMs = nowMs;
     if (fits(letter)) return letter;
     const own = letter.headers.filter(({ name }) => !name.startsWith(ERRORS));
@@ -77,6 +82,7 @@ export class OutputChecks {
       .filter(({ name }) => name.startsWith(ERRORS) && name !== `${ERRORS}stacktrace`)
       .map(({ name, value }) => ({ name, value: truncate(value, HEADER_BYTES_MIN) }));
     let shortened = { ...letter, headers: [...own, ...details] };
+    // Each round halves the length that the key, the value and each original header may keep.
     for (let bytes = estimateRecordBytes(draftOf(letter)); !fits(shortened) && bytes > 0;) {
       bytes >>= 1;
       const kept = bytes === 0 ? [] : own.map(({ name, value }) => ({ name, value: truncate(value, bytes) }));

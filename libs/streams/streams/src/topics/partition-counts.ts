@@ -43,7 +43,9 @@ export function withRepartitionTopics(plan: Graph, sources: Counts, existing: Co
       );
     }
     const kept = group.filter((topic) => existing.has(topic));
-    const count = taskCount({ sourceTopics: [given, kept].find(({ length }) => length > 0) ?? group }, counts);
+    // Topics with a fixed count decide, then repartition topics that exist, and otherwise the largest count in the group.
+    const deciding = [given, kept].find(({ length }) => length > 0) ?? group;
+    const count = taskCount({ sourceTopics: deciding }, counts);
     for (const topic of group) counts.set(topic, count);
   }
   return counts;

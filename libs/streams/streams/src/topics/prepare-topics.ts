@@ -28,7 +28,10 @@ const VISIBLE_WITHIN_MS = 10_000;
 /** Internal records carry event time, which a wrong clock can put in the future. Kafka before 3.6 has no such limit and no such key. */
 const ANY_TIMESTAMP = { "message.timestamp.after.max.ms": "9223372036854775807" };
 
-/** Returns all topics that the topology names. */
+/**
+ * Verifies that the inputs and outputs exist and that the topology fits its stored state, and creates or adjusts the
+ * internal topics. Returns all topics that the topology names.
+ */
 export async function prepareTopics(
   plan: TopologyPlan,
   options: TopologyOptions,
@@ -145,6 +148,7 @@ function internalTopicsOf(plan: TopologyPlan, counts: ReadonlyMap<string, number
   return [...repartitions, ...changelogs];
 }
 
+/** Reads the application's internal topics, and its manifest: the list of stores in the metadata of its committed offsets. */
 async function readClusterState(
   { admin, clusterId }: TopicServices,
   applicationId: string,
@@ -179,6 +183,10 @@ async function readClusterState(
   };
 }
 
+/**
+ * Creates an internal topic. If the cluster rejects it, it tries without the timestamp setting, and then with the retention
+ * that a policy allows.
+ */
 async function create(topic: WantedTopic, options: TopologyOptions, { admin, warn }: TopicServices): Promise<void> {
   const { name, partitions } = topic;
   const { replicationFactor, internalTopicConfigs } = options;

@@ -20,12 +20,17 @@ export interface WantedTopic {
 export interface ClusterState {
   /** The topics whose names begin with the application id, without those of other known applications. */
   readonly topics: ReadonlyMap<string, TopicFacts>;
+  /** The stores that the last commits have recorded, each with its layout and the id of its changelog topic. */
   readonly manifest: readonly StoreEntry[];
   /** The topics for which the application has committed offsets. */
   readonly committedTopics: ReadonlySet<string>;
 }
 
-/** Returns warnings. @throws StreamsRuntimeError if starting would lose or misread state */
+/**
+ * Compares the internal topics and stores that the topology wants with those in the cluster. Returns warnings for what is
+ * already lost or unused.
+ * @throws StreamsRuntimeError if starting would lose or misread state
+ */
 export function checkStateFit(
   applicationId: string,
   wanted: readonly WantedTopic[],

@@ -143,7 +143,10 @@ function int32(value: number): Buffer {
   return bytes;
 }
 
-/** Metadata that another program has committed have no entries. */
+/**
+ * Decodes Base64 of a version byte, an 8-byte time, a 4-byte count, and entries that each have a 4-byte key length, the key
+ * and an 8-byte value. Metadata in another format have no entries.
+ */
 function decode(metadata: string): Metadata {
   const bytes = Buffer.from(metadata, "base64");
   if (bytes.length < HEAD_BYTES || (bytes[0] !== 1 && bytes[0] !== 2)) return { head: UNKNOWN_TIME, entries: [] };

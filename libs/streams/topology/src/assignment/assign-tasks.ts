@@ -36,6 +36,10 @@ export interface GroupAssignment {
   readonly inTransit: readonly TaskKey[];
 }
 
+/**
+ * Computes the next generation's assignment. `placement` has the balanced target of each task. `hosts` has where the task
+ * runs now, which is its target only if that member's state has caught up.
+ */
 export function assignTasks(unordered: readonly MemberState[], rules: AssignmentRules): GroupAssignment {
   const members = unordered.toSorted((a, b) => (a.memberId < b.memberId ? -1 : 1));
   const topologies = chooseVersions(members);

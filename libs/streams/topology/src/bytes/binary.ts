@@ -46,7 +46,10 @@ export function int64OfKey(key: StoreKey, at: number): number {
   return value;
 }
 
-/** Ends a key so that fields can follow it, and keeps the order of keys. No such key is a prefix of another. */
+/**
+ * Ends a key with two zero bytes, and escapes each zero in it as 00 FF. Fields can then follow it, and the order of keys is
+ * kept.
+ */
 export function delimited(key: StoreKey): StoreKey {
   if (!key.includes("\0")) return `${key}\0\0`;
   if (key.length > SHORT_KEY_MAX) return `${key.replaceAll("\0", "\0\xff")}\0\0`;

@@ -132,6 +132,10 @@ function openFromMs({ windows }: Windowing, timeMs: number): number {
   return closeMs - (windows.kind === "session" ? windows.inactivityGapMs : windows.timeDifferenceMs);
 }
 
+/**
+ * Adds one aggregation step for each input, all on one store. An input whose key has changed is repartitioned first, and a
+ * cogroup ends with a step that merges their results. The steps get the names that Java gives them.
+ */
 export function aggregateStreams(aggregation: StreamAggregation, options: AnyMaterialized): TableFlow {
   const { kind, inputs, windowing } = aggregation;
   const first = inputs[0]!.grouping.flow;
@@ -187,6 +191,10 @@ export interface TableAggregation {
   readonly value: AnySerde | undefined;
 }
 
+/**
+ * Adds the aggregation of a regrouped table. Its changes always pass through a repartition topic, with their old and new
+ * values.
+ */
 export function aggregateTable(grouping: Grouping, aggregation: TableAggregation, options: AnyMaterialized): TableFlow {
   const { flow } = grouping;
   const { graph } = flow;

@@ -11,6 +11,10 @@ import { addStep, BYTES, copartition, type Flow, repartition, requireSerde, requ
 import type { Joined, Named, StreamJoined } from "./options";
 import type { TableFlow } from "./table-flow";
 
+/**
+ * Adds a windowed join of two streams. Each side has a step that stores its records, and one that searches the other side's
+ * store. A left or outer join also has a store for unmatched records, which are emitted when their window closes.
+ */
 export function joinStreams(
   thisInput: Flow,
   otherInput: Flow,
@@ -32,6 +36,7 @@ export function joinStreams(
 
   const thisName = `${name}${type === "outer" ? "-outer" : ""}-this-join`;
   const otherName = `${name}${type === "inner" ? "" : "-outer"}-other-join`;
+  // Java generates five names here, and the numbers of later steps must match.
   graph.skipNames(5);
   const sizeMs = windows.beforeMs + windows.afterMs;
   const shape = {
@@ -95,6 +100,10 @@ export function joinStreams(
   return { graph, node, key, topics: copartition(graph, left, right), needsRepartition: false };
 }
 
+/**
+ * Adds a join of a stream with a table. With `graceMs`, records first wait in a buffer, so that a versioned table can catch
+ * up.
+ */
 export function joinTable(
   input: Flow,
   table: TableFlow,

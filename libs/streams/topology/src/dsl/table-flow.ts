@@ -35,7 +35,7 @@ export function tableStore(options: AnyMaterialized, known: KnownSerdes): StoreD
     : versionedStore(typed, options.historyRetentionMs);
 }
 
-/** The part of a table that follows from its store. */
+/** The members of a `TableFlow` for a table that has a store. Such a table can always send old values. */
 export function stored(store: StoreDefinition<TableStore>, oldValues: OldValues) {
   return {
     storeName: store.name,
@@ -77,6 +77,7 @@ export function sourceTable(input: Flow, name: string, options: Partial<AnyMater
   };
 }
 
+/** Adds `filter` or `mapValues`. Without a store of its own, a lookup in the result applies `compute` to the parent's value. */
 function mappedTable(
   parent: TableFlow,
   name: string,
@@ -144,6 +145,7 @@ function addToSessions({ graph }: Flow, windows: StepTime[], suppression: Sessio
   for (const { suppressions } of all) suppressions.push(suppression);
 }
 
+/** Adds `suppress`, which buffers updates until their window closes or a time limit has passed. */
 export function suppressTable(parent: TableFlow, options: UntilWindowCloses | UntilTimeLimit): TableFlow {
   const name = checkedName(options?.name, "The step suppress");
   const isFinal = "untilWindowCloses" in options;
@@ -165,6 +167,8 @@ export function suppressTable(parent: TableFlow, options: UntilWindowCloses | Un
   const windows = isFinal ? windowsAt(parent.node) : [];
   const { closesSessions } = options as UntilWindowCloses;
   addToSessions(parent, windows, { step: name, buffer: store, closesSessions });
+  // This is the lowest timestamp that a buffered result can have at a given time. The watermark of later steps must not pass
+  // it.
   const heldFromMs = (timeMs: number): number =>
     windows.reduce(
       (lowestMs, each) => Math.min(lowestMs, each.heldFromMs!(timeMs - waitMs + each.graceMs!)),

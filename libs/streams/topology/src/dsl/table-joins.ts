@@ -19,6 +19,10 @@ import { addStep, copartition, requireSerdes, through } from "./flow";
 import type { ForeignKeyJoined } from "./options";
 import { type AnyDerived, sourceTable, stepNameOf, stored, type TableFlow, tableStore } from "./table-flow";
 
+/**
+ * Adds a join on the primary key: one step for each side, which looks up the other table, and a step that merges their
+ * results.
+ */
 export function joinTables(
   left: TableFlow,
   right: TableFlow,
@@ -69,6 +73,11 @@ export function joinTables(
   };
 }
 
+/**
+ * Adds a foreign-key join (KIP-213). A left row subscribes to its foreign key through one internal topic. The right side
+ * stores the subscription, and responds through a second topic, now and whenever its row changes. The left side then joins
+ * the response.
+ */
 export function joinByForeignKey(
   left: TableFlow,
   right: TableFlow,

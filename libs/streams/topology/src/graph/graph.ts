@@ -32,6 +32,10 @@ export interface Sessions {
   areFinal: boolean;
 }
 
+/**
+ * How a step depends on event time. The planner derives from it which inputs are merged by time, and how watermarks pass the
+ * step.
+ */
 export interface StepTime {
   readonly graceMs?: number | undefined;
   /** Whether it forwards some results only when its time has advanced. */
@@ -41,6 +45,7 @@ export interface StepTime {
   /** Whether the end of one of its windows is part of that window. */
   readonly includesEnd?: boolean;
   readonly sessions?: Sessions | undefined;
+  /** Whether it looks records up in a table. */
   readonly looksUp?: boolean;
   readonly joinsStreams?: boolean;
 }

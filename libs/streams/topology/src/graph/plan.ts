@@ -1,3 +1,7 @@
+// Turns the graph of steps into the plan that a runtime executes for one application id: subtopologies with their topics and
+// stores, the repartition topics, and a factory of tasks. The plan also says how each subtopology depends on event time. Its
+// lanes are groups of inputs that a task reads at a position of their own (see time/lanes.ts).
+
 import { topicNameProblem } from "@moldau/base";
 import { TopologyError, UsageError } from "../errors";
 import type { ByteStore, LanePlan, StorePlan, SubtopologyPlan, TopologyPlan } from "../ports";

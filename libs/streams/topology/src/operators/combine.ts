@@ -29,6 +29,7 @@ interface Group {
   headers: readonly Header[];
 }
 
+/** Time is divided into slices, within which all records of a key belong to the same windows or session. */
 interface Slicing {
   /** The records of a slice of this length can be treated as one. */
   readonly sliceMs: number;

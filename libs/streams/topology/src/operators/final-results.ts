@@ -4,7 +4,11 @@ import { change } from "../serdes/change";
 import type { Mark } from "../stores/definition";
 import type { SegmentedRecords } from "../stores/window-store";
 
-/** Emits each window once, when it closes (KIP-825). Unlike Java, it does not wait for an interval of wall-clock time. */
+/**
+ * Emits each window once, when it closes (KIP-825). The close time is stream time minus the grace period. Each call of
+ * `emit` forwards the windows that have closed since the previous close time, which is committed with the task's offsets.
+ * Unlike Java, it does not wait for an interval of wall-clock time.
+ */
 export class FinalResults {
   /** The close time up to which windows were emitted. Java commits it under the store's name too. */
   private readonly emitted: Mark;

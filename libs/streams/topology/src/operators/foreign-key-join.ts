@@ -33,6 +33,10 @@ export interface ForeignKeyJoin {
   readonly right: { readonly view: TableView; readonly isVersioned: boolean };
   /** An id is the length of the foreign key, the foreign key and the primary key. */
   readonly subscriptions: StoreDefinition<InternalRecords>;
+  /**
+   * The task's subscriptions that still await a response. A row is "unretracted" if its foreign key has changed in an inner
+   * join, and the result for the old key has not been replaced yet.
+   */
   readonly openIn: (task: TaskContext) => OpenSubscriptions;
   readonly formats: Readonly<Record<"primaryKey" | "foreignKey" | "leftValue" | "rightValue", Format>>;
 }
@@ -51,7 +55,10 @@ function foreignKeyOfRow({ foreignKeyOf }: ForeignKeyJoin, row: unknown, key: un
   return row === null ? null : (synchronous(foreignKeyOf(row, key)) ?? null);
 }
 
-/** Source: SubscriptionSendProcessorSupplier. */
+/**
+ * The left side: subscribes each changed row to its foreign key, and cancels the old subscription.
+ * Source: SubscriptionSendProcessorSupplier.
+ */
 export function sendSubscriptions(join: ForeignKeyJoin): Operator {
   const { isLeft, left, formats, openIn } = join;
   return ({ task, forward, label }) => {
@@ -85,7 +92,10 @@ export function sendSubscriptions(join: ForeignKeyJoin): Operator {
   };
 }
 
-/** Source: SubscriptionReceiveProcessorSupplier. */
+/**
+ * The right side: stores or deletes a subscription.
+ * Source: SubscriptionReceiveProcessorSupplier.
+ */
 export function storeSubscriptions({ subscriptions, formats }: ForeignKeyJoin): Operator {
   return ({ task, forward }) => {
     const store = task.store(subscriptions);
@@ -101,7 +111,10 @@ export function storeSubscriptions({ subscriptions, formats }: ForeignKeyJoin): 
   };
 }
 
-/** Source: SubscriptionJoinProcessorSupplier. */
+/**
+ * The right side: responds to a subscription with its current row.
+ * Source: SubscriptionJoinProcessorSupplier.
+ */
 export function respondToSubscriptions({ right, formats }: ForeignKeyJoin): Operator {
   return ({ task, forward }) => {
     // A row that is created and deleted between two flushes is never forwarded, so nothing would retract a response with its value.
@@ -122,7 +135,10 @@ export function respondToSubscriptions({ right, formats }: ForeignKeyJoin): Oper
   };
 }
 
-/** Source: ForeignTableJoinProcessorSupplier. */
+/**
+ * The right side: sends a changed row to all its subscribers.
+ * Source: ForeignTableJoinProcessorSupplier.
+ */
 export function notifySubscribers({ right, subscriptions, formats }: ForeignKeyJoin): Operator {
   return ({ task, forward, label }) => {
     const store = task.store(subscriptions);
@@ -148,7 +164,10 @@ export function notifySubscribers({ right, subscriptions, formats }: ForeignKeyJ
   };
 }
 
-/** Source: ResponseJoinProcessorSupplier. */
+/**
+ * The left side: joins a response with the current row, unless the response is outdated.
+ * Source: ResponseJoinProcessorSupplier.
+ */
 export function resolveResponses(join: ForeignKeyJoin): Operator {
   const { left, joiner, isLeft, formats, openIn } = join;
   return ({ task, forward }) => {
@@ -168,10 +187,13 @@ export function resolveResponses(join: ForeignKeyJoin): Operator {
         const isFromPartner = row !== null && named !== undefined && sameBytes(named, foreignKey);
         const isRetraction = !isLeft && foreignValue === null;
         const isUnretracted = open.isUnretracted(id);
-        if (!isFromPartner && !(isRetraction && isUnretracted && foreignKey === null)) return;
+        const retractsFormerResult = isRetraction && isUnretracted && foreignKey === null;
+        if (!isFromPartner && !retractsFormerResult) return;
         const latest = open.hashOf(id);
         // A later subscription gets a response of its own, unless it needs the partner that has just been deleted.
-        if (latest !== undefined && !sameBytes(hash, latest) && (!isRetraction || isUnretracted)) return;
+        const hasLaterSubscription = latest !== undefined && !sameBytes(hash, latest);
+        const needsThisRetraction = isRetraction && !isUnretracted;
+        if (hasLaterSubscription && !needsThisRetraction) return;
       }
       open.onResolved(id);
       const hasResult = row !== null && (isLeft || foreignValue !== null);

@@ -58,10 +58,11 @@ export const subscriptionSerde: Serde<Subscription> = {
   deserialize(bytes) {
     const reader = new ByteReader(bytes!);
     const { version, hasHash } = readVersion(reader, 1);
+    const partitionBytes = version === 0 ? 0 : 4;
     return {
       instruction: reader.int8(),
       hash: hasHash ? reader.raw(HASH_LENGTH) : null,
-      primaryKey: reader.raw(reader.remaining - 4 * version),
+      primaryKey: reader.raw(reader.remaining - partitionBytes),
       partition: version === 0 ? undefined : reader.int32(),
     };
   },

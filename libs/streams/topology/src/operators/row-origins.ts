@@ -17,6 +17,7 @@ export interface OriginCheck {
   readonly onOlderRow: () => void;
 }
 
+/** Adds the header, which holds the partition in three bytes. */
 export const addOrigin: Operator =
   ({ task, forward }) =>
   (key, value, timestampMs, headers) => {
@@ -25,6 +26,7 @@ export const addOrigin: Operator =
     forward(key, value, timestampMs, [...headers, { name: HEADER, value: origin }]);
   };
 
+/** Removes the header, and calls `onOlderRow` if the row comes from another partition than the one it replaces, and is older. */
 export function checkOrigin(options: OriginCheck): Operator {
   return ({ task, forward }) => {
     const [origins, table] = [task.store(options.origins), task.store(options.table())];

@@ -1,5 +1,8 @@
-// The final results of hopping windows, from partial aggregates. Each is added to one slice, and a window merges its slices when it
-// closes. The results are those of `timeAggregate`. Source: "No Pane, No Gain" (Li et al., 2005).
+// Computes the final results of hopping windows from partial aggregates. A record belongs to many windows, but is added to
+// only one slice: the entry for its key and its set of open windows. A slice's id is the key followed by a tail, which holds
+// the start of its last window and its number of windows. When a window closes, its slices are merged key by key. The
+// results are those of `timeAggregate`. Source: "No Pane, No Gain" (Li et al., 2005).
+
 import { int32Key } from "../bytes/binary";
 import type { Operator } from "../graph/step";
 import type { Header, StoreKey, Timestamped } from "../ports";
@@ -35,7 +38,7 @@ export function sliceAggregate(definition: StoreDefinition<WindowRecords>, slici
     const streamTime = task.mark(`${definition.name}#time0`, store.closingTimeMs(graceMs));
     const emitted = task.mark(definition.name, layout.closedMs);
 
-    /** No window from `startMs` up to the result has a slice. */
+    /** The start of the first window from `startMs` on that has a slice, or Infinity. */
     const nextStartOf = (startMs: number): number => {
       const [id] = store.current().idsByTime(startMs);
       return id === undefined ? Infinity : Math.max(startMs, firstStartOf(layout.timeOf(id)));
@@ -88,6 +91,7 @@ export function sliceAggregate(definition: StoreDefinition<WindowRecords>, slici
       return cursors;
     };
 
+    // Each slice is sorted by key, so each round merges and forwards the least remaining key.
     const emitWindow = (startMs: number, headers: readonly Header[]): void => {
       for (const cursors = cursorsOf(startMs); ;) {
         let least: Entry | undefined;

@@ -59,6 +59,10 @@ class SlidingAggregate {
     }
   }
 
+  /**
+   * Updates the windows that cover the record. It then creates those that are missing: the right window of the previous
+   * record, this record's left window, and its right window.
+   */
   private add(input: Input, existing: readonly Existing[]): void {
     const { timeMs } = input;
     const leftStartMs = timeMs - this.sizeMs;
@@ -78,6 +82,7 @@ class SlidingAggregate {
     if (latest !== left) this.createRight(input, existing, latest);
   }
 
+  /** Adds a record whose left window would start before time 0, so that it uses the window that starts at 0. */
   private addEarly(input: Input, existing: readonly Existing[]): void {
     const first = existing[0]?.startMs === 0 ? existing[0] : undefined;
     const covering = existing.filter(({ startMs }) => startMs > 0 && startMs <= input.timeMs);

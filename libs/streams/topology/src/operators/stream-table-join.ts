@@ -26,6 +26,11 @@ export interface StreamTableJoin {
   readonly buffer?: GraceBuffer | undefined;
 }
 
+/** The layout of a buffered record's id. */
+const TIMESTAMP_AT = 1;
+const KEY_AT = TIMESTAMP_AT + 8;
+const SEQUENCE_BYTES = 4;
+
 /** Delays records by the grace period, in timestamp order (KIP-923). An id is a zero, the timestamp, the key and a sequence number. */
 function delayed(
   { task, label, onWatermark }: Step,
@@ -38,20 +43,20 @@ function delayed(
   const sequence = task.mark(`${definition.name}#sequence`, 0);
   const [first] = store.layout.bytes.range({});
   /** No buffered record is older. */
-  let firstMs = first ? int64OfKey(first[0], 1) : Infinity;
+  let firstMs = first ? int64OfKey(first[0], TIMESTAMP_AT) : Infinity;
 
   const release = (untilMs: number) => {
     const { record } = task;
     const from = "\0" + int64Key(firstMs);
     firstMs = Infinity;
     for (const [id, stored] of store.layout.bytes.range({ from })) {
-      const timestampMs = int64OfKey(id, 1);
+      const timestampMs = int64OfKey(id, TIMESTAMP_AT);
       if (timestampMs > untilMs) {
         firstMs = timestampMs;
         break;
       }
       const buffered = decodeBuffered(valueOf(stored));
-      const key = bytesOfKey(id.slice(9, -4));
+      const key = bytesOfKey(id.slice(KEY_AT, -SEQUENCE_BYTES));
       task.record = inputRecordOf(buffered, key, record);
       try {
         join(store.keys.decode(key), store.values.decode(buffered.newValue), timestampMs, buffered.origin.headers);

@@ -25,9 +25,18 @@ export interface Suppression {
   readonly emitsWhenFull: boolean;
 }
 
+/** The bytes that Java counts for the numbers of each buffered record, such as its timestamp, partition and offset. */
+const RECORD_OVERHEAD_BYTES = 28;
+/** The buffer logs its changes before the commit if the changed ids outnumber twice its records by more than this. */
+const UNLOGGED_SURPLUS_MAX = 10_000;
+
+/** The header with which a changelog record names the version of Java's format for buffered records. */
 export const VERSION_3: readonly Header[] = [{ name: "v", value: Uint8Array.of(3) }];
 
-/** Java's estimate, so that a limit has the same effect. `sharesPrior`: the old value is the prior value, and is counted once. */
+/**
+ * Estimates the size of a record as Java does, so that a limit has the same effect. With `sharesPrior`, the old value is the
+ * prior value, and is counted once.
+ */
 function sizeOf(
   id: StoreKey,
   { origin, priorValue, oldValue, newValue }: BufferedRecord,
@@ -35,7 +44,7 @@ function sizeOf(
 ): number {
   const headers = origin.headers.reduce((sum, { name, value }) => sum + name.length + (value?.length ?? 0), 0);
   const values = (priorValue?.length ?? 0) + (sharesPrior ? 0 : (oldValue?.length ?? 0)) + (newValue?.length ?? 0);
-  return 28 + id.length + origin.topic.length + headers + values;
+  return RECORD_OVERHEAD_BYTES + id.length + origin.topic.length + headers + values;
 }
 
 interface Slot {
@@ -44,7 +53,7 @@ interface Slot {
   bytes: number;
 }
 
-/** The records are in the store. Their order is in memory. */
+/** Holds back the latest update of each key until it is due. The records are in the store, and their order is in memory. */
 class SuppressionBuffer implements Timer {
   private readonly store: InternalRecords;
   readonly time: Mark;
@@ -53,6 +62,7 @@ class SuppressionBuffer implements Timer {
   private readonly order = new Heap<Slot>(
     (a, b) => a.bufferMs < b.bufferMs || (a.bufferMs === b.bufferMs && a.id < b.id),
   );
+  /** The ids that have changed since the buffer last wrote to its changelog. */
   private readonly unlogged = new Set<StoreKey>();
   private bytes = 0;
 
@@ -79,7 +89,7 @@ class SuppressionBuffer implements Timer {
       if (!emitsWhenFull) throw this.fullError();
       this.emitFirst();
     }
-    if (this.unlogged.size > 2 * this.slots.size + 10_000) this.logChanges();
+    if (this.unlogged.size > 2 * this.slots.size + UNLOGGED_SURPLUS_MAX) this.logChanges();
   }
 
   advance(timeMs: number): void {

@@ -13,7 +13,7 @@ export function rowOf(type: JoinType, joiner: Joiner): Joiner {
   return (left, right, key) => {
     const hasLeft = left !== null;
     const hasRight = right !== null;
-    const hasRow = (hasLeft && hasRight) || (hasLeft && type !== "inner") || (hasRight && type === "outer");
+    const hasRow = hasLeft ? hasRight || type !== "inner" : hasRight && type === "outer";
     return hasRow ? synchronous(joiner(left, right, key)) : null;
   };
 }
@@ -40,7 +40,8 @@ export function tableJoinSide({ row, other, isOuter, isInner, isVersioned, oldVa
       if (isVersioned && !isLatest) return task.dropLate(label, timestampMs);
       // If both sides have deleted a key since the last flush, neither finds the other, but the row must still be deleted.
       const found = lookup(key) ?? (isInner && newValue === null ? flushed(key) : null);
-      if (!found && (!isOuter || (newValue === null && oldValue === null))) return;
+      const isAbsentBeforeAndAfter = newValue === null && oldValue === null;
+      if (!found && (!isOuter || isAbsentBeforeAndAfter)) return;
       const partner = found && found.value;
       const joined = change(
         row(newValue, partner, key),

@@ -44,6 +44,7 @@ export class TableWriter<S extends TableStore = TableStore> {
     private readonly step: Step,
     definition: StoreDefinition<S>,
     oldValues: OldValues,
+    /** Whether updates are only stored, because the step emits its results when their windows close. */
     private readonly isSilent = false,
   ) {
     const store = step.task.store(definition);

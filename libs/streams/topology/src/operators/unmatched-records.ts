@@ -8,7 +8,11 @@ import type { InternalRecords } from "../stores/key-value-store";
 import { valueOf } from "../stores/layout";
 import type { JoinWindows } from "./windows";
 
+/** The first byte of a stored list. It says that each item is preceded by its size. */
 const VARIABLE_SIZE = 1;
+/** The positions of the side and of the key in an id, which begins with a timestamp of eight bytes. */
+const SIDE_AT = 8;
+const KEY_AT = 9;
 
 type Side = "left" | "right";
 
@@ -17,7 +21,7 @@ const TOGETHER: readonly (readonly Side[])[] = [["right", "left"]];
 const SEPARATELY: readonly (readonly Side[])[] = [["right"], ["left"]];
 
 const sideOf = (isLeft: boolean): Side => (isLeft ? "left" : "right");
-const isLeftId = (id: StoreKey): boolean => id[8] === "\x01";
+const isLeftId = (id: StoreKey): boolean => id[SIDE_AT] === "\x01";
 
 function idOf(key: StoreKey, isLeft: boolean, timestampMs: number): StoreKey {
   return int64Key(timestampMs) + (isLeft ? "\x01" : "\0") + key;
@@ -112,13 +116,14 @@ export class UnmatchedRecords {
   }
 
   private emitEntry(id: StoreKey, stored: Uint8Array, streamTimeMs: number, emit: (record: Unmatched) => void): void {
-    const key = id.slice(9);
+    const key = id.slice(KEY_AT);
     const isLeft = isLeftId(id);
     const timestampMs = int64OfKey(id, 0);
     for (const item of itemsOf(stored)) emit({ key, isLeft, timestampMs, data: item.slice(1) });
     this.store.putBytes(id, null, streamTimeMs, NO_HEADERS);
   }
 
+  /** Emits the closed records in the order of time, and ends the search where Java ends it. */
   private emitAsJava(streamTimeMs: number, emit: (record: Unmatched) => void): void {
     let isLeftOpen = false;
     let isRightOpen = false;

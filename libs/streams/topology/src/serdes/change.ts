@@ -13,13 +13,18 @@ export function change(newValue: unknown, oldValue: unknown, isLatest = true): C
   return { newValue, oldValue, isLatest };
 }
 
+// The last byte of a serialized change says which values it has.
 const OLD = 0;
 const NEW = 1;
 const BOTH = 2;
-/** Added to the last byte if a byte with `isLatest` precedes it. */
+/** This is added to the last byte if a byte with `isLatest` precedes it. */
 const WITH_LATEST = 3;
 
-/** The values of a table's repartition topic. Source: ChangedSerializer, KIP-904. */
+/**
+ * Returns the serde for the values of a table's repartition topic. The bytes are the new value, the old value and a byte
+ * that says which of them are present. If both are, the length of the new value comes first.
+ * Source: ChangedSerializer, KIP-904.
+ */
 export function changeSerde(value: AnySerde): Serde<Change> {
   return wrapping<unknown, Change>(value, (inner) => ({
     sharesBytes: inner.sharesBytes,

@@ -26,7 +26,7 @@ export interface TypedStoreOptions extends StoreOptions {
 /** A changelog keeps its records this much longer than its store, to allow for clock drift. */
 const ADDITIONAL_RETENTION_MS = 86_400_000;
 
-/** The name of a store or repartition topic. */
+/** Returns the name of a store or repartition topic. Throws a TopologyError if it is missing or cannot be part of a topic name. */
 export function checkedName(name: string | undefined, subject: string): string {
   if (typeof name !== "string") {
     throw new TopologyError(
@@ -42,7 +42,12 @@ export function changelogOf(storeName: string): TopicRef {
   return { name: `${storeName}-changelog`, isInternal: true };
 }
 
-function base(options: TypedStoreOptions, configs: Record<string, string>, topic = changelogOf(options.name)) {
+/** Returns the fields that the definitions of all kinds of stores have. `configs` are the kind's defaults for its changelog. */
+function commonFieldsOf(
+  options: TypedStoreOptions,
+  configs: Record<string, string>,
+  topic = changelogOf(options.name),
+) {
   const { logging = true, storage } = options;
   const defaults = { "cleanup.policy": "compact", "message.timestamp.type": "CreateTime", ...configs };
   const { key, value } = formatsOf(options, topic, "store");
@@ -58,16 +63,16 @@ function base(options: TypedStoreOptions, configs: Record<string, string>, topic
   };
 }
 
-function expiring(retentionMs: number, policy = "compact,delete"): Record<string, string> {
+function retentionConfigs(retentionMs: number, policy = "compact,delete"): Record<string, string> {
   integerAtLeast(0, "retentionMs", retentionMs);
   return { "cleanup.policy": policy, "retention.ms": String(retentionMs + ADDITIONAL_RETENTION_MS) };
 }
 
 const restorePlain: StoreDefinition["restore"] = (bytes, records) => restoreInto(new PlainLayout(bytes), records);
 
-/** `topic` is the source of a global store. */
+/** Defines a key-value store. A global store passes its source as `topic`. */
 export function keyValueStore(options: TypedStoreOptions, topic?: TopicRef): StoreDefinition<KeyValueRecords> {
-  const shared = base(options, {}, topic);
+  const shared = commonFieldsOf(options, {}, topic);
   return {
     kind: "keyValue",
     layout: "keyValue",
@@ -78,13 +83,13 @@ export function keyValueStore(options: TypedStoreOptions, topic?: TopicRef): Sto
   };
 }
 
-/** `headers` are those that each record of its changelog needs. */
+/** Defines a store that only an operator uses. Each record of its changelog needs the `headers`. */
 export function internalStore(
   options: TypedStoreOptions,
   layout: string,
   headers?: readonly Header[],
 ): StoreDefinition<InternalRecords> {
-  const shared = base(options, {});
+  const shared = commonFieldsOf(options, {});
   const open: StoreDefinition<InternalRecords>["open"] = (context) => new InternalRecords(context, shared.formats);
   return {
     kind: "internal",
@@ -100,7 +105,7 @@ export function windowStore(
   options: TypedStoreOptions,
   shape: Omit<WindowStoreShape, "name"> & { readonly isForJoin?: boolean },
 ): StoreDefinition<WindowRecords> {
-  const shared = base(options, expiring(shape.retentionMs, shape.isForJoin ? "delete" : undefined));
+  const shared = commonFieldsOf(options, retentionConfigs(shape.retentionMs, shape.isForJoin ? "delete" : undefined));
   const named = { name: options.name, ...shape };
   // The entries of a store with duplicates are single records, which do not depend on the size of the window.
   const parameters = shape.retainsDuplicates ? "duplicates" : `size=${shape.sizeMs}${shape.isIndexed ? ",final" : ""}`;
@@ -115,7 +120,7 @@ export function windowStore(
 }
 
 export function sessionStore(options: TypedStoreOptions, shape: SessionStoreShape): StoreDefinition<SessionRecords> {
-  const shared = base(options, expiring(shape.retentionMs));
+  const shared = commonFieldsOf(options, retentionConfigs(shape.retentionMs));
   return {
     kind: "session",
     layout: shape.isIndexed ? "session(final)" : "session",
@@ -129,7 +134,7 @@ export function sessionStore(options: TypedStoreOptions, shape: SessionStoreShap
 export function versionedStore(options: TypedStoreOptions, historyMs: number): StoreDefinition<VersionedRecords> {
   integerAtLeast(0, "historyRetentionMs", historyMs);
   if (options.caching) throw new TopologyError(`The versioned store ${options.name} cannot have a cache.`);
-  const shared = base(options, { "min.compaction.lag.ms": String(historyMs + ADDITIONAL_RETENTION_MS) });
+  const shared = commonFieldsOf(options, { "min.compaction.lag.ms": String(historyMs + ADDITIONAL_RETENTION_MS) });
   return {
     kind: "versioned",
     layout: "versioned",

@@ -70,6 +70,7 @@ export abstract class RecordStore<L extends Layout = Layout> implements OpenStor
   readonly values: Codec;
   protected readonly scope: RecordScope;
   protected readonly log: Changelog;
+  /** Throws if the changelog would reject a record. See `StoreContext.admit`. */
   readonly admit: Changelog | undefined;
   private readonly entries = new Map<StoreKey, CacheEntry>();
   /** The entries whose updates have not been logged and forwarded yet. */

@@ -1,3 +1,5 @@
+// Window stores and session stores. Both keep their entries in a `SegmentedLayout`, where entries expire with time.
+
 import { int32Key, int64Key, int64OfKey } from "../bytes/binary";
 import type { Header, StoreKey, Timestamped, WindowEntry } from "../ports";
 import type { Formats } from "../serdes/codec";

@@ -128,7 +128,8 @@ export class InputQueue {
   }
 
   get needsRecords(): boolean {
-    return this.isEmpty || this.isOpenEnded || (this.head === "decoded" && !this.hasAllSuccessors);
+    if (this.isEmpty || this.isOpenEnded) return true;
+    return this.head === "decoded" && !this.hasAllSuccessors;
   }
 
   /** The offset of the next record to process. */
@@ -241,8 +242,10 @@ export class InputQueue {
   /** Judges the head's timestamp. Returns undefined if that depends on records that have not been read yet. */
   private credibilityOfHead(): InputQueue["credibility"] | undefined {
     const { source, timestampMs, partition, code, task } = this;
-    if (code !== undefined && (source.isInternal || (this.followsWriter && code !== 0)))
-      return code === AHEAD_CODE ? "wrong" : "right";
+    if (code !== undefined) {
+      const isJudgedByWriter = source.isInternal || (this.followsWriter && code !== 0);
+      if (isJudgedByWriter) return code === AHEAD_CODE ? "wrong" : "right";
+    }
     if (task.isFuture(timestampMs)) return "wrong";
     if (source.hasWrongClock?.()) return "wrong";
     if (source.looksAhead && timestampMs - source.jumpMsMax > Math.max(partition.timeMs, this.watermarkMs)) {

@@ -1,3 +1,7 @@
+// Decides which record a task processes next. The inputs of a task are divided into lanes (see time/lanes.ts), and each lane
+// has one `Inputs`. An input partition has a queue for each writer, which is an upstream task that writes to it. The head of
+// a queue is its first record (see input-queue.ts).
+
 import type { TaskContext } from "../graph/step";
 import type { InputRecord, TaskOptions } from "../ports";
 import { Fifo, Heap } from "./collections";
@@ -43,6 +47,7 @@ export class Inputs {
     this.ready = new Heap(partitions.some(({ awaitsWriters }) => awaitsWriters) ? byTimeAndRank : byTime);
   }
 
+  /** Whether the task waits for a writer, and the reason for that wait may have ended. */
   get mayStopWaiting(): boolean {
     const { awaitedWriter } = this;
     if (awaitedWriter === undefined) return false;
@@ -125,6 +130,7 @@ export class Inputs {
     return older.some((queue) => this.isOverdue(queue)) ? older.reduce((a, b) => (byTimeAndRank(b, a) ? b : a)) : first;
   }
 
+  /** Works like `next`, for a lane in which a partition has a queue for each writer. */
   private nextMerged(nowMs: number): InputQueue | undefined {
     const first = this.firstHead();
     const isPatient = this.task.crowded.size > 0;
@@ -158,6 +164,10 @@ export class Inputs {
     if (queue.partition.request(queue)) this.task.wake();
   }
 
+  /**
+   * Whether `first` must wait for an empty partition. That partition may have unread records, or may get some within
+   * `idleMsMax`.
+   */
   private mustWait(first: InputQueue, nowMs: number): boolean {
     if (this.idleMsMax < 0) return false;
     let untilMs = nowMs;

@@ -9,6 +9,7 @@ import { Inputs } from "./inputs";
 import { decodePositionMetadata, readingOf, readingsIn } from "./position-metadata";
 import type { TaskScope } from "./task-scope";
 
+/** The default of `TaskOptions.mergedBytesMax`. */
 const MERGED_BYTES_MAX = 4 * 1024 * 1024;
 
 export interface InputTemplate {
@@ -22,7 +23,7 @@ export interface InputTemplate {
 
 export interface OpenInputs {
   readonly lanes: readonly Inputs[];
-  /** A partition for each reading of a topic, by topic. */
+  /** The input partitions by topic. A topic has one for each lane that reads it. */
   readonly readings: ReadonlyMap<string, readonly InputPartition[]>;
 }
 
@@ -51,6 +52,7 @@ export function openInputs(
         isInternal,
         keys: task.codec(formats.key),
         values: task.codec(formats.value),
+        // A source that only fills tables gets a negative rank, so that its records go first among equal timestamps.
         rank: onlyFillsTables(children) ? index - sources.length : index,
         jumpMsMax: jumpMsMaxOf({ futureMsMax, graceMsMax }),
         hasWrongClock: isInternal ? undefined : options.hasWrongClock,
@@ -61,6 +63,7 @@ export function openInputs(
       const offset = committed?.offset ?? 0;
       const saved = readingOf(metadata, offset, reading);
       const end = Math.max(offset, committed?.endOfCopy ?? Infinity);
+      // The map has the next offset of each writer. The id -1 stands for an unknown writer.
       const offsets = new Map(
         committed?.isRecreated
           ? [[-1, offset]]

@@ -40,6 +40,7 @@ export class Steps {
     this.streamTime = lanes.feeds.map(() => new Punctuators());
   }
 
+  /** Creates the steps in reverse order, because each needs the receivers of its children. It then runs their start callbacks. */
   start(nodes: readonly Node[]): void {
     for (const node of nodes.toReversed()) {
       if (!node.source) this.receivers.set(node, this.create(node));
@@ -47,7 +48,7 @@ export class Steps {
     for (const start of this.starts) start();
   }
 
-  /** Passes the records of a source to these steps. */
+  /** Returns the receiver that passes the records of a source to `children`. */
   receiverOf(children: readonly Node[]): Receiver {
     return toAll(children.map((child) => this.across(0, child, this.receivers.get(child)!)));
   }

@@ -41,6 +41,7 @@ export class TaskScope implements TaskContext {
   readonly applicationId: string;
   readonly cache: CacheBudget;
   readonly counters = { processed: 0, droppedLate: 0, droppedInvalid: 0 };
+  /** The named numbers, such as the stream time of a step, that the task commits with its offsets. */
   readonly marks = new Map<string, Mark>();
   /** The marks of the last commit. */
   readonly committedMarks = new Map<string, number>();
@@ -92,7 +93,7 @@ export class TaskScope implements TaskContext {
     return timestampMs > Math.max(this.nowMs, this.trustedMs, this.streamTimeMs) + this.futureMsMax;
   }
 
-  /** Only processors call it, and each has a watermark of its own. */
+  /** Trusts a timestamp unless it lies too far in the future. Only processors call this, and each has a watermark of its own. */
   acceptTime(timestampMs: number): void {
     if (this.isFuture(timestampMs)) return;
     this.trust(timestampMs);

@@ -1,5 +1,7 @@
-// The watermarks of a task's input partitions. That of an input topic is its own time, and that of a merged topic is the lowest watermark
-// among the writers that are not idle.
+// Computes the watermarks of a task's input partitions. The watermark of an input topic is the time of its own records. The
+// watermark of a merged topic is the lowest watermark among the writers that are not idle. watermark.ts explains `timeMs`
+// and `limitMs`.
+
 import type { InputCut } from "../ports";
 import type { InputPartition } from "../task/input-partition";
 import type { InputQueue } from "../task/input-queue";
