@@ -3,6 +3,7 @@
 
 const LENGTH_MAX = 32;
 const SLOTS = 1024;
+/** A cache of decoded strings. Each slot holds the latest string that had its hash. */
 const recent = Array<string>(SLOTS).fill("");
 
 export function isShortAscii(value: string): boolean {
@@ -15,6 +16,7 @@ export function isShortAscii(value: string): boolean {
 export function decodeString(bytes: Buffer, start: number, end: number): string {
   const length = end - start;
   if (length < 3 || length > LENGTH_MAX) return bytes.toString("utf8", start, end);
+  // The hash takes only three bytes, because the string in the slot is compared in full anyway.
   const slot = (bytes[start]! * 961 + bytes[start + 1]! * 31 + bytes[end - 2]!) % SLOTS;
   const known = recent[slot]!;
   if (known.length === length) {

@@ -1,7 +1,8 @@
-/**
- * The parts of protobuf's encoding that the codecs in two passes need. For Buffers: strings and bytes use their native methods,
- * and a bytes field is decoded to a view of the input. Source: https://protobuf.dev/programming-guides/encoding/
- */
+// The parts of protobuf's encoding that the codecs need. A codec encodes in two passes: it computes the size, and then
+// writes. The functions work on Buffers, whose native methods copy strings and bytes. A bytes field is decoded to a view of
+// the input.
+// Source: https://protobuf.dev/programming-guides/encoding/
+
 import { decodeString, isShortAscii } from "./short-strings";
 
 const TWO_32 = 4294967296;

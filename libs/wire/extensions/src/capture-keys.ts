@@ -1,5 +1,7 @@
-// What turns the configuration of a change capture connector into that of a capture. The worker enforces it, and the commands
-// use it to create and adopt captures.
+// A capture is a connector that keeps one compacted topic for each table equal to a database (docs/connect/captures.md).
+// This file turns the configuration of a change capture connector into that of a capture. The worker enforces these keys,
+// and the commands use them to create and adopt captures.
+
 import { isTrue } from "@moldau/base";
 
 type Keys = Readonly<Record<string, string>>;

@@ -7,5 +7,7 @@ export const OUTAGE_RETRY_MS = 1000;
  */
 export function isOutage(error: unknown): error is Error {
   const { name, retriable, status } = (error ?? {}) as { name?: unknown; retriable?: unknown; status?: unknown };
-  return retriable === true || (name === "SchemaRegistryError" && (status === 0 || status === 401 || status === 403));
+  // The status is 0 if the client has not received a usable response.
+  const isUnavailable = status === 0 || status === 401 || status === 403;
+  return retriable === true || (name === "SchemaRegistryError" && isUnavailable);
 }

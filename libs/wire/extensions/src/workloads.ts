@@ -1,5 +1,6 @@
-// The stored records of workloads, and their changes. They are stored and exchanged as JSON, so they may only gain
-// optional fields. docs/operations/workloads.md describes them.
+// A workload is a service, a SQL query, a connector, a streams application or a queue (docs/operations/workloads.md). This file
+// has the records that the cluster keeps about workloads, and their changes. Both are stored and exchanged as JSON, so they may
+// only gain optional fields.
 import { addTo } from "@moldau/base";
 import { SERVICE_TITLES, type ServiceKind } from "./health-checks";
 

@@ -1,4 +1,6 @@
-// The tagged fields of the calls in `extensionCalls`.
+// Writes and reads the calls in `extensionCalls`. A call is a request of Moldau's own that travels in a tagged field of a
+// Kafka request. That Kafka request is the call's carrier.
+
 import { KafkaError, type KafkaErrorCode } from "@moldau/base";
 import {
   type CallName,

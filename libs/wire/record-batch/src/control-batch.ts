@@ -46,6 +46,7 @@ export function buildControlBatch({
   baseOffset,
   partitionLeaderEpoch,
 }: ControlBatchDraft): Uint8Array {
+  // The key and the value each begin with a version of two bytes, which is 0.
   const key = new Uint8Array(4);
   writeInt16(key, 2, ControlType[marker.kind]);
   const value = new Uint8Array(VALUE_BYTES.get(ControlType[marker.kind])!);

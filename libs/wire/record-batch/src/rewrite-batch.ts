@@ -18,10 +18,13 @@ import type { RecordCursor } from "./record-cursor";
 import { varintSize, writeInt16, writeInt32, writeInt64, writeVarint } from "./integers";
 
 /**
- * The batch with only some of its records, at least one. Offsets, producer, sequence and last offset do not change, since readers
- * and the state of producers depend on them. `deleteHorizonMs` becomes the base timestamp, from which on tombstones and markers
- * may be removed; an existing one is kept. `records` is a cursor over the batch, `stays` has a byte for each record: 0 removes
- * it. Compressed batches need `compress`. Source: MemoryRecords.buildRetainedRecordsInto, MemoryRecordsBuilder; KIP-534.
+ * Returns a copy of a batch with only some of its records, at least one. The offsets, the producer, the sequence and the
+ * last offset do not change, because readers and the state of producers depend on them.
+ *
+ * `records` is a cursor over the batch. `stays` has a byte for each record, and 0 removes the record. `deleteHorizonMs` is
+ * the time after which tombstones and markers may be removed. It becomes the base timestamp, unless the batch already has a
+ * delete horizon. A compressed batch needs `compress`.
+ * Source: MemoryRecords.buildRetainedRecordsInto, MemoryRecordsBuilder; KIP-534.
  */
 export function rewriteBatch(
   records: RecordCursor,

@@ -29,7 +29,8 @@ export function skimRecords(bytes: Uint8Array, count: number, needsKeys: boolean
   for (let index = 0; index < count; index++) {
     const length = varintAt(bytes, at);
     const recordEnd = at + width + length;
-    at += width + 1; // and the attributes
+    // The extra byte holds the record's attributes.
+    at += width + 1;
     const timestampDelta = varintAt(bytes, at);
     at += width;
     if (varintAt(bytes, at) !== index) return undefined;
@@ -40,8 +41,10 @@ export function skimRecords(bytes: Uint8Array, count: number, needsKeys: boolean
     at += valueLength > 0 ? width + valueLength : width;
     const headerCount = varintAt(bytes, at);
     const headerBytes = recordEnd - at - width;
+    // A header takes at least two bytes: the lengths of its key and of its value.
     const fits = headerCount === 0 ? headerBytes === 0 : headerCount > 0 && 2 * headerCount <= headerBytes;
-    if (!fits || recordEnd > end || (needsKeys && keyLength < 0)) return undefined;
+    if (!fits || recordEnd > end) return undefined;
+    if (needsKeys && keyLength < 0) return undefined;
     if (timestampDelta < least) least = timestampDelta;
     if (timestampDelta > most) most = timestampDelta;
     at = recordEnd;

@@ -21,13 +21,13 @@ const bearer = /^bearer +([-._~+/A-Za-z0-9]+=*)$/i;
 export function writeOauthLogin({ authorizationId, token, extensions }: OauthLogin): Uint8Array {
   if (!bearer.test(`Bearer ${token}`))
     throw new LoginError("the token contains characters that are not allowed in a bearer token");
-  const acts = authorizationId === "" ? "" : `a=${escapeName(authorizationId)}`;
+  const actingAs = authorizationId === "" ? "" : `a=${escapeName(authorizationId)}`;
   const pairs = [`auth=Bearer ${token}`];
   for (const [name, value] of extensions) {
     if (!isExtension(name, value)) throw new LoginError(`the extension ${JSON.stringify(name)} cannot be sent`);
     pairs.push(`${name}=${value}`);
   }
-  return Buffer.from(["n," + acts + ",", ...pairs, "", ""].join(separator));
+  return Buffer.from(["n," + actingAs + ",", ...pairs, "", ""].join(separator));
 }
 
 /** Returns undefined if the message does not have this form. */
@@ -35,10 +35,10 @@ export function readOauthLogin(message: Uint8Array): OauthLogin | undefined {
   const [header, ...pairs] = Buffer.from(message)
     .toString()
     .split(separator, PAIRS_MAX + 4);
-  const acts = /^n,(?:a=([^,]+))?,$/.exec(header!);
-  if (acts === null || pairs.length < 3 || pairs.length > PAIRS_MAX + 2 || pairs.pop() !== "" || pairs.pop() !== "")
+  const actingAs = /^n,(?:a=([^,]+))?,$/.exec(header!);
+  if (actingAs === null || pairs.length < 3 || pairs.length > PAIRS_MAX + 2 || pairs.pop() !== "" || pairs.pop() !== "")
     return undefined;
-  const authorizationId = unescapeName(acts[1] ?? "");
+  const authorizationId = unescapeName(actingAs[1] ?? "");
   if (authorizationId === undefined) return undefined;
   let token: string | undefined;
   const extensions = new Map<string, string>();

@@ -1,4 +1,5 @@
-// The calls for the single jobs of a share group, which the carrier names.
+// The calls that list and change single jobs of a share group. The group is named by the carrier, which is the Kafka request
+// whose tagged field holds the call.
 
 export const JOB_STATES = ["waiting", "delayed", "running"] as const;
 export type JobState = (typeof JOB_STATES)[number];

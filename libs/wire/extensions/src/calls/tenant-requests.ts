@@ -25,6 +25,7 @@ function problemOf(request: Record<string, unknown>): string | undefined {
   const { action, limits } = request;
   const isOfOffer: boolean = isOfferChange(request);
   if (!isOfOffer && !ACTIONS.includes(action)) return "The request for tenants is too long, or has an unknown action.";
+  // Each of these fields must be a string if it is present. The value says whether the action requires it.
   const required = {
     name: action !== "describe" && action !== "own" && action !== "offer" && action !== "revoke",
     reader: isOfOffer,

@@ -25,7 +25,10 @@ export function readKeySet(text: string): VerificationKey[] {
 }
 
 function verificationKey(jwk: JsonWebKey | null): VerificationKey | undefined {
-  if (jwk === null || (jwk.use !== undefined && jwk.use !== "sig") || jwk.kty === "oct") return undefined;
+  if (jwk === null) return undefined;
+  const isForSignatures = jwk.use === undefined || jwk.use === "sig";
+  const isSymmetric = jwk.kty === "oct";
+  if (!isForSignatures || isSymmetric) return undefined;
   try {
     const key = createPublicKey({ key: jwk, format: "jwk" });
     return { id: textOf(jwk.kid), algorithm: textOf(jwk.alg), key };

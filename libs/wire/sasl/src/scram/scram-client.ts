@@ -62,6 +62,7 @@ export function scramClient(login: ScramLogin, nonce: string): SaslClient {
   function answerFirst(text: string, prepared: Uint8Array | undefined): Uint8Array {
     const { serverNonce, salt, iterations } = readFirst(text);
     const salted = prepared ?? saltPassword(mechanism, password, salt, iterations);
+    // "biws" is the GS2 header "n,," in base64. It says that the client uses no channel binding.
     const finalBare = `c=biws,r=${serverNonce}`;
     const authMessage = `${firstBare},${text},${finalBare}`;
     const proof = Buffer.from(clientProof(mechanism, salted, authMessage)).toString("base64");
