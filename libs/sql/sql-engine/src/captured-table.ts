@@ -1,4 +1,7 @@
-// CREATE TABLE with CHANGE_FORMAT: the columns, the types and the key of a database's table, from the records of its topic.
+// CREATE TABLE with CHANGE_FORMAT declares a "captured table": a table whose topic has the change events of a table in a
+// database. This file infers its columns, types and key from the registered schemas, or else from the first and last records of
+// the topic. A "capture" is a connector that Moldau manages and repairs. It is recognized by its commits topic, and guarantees
+// more than other connectors do.
 import { commitsTopicsFor } from "@moldau/extensions";
 import {
   charLengthOf,
@@ -33,6 +36,7 @@ const TIME_DIGITS = { MILLISECONDS: 3, MICROSECONDS: 6, NANOSECONDS: 9 } as cons
 const STORED_INTERVAL: DataType = { kind: "BIGINT", meaning: "storedInterval" };
 const UNUSED_PROPERTIES = /^(?:WINDOW_|WRAP_)|_(?:DELIMITER|SCHEMA_ID|FULL_NAME|REPRESENTATION)$/;
 
+/** Reads CHANGE_FORMAT and TIME_UNIT from the WITH clause. Returns undefined for an ordinary source. */
 export function changeFormatOf({ sourceKind, properties }: CreateSource, clause: WithClause): Source["changeFormat"] {
   const name = clause.choice("CHANGE_FORMAT", ["DEBEZIUM", "CONNECT"] as const);
   const unit = clause.choice("TIME_UNIT", ["MILLISECONDS", "MICROSECONDS", "NANOSECONDS"] as const);
@@ -56,7 +60,12 @@ interface Fields {
   readonly rows: readonly ConnectRow[];
 }
 
-/** Declared columns replace the inferred ones, but the key is always that of the records. @throws SqlError */
+/**
+ * Returns the columns of a source with a CHANGE_FORMAT. Declared columns replace the inferred ones, but the key is always that
+ * of the records. For the topic of a capture, `keySinceMs` is the time of the newest sampled record. An older record with other
+ * key columns predates a change of the primary key.
+ * @throws SqlError
+ */
 export async function capturedColumns(
   capture: Capture,
   declared: readonly Column[],
@@ -78,7 +87,8 @@ export async function capturedColumns(
     throw new SqlError(
       `Topic ${topic} has no rows or schemas yet. Wait for the connector's snapshot, or declare the columns.`,
     );
-  if (kind === "TABLE" && value && !key && (samples.length > 0 || declaredKeys.length === 0))
+  const canUseDeclaredKey = samples.length === 0 && declaredKeys.length > 0;
+  if (kind === "TABLE" && value && !key && !canUseDeclaredKey)
     throw new SqlError(
       `The records of topic ${topic} have no key. Give the table a primary key, or set the connector's message.key.columns.`,
     );
@@ -112,6 +122,7 @@ export async function capturedColumns(
         };
       }),
     );
+  // Declared value columns are the complete list. Key columns that the list lacks go first, and other declared columns last.
   const listed = declaredValues.length > 0 ? declared : inferred(value?.fields ?? []);
   const all = [...inferred(keys.filter((each) => !has(listed, each))), ...listed];
   const columns = [...all, ...declared.filter((each) => !has(all, each))].map((column): Column =>
@@ -128,7 +139,10 @@ async function hasCommitsTopic(topic: string, { ports }: Session): Promise<boole
   return false;
 }
 
-/** A database logs no rows when it gives them the default of a new column. A capture writes them itself. */
+/**
+ * Warns of columns that older records lack. A database emits no events when it fills a new column with its default, so those
+ * rows stay NULL in the topic. A capture needs no warning, because it rewrites the rows itself.
+ */
 function warnOfLateColumns(topic: string, { fields, rows }: Fields, { warn }: Session): void {
   const late = fields.filter(({ name }) =>
     rows.some(({ type, row }) => row && type && indexOfField(type.fields, name) < 0),

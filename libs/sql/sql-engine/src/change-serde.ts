@@ -6,8 +6,10 @@ import { isPromise, type Serde } from "@moldau/topology";
 import { type RegistryPort, subjectOf } from "./ports";
 import { OtherKey } from "./replaced-keys";
 
+/** Debezium's placeholder for a large value that an update has left unchanged, and that the database has therefore not logged. */
 const UNAVAILABLE = "__debezium_unavailable_value";
 
+/** Returns a decoder for the keys or values that Connect's converters have written to the topic. */
 export function decoderOf(
   { topic, changeFormat }: Pick<Source, "topic" | "changeFormat">,
   role: "key" | "value",
@@ -46,6 +48,7 @@ function addedColumnIn({ type, row }: ConnectRow, columns: readonly Field[]): st
   return names.find((name) => indexOfField(columns, name) < 0);
 }
 
+/** Returns the serde of `columns`. It remembers in `absentColumns` which NULLs stand for a field that the record lacks. */
 export function changeSerde(
   source: Source,
   role: "key" | "value",
@@ -57,6 +60,8 @@ export function changeSerde(
   const read = columnReader(columns, source.changeFormat!.timeDigits);
   const absentIn = absenceFinder(columns);
   const { keySinceMs } = source.changeFormat!;
+  // In the topic of a capture, a key that does not fit the columns means that the table's primary key has changed. `OtherKey`
+  // lets the caller tell that from a corrupt record.
   const readKey = (decoded: ConnectRow): Row | null => {
     try {
       const row = read(decoded);

@@ -32,6 +32,11 @@ import { warnOfNewerTables, warnOfShortRetention } from "./sampled-warnings";
 import { contextOf, dialectOf, type Session } from "./session";
 import { planOf } from "./topologies";
 
+/**
+ * Checks and plans CREATE … AS SELECT without changing anything. The draft's `complete` creates the output topic and its
+ * schemas. With OR REPLACE, `existing` is the source that is replaced, and `running` is the query that writes it. The new query
+ * takes over the state of that query, so their plans must be compatible.
+ */
 export async function draftCreateAs(statement: CreateAsSelect, text: string, session: Session): Promise<Draft> {
   const { catalog, ports, properties = {} } = session;
   const { name, sourceKind: kind } = statement;
@@ -72,6 +77,7 @@ export async function draftCreateAs(statement: CreateAsSelect, text: string, ses
     partitions: requested.partitions ?? first.partitions,
     replicas: requested.replicas ?? first.replicas,
   };
+  // In the standard dialect, NULL is a group of its own, so the key needs a format that can hold NULL.
   const groupsNulls = dialectOf(session) === "standard" && query.groupBy.length > 0;
   const keyFormat = formatOf(
     "KEY",
@@ -100,8 +106,9 @@ export async function draftCreateAs(statement: CreateAsSelect, text: string, ses
 
   if (existing) checkReplacement(existing, sink, at);
   if (existing && !running) await checkHasNoRows(existing, statement, session);
-  const former = running && planOf(running, { ...session, registry: ports.registry });
-  const problem = former && replacementProblem({ ...running, state: former.state }, { sources, state: plan.state });
+  const runningPlan = running && planOf(running, { ...session, registry: ports.registry });
+  const problem =
+    runningPlan && replacementProblem({ ...running, state: runningPlan.state }, { sources, state: plan.state });
   if (problem !== undefined) {
     throw new SqlError(
       `Query ${running!.id} cannot keep its state: ${problem}. To compute ${quoteName(name.text)} again, drop it with DELETE TOPIC and create it.`,
@@ -109,7 +116,7 @@ export async function draftCreateAs(statement: CreateAsSelect, text: string, ses
     );
   }
   if (running) warnOfKeptState(running, query, sources, session);
-  if (former) warnOfUncheckedColumns({ former, plan }, session);
+  if (runningPlan) warnOfUncheckedColumns({ former: runningPlan, plan }, session);
   if (found && !existing) await warnOfUsedTopic(sink, session);
   if (!running && startsAtBeginning(session)) {
     await warnOfNewerTables(sources, session);
@@ -133,6 +140,7 @@ export async function draftCreateAs(statement: CreateAsSelect, text: string, ses
   return { change: changeOf(sink), complete: async () => changeOf(await create()) };
 }
 
+/** Checks and plans INSERT INTO … SELECT, a persistent query that appends to an existing stream. */
 export async function draftInsert(
   statement: StatementOf<"insertSelect">,
   text: string,
@@ -203,6 +211,7 @@ export function checkNoLoop(sources: readonly Source[], topic: string, { at }: N
   }
 }
 
+/** The part of a stored query that lets every server plan it again, regardless of later changes to the catalog. */
 export function definitionOf(
   select: string,
   sources: readonly Source[],

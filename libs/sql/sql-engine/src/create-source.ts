@@ -30,6 +30,10 @@ import { warnOfDeclaration } from "./sampled-warnings";
 import { columnsOfSchema, hasSchemas, inUpperCase, planSchemas, registeredSchema, type SchemaUse } from "./schemas";
 import type { Session } from "./session";
 
+/**
+ * Checks CREATE STREAM or CREATE TABLE without changing anything. The draft's `complete` creates the topic and registers its
+ * schemas. Columns that the statement omits come from the change events (with CHANGE_FORMAT) or from the schema registry.
+ */
 export async function draftSource(statement: CreateSource, text: string, session: Session): Promise<Draft> {
   const { catalog, ports, properties = {} } = session;
   const { name, sourceKind: kind, readOnly } = statement;
@@ -60,6 +64,7 @@ export async function draftSource(statement: CreateSource, text: string, session
   }
 
   const captured = changeFormat && (await capturedColumns({ kind, topic, changeFormat }, declared, session));
+  // A bare value is a single column that is serialized without a record around it.
   const isBareValue = wrapsSingleValue(valueFormat, clause, properties) === false;
   const withExistingColumns = (columns: NonNullable<typeof captured>["columns"]) =>
     existing?.changeFormat && declared.length === 0 ? afterColumnsOf(existing, columns) : columns;
@@ -78,6 +83,7 @@ export async function draftSource(statement: CreateSource, text: string, session
   const format = changeFormat && { ...changeFormat, keySinceMs: captured!.keySinceMs };
   const source = {
     ...defineSource({ ...parts, changeFormat: format, window: clause.window() }, clause, properties, at),
+    // A captured table that release 0.5 has declared keeps the types and text formats of that release when it is replaced.
     hasFormerMeanings: existing?.hasFormerMeanings,
   };
   if (existing) {
@@ -93,7 +99,7 @@ export async function draftSource(statement: CreateSource, text: string, session
   const plan = await choosePlan([source], session);
   const changeOf = (created: Source): CatalogChange =>
     readOnly && kind === "TABLE" && !created.window
-      ? materializing(created, plan)
+      ? sourceTableChange(created, plan)
       : { kind: "createSource", source: created, replaces: existing?.statement };
   return { change: changeOf(source), complete: async () => changeOf(await create()) };
 }
@@ -108,12 +114,12 @@ async function withRegisteredColumns(
   use: Pick<SchemaUse, "topic" | "registry" | "at">,
 ): Promise<Column[]> {
   const { topic, at } = use;
-  const keys = await inferred(
+  const keys = await columnsFromRegistry(
     { ...use, role: "key", format: keyFormat },
     declared,
     formatTraits[keyFormat.name].canUnwrap,
   );
-  const values = await inferred({ ...use, role: "value", format: valueFormat }, declared, isBareValue);
+  const values = await columnsFromRegistry({ ...use, role: "value", format: valueFormat }, declared, isBareValue);
   const columns = [...keys, ...declared, ...values];
   if (columnsOf({ columns }, "value").length === 0 && hasSchemas(valueFormat)) {
     throw new SqlError(
@@ -127,7 +133,7 @@ async function withRegisteredColumns(
 }
 
 /** The columns of a role for which the statement declares none. A schema that is named by its id keeps the case of its names. */
-async function inferred(use: SchemaUse, declared: readonly Column[], isBare: boolean): Promise<Column[]> {
+async function columnsFromRegistry(use: SchemaUse, declared: readonly Column[], isBare: boolean): Promise<Column[]> {
   const { role, format, at } = use;
   if (declared.some((column) => column.role === role)) {
     if (format.schemaId === undefined) return [];
@@ -141,8 +147,8 @@ async function inferred(use: SchemaUse, declared: readonly Column[], isBare: boo
   return format.schemaId === undefined ? inUpperCase(columns) : columns;
 }
 
-/** A source table has a query that keeps its rows in a store. */
-function materializing(table: Source, plan: PlanChoices): CatalogChange {
+/** CREATE SOURCE TABLE also starts a query, which keeps the rows of the table in a store for pull queries. */
+function sourceTableChange(table: Source, plan: PlanChoices): CatalogChange {
   const select = `SELECT * FROM ${quoteName(table.name)};`;
   const { statement } = table;
   return {
@@ -160,6 +166,7 @@ function checkHasNoQuery(source: Source, { catalog }: Session, { name }: Pick<Cr
     );
 }
 
+/** Checks ALTER … ADD COLUMN. The draft registers a schema with the added columns when it is completed. */
 export async function draftAlteration(
   statement: StatementOf<"alterSource">,
   old: Source,

@@ -1,4 +1,6 @@
-// CREATE VIEW. In the catalog, a view is a table that only its query writes.
+// CREATE VIEW. In the catalog, a view is a table that only its query writes. A view of captured tables "follows commits" if it
+// shows only states that the database has had between two transactions. Such a view can also be "shared": it then runs with the
+// other views of its capture in one graph of operators, instead of as a Streams application of its own.
 import {
   type CatalogChange,
   checkedTopic,
@@ -27,12 +29,17 @@ import { resolveSources } from "./infer-source";
 import { planWithForms } from "./plan-view";
 import type { Session } from "./session";
 
+/** The command version of a view that follows commits. A server of release 0.5 stops at such a command. */
+const FOLLOWS_COMMITS_VERSION = 4;
+
+/** Checks and plans CREATE VIEW without changing anything. The draft's `complete` creates the view's topic and schemas. */
 export async function draftView(statement: StatementOf<"createView">, text: string, session: Session): Promise<Draft> {
   const { catalog, ports, properties = {} } = session;
   const { name } = statement;
   const { at } = name;
   const { existing, skipped } = precedentOf(statement, session);
   if (skipped) return skipped;
+  // The text is normalized, so that a repetition of the same definition can be recognized.
   const sorted = statement.properties.toSorted((a, b) => (a.name.text < b.name.text ? -1 : 1));
   const select = formatStatement({ ...statement, orReplace: false, ifNotExists: false, properties: sorted });
   const clause = new WithClause(statement);
@@ -73,14 +80,18 @@ export async function draftView(statement: StatementOf<"createView">, text: stri
   const obstacle = await obstacleToCommits(sources, shape.partitions, session);
   const canFollow = readsCapture(sources) && obstacle === undefined;
   const isRepeated = existing !== undefined && materializerOf(catalog, name.text)?.select === select;
-  const fitsFormerFormat = (isRepeated || !existing) && !plan.hasLaterForms() && !isExtended;
-  // A service with a capture already needs release 0.6. The commits of any other connector are only estimated, and following them
-  // is not worth losing the rollback to release 0.5.
-  const keepsFormat = canFollow && fitsFormerFormat && (await keepsEarlierFormat(session, 4));
-  const isShared = canFollow && !keepsFormat && (await session.canShare?.({ select, sources, topic: found && topic }));
+  const replacesOtherDefinition = existing !== undefined && !isRepeated;
+  const canRunInRelease05 = !replacesOtherDefinition && !plan.hasLaterForms() && !isExtended;
+  // Release 0.5 cannot read the command of a view that follows commits. While the service may still return to that release, the
+  // view therefore does not follow them. A service with a capture already needs release 0.6, so this affects only other
+  // connectors, whose commits are merely estimated.
+  const staysCompatible =
+    canFollow && canRunInRelease05 && (await keepsEarlierFormat(session, FOLLOWS_COMMITS_VERSION));
+  const isShared =
+    canFollow && !staysCompatible && (await session.canShare?.({ select, sources, topic: found && topic }));
   const view = {
     ownsTopic: existing?.view?.ownsTopic ?? !found,
-    followsCommits: canFollow && !keepsFormat,
+    followsCommits: canFollow && !staysCompatible,
     isShared: isShared || undefined,
     generation: existing && (existing.view?.generation ?? 0) + 1,
   };
@@ -89,6 +100,7 @@ export async function draftView(statement: StatementOf<"createView">, text: stri
     hasFormerMeanings: sources.some((source) => source.hasFormerMeanings) || undefined,
   };
   if (existing) {
+    // The stored query has the semantics of release 0.6 for a construct that is now evaluated differently.
     const isCorrected = plan.hasExtendedForms && !materializerOf(catalog, name.text)?.hasExtendedForms;
     const retyped = retypedColumnOf(plan, sources, materializerOf(catalog, name.text)?.sources ?? []);
     if (isRepeated && !hasGain(existing, sink, isCorrected || retyped !== undefined)) {
@@ -104,7 +116,7 @@ export async function draftView(statement: StatementOf<"createView">, text: stri
   }
   if (readsCapture(sources) && obstacle !== undefined && !(requested.partitions! > 1))
     session.warn?.(`${quoteName(name.text)} can show a part of a database transaction, because ${obstacle}.`);
-  if (keepsFormat)
+  if (staysCompatible)
     session.warn?.(
       `${quoteName(name.text)} can show a part of a database transaction, because servers of release 0.5 must be able to run it. Create it again with OR REPLACE after the upgrade is finalized.`,
     );
@@ -147,16 +159,14 @@ function retypedColumnOf(plan: ViewPlan, sources: readonly Source[], stored: rea
  */
 function hasGain(existing: Source, next: Source, isCorrected: boolean): boolean {
   const [before, after] = [columnsOf(existing, "value"), columnsOf(next, "value")];
-  const fits =
+  const keepsColumns =
     describeColumns([...columnsOf(existing, "key"), ...before]) ===
     describeColumns([...columnsOf(next, "key"), ...after.slice(0, before.length)]);
-  return (
-    fits &&
-    (isCorrected ||
-      (existing.view!.isShared === true && !next.view!.isShared) ||
-      after.length > before.length ||
-      (next.view!.followsCommits! && !existing.view!.followsCommits))
-  );
+  if (!keepsColumns) return false;
+  if (isCorrected || after.length > before.length) return true;
+  const leavesSharedGraph = existing.view!.isShared === true && !next.view!.isShared;
+  const beginsToFollowCommits = next.view!.followsCommits! && !existing.view!.followsCommits;
+  return leavesSharedGraph || beginsToFollowCommits;
 }
 
 function checkNoCycle({ name }: Source, sources: readonly Source[], { catalog }: Session, at: Span): void {
@@ -169,7 +179,7 @@ function readsCapture(sources: readonly Source[]): boolean {
   return sources.some(({ changeFormat, view }) => changeFormat?.name === "DEBEZIUM" || view?.followsCommits);
 }
 
-/** Why one task cannot read all sources up to a commit of the database, as a clause. */
+/** Returns why the view cannot follow commits, as a clause for a warning. Following them needs one task that reads all sources. */
 async function obstacleToCommits(
   sources: readonly Source[],
   partitions: number,

@@ -1,4 +1,5 @@
-// A derived record keeps the timestamp of its input, so a shorter retention would delete history that the source still has.
+// The retention of the topics that queries write. A result keeps the timestamp of its input record, so a topic with a shorter
+// retention than its source would delete results whose input still exists.
 import type { Source } from "@moldau/sql";
 import type { TopicConfigs } from "./ports";
 import type { Session } from "./session";
@@ -7,6 +8,7 @@ const KAFKA_RETENTION_MS = 7 * 24 * 3_600_000;
 
 const durationOf = (ms: number) => (ms < 0 ? Infinity : ms);
 
+/** How long a topic keeps its records; Infinity if it is only compacted or has no time limit. */
 function keptMsOf({ values }: TopicConfigs): number {
   return values["cleanup.policy"] === "compact" ? Infinity : durationOf(Number(values["retention.ms"] ?? 0));
 }
@@ -50,7 +52,8 @@ export async function warnOfShortLife(sink: Source, sources: readonly Source[], 
   const [own, ...inputs] = await configsOf([sink, ...streamsOf(sources)], session);
   if (own?.values["retention.ms"] === undefined) return;
   const isTable = sink.kind === "TABLE" && !sink.window;
-  if (keptMsOf(own) >= (isTable ? Infinity : Math.max(0, ...inputs.map((each) => (each ? keptMsOf(each) : 0))))) return;
+  const neededMs = isTable ? Infinity : Math.max(0, ...inputs.map((each) => (each ? keptMsOf(each) : 0)));
+  if (keptMsOf(own) >= neededMs) return;
   session.warn?.(
     isTable
       ? `Topic ${sink.topic} is not only compacted, so its retention deletes rows of the table. Set its cleanup.policy to compact.`

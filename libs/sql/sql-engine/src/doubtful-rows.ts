@@ -1,4 +1,5 @@
-// Records that a declaration reads without an error, but probably not as its author has meant.
+// Warnings about records that are read without an error, but probably not as the author of the declaration has meant: a
+// timestamp in the wrong unit, or a JSON object of which no field matches a column.
 import { indexOfField } from "@moldau/row-formats";
 import { containsType, type DataType, type Field, isEnvelope, type Row, type Value } from "@moldau/rows";
 import { abbreviate, columnsOf, type Source } from "@moldau/sql";
@@ -62,6 +63,7 @@ function otherUnitOf(timeMs: number): string | undefined {
   return timeMs > 1e9 && timeMs < 4e9 ? "seconds" : undefined;
 }
 
+/** Returns a check of every TIMESTAMP within a value of this type, or undefined if the type has none. */
 function timeCheck(
   type: DataType,
   path: readonly string[],

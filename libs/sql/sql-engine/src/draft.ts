@@ -70,6 +70,7 @@ export async function planStorage(
   if (clause.has("RETENTION_MS") && policy === "compact") {
     throw clause.error("RETENTION_MS", "does not apply to a table without windows, whose topic is compacted.");
   }
+  // With an explicit retention, the warning that the retention of a source is unknown does not apply.
   const inherited =
     inputs && newTopic
       ? await inheritedConfigs(source, inputs, retentionMs === undefined ? session : { ...session, warn: undefined })
@@ -77,8 +78,8 @@ export async function planStorage(
   // Brokers reject a local retention that exceeds the whole one.
   if (retentionMs !== undefined && retentionMs >= 0 && retentionMs < Number(inherited["local.retention.ms"]))
     delete inherited["local.retention.ms"];
-  if (!newTopic && retentionMs === undefined && (inputs || source.changeFormat))
-    await warnOfShortLife(source, inputs ?? [], session);
+  const isDerived = inputs !== undefined || source.changeFormat !== undefined;
+  if (!newTopic && retentionMs === undefined && isDerived) await warnOfShortLife(source, inputs ?? [], session);
   const configs = {
     ...inherited,
     "cleanup.policy": policy,

@@ -14,6 +14,10 @@ import type { Session } from "./session";
 
 const REMEDY = "To compute all rows again, drop the result with DELETE TOPIC and create it.";
 
+/**
+ * A replaced query keeps its state. Warns if that state was built with another WHERE, or without columns that a table has
+ * gained.
+ */
 export function warnOfKeptState(
   running: QueryDefinition,
   query: Query,
@@ -41,6 +45,10 @@ function addedPaths(old: readonly Field[], next: readonly Field[]): string[] {
   });
 }
 
+/**
+ * Warns of columns that the new plan uses and the `former` one did not. An invalid value in an unused column was stored as
+ * NULL.
+ */
 export function warnOfUncheckedColumns(
   { former, plan }: Record<"former" | "plan", PersistentPlan>,
   { warn }: Session,
@@ -54,6 +62,7 @@ export function warnOfUncheckedColumns(
   );
 }
 
+/** Warns if a new table is written to a topic that already has records. */
 export async function warnOfUsedTopic({ kind, topic }: Source, { ports, warn }: Session): Promise<void> {
   if (kind !== "TABLE") return;
   // The statement needs no permission to read its output.

@@ -1,4 +1,5 @@
-// A stream over a topic that no statement has declared.
+// Lets a query read a topic that no statement has declared. The topic becomes a read-only stream, whose columns are inferred
+// from its registered schemas or, without those, from a sample of its JSON records.
 import { isUtf8 } from "node:buffer";
 import { usesFormerDefault } from "@moldau/base";
 import { parseExactly, typeOfSamples } from "@moldau/row-formats";
@@ -50,13 +51,15 @@ export async function resolveSources(
     const upper = query.kind === "viewQuery" ? catalog.sources.get(name.text.toUpperCase()) : undefined;
     const declared =
       catalog.sources.get(name.text) ?? (upper && !(await ports.topics.list()).includes(name.text) ? upper : undefined);
+    // A query in the standard dialect lists a declared source once, however often it names it.
     if (!upper || !sources.includes(declared!)) sources.push(declared ?? (await resolve(name)));
   }
   return sources.map((source) => withPlainTypes(source, { plainMeanings }));
 }
 
 /**
- * Undefined if the topic does not exist. With `keepsCase`, fields are spelled as in their schemas.
+ * Infers a stream from a topic. Returns undefined if the topic does not exist. With `keepsCase`, fields are spelled as in their
+ * schemas.
  * @throws SqlError if it has neither a schema nor JSON values
  */
 export async function inferSource(
@@ -114,7 +117,7 @@ async function fromRegistry(
   };
 }
 
-/** Records that are not JSON are left to the processing log, unless they are the majority. */
+/** Infers the value columns from JSON samples. A minority of other records is ignored here, and logged when a query reads them. */
 function valueOfSamples(topic: string, samples: readonly Sample[]): Inferred {
   const values = samples.flatMap(({ value }) => (value ? [Buffer.from(value).toString()] : []));
   const parsed = values.flatMap((text) => {

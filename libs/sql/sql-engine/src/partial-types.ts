@@ -1,7 +1,10 @@
-// A part of a type is that type without some of its struct fields, at any depth.
+// Lets tolerant-serde.ts read the valid fields of a record that also has invalid ones. A "part" of a type is that type without
+// some of its struct fields, at any depth. The serde splits a type that fails into parts, reads each part, and merges the
+// values.
 import type { NumberedField } from "@moldau/row-formats";
 import { type DataType, type Row, Types, type Value } from "@moldau/rows";
 
+/** A Protobuf field number that no field is expected to have. */
 const NUMBER_MAX = 2 ** 28 - 1;
 
 type Entries = ReadonlyMap<Value, Value>;

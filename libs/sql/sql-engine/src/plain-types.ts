@@ -16,7 +16,10 @@ const PLAIN_READINGS = {
 
 export const COLUMN_MEANINGS = Object.keys(PLAIN_READINGS) as readonly (keyof typeof PLAIN_READINGS)[];
 
-/** The source as the statement of this session reads it. */
+/**
+ * Returns the source without the meanings that the session's statement ignores. All meanings are removed from a table that
+ * release 0.5 has declared, and when the operator has restored that release's default (`capturedTypes`).
+ */
 export function withPlainTypes(source: Source, { plainMeanings = [] }: Pick<Session, "plainMeanings">): Source {
   const isFormer = (source.hasFormerMeanings && !source.view) || usesFormerDefault("capturedTypes", process.env);
   const meanings = isFormer ? COLUMN_MEANINGS : plainMeanings;
@@ -26,8 +29,8 @@ export function withPlainTypes(source: Source, { plainMeanings = [] }: Pick<Sess
 }
 
 /**
- * Repeats `plan` with one more meaning left out for as long as a meaning is why it fails. `plan` must change nothing, and pass its
- * sources through `withPlainTypes`. Rejects with the first error if no reading is valid.
+ * Calls `plan`. If it fails because of a meaning, it is called again with that meaning removed, and so on. `plan` must change
+ * nothing, and must pass its sources through `withPlainTypes`. Rejects with the first error if no attempt succeeds.
  */
 export async function withPlainFallback<T>(session: Session, plan: (session: Session) => T | Promise<T>): Promise<T> {
   try {

@@ -14,10 +14,17 @@ interface PlannedView {
   readonly isExtended: boolean;
 }
 
+/** The command version of a view with extended forms. A server of release 0.6 stops at such a command. */
+const EXTENDED_FORMS_VERSION = 5;
 const FORMER_FORMS =
   "This view ignores the order of its subqueries, and its GENERATE_SERIES returns one array, as in release 0.6.";
 
-/** @throws SqlError */
+/**
+ * Plans a view with the extended forms if it uses any, and if no server of release 0.6 may have to run it. Otherwise, or if it
+ * is invalid with them, the view gets the semantics of release 0.6, with a warning where its results differ. Trial plans emit
+ * no warnings.
+ * @throws SqlError
+ */
 export async function planWithForms(
   statement: CreateView,
   sources: readonly Source[],
@@ -36,7 +43,10 @@ export async function planWithForms(
     session.warn?.(`${error.reason} ${FORMER_FORMS}`);
     return planned(false);
   }
-  if ((trial.hasExtendedForms || trial.hasExtendedSteps) && !(await keepsEarlierFormat(session, 5)))
+  if (
+    (trial.hasExtendedForms || trial.hasExtendedSteps) &&
+    !(await keepsEarlierFormat(session, EXTENDED_FORMS_VERSION))
+  )
     return planned(true);
   if (!trial.hasExtendedForms) return planned(false);
   const remedy = "Upgrade all SQL servers, and run moldau cluster finalize";

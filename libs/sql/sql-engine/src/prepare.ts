@@ -71,6 +71,7 @@ export async function prepare(statement: Statement, session: Session, options: P
   const draft = await withPlainFallback(session, (reading) => draftOf(statement, text.trim(), reading));
   await options.authorize?.(topicsOf(draft.change));
   const command = commandOf(draft.change, text);
+  // The result is discarded. This only checks that the command applies to the catalog, before any topic is created.
   applyCommand(session.catalog, command);
   await checkFormatOf(command, session);
   return commandOf(draft.complete && !options.dryRun ? await draft.complete() : draft.change, text);

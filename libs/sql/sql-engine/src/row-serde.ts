@@ -64,8 +64,9 @@ export function canSkipColumns({ valueFormat: { name } }: Source): boolean {
 }
 
 /**
- * `columns` may be a part of the source's columns, if its format matches them by name. `warn` receives a sentence while a record
- * is read that has a field or a type that inferred columns lack, or a fraction in an integer column.
+ * Returns the serde for the keys or values of a source. `columns` may be a subset of the source's columns, if its format
+ * matches them by name. `warn` is called while a record is read that has a field or a type that inferred columns lack, or a
+ * fraction in an integer column.
  */
 export function rowSerde(
   source: Source,
@@ -116,6 +117,10 @@ function checked(read: RowCodec["read"], check: ReturnType<typeof doubtsOf>): Ro
   };
 }
 
+/**
+ * Returns a listener that warns of "misfits": fields that the inferred columns lack (kind "hidden"), and values that are not
+ * strings in a column that was inferred as STRING.
+ */
 function misfitListener(
   source: Source,
   role: Role,
@@ -149,6 +154,7 @@ function hasField(fields: readonly Field[], [name, ...rest]: readonly string[]):
   return field !== undefined && (rest.length === 0 || hasField(fieldsWithin(field.type), rest));
 }
 
+/** What is needed to read the records that were written with one schema. */
 interface Reader {
   readonly schema: SchemaSource;
   readonly compiled: CompiledSchema;
@@ -158,6 +164,10 @@ interface Reader {
   readonly codecs: Map<Codec, RowCodec>;
 }
 
+/**
+ * The serde of a format with a schema registry. It loads a schema when a record first names it, and returns a promise only
+ * then.
+ */
 class RegistrySerde implements RowSerde {
   readonly sharesBytes = false;
   private readonly readers = new BoundedMap<number | string, Reader>(READERS_MAX);
@@ -260,11 +270,13 @@ export function hasAllColumns(fields: readonly Field[], columns: readonly Field[
   });
 }
 
+/** Whether every value of the type `inner` can be stored in the type `outer`. */
 function holds(outer: Field["type"], inner: Field["type"]): boolean {
   if (outer.kind === "STRUCT" && inner.kind === "STRUCT") return hasAllColumns(outer.fields, inner.fields);
   if (outer.kind === "ARRAY" && inner.kind === "ARRAY") return holds(outer.element, inner.element);
   if (outer.kind === "MAP" && inner.kind === "MAP") return holds(outer.value, inner.value);
-  return outer.kind === inner.kind || (outer.kind === "BIGINT" && (inner.kind === "INTEGER" || hasMicros(inner)));
+  if (outer.kind === inner.kind) return true;
+  return outer.kind === "BIGINT" && (inner.kind === "INTEGER" || hasMicros(inner));
 }
 
 function asValueError<T>(work: () => T): T {

@@ -17,7 +17,10 @@ interface Range {
   readonly to: number;
 }
 
-/** The first and the last records of the largest partitions; all records of a small topic. */
+/**
+ * Samples the first and the last records of the largest partitions, or all records of a small topic. With `end`, it reads only
+ * a few records at that end of each partition.
+ */
 export async function sampleTopic(
   admin: Admin,
   topic: string,

@@ -99,8 +99,9 @@ function fits(schema: SchemaSource, use: SchemaUse, columns: readonly Column[]):
 export type Registration = (source: Source) => Promise<Source>;
 
 /**
- * Chooses the schemas that a source is written with, and changes nothing until the result is called. A query's sink gets the schema of
- * its columns. A declared source leaves a subject that exists to the topic's producers.
+ * Chooses the schemas that a source is written with. Nothing is registered until the returned function is called. A query's
+ * sink gets the schema of its columns. A declared source never changes an existing subject, which belongs to the topic's
+ * producers.
  */
 export async function planSchemas(
   source: Source,
@@ -108,12 +109,14 @@ export async function planSchemas(
   isSink: boolean,
   at: Span,
 ): Promise<Registration> {
+  // Returns a function that registers the schema of the keys or values if necessary, and resolves with its id.
   const plan = async (role: Role): Promise<() => Promise<number | undefined>> => {
     const [format, columns] = [formatOfRole(source, role), columnsOf(source, role)];
     const use = { topic: source.topic, role, format, registry, at };
     if (columns.length === 0 || source.changeFormat) return async () => undefined;
     const generate = () => inStatement(at, () => schemaOfColumns(format, columns));
     if (!hasSchemas(format)) {
+      // The call only checks that the format can hold the columns.
       generate();
       return async () => undefined;
     }

@@ -1,3 +1,6 @@
+// A session is everything outside a statement that its planning depends on. The planner in @moldau/sql performs no I/O, so this
+// file also builds its context from a session: the clock, random numbers, serdes, and the flags that select the semantics of
+// expressions.
 import { createHash, randomUUID } from "node:crypto";
 import { usesFormerDefault } from "@moldau/base";
 import type { DatabaseMeaning, DataType } from "@moldau/rows";
@@ -25,11 +28,14 @@ export interface Session {
   readonly hasOlderServers?: ((version: number) => Promise<boolean>) | undefined;
   /** Whether the service can still return to a release that would stop at a command of this version. */
   readonly allowsRollback?: ((version: number) => Promise<boolean>) | undefined;
-  /** Whether a view of these sources can run in the shared graph. `topic` is the view's topic, if that exists. */
+  /**
+   * Whether a view can run in the graph of operators that the views of a capture share. `topic` is the topic of the view, if it
+   * exists.
+   */
   readonly canShare?:
     | ((view: { select: string; sources: readonly Source[]; topic?: string | undefined }) => Promise<boolean>)
     | undefined;
-  /** The statement reads the columns with these meanings as plain text or numbers. */
+  /** The database types, such as uuid or citext, whose columns this statement reads as plain text or numbers. */
   readonly plainMeanings?: readonly DatabaseMeaning[] | undefined;
   /** The processing log. */
   readonly log?: ((entry: LogEntry) => void) | undefined;
@@ -37,6 +43,10 @@ export interface Session {
   readonly warn?: ((message: string) => void) | undefined;
 }
 
+/**
+ * "standard" gives expressions the results of PostgreSQL, and undefined those of ksqlDB. Stored queries record the dialect in
+ * this form.
+ */
 type Dialect = QueryDefinition["dialect"];
 
 const environment: Environment = {
@@ -61,15 +71,26 @@ function warnOnce(log: (entry: LogEntry) => void, topic: string): Warn {
   };
 }
 
+interface PlanOptions {
+  /**
+   * Whether the query is that of CREATE SOURCE TABLE, which only keeps the rows of a topic in a store. Pull queries choose their
+   * columns later, so it stores an invalid value as NULL instead of skipping the row.
+   */
+  isSourceTable?: boolean;
+  dialect?: Dialect;
+  /**
+   * Whether the standard dialect treats time zones, quoted aliases and some casts to text as release 0.5 did, instead of as
+   * PostgreSQL does. Persistent queries that were stored with those semantics keep them, because their stored rows depend on them.
+   */
+  hasFormerMeanings?: boolean;
+}
+
+/** Builds the planner's context. `types` are the user-defined types, by name. */
 export function planContext(
   { functions, log, warn, properties = {} }: Pick<Session, "functions" | "log" | "warn" | "properties">,
   types: ReadonlyMap<string, DataType>,
   registry: RegistryPort | undefined,
-  {
-    isSourceTable = false,
-    dialect,
-    hasFormerMeanings,
-  }: { isSourceTable?: boolean; dialect?: Dialect; hasFormerMeanings?: boolean } = {},
+  { isSourceTable = false, dialect, hasFormerMeanings }: PlanOptions = {},
 ): PlanContext {
   return {
     functions,
@@ -80,16 +101,19 @@ export function planContext(
       isStandard: dialect === "standard",
       isStrict: dialect === "standard",
       hasFormerMeanings,
+      // An operator can restore two earlier defaults: the casts to text of release 0.5, and ksqlDB's handling of NULL in pull
+      // queries.
       hasFormerTexts: usesFormerDefault("standardTexts", process.env),
       keepsKsqlNulls: dialect !== "standard" && usesFormerDefault("nullInPullQueries", process.env),
       properties: new Map(Object.entries(properties)),
       warn,
+      // `isKept` tells the processing log that the record was not skipped.
       report: (message, details) => log?.({ stage: "processing", message, ...details, isKept: !details?.kind }),
     },
-    serdeOf(source, role, columns, used, logWarning = log) {
+    serdeOf(source, role, columns, usedColumns, logWarning = log) {
       const onMisfit = logWarning && warnOnce(logWarning, source.topic);
-      // The pull queries on a source table choose their columns later.
-      const options = { source, role, columns, used: isSourceTable ? new Map<string, DataType>() : used };
+      // Only an invalid value in a used column makes a record fail, and the query of a source table uses none.
+      const options = { source, role, columns, used: isSourceTable ? new Map<string, DataType>() : usedColumns };
       const report = (error: Error): void => {
         const message = `A row has NULL instead of an invalid value: ${error.message}`;
         if (isSourceTable) log?.({ stage: "deserialization", message, topic: source.topic, isKept: true });
@@ -106,14 +130,16 @@ export function dialectOf({ properties }: Pick<Session, "properties">): Dialect 
   return properties?.["moldau.sql.dialect"] === "standard" ? "standard" : undefined;
 }
 
+/** The context of a new view, which always has the standard dialect. */
 export function contextOfView(session: Session, hasFormerMeanings: boolean): PlanContext {
   const { catalog, ports } = session;
   return planContext(session, catalog.types, ports.registry, { dialect: "standard", hasFormerMeanings });
 }
 
 /**
- * Without `dialect`, the context is for a query with ksqlDB's plan. Such a query keeps the semantics of release 0.5, because its
- * stored form cannot record later ones.
+ * The context of any other new query. With `dialect`, it has that dialect and the current semantics. Without it, the query is
+ * one that ksqlDB could also plan, and the session's properties choose its dialect. It then has `hasFormerMeanings`, because
+ * the stored form of such a query has no field that could select later semantics.
  */
 export function contextOf(session: Session, dialect?: Dialect): PlanContext {
   const options = dialect ? { dialect } : { dialect: dialectOf(session), hasFormerMeanings: true };

@@ -1,4 +1,6 @@
-// A serde that does not skip a record because of an invalid value in a column or field that the query does not use.
+// A serde that does not skip a record because of an invalid value in a column or field that the query does not use. It first
+// reads all columns. If that fails, it reads only the used ones, and the record fails only if those are invalid. Of the columns
+// that are stored for later use, it then salvages every valid field.
 import { type DataType, type Field, type Row, Types, typesEqual, ValueError } from "@moldau/rows";
 import { fieldsWithin, type Source, type UsedColumns } from "@moldau/sql";
 import { isPromise } from "@moldau/topology";
@@ -21,6 +23,7 @@ export interface TolerantOptions {
 type Read = RowSerde["deserialize"];
 type Result = ReturnType<Read>;
 
+/** Calls `next` with the result, synchronously unless the result is a promise. */
 function after(result: Result, next: (row: Row | null) => Result): Result {
   return isPromise(result) ? result.then(next) : next(result);
 }
@@ -66,6 +69,7 @@ export function tolerantSerde(
 
   const { name, unwrapped } = source.changeFormat ? { name: "JSON", unwrapped: false } : formatOfRole(source, role);
   const isOneValue = name === "KAFKA" || (unwrapped === true && columns.length === 1);
+  // Returns a function that reads only the given part of the columns, and merges it into the row.
   const readerOf = (part: DataType): Extend => {
     const fields = fieldsWithin(part);
     if (isOneValue && fields.length === 0) return () => columns.map(() => null);
@@ -80,17 +84,17 @@ export function tolerantSerde(
       after(serde.deserialize(...args), (row) => withPart(whole, known, read, row) as Row | null);
   };
   // A join stores a used column with all its fields, which a replaced query may read.
-  const kept = onPartial
+  const salvaged = onPartial
     ? columns
     : columns.filter((column) => !typesEqual(column.type, used.get(column.name) ?? column.type));
   let readRequired: Extend | undefined;
-  let readKept: Extend | undefined;
+  let readSalvaged: Extend | undefined;
   const retry = (error: unknown, ...args: Parameters<Read>) => {
     if (!(error instanceof ValueError)) throw error;
     return after((readRequired ??= readerOf(required))(null, ...args), (row) => {
-      if (row === null || kept.length === 0) return row;
+      if (row === null || salvaged.length === 0) return row;
       onPartial?.(error);
-      return (readKept ??= validPartsOf(Types.struct(kept), readerOf))(row, ...args);
+      return (readSalvaged ??= validPartsOf(Types.struct(salvaged), readerOf))(row, ...args);
     });
   };
   const serde: RowSerde = {

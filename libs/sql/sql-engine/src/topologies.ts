@@ -36,10 +36,13 @@ function contextOfQuery(
   return planContext({ ...options, properties }, new Map(types), options.registry, {
     isSourceTable: kind === "SOURCE",
     dialect,
+    // Only a view with the current time zones and text formats has a `viewVersion`. All other queries keep those of release
+    // 0.5.
     hasFormerMeanings: viewVersion === undefined,
   });
 }
 
+/** Plans a stored query other than a view again, with the choices that were made when it was created. */
 export function planOf(query: QueryDefinition, options: TopologyOptions): PersistentPlan {
   const context = contextOfQuery(query, options);
   const { select, sources, plan: choices = FIRST_PLAN, revision, kind } = query;

@@ -74,6 +74,7 @@ function schemaReader(topic: string, { ports }: Session) {
   };
   let readers: ReturnType<typeof load> | undefined;
   return async (record: IncomingRecord, part: "key" | "value"): Promise<Shown | undefined> => {
+    // The registry's framing is a zero byte and a schema id of four bytes.
     if (record[part]![0] !== 0 || record[part]!.length < 5) return undefined;
     try {
       return await (await (readers ??= load()))[part]?.(record);
@@ -84,6 +85,7 @@ function schemaReader(topic: string, { ports }: Session) {
   };
 }
 
+/** Shows bytes without a schema as text if they have no control characters, and otherwise as a number or in hexadecimal. */
 function guess(bytes: Uint8Array): Shown {
   const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
   const text = buffer.toString();

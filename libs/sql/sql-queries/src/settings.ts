@@ -64,6 +64,7 @@ export function querySettingsOf(properties: Properties = {}): QuerySettings {
   const cacheBytes = properties["cache.max.bytes.buffering"];
   const start = properties["auto.offset.reset"] as QuerySettings["start"];
   const usesWatermarks = properties["moldau.stream.time"] !== "java";
+  // With Java's stream time, or with the earlier default restored, no timestamp is too far in the future.
   const trustsClocks = !usesWatermarks || usesFormerDefault("futureTimestamps", process.env);
   const futureMs = properties["moldau.future.max.ms"] ?? (trustsClocks ? Infinity : undefined);
   return {

@@ -91,7 +91,10 @@ interface StandardRequest extends Pick<QueryRequest, "caller" | "authorization" 
   readonly control: AbortController;
 }
 
-/** The queries that return rows to a caller, and the inserts. They keep no state in the cluster or on disk. */
+/**
+ * Serves the "transient" queries, which return rows to a caller and keep no state in the cluster or on disk: pull queries, push
+ * queries and PRINT. It also serves inserts, and the internal routes on which other servers read local partitions.
+ */
 export class TransientQueries {
   readonly routes: readonly Route[] = [
     { method: "POST", path: "/query", handle: (exchange) => this.query("/query", exchange) },
@@ -216,6 +219,10 @@ export class TransientQueries {
     await Promise.all([this.reads.close(), this.admin.close(), this.services.peers.close()]);
   }
 
+  /**
+   * Serves /query and /query-stream. A statement is tried in ksqlDB's dialect first, and in the standard dialect if it needs
+   * that.
+   */
   private async query(path: QueryPath, { request, response }: Exchange): Promise<void> {
     const { host, services } = this;
     const caller = await host.authenticate(request);
@@ -263,6 +270,7 @@ export class TransientQueries {
     })).catch(retryInStandardDialect);
   }
 
+  /** Authorizes a SELECT, waits until new views among its sources have a result, and then prepares and runs it. */
   private async select(
     { path, request, response, sql, caller, session, sources, isPull }: Select,
     prepare: (request: QueryRequest) => PreparedQuery & Pick<Execution, "limit">,
@@ -304,7 +312,10 @@ export class TransientQueries {
     });
   }
 
-  /** Any caller may use this route, because it returns no more than a pull query would. */
+  /**
+   * Serves one local partition of a table to another server. Any caller may use it, because it returns no more than a pull
+   * query would.
+   */
   private async tableRows({ request, response }: Exchange): Promise<void> {
     const { host } = this;
     const caller = await host.authenticate(request);
@@ -329,6 +340,7 @@ export class TransientQueries {
     await this.run(response, { query, sql, caller, topics: [source.topic], sources: [source.name], formatOf });
   }
 
+  /** Keeps snapshots of views at one database commit for another server's query, until that server disconnects. */
   private async pinViews({ request, response }: Exchange): Promise<void> {
     const caller = await this.host.authenticate(request);
     const names = await this.bodies.withBody(request, parsePinnedViewsRequest);
@@ -360,6 +372,7 @@ export class TransientQueries {
     return { ...session, log: (entry) => this.host.onRecordError(entry, topics) };
   }
 
+  /** Admits a prepared query within the limits, executes it, and streams its rows, warnings and end to the response. */
   private async run(response: ServerResponse, execution: Execution) {
     const { query, limit = Infinity, errors, stale = [], formatOf, ...info } = execution;
     const id = `${query.idPrefix}_${this.instance}_${this.queryCount++}`;

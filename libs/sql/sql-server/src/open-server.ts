@@ -78,6 +78,7 @@ export async function openSqlServer(options: NodeOptions): Promise<OpenSqlServer
   if (store.election.isLeader) void takeOver(node);
   runner.reconcile();
   await runner.released();
+  // After repeated crashes, the queries start one at a time, so that the next crash identifies its cause.
   if (settings.probation !== undefined) void startOneByOne(node, settings.probation);
 
   const metrics = createMetrics(node);
@@ -158,6 +159,7 @@ function viewCopyRoutes({ store: { admin }, forwarder }: SqlNode, queries: Query
   ];
 }
 
+/** Creates the parts of a server. They depend on each other, so some receive callbacks that refer to parts created later. */
 async function openNode(settings: NodeSettings): Promise<SqlNode> {
   const { client, requiresAuthentication: required, subjectClaim } = settings;
   const functions = await loadFunctions(settings.functionsDir);
@@ -220,7 +222,10 @@ async function openNode(settings: NodeSettings): Promise<SqlNode> {
   return node;
 }
 
-/** A changelog must accept whatever a query's input leads to, because a store cannot skip a write. Never rejects. */
+/**
+ * The configs of internal topics. They allow large records and any timestamp, because a store cannot skip a write to its
+ * changelog.
+ */
 async function internalTopicConfigsOf({ admin, topic }: CommandStore): Promise<Record<string, string>> {
   const key = "message.timestamp.after.max.ms";
   // Kafka rejects the key before 3.6.

@@ -29,7 +29,10 @@ import { CACHE_BYTES, QUERY_PROPERTY, queryPropertiesOf } from "./statements/que
 const protections =
   /^(?:authentication\.roles|ksql\.security\.extension\.class|ksql\.authentication\.plugin\.class|rest\.servlet\.initializor\.classes|ksql\.queries\.file|ksql\.readonly\.topics|ksql\.properties\.overrides\.denylist)$/;
 
-/** Rejects with an error that names key and remedy. */
+/**
+ * Reads the server's options from its properties and `KSQL_` variables. Rejects with an error that names the key and the
+ * remedy.
+ */
 export async function readSettings(sources: SettingSources): Promise<{ options: SqlServerOptions } & ProcessSettings> {
   const properties = new Properties("KSQL_", sources);
   const declared = properties.declared(SERVER_KEYS);
@@ -151,6 +154,7 @@ async function registryOf(properties: Properties, client: ClientOptions): Promis
   const declared = properties.declared(SERVER_KEYS);
   const url = declared.get("ksql.schema.registry.url");
   if (url.length === 0) return undefined;
+  // The value is not needed. Reading it validates it.
   declared.get("ksql.schema.registry.basic.auth.credentials.source");
   const userInfo = declared.get("ksql.schema.registry.basic.auth.user.info");
   if (userInfo && !userInfo.includes(":"))

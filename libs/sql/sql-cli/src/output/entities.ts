@@ -21,6 +21,7 @@ const SOURCE_COLUMNS = { NAME: "name", TOPIC: "topic", "KEY FORMAT": "keyFormat"
 const QUERY_COLUMNS = { ID: "id", TYPE: "queryType", STATE: "state", SINK: "sinks" };
 const TOPIC_COLUMNS = { NAME: "name", PARTITIONS: "partitions", REPLICAS: "replicas" };
 
+/** For each type of result, the function that formats it. */
 const texts: Readonly<Record<string, (entity: Item) => string>> = {
   currentStatus: ({ commandStatus }) => (commandStatus as Item).message as string,
   warning_entity: ({ message }) => message as string,
@@ -70,6 +71,7 @@ export function entityText(entity: Entity): string {
   return text.split(/\r?\n/).map(printable).join("\n");
 }
 
+/** Formats items as a table. `columns` maps each title to a field of the items. */
 function list(items: unknown, columns: Readonly<Record<string, string>>): string {
   const cellOf = (value: unknown) => `${(value ?? "") as string}`.replace(/\s+/g, " ") || undefined;
   return tableText(

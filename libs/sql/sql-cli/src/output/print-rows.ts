@@ -22,6 +22,10 @@ interface Printer {
   readonly isLive?: boolean;
 }
 
+/**
+ * Prints a query's result as JSON lines or as a table. On a terminal, a result whose rows are updated by key is redrawn in
+ * place.
+ */
 export async function printRows({ batches, keyColumns }: QueryResponse, query: Query, session: Session): Promise<void> {
   const { output } = session.terminal;
   const printerOf = (columns: readonly Column[]): Printer => {

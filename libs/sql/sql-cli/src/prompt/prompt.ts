@@ -17,9 +17,10 @@ const HELP = `A statement ends with a semicolon, and may span lines.
 Tab completes, the arrow keys recall statements, Ctrl-C ends a query, and exit or Ctrl-D leaves.
 `;
 
-/** Resolves when the user leaves. */
+/** The interactive prompt. It collects lines until they form complete statements, and runs these. Resolves when the user leaves. */
 export async function runPrompt(interpreter: Interpreter, client: SqlClient, session: Session): Promise<void> {
   const { output, notes } = session.terminal;
+  // This cheap statement checks the connection and the credentials before the prompt appears.
   await client.execute({ ksql: "SHOW VARIABLES;" }, AbortSignal.timeout(timerMs(session.settings().timeoutMs)));
   await notes.write(`Connected to ${client.url}. Type help for an overview.\n`);
   const history = new History(session.terminal);
@@ -40,7 +41,7 @@ export async function runPrompt(interpreter: Interpreter, client: SqlClient, ses
     lines.setPrompt(input === "" ? "sql> " : "  -> ");
     if (isOpen) lines.prompt();
   };
-  // The history holds whole statements instead of lines.
+  // Readline would recall single lines. Its list is therefore overwritten with `entries`, which are whole statements.
   let recalled: string[] = [];
   lines.on("history", (list) => {
     recalled = list;

@@ -20,6 +20,10 @@ export interface TypedJson {
   readonly type?: DataType;
 }
 
+/**
+ * Serializes a test's JSON in the source's format. A format with a registry uses the registered schema, or registers that of
+ * the columns.
+ */
 export async function encodePayload(json: Json, { source, role, registry }: Part): Promise<Buffer | null> {
   if (json === null) return null;
   const [format, columns] = [formatOfRole(source, role), columnsOf(source, role)];

@@ -36,6 +36,7 @@ export async function runQueryCase(
   if (expectedError !== undefined) throw new Difference(`An error was expected: ${printJson(expectedError)}`);
   await checkOutputs(body, engine);
   await checkPostConditions(objectOf(body, "post"), engine);
+  // A distributed case runs a second time, with several partitions and with restarts, and must give the same results.
   if (body.get("distributed") !== true) return;
   const distributed = new LocalEngine({ functions, properties, isDistributed: true });
   await run(body, distributed).finally(() => distributed.close());

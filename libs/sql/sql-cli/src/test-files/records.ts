@@ -89,6 +89,7 @@ function expectedPart(json: Json, { keyFormat, valueFormat }: Source, role: Part
   return json !== null && (role === "key" ? keyFormat : valueFormat).name === "DELIMITED" ? plainText(json) : json;
 }
 
+/** Removes the suffix that `windowBytes` adds: two timestamps of 8 bytes for a session, and one for any other window. */
 export function withoutWindow<Bytes extends Uint8Array>(key: Bytes, window: Source["window"]): Bytes {
   return window ? (key.subarray(0, window.type === "SESSION" ? -16 : -8) as Bytes) : key;
 }

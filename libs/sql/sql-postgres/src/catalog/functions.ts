@@ -16,8 +16,10 @@ export const CATALOG_TYPES: ReadonlyMap<string, DataType> = new Map<string, Data
   ["NAME", Types.STRING],
 ]);
 
+/** A key can have several names, separated by spaces. Parameters are written as in SQL, with optional ones in brackets. */
 function definitionsOf(database: Database): Readonly<Record<string, Definition>> {
   const constant = (value: string): Definition => ["", "STRING", () => value];
+  // These functions describe objects that do not exist here, and always return NULL.
   const unknown = (parameters: string, returns = "STRING"): Definition => [parameters, returns, () => null];
   const byOid = (oid: number) => database.relations.find((relation) => relation.oid === oid);
   const byName = (text: string) => database.relations.find(({ name }) => name === parseIdentifier(text).at(-1));

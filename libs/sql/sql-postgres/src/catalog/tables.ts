@@ -15,7 +15,10 @@ type Columns<Item> = Readonly<Record<string, Cell<Item>>>;
 const { STRING: text, INTEGER: int, BOOLEAN: bool, DOUBLE: float } = Types;
 const TYPE_OF_GROUP = { text, int, bool, float, texts: Types.array(text) };
 
-/** The columns are grouped by their type. A key can have several names, with spaces between them. */
+/**
+ * Defines a system table with one row for each item. Its columns are grouped by their type, and each has a constant or a
+ * function of the item. A key can have several column names, separated by spaces: `{ int: { "relam relpages": 0 } }`.
+ */
 function table<Item>(
   itemsOf: (database: Database) => readonly Item[],
   groups: Partial<Record<keyof typeof TYPE_OF_GROUP, Columns<Item>>>,
@@ -34,6 +37,7 @@ function table<Item>(
   };
 }
 
+/** A table without rows, from the names of its integer and text columns. */
 const empty = (ints: string, texts?: string) =>
   table(() => [], { int: { [ints]: null }, text: texts ? { [texts]: null } : {} });
 

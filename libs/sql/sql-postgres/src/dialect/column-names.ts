@@ -7,6 +7,10 @@ import { swapCase } from "./names";
 /** Stands for the name of the column's type, which is known only after planning. */
 const OF_TYPE = "?TYPE?";
 
+/**
+ * Gives each computed column the alias that PostgreSQL would choose, such as "count" or "?column?". In a UNION, the first term
+ * names them.
+ */
 export function withColumnNames(query: ViewQuery): ViewQuery {
   const first = query.terms[0]!;
   if (first.kind === "viewQuery") return { ...query, terms: query.terms.with(0, withColumnNames(first)) };
@@ -22,6 +26,10 @@ export function resultFieldOf({ name, type }: Field): Field {
   return { name: name === OF_TYPE ? (postgres.element ?? postgres).name : swapCase(name), type };
 }
 
+/**
+ * The name that an expression has by itself; undefined if it has none. Names are in upper case until `resultFieldOf` swaps
+ * their case.
+ */
 function ownName(node: Expression): string | undefined {
   switch (node.kind) {
     case "column":
@@ -61,6 +69,7 @@ function firstName({ terms: [first] }: ViewQuery): string | undefined {
   return item.kind === "expression" ? (item.alias?.text ?? ownName(item.expression)) : undefined;
 }
 
+/** The name of an expression that has none of its own. */
 function kindName({ kind, at }: Expression): string {
   // The value of a parameter can be a cast.
   if (/^\$\d+$/.test(at.source.text.slice(at.start, at.end))) return "?COLUMN?";

@@ -1,5 +1,7 @@
-// Clients ask for indexes, triggers, policies and much else that cannot exist here, with queries that use most of
-// PostgreSQL. A SELECT with an inner join of such a catalog has no rows, whatever else it says, so it is not planned.
+// Clients query the system catalogs for indexes, triggers, policies and much else that cannot exist here, with SQL that this
+// server cannot plan. A SELECT with an inner join of such an empty catalog has no rows, whatever else it says. This file finds
+// those SELECTs in the tokens, without parsing them, and replaces them. It works on "masked" text, in which strings are `'N'`
+// and quoted names `"N"`.
 import { isAlwaysEmpty } from "../catalog/tables";
 
 /** A token, or the content of parentheses. */
@@ -35,28 +37,29 @@ function split(items: readonly Item[], separator: RegExp): Item[][] {
 }
 
 function hasAggregate(items: readonly Item[]): boolean {
-  return items.some(
-    (item, index) =>
-      Array.isArray(item) && !is(item[0], /^SELECT$/i) && (is(items[index - 1], AGGREGATE) || hasAggregate(item)),
-  );
+  return items.some((item, index) => {
+    if (!Array.isArray(item) || is(item[0], /^SELECT$/i)) return false;
+    return is(items[index - 1], AGGREGATE) || hasAggregate(item);
+  });
 }
 
+/** Whether every term of a query is certainly empty. An aggregate without GROUP BY returns a row even for an empty input. */
 function hasNoRows(query: readonly Item[]): boolean {
   return split(query, /^UNION$/i).every((term) => {
     const [select = [], from] = split(is(term[0], /^ALL$/i) ? term.slice(1) : term, /^FROM$/i);
     if (!is(select[0], /^SELECT$/i) || from === undefined) return false;
-    return (!hasAggregate(select) || from.some((item) => is(item, /^GROUP$/i))) && joinsNothing(from);
+    return (!hasAggregate(select) || from.some((item) => is(item, /^GROUP$/i))) && joinsEmptyCatalog(from);
   });
 }
 
-function joinsNothing(clauses: readonly Item[]): boolean {
+function joinsEmptyCatalog(clauses: readonly Item[]): boolean {
   const from = split(clauses, AFTER_FROM)[0]!;
   if (from.some((item) => is(item, /^(?:RIGHT|FULL)$/i))) return false;
   return from.some((item, index) => {
     const isInner = is(from[index - 1], /^(?:,|JOIN)$/i) && !is(from[index - 2], /^(?:LEFT|OUTER)$/i);
     if (index > 0 && !isInner) return false;
     if (typeof item === "string") return isAlwaysEmpty(item.toLowerCase());
-    return is(item[0], /^SELECT$/i) ? hasNoRows(item) : joinsNothing(item);
+    return is(item[0], /^SELECT$/i) ? hasNoRows(item) : joinsEmptyCatalog(item);
   });
 }
 
@@ -70,6 +73,7 @@ function emptyQuery(query: readonly Item[]): string {
   return `SELECT ${columns.join(", ")} WHERE FALSE`;
 }
 
+/** Joins the tokens again. An empty subquery becomes FALSE after EXISTS, and NULL where it is a value. */
 function print(items: readonly Item[]): string {
   const texts: string[] = [];
   for (const [index, item] of items.entries()) {

@@ -8,7 +8,7 @@ export function swapCase(name: string): string {
     : name.replace(/[A-Z]+|[a-z]+/g, (letters) => (letters < "a" ? letters.toLowerCase() : letters.toUpperCase()));
 }
 
-/** The name of a stored relation or column for clients. It stays in upper case only if another has the lower case. */
+/** The name by which clients know a stored relation or column: ORDERS becomes orders, unless that name `isTaken` by another. */
 export function publicName(name: string, isTaken: (name: string) => boolean): string {
   const lower = swapCase(name);
   return /[a-z]/.test(name) || isTaken(lower) ? name : lower;

@@ -46,7 +46,10 @@ function invalid(text: string, { sqlName }: PostgresType): PostgresError {
   );
 }
 
-/** @throws PostgresError or ValueError */
+/**
+ * Converts a parameter's value to an expression of its type, such as `CAST('2030-01-31' AS DATE)`.
+ * @throws PostgresError or ValueError
+ */
 export function constantOf(value: Argument, type: PostgresType, at: Expression["at"]): Expression {
   const parsed = (sql: string): Expression => ({ ...standardForm(parseExpression(sql)), at });
   if (type.element) {
@@ -56,7 +59,7 @@ export function constantOf(value: Argument, type: PostgresType, at: Expression["
     if (Array.isArray(value) && value.length > 0)
       return array(value.map((each: Argument) => constantOf(each, element, at)));
     if (value === null) return parsed(`CAST(NULL AS ARRAY<${ENGINE_TYPES[element.name as ScalarName] ?? "STRING"}>)`);
-    // A constructor needs an element for its type.
+    // An array constructor needs an element for its type, so an empty array is written as [NULL] without [NULL].
     return { kind: "call", name: { text: "ARRAY_EXCEPT", at }, args: [array([nothing]), array([nothing])], at };
   }
   const name = type.name as ScalarName;

@@ -26,6 +26,7 @@ const STAND_INS: readonly StandIn[] = [
 const OPERAND = /[-+*/%] ?\$(?! ?::)|\$ ?[-+*/%]/;
 const CONTEXT_LENGTH = 40;
 
+/** The text around a parameter, with a single `$` in its place. */
 function contextOf({ source: { text }, start, end }: Span): string {
   const part = (from: number, to: number) => text.slice(Math.max(0, from), to).replaceAll("$", "").replace(/\s+/g, " ");
   return `${part(start - CONTEXT_LENGTH, start)}$${part(end, end + CONTEXT_LENGTH)}`;
@@ -36,7 +37,10 @@ function standInAt(at: Span): StandIn | undefined {
   return STAND_INS.find(({ context }) => context.test(text));
 }
 
-/** `certain` follows from the syntax. `likely` applies if the plan does not tell the type. */
+/**
+ * Guesses the type of the parameter at `at`. `certain` follows from the syntax, and `likely` applies if the plan does not tell
+ * the type.
+ */
 export function typesAt(at: Span): { certain: PostgresType | undefined; likely: PostgresType } {
   const certain = standInAt(at)?.type;
   return {
@@ -45,6 +49,7 @@ export function typesAt(at: Span): { certain: PostgresType | undefined; likely: 
   };
 }
 
+/** A dummy value with which the statement can be planned. `type` is undefined while the type of the parameter is unknown. */
 export function standInFor(type: PostgresType | undefined, at: Span): Expression {
   if (type === undefined)
     return OPERAND.test(contextOf(at))

@@ -2,7 +2,10 @@
 import { quoteString } from "@moldau/sql";
 import { PostgresError } from "../errors";
 
-/** Each alternative also ends at the end of the text, which keeps the search linear. */
+/**
+ * Matches the two kinds of comment, an E-string, a string, a name in double quotes or backticks, and a dollar-quoted string
+ * (whose tag is the only group). Each alternative also ends at the end of the text, which keeps the search linear.
+ */
 const OPAQUE =
   /--[^\r\n]*|\/\*[^]*?(?:\*\/|$)|(?<![\w$])[eE]'[^'\\]*(?:(?:\\[^]?|'')[^'\\]*)*(?:'|$)|'[^']*(?:''[^']*)*(?:'|$)|"[^"]*(?:""[^"]*)*(?:"|$)|`[^`]*(?:``[^`]*)*(?:`|$)|(?<![\w$])(\$(?:[A-Za-z_]\w*)?\$)[^]*?(?:\1|$)/g;
 const PLACEHOLDER = /'(\d+)'|"(\d+)"/g;
@@ -15,7 +18,10 @@ export interface StatementText {
   readonly offset: number;
 }
 
-/** Omits empty statements. @throws PostgresError */
+/**
+ * Masks a text, and splits it at its semicolons. It omits empty statements.
+ * @throws PostgresError
+ */
 export function splitStatements(text: string): StatementText[] {
   const parts: string[] = [];
   const masked = text.replace(OPAQUE, (part: string, tag: string | undefined) => {
@@ -37,7 +43,7 @@ function unterminated(what: string): PostgresError {
   return new PostgresError("syntax_error", `Syntax error: a ${what} is never closed.`);
 }
 
-/** `respell` can change each quoted name. */
+/** Restores the strings and quoted names. `respell` can change each quoted name. */
 export function unmask({ masked, parts }: Omit<StatementText, "offset">, respell = (quoted: string) => quoted): string {
   return masked.replace(PLACEHOLDER, (_, string?: string, name?: string) =>
     name === undefined ? parts[Number(string)]! : respell(parts[Number(name)]!),

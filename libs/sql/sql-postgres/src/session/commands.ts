@@ -35,7 +35,10 @@ const PHRASE = `(${Object.keys(PHRASES).join("|")})`;
 /** The statements for the session are short. */
 const LENGTH_MAX = 1000;
 
-/** @throws PostgresError */
+/**
+ * Classifies a statement by its masked text, in which strings are `'N'` and quoted names `"N"`.
+ * @throws PostgresError
+ */
 export function commandOf(text: StatementText): Command {
   const { masked } = text;
   if (QUERY.test(masked)) return { kind: "query", text };
@@ -78,6 +81,7 @@ function sessionCommandOf(words: string, text: StatementText): Command | undefin
           .join(", "),
     isLocal: scope?.toUpperCase() === "LOCAL",
   });
+  // Each key is a pattern for a whole statement, and its function receives the groups. The first match applies.
   const forms: Readonly<Record<string, (...groups: string[]) => Command>> = {
     [`BEGIN(?: WORK| TRANSACTION)?${MODES}`]: (modes) => ({
       kind: "begin",

@@ -20,6 +20,7 @@ import { Settings } from "./settings";
 export interface ConnectionOptions {
   readonly host: PostgresHost;
   readonly client: Client;
+  /** The memory of the prepared statements and portals of all sessions. */
   readonly kept: { bytes: number };
   errorOf(error: unknown): PostgresError;
 }
@@ -58,6 +59,7 @@ export class Connection {
       await this.ready();
       for (;;) {
         const { type, fields } = await channel.read(MESSAGE_BYTES_MAX);
+        // X is Terminate.
         if (type === "X" || !channel.socket.writable) return;
         await this.receive(type, fields);
         await this.pause();
@@ -73,7 +75,10 @@ export class Connection {
     this.request.portal?.abort(this.request.interruption);
   }
 
-  /** Drivers send their machine's time zone unasked, so a setting that cannot take effect is only a warning here. */
+  /**
+   * Applies the settings of the startup message. Drivers send their time zone unasked, so a setting that fails is only a
+   * warning here.
+   */
   private configure(parameters: ReadonlyMap<string, string>): void {
     if (!/^(?:false|off|no|0)$/.test(parameters.get("replication") ?? "off"))
       throw new PostgresError(
@@ -111,6 +116,7 @@ export class Connection {
       const error = this.options.errorOf(thrown);
       if (error.condition === "invalid_password") throw error;
       this.channel.send(messages.errorResponse("ERROR", error));
+      // An error inside a transaction (T) leaves it failed (E).
       if (this.session.status === "T") this.session.status = "E";
       this.skipsToSync = true;
       if (type !== "Q") await this.channel.flush();
@@ -221,6 +227,7 @@ export class Connection {
     }
   }
 
+  /** Ends a request, and sends ReadyForQuery. */
   private ready(): Promise<void> {
     const { channel, session } = this;
     [this.skipsToSync, this.request] = [false, undefined];

@@ -38,13 +38,14 @@ export function copyOf(statement: StatementText): { text: StatementText; options
   return { text: { ...statement, masked: query }, options: checked(given) };
 }
 
+/** Returns the query of `COPY (query)`, at its original position in the text. */
 function withoutFrame(head: string): string {
   const [start, end] = [head.indexOf("(") + 1, head.trimEnd().length - 1];
   if (head[end] !== ")") throw new PostgresError("syntax_error", "Syntax error: the query of COPY is never closed.");
   return " ".repeat(start) + head.slice(start, end);
 }
 
-/** By the name of each option, its values. */
+/** Returns the values of each option. It accepts both `(FORMAT csv, HEADER)` and the older `CSV HEADER`. */
 function optionsIn(text: string, statement: StatementText): Map<string, string[]> {
   const tokens: string[] = text.match(/'\d+'|"\d+"|\w+|\S/g) ?? [];
   const accept = (word: string) => tokens[0]?.toUpperCase() === word && tokens.shift() !== undefined;
@@ -90,7 +91,7 @@ function optionsIn(text: string, statement: StatementText): Map<string, string[]
   return options;
 }
 
-/** A delimiter is often written as `E'\t'`. */
+/** The value of a masked string. The SQL parser reads it, because a delimiter is often written with an escape, as `E'\t'`. */
 function stringOf(token: string, { parts }: StatementText): string {
   const [item] = parseStandardQuery(`SELECT ${parts[Number(token.slice(1, -1))]}`).terms.flatMap((term) =>
     term.kind === "select" ? term.items : [],

@@ -7,8 +7,11 @@ import type { Portal, RowFraming } from "./portal";
 
 /** The signature, the flags, and the length of the extension. */
 const BINARY_HEADER = Buffer.from("PGCOPY\n\xff\r\n\0\0\0\0\0\0\0\0\0", "latin1");
+/** The type and the length of a message. */
+const MESSAGE_HEADER_BYTES = 5;
 const ESCAPES: Readonly<Record<string, string>> = { "\b": "b", "\f": "f", "\n": "n", "\r": "r", "\t": "t", "\v": "v" };
 
+/** A pattern that matches any one of these characters. */
 const anyOf = (characters: string, flags?: string) =>
   new RegExp(
     `[${Array.from(characters, (each) => `\\x${each.charCodeAt(0).toString(16).padStart(2, "0")}`).join("")}]`,
@@ -33,7 +36,7 @@ function linePrinterOf(
     `${values.map((text, index) => (text === null ? nullText : fieldOf(text, index, values.length))).join(delimiter)}\n`;
 }
 
-/** A tuple of the binary format is the body of a DataRow. */
+/** A tuple of the binary format has the same body as a DataRow, so only the type of the message is changed, to CopyData ("d"). */
 const binaryTuple: RowFraming = (values) => dataRow(values).fill("d", 0, 1);
 
 /** Resolves with the number of rows. */
@@ -60,10 +63,11 @@ async function copyBinary(channel: Channel, portal: Portal): Promise<number> {
   let header: Buffer | undefined = BINARY_HEADER;
   const count = await portal.fetch(channel, Infinity, [1], (values) => {
     const tuple = binaryTuple(values);
-    const message = header ? copyData(header, tuple.subarray(5)) : tuple;
+    const message = header ? copyData(header, tuple.subarray(MESSAGE_HEADER_BYTES)) : tuple;
     header = undefined;
     return message;
   });
+  // A field count of -1 ends the data.
   channel.send(count === 0 ? copyData(BINARY_HEADER, int16(-1)) : copyData(int16(-1)));
   return count;
 }

@@ -39,6 +39,10 @@ export function describeRows(columns: readonly Field[], formats: readonly number
   );
 }
 
+/**
+ * Buffers the encoded rows between a running query and the client. The query pauses when the buffer is full, and `refill` wakes
+ * it when the client has taken all rows.
+ */
 export class Portal {
   private readonly control = new AbortController();
   private rows: Buffer[] = [];
@@ -86,6 +90,7 @@ export class Portal {
     this.control.abort(reason);
   }
 
+  /** Passes up to `limit` rows to `onRow`, and resolves with their number. */
   private async advance(channel: Channel, limit: number, onRow: (row: Buffer) => void): Promise<number> {
     for (let count = 0; ;) {
       for (const text of this.warnings.splice(0)) channel.send(warning(text));

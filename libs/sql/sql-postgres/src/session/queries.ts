@@ -78,7 +78,8 @@ export class Queries {
       if (!type) open.set(at.start, number - 1);
       return standInFor(type, at);
     };
-    // A query that cannot be planned like this may be valid with its values. If it is not, Bind reports the error.
+    // The query is planned with dummy values. If that fails, it may still be valid with the real ones, and otherwise Bind
+    // reports the error.
     const planned = await this.planWith(text, standIn).catch(() => undefined);
     const isOpen = (node: Expression) => node.kind === "literal" && open.has(node.at.start);
     for (const { at, type } of planned?.plan.expectedTypes(isOpen) ?? [])
@@ -100,6 +101,10 @@ export class Queries {
     };
   }
 
+  /**
+   * Translates a statement from PostgreSQL's syntax, authorizes its relations, and plans it. `parameterOf` supplies each
+   * parameter.
+   */
   private async planWith(statement: StatementText, parameterOf: ParameterOf): Promise<Planned> {
     const { host, database } = this;
     const { caller } = this.client;

@@ -36,6 +36,7 @@ const STATEMENTS_MAX = 2_000;
 const PORTALS_MAX = 32;
 
 export class Session {
+  /** As in ReadyForQuery: "I" is idle, "T" is in a transaction, and "E" is in a failed one. */
   status: TransactionStatus = "I";
   readonly statements: NamedObjects<Prepared>;
   readonly portals: NamedObjects<Bound>;
@@ -111,6 +112,7 @@ export class Session {
     this.statements.removeAll();
   }
 
+  /** Runs a statement that changes only the session, and returns its command tag. */
   private change(command: Command): string {
     const { settings } = this;
     switch (command.kind) {

@@ -12,7 +12,7 @@ interface Definition {
   /** The values that SET accepts, beside the preset. */
   readonly accepts?: RegExp;
   /** Whether an accepted value replaces the preset. Otherwise it is another spelling, or has the same effect. */
-  readonly isKept?: true;
+  readonly takesEffect?: true;
 }
 
 const UNIT_MS: Readonly<Record<string, number>> = { "": 1, ms: 1, s: 1000, min: 60_000, h: 3_600_000 };
@@ -32,7 +32,7 @@ const DEFINITIONS: Readonly<Record<string, Definition>> = {
   integer_datetimes: { preset: "on", isReported: true },
   standard_conforming_strings: { preset: "on", isReported: true },
   is_superuser: { preset: "off", isReported: true },
-  application_name: { preset: "", isReported: true, accepts: /^.{0,200}$/, isKept: true },
+  application_name: { preset: "", isReported: true, accepts: /^.{0,200}$/, takesEffect: true },
   search_path: { preset: '"$user", public', accepts: /(?:^|,) ?"?public"? ?(?:,|$)/i },
   extra_float_digits: { preset: "1", accepts: /^[23]$/ },
   bytea_output: { preset: "hex" },
@@ -40,7 +40,7 @@ const DEFINITIONS: Readonly<Record<string, Definition>> = {
   jit: { preset: "off" },
   max_identifier_length: { preset: "63" },
   max_index_keys: { preset: "32" },
-  statement_timeout: { preset: "0", accepts: DURATION, isKept: true },
+  statement_timeout: { preset: "0", accepts: DURATION, takesEffect: true },
   transaction_isolation: READ_COMMITTED,
   default_transaction_isolation: READ_COMMITTED,
   transaction_read_only: READ_ONLY,
@@ -88,13 +88,15 @@ export class Settings {
   /** Without a value, it resets the parameter. @throws PostgresError */
   set(written: string, given: string | undefined, isLocal = false): void {
     const name = this.nameOf(written);
-    const { preset, accepts, isKept } = DEFINITIONS[name]!;
+    const { preset, accepts, takesEffect } = DEFINITIONS[name]!;
     const value = given ?? this.initial.get(name) ?? preset;
     if (value.toLowerCase() !== preset.toLowerCase() && !accepts?.test(value)) {
-      const problem = isKept ? "is not a valid value of" : `is not supported; this server has only "${preset}" for`;
+      const problem = takesEffect
+        ? "is not a valid value of"
+        : `is not supported; this server has only "${preset}" for`;
       throw new PostgresError("invalid_parameter_value", `"${abbreviate(value)}" ${problem} ${name}.`);
     }
-    if (!isKept || (isLocal && !this.saved)) return;
+    if (!takesEffect || (isLocal && !this.saved)) return;
     this.values.set(name, value);
     if (!isLocal) this.saved?.commit.set(name, value);
   }

@@ -36,6 +36,10 @@ export class Startup {
     this.channel = new Channel(socket);
   }
 
+  /**
+   * Reads the startup message or a cancel request. Before that, a client may ask once each for TLS and GSS, and gets "S" (yes)
+   * or "N" (no).
+   */
   async greeting(): Promise<Greeting> {
     for (const requests = new Set([TLS_REQUEST, GSS_REQUEST]); ;) {
       const fields = await this.channel.readUntyped(MESSAGE_BYTES_MAX).catch((error: unknown) => {
@@ -81,6 +85,7 @@ export class Startup {
   }
 
   private parametersOf(version: number, fields: Fields): Map<string, string> {
+    // The upper half of the number is the major version, and the lower half the minor one.
     if (version >> 16 !== 3) throw otherProtocol();
     if (this.encrypt && this.channel.socket === this.socket)
       throw new PostgresError(

@@ -20,6 +20,7 @@ const EPOCH_DAYS = 10_957;
 const EPOCH_MICROS = BigInt(EPOCH_DAYS * DAY_MS) * 1000n;
 const INT32_MAX = 2 ** 31 - 1;
 const INT64_MAX = 2n ** 63n - 1n;
+/** The sign field of a negative numeric. Any value other than this and 0 is read as NaN. */
 const NEGATIVE = 0x4000;
 
 type Write = (value: never) => Uint8Array;
@@ -61,6 +62,7 @@ function scalarWriterOf(type: DataType): Write {
     },
     time: (value: Int64) => int64(microsOf(value)),
     uuid: (value: string) => Buffer.from(value.replaceAll("-", ""), "hex"),
+    // The first byte is the version of the format.
     jsonb: (value: string) => Buffer.from(`\x01${value}`),
     interval(value: Int64) {
       const { days, micros } = intervalPartsOf(value, type);
@@ -86,6 +88,7 @@ function writeNumeric(text: string): Buffer {
   );
 }
 
+/** An array is its number of dimensions, a flag for NULLs, the element type, its length and first index, and then the elements. */
 function arrayWriterOf(element: DataType): Write {
   const [write, { oid }] = [writerOf(element), postgresTypeOf(element)];
   return (values: readonly Value[]) => {

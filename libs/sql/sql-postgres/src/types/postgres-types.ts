@@ -14,6 +14,7 @@ export interface PostgresType {
   readonly element?: PostgresType;
 }
 
+/** Each row has the name, the OID, the OID of its array type, the length, the `typcategory`, and the SQL name if that differs. */
 const SCALARS = [
   ["bool", 16, 1000, 1, "B", "boolean"],
   ["bytea", 17, 1001, -1, "U"],

@@ -80,7 +80,10 @@ export function timestampText({ ms, rest }: { ms: number; rest: number }, hasZon
   return dateText(days, ` ${timeText((ms - days * DAY_MS) * 1000 + rest)}${hasZone ? "+00" : ""}`);
 }
 
-/** Only the microseconds of an interval are known. PostgreSQL gives the difference of two timestamps whole days. */
+/**
+ * Splits an interval, which is stored as microseconds. The difference of two timestamps gets whole days, as in PostgreSQL,
+ * whereas a value with the meaning "interval" stays in microseconds.
+ */
 export function intervalPartsOf(value: Int64, type: DataType): { days: number; micros: bigint } {
   const dayMicros = BigInt(DAY_MS) * 1000n;
   const days = "meaning" in type && type.meaning === "interval" ? 0n : BigInt(value) / dayMicros;

@@ -1,4 +1,7 @@
-// Finds the offsets at which the topics of several views show one commit of their database. Only the server that runs them knows these.
+// A "view copy" is a connector that keeps SQL views as tables in PostgreSQL. It applies their changes one commit of the source
+// database at a time. This file finds the offsets at which the topics of the views all show the same commit. Only the server
+// that runs the views knows these, so any other server returns the URL of that one. An "obstacle" tells why there is no such
+// commit now.
 import type { ViewCommit, ViewCommitRequest, ViewObstacle } from "@moldau/extensions";
 import type { Caller } from "@moldau/services-kit";
 import type { Source } from "@moldau/sql";
@@ -54,6 +57,8 @@ export async function latestCommit(
   }));
   for (const [index, { end }] of committed.entries()) {
     const { position } = wanted[index]!;
+    // `log` identifies the topic to which the offsets belong. Only a caller that is ahead of this server in the same log needs
+    // a check.
     if (position?.log !== end.log || position.offset <= end.offset) continue;
     // A server that has lost its tasks may not have noticed it yet.
     const [logEnd] = (await host.admin.listOffsets([{ topic: views[index]!.topic, partition: 0 }], "latest")).values();

@@ -1,4 +1,6 @@
-// One page of a view's topic, as the rows and deleted keys that PostgreSQL can parse.
+// A "view copy" is a connector that keeps SQL views as tables in PostgreSQL. This file reads one page of a view's topic for it,
+// and returns the latest row or deletion of each key, in PostgreSQL's text format. If compaction has left gaps, the page also
+// has the time for which tombstones are kept.
 import { hasCode, KafkaError } from "@moldau/base";
 import type { IncomingRecord } from "@moldau/client";
 import type { ViewCells, ViewChanges, ViewRange } from "@moldau/extensions";

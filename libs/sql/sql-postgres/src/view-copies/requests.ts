@@ -1,3 +1,5 @@
+// A "view copy" is a connector that keeps SQL views as tables in PostgreSQL. This file validates its two requests: for the next
+// database commit of some views, and for their changes in ranges of offsets.
 import { VIEW_RANGES_MAX, type ViewCommitRequest, type ViewPosition, type ViewRange } from "@moldau/extensions";
 import { HttpError } from "@moldau/services-kit";
 

@@ -22,6 +22,7 @@ export async function insertsStream({ request, response }: Exchange, host: Query
   const caller = await host.authenticate(request);
   const control = new AbortController();
   response.once("close", () => control.abort());
+  // The acknowledgements are the elements of one JSON array if the client accepts JSON, and otherwise one object in each line.
   const isArray = /^application\/json\b/.test(request.headers.accept ?? "");
   let insert: Insert | undefined;
   let sequence = 0;
@@ -32,7 +33,7 @@ export async function insertsStream({ request, response }: Exchange, host: Query
     const { error_code, message } = errorEntity(asHttpError(error));
     return { status: "error", seq, error_code, message };
   };
-  let last = "";
+  let finalAck = "";
   try {
     // The rows of one chunk are in flight together, and the next chunk waits for their acknowledgements.
     for await (const lines of linesOf(request.iterator({ destroyOnReturn: false }), LINE_BYTES_MAX)) {
@@ -57,11 +58,11 @@ export async function insertsStream({ request, response }: Exchange, host: Query
     if (insert === undefined) throw new HttpError(400, 'The body must begin with a line such as {"target": "orders"}.');
   } catch (error) {
     if (!response.headersSent) throw error;
-    last = frame(failure(error, sequence));
+    finalAck = frame(failure(error, sequence));
   } finally {
     request.resume();
   }
-  response.end(isArray ? `${last}]\n` : last);
+  response.end(isArray ? `${finalAck}]\n` : finalAck);
 }
 
 function insertUntilInvalid(lines: readonly string[], insert: Insert): Promise<unknown>[] {

@@ -41,6 +41,11 @@ export function negotiate(path: QueryPath, accept = "*/*"): string {
   throw new HttpError(406, `${path} responds with one of ${ACCEPTED[path].join(", ")}.`);
 }
 
+/**
+ * Combines the items of a result with their framing. The items are either those of ksqlDB's older /query API ("v1"), in which a
+ * row is `{"row":{"columns":[1,2]}}`, or those of /query-stream ("plain"), in which it is `[1,2]`. They are framed as lines or
+ * as one JSON array.
+ */
 export function resultFormat(
   path: QueryPath,
   contentType: string,
@@ -114,6 +119,7 @@ function v1Items(queryId: string, columns: readonly ResultColumn[], isProtobuf: 
   };
 }
 
+/** An error in ksqlDB's form. Its codes have five digits, so the HTTP status 400 becomes 40000. */
 export function errorEntity({ code, message }: HttpError): { "@type": string; error_code: number; message: string } {
   return { "@type": "generic_error", error_code: code < 1000 ? 100 * code : code, message };
 }

@@ -19,6 +19,7 @@ export class ResultStream implements RowSink {
   private text: string;
   /** The part of `text` and of the response's buffer that is charged to the query. */
   private chargedBytes = 0;
+  /** Whether a flush is waiting for the client to read. */
   private isBlocked = false;
   private heartbeat: NodeJS.Timeout | undefined;
 
@@ -61,12 +62,12 @@ export class ResultStream implements RowSink {
     control.signal.throwIfAborted();
     if (!response.headersSent) this.begin();
     this.text = "";
-    if (text === "" || (!this.isFramed && response.write(text))) return this.settle();
+    if (text === "" || (!this.isFramed && response.write(text))) return this.releaseMemory();
     this.isBlocked = true;
     const sent = this.isFramed ? writeFrames(response, text, control.signal) : drained(response, control.signal);
     return sent.then(() => {
       this.isBlocked = false;
-      this.settle();
+      this.releaseMemory();
     });
   }
 
@@ -93,11 +94,12 @@ export class ResultStream implements RowSink {
     return true;
   }
 
+  /** Whether each line is sent in an HTTP/2 frame of its own. */
   private get isFramed(): boolean {
     return this.format.isFramed === true && isHttp2(this.response);
   }
 
-  private settle(): undefined {
+  private releaseMemory(): undefined {
     this.memory.charge(-this.chargedBytes);
     this.chargedBytes = 0;
   }

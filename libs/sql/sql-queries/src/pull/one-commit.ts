@@ -1,5 +1,6 @@
-// A query that reads several views sees all of them at one commit of their database. Views that follow commits run on one server, which
-// keeps their snapshots until the query has ended.
+// A query that reads several views must see all of them at the same commit of their source database. It therefore "pins" them
+// first: the server that computes the views takes a snapshot of each at one commit, and keeps these until the query has ended.
+// This applies to views that follow commits, that is, that advance one database transaction at a time.
 import { randomUUID } from "node:crypto";
 import { Types } from "@moldau/rows";
 import { HttpError } from "@moldau/services-kit";
@@ -75,6 +76,7 @@ export function preparePin(views: readonly Source[], { host, pins }: Services): 
   };
 }
 
+/** Pins the views on the server that runs them, which may be this one. The pin is empty if they run on several servers. */
 async function pinAnywhere(
   views: readonly Source[],
   request: QueryRequest,

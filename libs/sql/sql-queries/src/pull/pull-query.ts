@@ -26,6 +26,7 @@ import { ONE_ROW, overOneRow } from "./one-row";
 import { type Producer, type RowScan, type RowVisitor, scanOf } from "./row-scan";
 import { readStores } from "./store-rows";
 
+/** Checks and plans a pull query. A query without FROM is planned over a source with one row. */
 export function preparePull(written: Query, request: QueryRequest, services: Services): PreparedQuery {
   const context = pullContext(contextOf(request.session), request.sources);
   const standard = withStandardOperators(written, context);
@@ -81,6 +82,10 @@ function visitAll(rows: readonly Row[], run: QueryRun, visit: RowVisitor): Retur
   return rows.length === 1 ? visit(rows[0]!) : run.forEach(rows, visit);
 }
 
+/**
+ * Visits the source rows that match WHERE. A view or a table that a query materializes is read from its state stores, any other
+ * table from a cached copy of its topic, and a stream from its topic.
+ */
 export async function readRows(
   scan: RowScan,
   request: QueryRequest,
@@ -126,8 +131,11 @@ function readView(scan: RowScan, request: QueryRequest, services: Services, run:
   return untilComputed(source, host, run.signal, async (waitedMs) => {
     const isRunning = host.runningQueryOf(source.name) !== undefined;
     if (isRunning && (await readStores(scan, request, services, run, visit, done))) return true;
+    // A view has a generation once it has been replaced, and its topic then still has the previous result.
     const mayHaveResult = !isRunning || (source.view!.generation && waitedMs >= REPLACEMENT_MS_MAX);
-    if (!mayHaveResult || done.size > 0 || (host.progressOf(source.name) && !(await hasRecords()))) return false;
+    // Rows of the store that have already been returned must not be mixed with those of the topic.
+    if (!mayHaveResult || done.size > 0) return false;
+    if (host.progressOf(source.name) && !(await hasRecords())) return false;
     if (isRunning)
       run.errors.note(
         `${quoteName(source.name)} is still being computed, so these are the rows that its topic has so far.`,
@@ -173,7 +181,8 @@ function checkClauses(query: Query, source: Source, settings: QuerySettings): vo
 }
 
 function checkScan({ keys, keyRange }: Access, query: Query, source: Source, settings: QuerySettings): void {
-  if (keys || settings.allowsTableScan || (keyRange && !source.window && settings.allowsRangeScan)) return;
+  const isAllowedRangeScan = keyRange && !source.window && settings.allowsRangeScan;
+  if (keys || settings.allowsTableScan || isAllowedRangeScan) return;
   throw disabled("WHERE does not name the keys, so the query needs a table scan. That", "table.scan", query);
 }
 

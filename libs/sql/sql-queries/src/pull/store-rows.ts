@@ -44,6 +44,8 @@ export async function readStores(
   const attempt = async (): Promise<void> => {
     const table = tableOf(name, host);
     const places = table.topology.queryMetadataForStore(table.materialization.store);
+    // Only a view that follows commits has `wholeSnapshot`. If the query has pinned it at a commit, it is read where the pin
+    // is.
     const remote = table.wholeSnapshot && pinned?.remote;
     for (const [partition, keys] of keysByPartition(table, keysOf(scan), places.length)) {
       if (done.has(partition) || run.isSatisfied) continue;
@@ -57,7 +59,7 @@ export async function readStores(
       isPartlyRead = false;
     }
   };
-  // A pinned snapshot does not return once it is lost.
+  // A pin is the snapshot of a view that this query holds. If it is lost, a retry cannot get it back.
   const isPinned = scan.source.view?.followsCommits && (pinned?.remote ?? pinned?.local?.has(name));
   try {
     await retrying(name, run, attempt, () => !isPartlyRead && !isPinned);
@@ -141,6 +143,7 @@ function keysByPartition(
   return groupBy(keys, (key) => topology.queryMetadataForKey(materialization.store, key).partition);
 }
 
+/** Reads a local partition, by `keys` or with a scan. A view that follows commits is read from a snapshot. */
 async function readPartition(
   table: RunningTable,
   { partition, keys, services }: { partition: number; keys: readonly Row[] | undefined; services: Services },

@@ -40,8 +40,12 @@ class TableRows {
   private readonly entries = new Map<Value, Entry>();
   /** Undefined after a key was added. */
   private ordered: readonly Entry[] | undefined;
+  /** Counts the added keys, so that a sort can tell whether it has become outdated while it paused. */
   private additions = 0;
-  /** For the rows that `apply` cannot order: those of windows, and those of deleted keys. */
+  /**
+   * Reports keys whose records are out of order across partitions, where `apply` cannot resolve that: for windows and deleted
+   * keys.
+   */
   private readonly order: RowOrder;
 
   constructor(
@@ -51,7 +55,10 @@ class TableRows {
     this.order = new RowOrder(source, errors.count);
   }
 
-  /** Returns the change in size. */
+  /**
+   * Applies a record of the topic, and returns the change in bytes. The last two values of a windowed row are the bounds of its
+   * window.
+   */
   apply({ key, row, isTombstone }: SourceRecord, { partition, timestampMs }: IncomingRecord): number {
     if (key === null) return 0;
     const identity = identityOf(key);
@@ -241,6 +248,10 @@ export class TableCache {
     return copy;
   }
 
+  /**
+   * Evicts other copies until the cache is within its limit.
+   * @throws TooLarge if `growing` has been evicted, or exceeds the limit alone
+   */
   private makeRoom(growing: Copy): void {
     if (growing.rows === undefined || growing.rows.bytes > this.bytesMax) {
       growing.rows = undefined;

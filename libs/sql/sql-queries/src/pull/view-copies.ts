@@ -1,5 +1,7 @@
-// Decoded copies of the views that follow commits, sorted by key. The first scan of a whole view leaves a copy, and each later query
-// reads only the changed keys from the store. The store itself has rows as text, in an order that is not that of the keys.
+// A cache that speeds up scans of views that follow database commits. The store of a view has its rows as text, and not in the
+// order of their keys. The first scan of a whole view therefore leaves a decoded copy, sorted by key. Each later query reads
+// only the keys that have changed since then from the store, and updates the copy. A snapshot tracks those keys:
+// `retainedBytes` is positive once a key has changed after it was taken.
 import type { Row } from "@moldau/rows";
 import { bytesOfValue, type KeyColumn, type Materialization, SortedRows, type Source } from "@moldau/sql";
 import type { StoreSnapshot } from "@moldau/streams";
@@ -67,7 +69,10 @@ export class ViewCopies {
     for (const materialization of this.copies.keys()) this.drop(materialization);
   }
 
-  /** Undefined if the view has no copy. The snapshot may be older or newer than the copy. */
+  /**
+   * Returns the copy, updated to the state of the snapshot, which may be older or newer than the copy. Undefined if there is no
+   * copy.
+   */
   private async rowsAt(table: RunningTable, snapshot: StoreSnapshot, run: QueryRun): Promise<SortedRows | undefined> {
     const { materialization } = table;
     const copy = this.copies.get(materialization);
@@ -90,6 +95,7 @@ export class ViewCopies {
     return rows;
   }
 
+  /** Scans the store, and collects a copy on the way, unless the view is too large or another scan is collecting one. */
   private async scanAndCopy(
     table: RunningTable,
     snapshot: StoreSnapshot,
@@ -112,6 +118,7 @@ export class ViewCopies {
         const row = materialization.rowOf(entry.key, entry.value, entry.timestampMs)!;
         collected?.push(row);
         if (collected && (bytes += bytesOfValue(row)) > reservedBytes) {
+          // Memory is reserved in steps, because each reservation examines all copies.
           reservedBytes = bytes + this.bytesMax() / 256;
           if (!this.reserve(materialization, reservedBytes)) stopCollecting();
         }

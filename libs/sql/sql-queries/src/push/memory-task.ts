@@ -20,6 +20,7 @@ type Handlers = Pick<TaskOptions, "onFailure" | "onLate" | "onAhead" | "onSkippe
 
 /** An estimate of the objects around a key and a value. */
 const ENTRY_BYTES = 192;
+const RECORDS_PER_STEP = 16;
 
 /**
  * Runs a whole topology as one task with its state on the heap. It has no group, no topics and no files, so nothing
@@ -109,6 +110,7 @@ export class MemoryTask {
     this.task.close();
   }
 
+  /** Repeats `step` until nothing is left, and pauses for other queries and for asynchronous operators. */
   private async finish(run: QueryRun): Promise<void> {
     for (;;) {
       if (run.isDue) await run.pause();
@@ -122,10 +124,11 @@ export class MemoryTask {
   private step(): boolean {
     const { task, uncharged } = this;
     let isDone = false;
-    for (let count = 0; count < 16 && !isDone; count++) {
+    for (let count = 0; count < RECORDS_PER_STEP && !isDone; count++) {
       for (const record of this.looped.splice(0)) task.add(record.topic, [record]);
       if (task.process(1, Date.now()) > 0 || this.looped.length > 0) continue;
       if (this.isWaiting()) break;
+      // Advancing the watermarks can close windows, whose results may be looped back, so `looped` is checked again.
       isDone = this.looped.length === 0 && !task.passWatermarks!() && this.looped.length === 0;
     }
     const { bytes } = uncharged;
@@ -139,6 +142,7 @@ export class MemoryTask {
     return !this.task.drain(Date.now());
   }
 
+  /** Feeds a record for one of the task's repartition topics back to the task. Records for other topics are discarded. */
   private loop({ topic, key, value, timestampMs, headers }: OutputRecord): void {
     if (!this.inputs.has(topic)) return;
     const [keyBytes, valueBytes] = [key, value].map((data) => (data === null ? null : new Uint8Array(toBytes(data))));

@@ -22,11 +22,12 @@ import { MemoryTask } from "./memory-task";
 import { PushResults } from "./push-results";
 import { recordTimeOf } from "./record-time";
 
+/** Plans a push query, which sends results until its client leaves or LIMIT is reached. */
 export function preparePush(query: Query, request: QueryRequest, services: Services): PreparedQuery {
   const [sortKey] = query.orderBy;
   if (sortKey) throw new SqlError(`A query with EMIT ${query.emit} never ends, so it cannot be sorted.`, sortKey.at);
   const isSimple = isSimpleSelect(query, request.session.functions);
-  const { columns, keyCount, execute } = (isSimple ? selection : stateful)(query, request, services);
+  const { columns, keyCount, execute } = (isSimple ? planStateless : planStateful)(query, request, services);
   const keyColumns = columns.flatMap(({ isKey, isBound }, index) => (isKey || isBound ? [index] : []));
   return {
     kind: "push",
@@ -60,7 +61,7 @@ function resultsOf({ distinct = false }: Query, request: QueryRequest, run: Quer
 }
 
 /** A filter and a projection need no topology. */
-function selection(query: Query, request: QueryRequest, { reader, host, recent }: Services): Plan {
+function planStateless(query: Query, request: QueryRequest, { reader, host, recent }: Services): Plan {
   const { session } = request;
   const source = request.sources[0]!;
   const context = contextOf(session);
@@ -80,6 +81,7 @@ function selection(query: Query, request: QueryRequest, { reader, host, recent }
           if (isMatch) for (const result of project(row)) results.append(result);
           return results.settle();
         }
+        // The last two values of a windowed row are the bounds of its window.
         const rowKey = [key, source.window ? row.slice(-2) : null];
         order.check(source.window ? rowKey : key, record);
         if (isMatch) {
@@ -96,7 +98,8 @@ function selection(query: Query, request: QueryRequest, { reader, host, recent }
   return { columns, keyCount: keyCountOf(source), execute };
 }
 
-function stateful(query: Query, request: QueryRequest, { reader, host }: Services): Plan {
+/** Joins and aggregates run as a Streams topology in memory, which this query feeds with the records of its sources. */
+function planStateful(query: Query, request: QueryRequest, { reader, host }: Services): Plan {
   const { session, sources } = request;
   const plan = planSelect(query, [...sources], { ...session, ports: { ...session.ports, registry: host.registry } });
   const execute = async (run: QueryRun): Promise<void> => {
@@ -111,6 +114,7 @@ function stateful(query: Query, request: QueryRequest, { reader, host }: Service
     if (start === "earliest")
       await warnOfNewerTables(sources, { ports: session.ports, warn: (message) => run.errors.note(message) });
     const results = resultsOf(query, request, run);
+    // The results of loading the existing rows of tables are not sent.
     let isLoading = true;
     const topology = plan.topology(({ row, isTombstone, key, window }) => {
       if (isLoading) return;

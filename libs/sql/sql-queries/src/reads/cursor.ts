@@ -8,7 +8,7 @@ export interface PartitionSpan extends PartitionId {
   readonly to: number;
 }
 
-/** The position of one query in one partition. */
+/** The position of one query in one partition. It reads from pages, which are fetched ranges of records that all queries share. */
 export class Cursor implements PageReceiver {
   /** Why `peek` has returned nothing. A cursor that is "fetching" is behind, so the others must wait for it. */
   state: "ready" | "fetching" | "atTail" | "ended" = "ready";
@@ -77,6 +77,7 @@ export class Cursor implements PageReceiver {
     this.shared.leave(this);
   }
 
+  /** Opens the cached page at the current offset. Without one, the cursor ends, waits for new records, or requests a fetch. */
   private turnPage(): void {
     const { shared, offset, options } = this;
     this.open(offset < this.endOffset ? shared.pageAt(offset) : undefined);

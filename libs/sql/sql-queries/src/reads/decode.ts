@@ -12,6 +12,7 @@ const NO_KEY = "a row of a table needs a key";
 interface DecodingOptions extends Pick<Session, "properties"> {
   readonly host: Pick<QueryHost, "registry" | "onRecordError">;
   readonly errors: Pick<RecordErrors, "count" | "note">;
+  /** A cache of decoded records and their errors, so that push queries on the same topic decode and log each record only once. */
   readonly recent?: RecentRows;
   /** The columns that the query reads. The others may be NULL, and cannot make a record fail. */
   readonly used?: UsedColumns | undefined;
@@ -34,6 +35,7 @@ export function decoding(
     if (decoded.misfit !== undefined) errors.note(decoded.misfit);
     return lacksKey(decoded) ? errors.count(entryOf(NO_KEY, record)) : visit(decoded, record);
   };
+  // `accept` and `reject` handle a record that is decoded for the first time. `visitRow` and `skip` also handle cached ones.
   const accept = (decoded: SourceRecord, record: IncomingRecord) => {
     recent?.set(record, definition, decoded);
     if (lacksKey(decoded)) host.onRecordError(entryOf(NO_KEY, record), [record.topic]);

@@ -1,5 +1,6 @@
-// Samples what may still arrive in the topics of push queries that depend on time: the ends of all partitions, and the
-// progress of the persistent queries that write them. Queries on the same topics share their samples.
+// A push query with windows or joins must process records in the order of their times, so it has to know whether earlier
+// records may still arrive. This file periodically samples what decides that: the end offsets of its topics, and the progress
+// of the persistent queries that write them. Queries on the same topics share their samples.
 import { hasCode } from "@moldau/base";
 import { type Admin, KafkaError } from "@moldau/client";
 import { sleep } from "@moldau/timers";
@@ -42,6 +43,7 @@ export class ProgressWatch {
   private dueMs = -Infinity;
   private counts: Counts | undefined;
   private tracked: { readonly signature: string; readonly progress: UpstreamProgress } | undefined;
+  /** The end offsets of the samples that are younger than `idleMs`, oldest first. They become `settledOffsets` after that time. */
   private readonly unsettled: { readonly atMs: number; readonly ends: Offsets }[] = [];
   private settledOffsets: Offsets = new Map();
 
@@ -67,6 +69,10 @@ export class ProgressWatch {
     });
   }
 
+  /**
+   * Reads the committed offsets of the upstream queries, and then the end offsets. Undefined if a partition count changes
+   * meanwhile.
+   */
   private async sample(): Promise<Progress | undefined> {
     const { topics, ports, unsettled } = this;
     const plans = ports.upstreamPlansOf(topics);
@@ -76,11 +82,13 @@ export class ProgressWatch {
     const partitionsOf = (some: readonly string[]) =>
       some.flatMap((topic) => Array.from({ length: counts.get(topic) ?? 0 }, (_, partition) => ({ topic, partition })));
     // A query whose source was deleted writes nothing, whereas one without its repartition topics is about to start.
-    const able = plans.filter((plan) => inputsOf(plan).every((topic) => counts.has(topic) || isInternal(plan, topic)));
-    if (![...topics, ...able.flatMap(inputsOf)].every((topic) => counts.has(topic))) return undefined;
+    const runnable = plans.filter((plan) =>
+      inputsOf(plan).every((topic) => counts.has(topic) || isInternal(plan, topic)),
+    );
+    if (![...topics, ...runnable.flatMap(inputsOf)].every((topic) => counts.has(topic))) return undefined;
 
     const committed = await Promise.all(
-      able.map(async (plan) => {
+      runnable.map(async (plan) => {
         const all = await ports.admin.committedOffsets(plan.applicationId, {
           partitions: partitionsOf(inputsOf(plan)),
         });
@@ -96,7 +104,7 @@ export class ProgressWatch {
     while (unsettled.length > 0 && atMs - unsettled[0]!.atMs >= this.idleMs)
       this.settledOffsets = unsettled.shift()!.ends;
     unsettled.push({ atMs: performance.now(), ends });
-    const upstreams = upstreamsOf(topics, able, counts);
+    const upstreams = upstreamsOf(topics, runnable, counts);
     const signature = JSON.stringify([[...upstreams], [...counts]]);
     if (this.tracked?.signature !== signature)
       this.tracked = { signature, progress: new UpstreamProgress(upstreams, this.idleMs) };

@@ -1,7 +1,8 @@
-// The order of a push query with a window or a join of a stream: a record waits while an earlier one may still arrive.
-//
-// The tasks of a persistent query advance independently, so a partition of its output is ordered only within each task's
-// records. Each task therefore has its own track through the partition. Tracks share their pages, and buffer nothing.
+// Merges partitions by time, for a push query with a window or a join of a stream: a record waits while an earlier one may
+// still arrive. The tasks of a persistent query (its "writers") advance independently, so a partition of its output is ordered
+// only within the records of each task. Each writer therefore has its own "track" through the partition, and the merge takes
+// the oldest next record of all tracks. A periodic "sample" of end offsets and of the progress of the writers tells whether an
+// empty track must be awaited.
 import type { IncomingRecord } from "@moldau/client";
 import { CLOCK_SKEW_MS, siblingsOf, writerOf } from "@moldau/topology";
 import type { Cursor, PartitionSpan } from "./cursor";
@@ -71,6 +72,7 @@ export class TimedMerge implements Merge {
     this.addTrack(partition, span.from);
   }
 
+  /** Returns the cursor whose record is next in time, or undefined if the query must wait for `wake`. */
   next(): Cursor | undefined {
     if (this.sampled) this.adopt(this.sampled);
     let oldest: Track | undefined;
@@ -130,6 +132,8 @@ export class TimedMerge implements Merge {
         if (track.headOffset < Infinity || (track.timeMs > headMs && track.timeMs <= credibleMs)) continue;
         if (writer === undefined && partition.hasWriters) continue;
         if (track.cursor.position < partition.endOffset) return track;
+        // The track is at its end. It need not be awaited if its writer is past the record's time or idle. Without a known
+        // writer, the record must have existed for the idle time.
         const yields = writer ? writer.timeMs > headMs || headOffset < (writer.idleOffsets.get(name) ?? 0) : isSettled;
         if (!yields) return track;
       }
@@ -168,7 +172,10 @@ export class TimedMerge implements Merge {
     }
   }
 
-  /** The first track has not passed a record of a writer without a track, so new tracks start at its position. */
+  /**
+   * Gives each of these writers its own track. It starts at the position of the first track, which has not passed a record of
+   * theirs.
+   */
   private split(partition: Partition, writers: Iterable<number>): void {
     for (const writer of writers) {
       if (partition.byWriter.has(writer) || this.cursors.length >= TRACKS_MAX) continue;

@@ -56,7 +56,8 @@ export class TopicReader {
       .sort((a, b) => a.partition - b.partition);
     const list = (at: number | "earliest" | "latest") => admin.listOffsets(ids, at, { isolation: "read_committed" });
     const fromMs = time?.from ?? 0;
-    // A persistent query nearly always has an open transaction, but no committed record follows it.
+    // The output of a persistent query gets no warning. It nearly always has an open transaction, but no committed record
+    // follows that.
     const isChecked = warn !== undefined && this.ports.upstreamPlansOf([topic]).length === 0;
     const highWatermarks = isChecked ? await admin.listOffsets(ids, "latest") : [];
     // The ends come first: a time that no record has reached then means that there is nothing to read before them.
@@ -89,6 +90,10 @@ export class TopicReader {
     return this.read(spans, true, run, visit, options);
   }
 
+  /**
+   * Opens a cursor for each span, and visits their records in merged order. When no record is at hand, it flushes the results
+   * and sleeps until a cursor calls `wake`. With `follows`, it continues past the ends of the spans, and adds new partitions.
+   */
   private async read(
     spans: readonly PartitionSpan[],
     follows: boolean,

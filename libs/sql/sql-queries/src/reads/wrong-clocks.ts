@@ -2,7 +2,11 @@ import type { IncomingRecord } from "@moldau/client";
 import { CLOCK_SKEW_MS, isContradicted, SUCCESSORS, writerOf } from "@moldau/topology";
 import type { Cursor } from "./cursor";
 
-/** Compares a timestamp that jumps ahead with the later records of its fetch, as the tasks of a persistent query do. */
+/**
+ * Finds records whose producer had a wrong clock. In a merge by time, such a record would hold back the rest of its partition.
+ * A timestamp that jumps ahead is wrong if the next records of the same writer contradict it. Persistent queries apply the same
+ * rule.
+ */
 export class WrongClocks {
   private readonly wrong = new WeakSet<IncomingRecord>();
   private readonly times = new WeakMap<IncomingRecord, number>();
@@ -17,17 +21,22 @@ export class WrongClocks {
   }
 
   /**
-   * The time by which the cursor's next record is merged. One from a wrong clock takes the place of the first record that it would
-   * delay. `timeMs` is the time of the records before it.
+   * Returns the time by which the cursor's next record is merged. That is normally its own `timestampMs`, but a wrong or future
+   * one is replaced by the time of the first record that it would delay. `timeMs` is the time that the earlier records have
+   * reached.
    */
   placeOf(cursor: Cursor, { timestampMs, timeMs }: Record<"timestampMs" | "timeMs", number>): number {
     const { jumpMsMax } = this;
     const clockMs = Date.now() + CLOCK_SKEW_MS;
-    if (timestampMs - jumpMsMax <= timeMs && (timestampMs <= clockMs || timeMs > clockMs)) return timestampMs;
+    const jumpsAhead = timestampMs - jumpMsMax > timeMs;
+    const entersFuture = timestampMs > clockMs && timeMs <= clockMs;
+    if (!jumpsAhead && !entersFuture) return timestampMs;
     const [head, ...rest] = cursor.upcoming(1 + SUCCESSORS.max);
     if (head === undefined) return timestampMs;
     const writer = writerOf(head.headers, false);
-    const later = rest.filter(({ headers }) => writerOf(headers, false) === writer).map((each) => this.known(each));
+    const later = rest
+      .filter(({ headers }) => writerOf(headers, false) === writer)
+      .map((each) => this.cachedTimeOf(each));
     const isWrong = isContradicted({ timestampMs, timeMs, jumpMsMax }, later.length, (index) => later[index]!);
     if (isWrong) this.wrong.add(head);
     else if (timestampMs <= clockMs) return timestampMs;
@@ -35,7 +44,7 @@ export class WrongClocks {
   }
 
   /** Infinity for a record that cannot be decoded now. */
-  private known(record: IncomingRecord): number {
+  private cachedTimeOf(record: IncomingRecord): number {
     const time = this.times.get(record) ?? this.timeOf(record);
     if (typeof time !== "number") return Infinity;
     this.times.set(record, time);

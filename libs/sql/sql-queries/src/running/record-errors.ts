@@ -6,16 +6,18 @@ const NOTES_MAX = 12;
 /** The errors in the records of one query. Without a warning, its caller would take the result for complete. */
 export class RecordErrors {
   private total = 0;
+  /** The description of the first error. */
   private first: string | undefined;
-  private reported = 0;
+  private reportedTotal = 0;
   private readonly kinds = new Set<LogEntry["kind" | "stage"]>();
   private readonly notes = new Set<string>();
   private readonly unreportedNotes: string[] = [];
-  /** Called at the first error. */
+  /** Called at the first error, and at each new note. */
   onFirst: (() => void) | undefined;
 
   constructor(private readonly processingLog?: (entry: LogEntry) => void) {}
 
+  /** Writes an error to the processing log, and counts it. */
   readonly log = (entry: LogEntry): void => {
     this.processingLog?.(entry);
     this.count(entry);
@@ -23,6 +25,7 @@ export class RecordErrors {
 
   /** Counts an error that is already in the processing log. */
   readonly count = (entry: LogEntry): void => {
+    // The record was not skipped, so this is only a note.
     if (entry.isKept && entry.stage === "deserialization") return this.note(entry.message);
     this.total++;
     const kind = entry.kind ?? entry.stage;
@@ -61,8 +64,8 @@ export class RecordErrors {
 
   private takeErrors(): string | undefined {
     const { total, first } = this;
-    if (total === this.reported) return undefined;
-    this.reported = total;
+    if (total === this.reportedTotal) return undefined;
+    this.reportedTotal = total;
     return total === 1 ? first : `${first} The processing log has all ${total} errors of this query.`;
   }
 }

@@ -27,7 +27,10 @@ const ARITHMETIC = /^(?:INTEGER|BIGINT|DECIMAL|DOUBLE)$/;
 /** The last three are the operators `&&`, `@>` and `<@`. */
 const SAME_TYPES = /^(?:COALESCE|NULLIF|GREATEST|LEAST|ARRAYOVERLAP|JSONB_CONTAINS|JSONB_CONTAINED)$/;
 
-/** `isOpen` identifies the nodes that are parameters without a type. The result omits those whose type cannot be inferred. */
+/**
+ * Infers the types of untyped parameters, which `isOpen` identifies. In `price > $1`, for example, `$1` gets the type of
+ * `price`. The result omits the parameters whose type cannot be inferred.
+ */
 export function expectedTypes(
   root: ViewNode,
   context: QueryContext,
@@ -77,7 +80,7 @@ export function expectedTypes(
   });
 }
 
-/** Undefined unless the variants of a function agree. */
+/** The type of a function's parameter, if all its overloads agree on a number type or BOOLEAN. */
 function parameterTypeOf({ name }: Call, index: number, { functions }: QueryContext): DataType | undefined {
   const definition = functions.find(name.text);
   const variants =

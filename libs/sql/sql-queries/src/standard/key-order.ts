@@ -10,6 +10,10 @@ export function isKeyOrder(node: ViewNode, keys: readonly SortKey[]): boolean {
   );
 }
 
+/**
+ * Whether `ids` begin with the key columns of a view, in order. The ids are traced through filters and projections down to the
+ * scan.
+ */
 function selectsKey(node: ViewNode, ids: readonly (string | undefined)[]): boolean {
   if (node.kind === "filter") return selectsKey(node.from, ids);
   if (node.kind === "project") {

@@ -1,5 +1,6 @@
-// The relational plan of a view, run once over inputs that end. Rows are pushed from the scans to the result. Only the right
-// side of a join, groups, windows and sorts are kept, and they are charged to the query's memory.
+// Executes the relational plan of a standard-SQL query once, over finite inputs. Each node of the plan becomes an operator,
+// which pushes its rows to a visitor. Only the right side of a join, groups, windows and sorts are kept in memory, and are
+// charged to the query.
 import { type Row, type Value } from "@moldau/rows";
 import {
   bytesOfValue,
@@ -86,7 +87,10 @@ function withScratch(operator: (execution: Execution, visit: RowVisitor, scratch
   };
 }
 
-/** @throws SqlError */
+/**
+ * Compiles a node of the plan, with all its inputs.
+ * @throws SqlError
+ */
 export function operatorOf(node: ViewNode, context: QueryContext): Operator {
   switch (node.kind) {
     case "unit":
@@ -137,6 +141,7 @@ function rowOf(input: ViewNode, expressions: readonly Expression[], context: Que
   return compiler.row(expressions.map((expression) => compiler.value(expression)));
 }
 
+/** A hash join: it keeps the right rows by their key, and then looks up each left row. A key with NULL matches nothing. */
 function join(node: ViewNodeOf<"join">, context: QueryContext): Operator {
   const { left, right, equalities, condition, isLeft, isFull } = node;
   const [probe, build] = [operatorOf(left, context), operatorOf(right, context)];
@@ -151,7 +156,7 @@ function join(node: ViewNodeOf<"join">, context: QueryContext): Operator {
     context,
   );
   const matches = condition ? compilerOf(node, context).predicate(condition) : () => true;
-  const [noLeft, noRight] = [outputOf(left).map(() => null), outputOf(right).map(() => null)];
+  const [leftNulls, rightNulls] = [outputOf(left).map(() => null), outputOf(right).map(() => null)];
   return withScratch(async (execution, visit, scratch) => {
     const { run } = execution;
     const table = new Map<Value, Row[]>();
@@ -165,21 +170,22 @@ function join(node: ViewNodeOf<"join">, context: QueryContext): Operator {
     await probe(execution, (row) => {
       const partners = table.get(identityOfKey(leftKeyOf(row))) ?? [];
       let isMatched = false;
-      const pair: RowVisitor = (partner) => {
+      const visitPair: RowVisitor = (partner) => {
         const joined = [...row, ...partner];
         if (!matches(joined)) return undefined;
         isMatched = true;
         unmatched.delete(partner);
         return visit(joined);
       };
-      const alone = () => (isLeft && !isMatched ? visit([...row, ...noRight]) : undefined);
-      if (partners.length > 1) return run.forEach(partners, pair).then(alone);
-      return (partners[0] && pair(partners[0])) ?? alone();
+      const visitIfUnmatched = () => (isLeft && !isMatched ? visit([...row, ...rightNulls]) : undefined);
+      if (partners.length > 1) return run.forEach(partners, visitPair).then(visitIfUnmatched);
+      return (partners[0] && visitPair(partners[0])) ?? visitIfUnmatched();
     });
-    await run.forEach(unmatched, (row) => visit([...noLeft, ...row]));
+    await run.forEach(unmatched, (row) => visit([...leftNulls, ...row]));
   });
 }
 
+/** GROUP BY. A function with `start` accumulates row by row. Any other needs all rows of its group, which are then kept. */
 function aggregate({ from, keys, calls }: ViewNodeOf<"aggregate">, context: QueryContext): Operator {
   const input = operatorOf(from, context);
   const keyOf = rowOf(from, keys.map(expressionOf), context);
@@ -198,6 +204,7 @@ function aggregate({ from, keys, calls }: ViewNodeOf<"aggregate">, context: Quer
       rows: [] as Row[],
     });
     const groups = new Map<Value, ReturnType<typeof create>>();
+    // Without GROUP BY, the result has one row even if the input has none.
     if (keys.length === 0) scratch.entryOf(groups, [], create);
     await input(execution, (row) => {
       const { states, rows } = scratch.entryOf(groups, keyOf(row), create);

@@ -1,4 +1,5 @@
-// A query of the standard dialect that ends, with joins, subqueries and everything else that a view can have.
+// Runs a SELECT of the standard dialect once, over the current rows of its sources. Unlike a pull query of ksqlDB, it can have
+// joins, subqueries and everything else that a view can have.
 import type { Field, Row, Value } from "@moldau/rows";
 import {
   type Expression,
@@ -18,7 +19,10 @@ import { type ExpectedType, expectedTypes } from "./expected-types";
 import { type Execution, type Operator, operatorOf, sort } from "./operators";
 import { positionsOf, storedScanOf } from "./stored-scan";
 
-/** What a name of a query stands for. `source` has the names that the query uses. */
+/**
+ * What a table name in the query refers to: a source of the catalog (`stored`), or fixed `rows`, such as those of a system
+ * table. `source` describes its columns with the names that the query uses.
+ */
 export type Input =
   | { readonly source: Source; readonly stored: Source }
   | { readonly source: Source; readonly rows: readonly Row[] };
@@ -31,6 +35,7 @@ export class StandardQuery {
   private readonly root: ViewNode;
   private readonly offset: number;
   private readonly operator: Operator;
+  /** The position of each result column in a row of the plan's root. */
   private readonly positions: readonly number[];
 
   /** `context` has the standard dialect and a start time. @throws SqlError */
@@ -71,12 +76,12 @@ export class StandardQuery {
       };
       if ("rows" in input) return run.forEach(input.rows, narrowed);
       const stored = storedScanOf(node, input.stored, condition, this.context);
-      if (
-        input.stored.kind === "STREAM"
-          ? !request.settings.allowsStreams
-          : !stored.access.keys && !request.settings.allowsTableScan
-      ) {
-        const feature = input.stored.kind === "STREAM" ? "stream" : "table.scan";
+      const isStream = input.stored.kind === "STREAM";
+      const isDisabled = isStream
+        ? !request.settings.allowsStreams
+        : !stored.access.keys && !request.settings.allowsTableScan;
+      if (isDisabled) {
+        const feature = isStream ? "stream" : "table.scan";
         throw new SqlError(`A scan of ${input.stored.name} is disabled by ksql.query.pull.${feature}.enabled=false.`);
       }
       return readRows({ ...stored, firstRows }, request, services, run, narrowed);

@@ -1,4 +1,7 @@
-// Whether the topic of each captured table still follows its database, and has all its rows.
+// Finds out whether the topic of each captured table still follows its database, and has all its rows, so that queries can warn
+// if not. A capture is a managed connector that regularly writes commit marks, which list its topics. A topic without a mark is
+// written by an ordinary connector. For such a topic, a periodic check looks for a failed connector, and for records that
+// retention has deleted.
 import { shellWord, timerMs } from "@moldau/base";
 import { MARK_INTERVAL_MS } from "@moldau/extensions";
 import type { Source } from "@moldau/sql";
@@ -7,6 +10,7 @@ import type { NodeSettings } from "../options";
 import { describeExisting } from "../persistent/start-offsets";
 import type { CommitMarks } from "./commit-marks";
 
+/** A capture that has written no mark for this long counts as failed or stopped. */
 export const SILENCE_MS_MAX = 6 * MARK_INTERVAL_MS;
 const CHECK_MS = 10_000;
 

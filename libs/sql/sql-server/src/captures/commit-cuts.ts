@@ -16,7 +16,7 @@ const QUIET_CHECKS_MAX = 10;
 
 export class CommitCuts implements CutSource {
   private markCountAtLastCut = -1;
-  /** The topics that views in lockstep write, as of that sequence number of the command topic. */
+  /** A cache for `isDerived`, valid for this sequence number of the command topic. */
   private derived = { sequence: -1, topics: new Set<string>() };
 
   constructor(
@@ -24,6 +24,7 @@ export class CommitCuts implements CutSource {
     private readonly store: () => { readonly state: ServiceState; readonly admin: Admin },
   ) {}
 
+  /** Whether a view that follows commits outside the shared graph writes the topic. */
   isDerived(topic: string): boolean {
     const { sequence, queries } = this.store().state;
     if (this.derived.sequence !== sequence) {
@@ -35,6 +36,10 @@ export class CommitCuts implements CutSource {
     return this.derived.topics.has(topic);
   }
 
+  /**
+   * Returns the next cut of `topics`, of which `changed` have new records. An end is undefined while its topic is stale and its
+   * readers must wait. A topic without a mark is omitted unless such a topic has changed.
+   */
   async endsOf(topics: readonly string[], changed: readonly string[]): Promise<Map<string, number | undefined>> {
     const { marks } = this;
     await marks.search(topics);

@@ -37,7 +37,7 @@ const CATCH_UP_MS = 5_000;
 const SIGN_OFF_MS = 1_000;
 const ELECTION_POLL_MS = 100;
 /** The `commandVersion` of release 0.5. */
-const FORMER_VERSION = 3;
+const RELEASE_0_5_VERSION = 3;
 
 /** The command topic: the service's statements, which only the leader writes, one record of each server, and incidents. */
 export class CommandStore {
@@ -130,7 +130,10 @@ export class CommandStore {
     }
   }
 
-  /** Writes this server's record. The write proves to the other servers that it belongs to the service. */
+  /**
+   * Writes this server's record, which proves to the other servers that it belongs to the service. `released` is the number of
+   * the last command whose terminated queries this server has stopped.
+   */
   async announce(released: number): Promise<void> {
     await this.recordOrigin();
     await this.send(
@@ -195,12 +198,13 @@ export class CommandStore {
   }
 
   /**
-   * Writes the origin record if a server of release 0.5 has run. It must precede this server's own record, which would count as
-   * evidence of a later release.
+   * Writes the origin record if a server of release 0.5 has run. If no later release has run yet, the record makes the existing
+   * captured tables and views keep the types, time zones and text formats of 0.5. It must precede this server's own record,
+   * which would count as evidence of a later release.
    */
   private async recordOrigin(): Promise<void> {
-    if (this.hasOrigin || Math.min(...this.serverVersions) > FORMER_VERSION) return;
-    const hasFormerMeanings = Math.max(this.state.highestVersion, ...this.serverVersions) <= FORMER_VERSION;
+    if (this.hasOrigin || Math.min(...this.serverVersions) > RELEASE_0_5_VERSION) return;
+    const hasFormerMeanings = Math.max(this.state.highestVersion, ...this.serverVersions) <= RELEASE_0_5_VERSION;
     await this.send(originRecord({ hasFormerMeanings }));
     await this.changed.until(() => this.hasOrigin, CATCH_UP_MS);
   }
@@ -211,6 +215,7 @@ export class CommandStore {
   }
 
   private applyServer(name: string, server: ServerRecord | null): void {
+    // A record without a version comes from a server that applies at most version 2.
     if (server) this.serverVersions.add(server.commandVersion ?? 2);
     setOrDelete(this.servers, name, server);
   }

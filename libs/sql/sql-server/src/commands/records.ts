@@ -1,4 +1,6 @@
-// The records of the command topic. Stored fields never change their meaning.
+// The records of the command topic, from which every server derives the state of the service. The first part of a key gives the
+// kind: "command" (a statement), "server" (a running server), "incident" (a reason why a result may be wrong) or "origin".
+// Stored fields never change their meaning, because servers of other releases read them.
 import { randomUUID } from "node:crypto";
 import type { StoredRecord } from "@moldau/services-kit";
 import { COMMAND_LOG_VERSION, type LoggedCommand, loggedCommand } from "@moldau/sql";
@@ -44,15 +46,16 @@ export interface ServerRecord {
   readonly url: string;
   /** The server has stopped all queries that the commands up to this number have terminated. */
   readonly released: number;
-  /** With at-least-once, release 0.3 cannot commit to a group that has a member. */
+  /** Whether the server can commit offsets to a group that has a member. With at-least-once, release 0.3 cannot. */
   readonly commitsBesideMember?: boolean;
   /** The highest version of commands that it applies. Absent: at most 2. */
   readonly commandVersion?: number;
 }
 
 /**
- * The commands of releases 0.5 and 0.6 look alike, but the records of their servers differ. Compaction removes those, so the first
- * later server that finds one of 0.5 stores what it has found. Earlier releases ignore this record.
+ * Records whether the commands before it come from release 0.5, whose captured tables and views keep that release's types, time
+ * zones and text formats. The commands of 0.5 and 0.6 look alike, and only the records of their servers differ. Compaction
+ * removes those, so the first later server that finds one of 0.5 writes this record. Earlier releases ignore it.
  */
 export interface OriginRecord {
   readonly version: number;

@@ -11,7 +11,7 @@ export interface StoredQuery extends PersistentQuery, Launch {
   readonly sequence: number;
   /** Set while the query is paused by a restore, or by the server after crashes. */
   readonly pauseReason?: string | undefined;
-  /** Set for a view in the shared graph that has had changelogs before. */
+  /** Set for a view that first ran as a topology of its own, with changelogs, and has since moved to the graph that views share. */
   readonly hasMoved?: true | undefined;
 }
 
@@ -58,7 +58,7 @@ export class ServiceState {
     }
   }
 
-  /** Makes the captured tables and views that have been declared so far keep the semantics of release 0.5. */
+  /** Makes the captured tables and views that exist so far keep the types, time zones and text formats of release 0.5. */
   keepFormerMeanings(): void {
     const marked = (source: Source): Source =>
       source.changeFormat || source.view ? { ...source, hasFormerMeanings: true } : source;
@@ -110,6 +110,15 @@ export class ServiceState {
       this.queries.set(id, { ...this.queries.get(id)!, sink: catalog.queries.get(id)!.sink, sequence, hasMoved: true });
       this.lastTermination = sequence;
     }
+    this.updatePauses(command);
+    for (const name of this.endedWriters.keys()) if (!catalog.sources.has(name)) this.endedWriters.delete(name);
+    this.updateOwners(principal);
+    return { status: "SUCCESS", message, queryId: started?.id ?? null };
+  }
+
+  /** Copies the paused state of each query from the catalog. A query keeps the reason for its pause until it is resumed. */
+  private updatePauses(command: CommandRecord["command"]): void {
+    const { catalog } = this;
     for (const [id, stored] of this.queries) {
       const { isPaused } = catalog.queries.get(id)!;
       const reason = command.kind === "controlQuery" && command.queryId === id ? command.reason : undefined;
@@ -117,12 +126,15 @@ export class ServiceState {
       if (isPaused === stored.isPaused && pauseReason === stored.pauseReason) continue;
       this.queries.set(id, { ...stored, isPaused, pauseReason });
     }
-    for (const name of this.endedWriters.keys()) if (!catalog.sources.has(name)) this.endedWriters.delete(name);
+  }
+
+  /** Forgets the owners of dropped sources and types, and makes `principal` the owner of new ones. */
+  private updateOwners(principal: string | undefined): void {
+    const { catalog } = this;
     for (const kind of ["sources", "types"] as const) {
       const owners = this.owners[kind];
       for (const name of owners.keys()) if (!catalog[kind].has(name)) owners.delete(name);
       for (const name of catalog[kind].keys()) if (!owners.has(name)) owners.set(name, principal);
     }
-    return { status: "SUCCESS", message, queryId: started?.id ?? null };
   }
 }

@@ -1,9 +1,12 @@
-// CREATE TABLES FROM CAPTURE runs one CREATE TABLE for each topic that the capture's last commit mark lists.
+// CREATE TABLES FROM CAPTURE declares a SQL table for each table of a captured database. A capture lists its topics in the
+// commit marks that it writes to its commits topic, so the statement reads the last mark, and runs one CREATE TABLE for each
+// topic in it.
 import { commitsTopicOf, type CommitMark, parseCommitMark } from "@moldau/extensions";
 import { parseStatement, quoteName, SqlError, type StatementOf } from "@moldau/sql";
 import { runCommand } from "../statements/run-command";
 import type { Entity, StatementContext } from "../statements/statement-context";
 
+/** The name of a commits topic is the capture's topic prefix followed by this. */
 const SUFFIX = commitsTopicOf("");
 
 export async function createCapturedTables(

@@ -15,7 +15,10 @@ export interface ConnectRequest {
   readonly body?: object;
 }
 
-/** Connect has rejected a request. */
+/**
+ * Connect has rejected a request. It becomes ksqlDB's error 40301 (forbidden), 40001 (bad statement), or 503 if a retry may
+ * succeed.
+ */
 export class ConnectError extends HttpError {
   constructor(
     readonly connectStatus: number,
@@ -27,7 +30,7 @@ export class ConnectError extends HttpError {
   }
 }
 
-/** Validation can connect to a database. */
+/** The timeout is long, because Connect may connect to a database to validate a connector. */
 export const CONNECT_TIMEOUT_MS = 60_000;
 
 /** Connect's REST API. The server has no credentials for it: each request has those of the statement's caller. */

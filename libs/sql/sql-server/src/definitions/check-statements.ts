@@ -61,6 +61,7 @@ export async function checkStatements(
 export function withoutWrites({ topics, registry }: Ports, request: CheckRequest): Ports {
   const assumed = new Map(request.topics.map((topic) => [topic.name, topic]));
   const schemas = new Map<string, RegisteredSchema>();
+  // Assumed schemas get ids from the top of the range, where they do not collide with those of the registry.
   let lastId = 2 ** 31;
   const register = (subject: string, schema: Omit<RegisteredSchema, "id">) => {
     schemas.set(subject, { ...schema, id: --lastId });

@@ -1,4 +1,6 @@
-// The catalog and scripts as definitions in one canonical form, which `moldau apply` compares.
+// `moldau apply` compares the SQL scripts in files with the server's catalog. This file turns both into "definitions": one
+// canonical statement for each stream, table, view, type or INSERT query, with the names that it depends on. Equal texts then
+// mean that nothing has to change.
 import { createHash } from "node:crypto";
 import { type DataType, formatType } from "@moldau/rows";
 import { type Caller, HttpError } from "@moldau/services-kit";
@@ -138,7 +140,10 @@ export function reasonOf(error: unknown): string {
   return known.message.replace(/^line \d+:\d+: (.*)[^]*/, "$1");
 }
 
-/** The canonical text of `||` is CONCAT, which is not its meaning in the standard dialect. */
+/**
+ * Rewrites the operators of a query for its dialect. Otherwise `||` would be formatted as CONCAT, which differs in the standard
+ * dialect.
+ */
 function inDialect(
   statement: Statement,
   properties: ScriptStep["properties"],
@@ -154,7 +159,10 @@ function inDialect(
   return { ...statement, query: withStandardOperators(statement.query, context) };
 }
 
-/** Variables and properties last until the end of their script. The result has the first error, if there is one. */
+/**
+ * Returns the definitions of scripts, or the first error with its script and line. Variables and properties last until the end
+ * of their script.
+ */
 export async function parseDefinitions(scripts: readonly string[], node: SqlNode): Promise<object> {
   const { store } = node;
   await store.refresh();
@@ -172,6 +180,7 @@ export async function parseDefinitions(scripts: readonly string[], node: SqlNode
         steps.push({ ...step, script });
       }
     }
+    // Types come first, because any other statement may use them.
     const rank = ({ statement }: ScriptStep) => Number(statement.kind !== "createType");
     for (const { statement, properties, script } of steps.sort((a, b) => rank(a) - rank(b))) {
       place = { script, line: statement.at.source.firstLine };

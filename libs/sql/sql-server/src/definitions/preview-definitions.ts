@@ -47,7 +47,7 @@ export async function previewDefinitions(request: CheckRequest, node: SqlNode, c
       if (!existing) catalog = await dryRun(statement, catalog);
       else if (!isDefinedBy(existing, statement)) catalog = await dryRun(replacing(statement), catalog);
       else if (followsDeclarations(existing, catalog, subjects))
-        ({ catalog, ...preview } = await follow(existing, statement, catalog, dryRun));
+        ({ catalog, ...preview } = await previewUnchanged(existing, statement, catalog, dryRun));
       const sink =
         "orReplace" in statement && "query" in statement ? catalog.sources.get(statement.name.text) : undefined;
       if (sink?.kind === "TABLE" && !sink.window) preview.tableTopic = sink.topic;
@@ -60,14 +60,18 @@ export async function previewDefinitions(request: CheckRequest, node: SqlNode, c
   return previews;
 }
 
-/** Columns that come from sampled records, or from a schema that a producer registers, are not declared by any file. */
+/**
+ * Whether the columns of a source depend only on the declared files. Those from sampled records, or from a producer's schema,
+ * do not.
+ */
 function followsDeclarations({ name, topic }: Source, catalog: Catalog, subjects: ReadonlySet<string>): boolean {
   const query = materializerOf(catalog, name);
   const inferred = query?.kind === "CREATE" ? query.sources.filter(({ isInferred }) => isInferred) : [{ topic }];
   return inferred.every((each) => subjects.has(subjectOf(each.topic, "value")));
 }
 
-async function follow(
+/** Finds the columns that an unchanged statement would create now, and whether CREATE OR REPLACE would give them to the source. */
+async function previewUnchanged(
   actual: Source,
   statement: Statement,
   catalog: Catalog,

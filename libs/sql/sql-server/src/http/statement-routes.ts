@@ -131,7 +131,11 @@ export class StatementRoutes {
     });
   }
 
-  /** The whole request runs on the leader, so that none of its statements runs twice. */
+  /**
+   * Runs the request here if this server is the leader, and otherwise forwards it, which resolves with undefined. The whole
+   * request runs on one server, so that none of its statements runs twice. The empty change checks the leadership before
+   * anything runs.
+   */
   private async onLeader(exchange: Exchange, body: Buffer, run: () => Promise<unknown>): Promise<unknown> {
     const { store } = this.node;
     const result = await this.leader.serve(exchange, body, () => store.change(() => Promise.resolve()).then(run));

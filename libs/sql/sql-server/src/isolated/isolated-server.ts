@@ -1,4 +1,6 @@
-// A server in a child process, for a host that also runs brokers. The host keeps the port, and restarts the process.
+// Runs the SQL server in a child process, so that a query that exhausts its memory cannot end a "host" process that also runs
+// brokers. The host keeps the port, relays the requests, and restarts the child. After repeated crashes, the child starts on
+// "probation": it starts its queries one by one, so that the host can tell which of them causes the crash.
 import type { Socket } from "node:net";
 import { totalmem } from "node:os";
 import { backoffMs, timerMs } from "@moldau/base";
@@ -56,6 +58,7 @@ class Supervisor implements IsolatedServer {
   private process: ServerProcess | undefined;
   private restarting: NodeJS.Timeout | undefined;
   private failedStarts = 0;
+  /** Whether the service has persistent queries, for which the process is restarted without a request. */
   private hasWork = true;
   private isStopped = false;
 

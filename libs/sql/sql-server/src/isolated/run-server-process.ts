@@ -37,7 +37,10 @@ async function start({ options, secret, probation }: HostMessage & { kind: "star
   await failed;
 }
 
-/** Gives the socket the caller's addresses, on which the limit of failed authentications and the check of `Host` depend. */
+/**
+ * Checks that the request comes from the host, which knows `secret`. It then gives the socket the original caller's addresses,
+ * on which the limit of failed authentications and the check of `Host` depend.
+ */
 function adoptCaller({ headers, socket }: IncomingMessage, secret: string): boolean {
   const [given = "", remoteAddress, localAddress] = String(headers[RELAY_HEADER]).split(",");
   const [actual, expected] = [Buffer.from(given), Buffer.from(secret)];

@@ -36,14 +36,18 @@ const STOP_MS = 10_000;
 const BASE_MB = 256;
 const FATAL_REPORT = /^(?:<--- Last few GCs|FATAL ERROR|# Fatal)/;
 
-/** One run of the server's process. */
+/**
+ * One run of the SQL server's child process, as its parent sees it. It is killed if it misses its heartbeats or uses too much
+ * memory.
+ */
 export class ServerProcess {
+  /** Proves to the process that a request on its loopback port was relayed by its parent. */
   readonly secret = randomBytes(24).toString("hex");
   readonly agent = new Agent({ keepAlive: true, maxFreeSockets: 64, noDelay: true });
   /** Rejects with a `ProcessEnd`. */
   readonly ready: Promise<ServerMessage & { kind: "ready" }>;
   readonly ended: Promise<ProcessEnd>;
-  /** The persistent query that is on trial. */
+  /** The persistent query that the process is starting on its own after repeated crashes. The next crash is blamed on it. */
   trial: string | undefined;
   private readonly child: ReturnType<typeof startProcess>;
   private end: ProcessEnd | undefined;

@@ -41,11 +41,15 @@ export class Freshness {
     };
   }
 
-  /** A source is also out of date if one from which it is derived is. */
+  /**
+   * Returns the warnings for a query that reads this source. It checks the source and, transitively, all from which it is
+   * derived.
+   */
   warningsOf(source: Pick<Source, "name" | "topic">, { isPull }: { isPull: boolean }): string[] {
     const problems: string[] = [];
     const upstream = new Map([[source.name, source.topic]]);
-    // A query has the rows that retention has deleted since its start.
+    // Records that retention has deleted matter only if the topic is read directly, or if they were gone when a query was
+    // created.
     const shortened = new Set(this.writersOf(source.name).length === 0 ? [source.topic] : []);
     for (const [name, topic] of upstream) {
       const ofCapture = this.captures.problemOf(topic);

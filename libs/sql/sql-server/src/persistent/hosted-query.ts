@@ -72,7 +72,7 @@ type Planned = ReturnType<typeof topologyOf>;
 export interface RunningQuery {
   readonly query: StoredQuery;
   readonly execution: Execution;
-  /** Undefined for a view of the shared graph. */
+  /** Set if the query has a topology of its own, with changelogs. Undefined for a view in the graph that views share. */
   readonly logged?: Pick<Planned, "materialization"> & { readonly topology: RunningTopology };
   readonly startedAtMs: number;
 }
@@ -129,9 +129,10 @@ export class HostedQuery {
     this.converge();
   }
 
-  /** `objection`: why the query must not run. */
+  /** Adopts the stored state of the query. `objection` is a reason why it must not run, such as a revoked permission. */
   update(query: StoredQuery, objection: string | undefined): void {
-    // A view that no query has read must not count as new when it is paused or fails later.
+    // The call records that the view has caught up. It would otherwise count as new if it is paused or fails before any query
+    // reads it.
     if (this.query.sink.view) this.hasCaughtUp();
     if (query === this.query && objection === this.objection) {
       if (this.running && !query.isPaused && this.isDueForCheck) this.converge();
@@ -253,21 +254,14 @@ export class HostedQuery {
 
   /** Counts a record error, writes it to the processing log, and opens an incident if the result may now be wrong. */
   private drop(entry: LogEntry, reason = reasonOf(entry)): void {
-    const { id, kind, sources, sink } = this.query;
+    const { id, sources } = this.query;
     const { incidents } = this.services;
     if (reason === "lost_input") incidents.add(this.query, reason, entry.message);
     else if (entry.isMisplaced) incidents.add(this.query, "misplaced_key", entry.message);
     else if (entry.hasNewKey) incidents.add(this.query, "changed_key", entry.topic ?? "");
     else if (entry.isInexact) incidents.add(this.query, "inexact_value", reason);
-    // A plain table reports such records to each pull query itself. The message could quote one.
-    else if (
-      kind === "SOURCE" ||
-      entry.isLost ||
-      (sink.view && !entry.isKept) ||
-      reason === "undecodable" ||
-      reason === "unwritable"
-    )
-      incidents.add(this.query, "invalid_row", reason);
+    // The incident has only the reason, because the message could quote a record.
+    else if (invalidatesResult(this.query, entry, reason)) incidents.add(this.query, "invalid_row", reason);
     this.tracer.fail(`see the processing log (${reason})`);
     this.failedRecords++;
     this.dropped[reason] = (this.dropped[reason] ?? 0) + 1;
@@ -290,10 +284,11 @@ export class HostedQuery {
       await this.stop();
     if (!mayRun()) return;
     const { sink, sequence, hasMoved } = this.query;
-    // Its topic must have all records of the query that it has replaced.
+    // A view that replaces another query waits until that query has stopped on all servers, so that its topic has all its
+    // records.
     if (this.running === undefined && (sink.view?.generation || hasMoved)) await this.services.awaitRelease(sequence);
     if (!mayRun()) return;
-    if (this.running === undefined && this.isShared) this.running = this.share();
+    if (this.running === undefined && this.isShared) this.running = this.startShared();
     if (this.running === undefined) await this.startChecked();
     if (this.query.isPaused) {
       this.checkedMs = -Infinity;
@@ -344,7 +339,8 @@ export class HostedQuery {
     await this.stoppingIfRejected(check());
   }
 
-  private share(): RunningQuery {
+  /** Adds the view to the shared graph, in which the leader computes the views of captures together, without changelogs. */
+  private startShared(): RunningQuery {
     const { query } = this;
     const { sharedViews, functions, registry, settings, incidents } = this.services;
     requireExactlyOnce(settings);
@@ -371,6 +367,7 @@ export class HostedQuery {
     return { query, execution, startedAtMs: performance.now() };
   }
 
+  /** Adds the query to the Streams runtime, as a topology of its own. */
   private start(): RunningQuery {
     const { query } = this;
     const { runtime, functions, registry, settings, internalTopicConfigs } = this.services;
@@ -465,6 +462,13 @@ export class HostedQuery {
   private remember(errorMessage: string, type: QueryError["type"]): void {
     this.errors = [...this.errors, { timestamp: Date.now(), errorMessage, type }].slice(-ERRORS_MAX);
   }
+}
+
+/** Whether a record error leaves the query's result with a missing or wrong row. */
+function invalidatesResult({ kind, sink }: StoredQuery, entry: LogEntry, reason: DropReason): boolean {
+  if (kind === "SOURCE" || entry.isLost) return true;
+  if (sink.view && !entry.isKept) return true;
+  return reason === "undecodable" || reason === "unwritable";
 }
 
 function positionOf(record: Pick<LogEntry, "topic" | "partition" | "offset"> | undefined) {

@@ -1,4 +1,6 @@
-// A view that has stood still cannot always continue with its state. The leader then replaces its query with a new one.
+// Checks whether a view can continue with its state. It cannot if it follows commits and a topic has gained partitions, or if
+// it has stood still for so long that compaction may have removed tombstones that it has not read. The leader then replaces its
+// query with a new one, which reads the sources from the beginning.
 import type { Admin } from "@moldau/client";
 import type { StoredQuery } from "../commands/service-state";
 import { describeExisting } from "./start-offsets";
@@ -68,7 +70,8 @@ async function mayHaveMissedDeletes(
   if (read.length === 0) return false;
   const ends = await admin.listOffsets(read, "latest");
   const recent = await admin.listOffsets(read, sinceMs);
-  // A single offset may be a transaction marker. A delete takes two: its event or its marker, and the tombstone.
+  // More than one unread offset must precede the recent records. A single one may be a transaction marker, whereas a delete
+  // takes two: its event or its marker, and the tombstone.
   return read.some(({ partition, offset }) => {
     const name = `${topic}-${partition}`;
     return (recent.get(name)! < 0 ? ends : recent).get(name)! - offset > 1;

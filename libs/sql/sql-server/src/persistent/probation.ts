@@ -1,4 +1,6 @@
-// The start of a server whose process has crashed repeatedly. Its host blames the query that is on trial at the next crash.
+// Finds the query that crashes a server's process. After repeated crashes, the server starts its queries one at a time, and
+// tells the parent process which one is "on trial". If it crashes again, that query is the "culprit", which the next start
+// pauses.
 import { setTimeout as delay } from "node:timers/promises";
 import { parseStatement, quoteName } from "@moldau/sql";
 import { prepare } from "@moldau/sql-engine";

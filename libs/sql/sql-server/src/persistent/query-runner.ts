@@ -12,7 +12,7 @@ export class QueryRunner {
   readonly queries = new Map<string, HostedQuery>();
   private readonly checking: NodeJS.Timeout;
   private lastRelease: Promise<void> = Promise.resolve();
-  /** The last termination that this server has reported as released; undefined before its first record. */
+  /** The last terminating command for which this server has announced that the queries have stopped here; undefined at first. */
   private releasedTermination: number | undefined;
   private readonly firstBuilds: FirstBuilds;
   private cleanedUpTo = -1;
@@ -21,7 +21,7 @@ export class QueryRunner {
   private isClosed = false;
   /** The last command that this server found at its start. */
   private firstSequence: number | undefined;
-  /** During a probation, the only queries that may start. */
+  /** While the queries start one by one after repeated crashes, those that may start. Undefined otherwise. */
   private admitted: Set<string> | undefined;
 
   constructor(
@@ -39,6 +39,10 @@ export class QueryRunner {
     }, timerMs(services.settings.aclCheckIntervalMs)).unref();
   }
 
+  /**
+   * Starts, updates and stops the hosted queries so that they match the stored ones. It runs after each command, and
+   * periodically.
+   */
   reconcile(): void {
     if (this.isClosed) return;
     const { queries, lastTermination, sequence } = this.store.state;
@@ -127,6 +131,10 @@ export class QueryRunner {
     await this.groups.close();
   }
 
+  /**
+   * On the leader, keeps a member in each query's consumer group, which protects the offsets from expiry and resets. The member
+   * leaves while an operator has to set the offsets.
+   */
   holdGroups(): void {
     if (!this.store.election.isLeader) return;
     for (const { id, applicationId, sources } of this.store.state.queries.values()) {

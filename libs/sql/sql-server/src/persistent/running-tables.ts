@@ -1,4 +1,5 @@
-// The state of persistent queries as pull queries read it, whether it is in the stores of a topology or in the shared graph.
+// Gives pull queries access to the state of persistent queries. A query either has a topology of its own with state stores, or
+// is a view in the shared graph, in which the leader computes the views of captures together.
 import { materializerOf } from "@moldau/sql";
 import type { RunningTable } from "@moldau/sql-queries";
 import type { RunningTopology, StoreSnapshot } from "@moldau/streams";
@@ -19,6 +20,7 @@ export function runningTableOf(
   // The state of a replaced query has the columns of its earlier definition.
   if (!materialization || !topology || running!.query.sequence !== query.sequence) return undefined;
   const { wholeMark, store } = materialization;
+  // A view that follows commits has the entry `wholeMark` in a store once its result is whole. Until then it has no snapshot.
   const wholeSnapshot = wholeMark && (() => (hasEntry(topology, wholeMark) ? topology.snapshot(store) : undefined));
   return { materialization, topology, applicationId: query.applicationId, wholeSnapshot };
 }
@@ -47,11 +49,11 @@ export async function atOneCut<T>(
   const shared = queries.filter(({ sink }) => sink.view?.isShared);
   if (shared.length === 0) return runtime.atOneCut(applicationIds, waitMs, read);
   await sharedViews.untilAligned(shared, waitMs);
-  const logged = queries.filter((query) => !shared.includes(query));
-  if (logged.length === 0) return read(sharedViews.areAligned(shared));
+  const standalone = queries.filter((query) => !shared.includes(query));
+  if (standalone.length === 0) return read(sharedViews.areAligned(shared));
   const ofShared = capturesOf(shared, node);
-  const areRelated = [...capturesOf(logged, node)].some((capture) => ofShared.has(capture));
-  const ids = logged.map(({ applicationId }) => applicationId);
+  const areRelated = [...capturesOf(standalone, node)].some((capture) => ofShared.has(capture));
+  const ids = standalone.map(({ applicationId }) => applicationId);
   return runtime.atOneCut(ids, waitMs, (isAligned) => read(isAligned && !areRelated && sharedViews.areAligned(shared)));
 }
 

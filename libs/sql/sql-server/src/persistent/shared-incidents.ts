@@ -1,6 +1,8 @@
-// The command topic has the incidents of queries, also with Apache Kafka. The leader copies them to the queries' workload
-// records, deletes those that were acknowledged there, and resolves those of replaced views. Every server learns which topics
-// other incidents affect.
+// Keeps the incidents of queries in step in two places. An incident reports that a result may be wrong. The command topic is
+// their primary store, because it also works with Apache Kafka. A Moldau cluster also has a workload record for each query,
+// where operators see and acknowledge incidents. The leader copies new incidents to those records, deletes the acknowledged
+// ones from the command topic, and resolves those of replaced views. Every server also learns which topics the cluster's
+// incidents affect.
 import { timerMs } from "@moldau/base";
 import { SERVICE_REPORT_INTERVAL_MS } from "@moldau/extensions";
 import { type Admin, createAdmin, type Incident, type WorkloadRecord } from "@moldau/client";

@@ -1,5 +1,6 @@
-// A query has offsets from its creation on. A server can therefore tell that they were deleted or reset while no member
-// protected their group, also for a query without state, whose repeated output would inflate the totals of later queries.
+// Detects that a query's offsets were deleted or reset by another program. Offsets are committed when the query is created, and
+// always with metadata, so missing offsets or empty metadata reveal such a change. This also matters for a query without state,
+// whose repeated output would inflate the totals of the queries that read it.
 import { hasCode } from "@moldau/base";
 import { type Admin, KafkaError } from "@moldau/client";
 import type { PersistentQuery } from "@moldau/sql";
@@ -45,7 +46,8 @@ export async function checkOffsets(admin: Admin, query: StoredQuery): Promise<st
   const offsets = (await admin.committedOffsets(applicationId)).filter(({ offset }) => offset >= 0);
   const warning = `The offsets of the group ${applicationId} were changed by another program, so the query may have skipped or repeated records.`;
   if (startedInputs === undefined) {
-    // Release 2e6674d7 stored no start, so only the output suggests that the query has had offsets.
+    // Early releases stored no `startedInputs`. For their queries, output without offsets of their own suggests that the
+    // offsets were changed.
     if (offsets.some(({ topic, metadata }) => metadata !== "" && sources.some((each) => each.topic === topic)))
       return undefined;
     const output = (await describeExisting(admin, [sink.topic])).flatMap(partitionsOf);

@@ -14,8 +14,8 @@ export interface Grant extends Access {
 }
 
 /**
- * Of the accesses that the cluster has just allowed, those that a change of ACLs can revoke. The others are allowed
- * regardless of ACLs, as for a super user.
+ * Returns the accesses that a later change of ACLs can revoke, among those that the cluster has just allowed. An access that no
+ * ACL explains is omitted, because the principal is then a super user.
  */
 export function grantsOf(
   acls: readonly Acl[],

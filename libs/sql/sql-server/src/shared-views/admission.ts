@@ -1,4 +1,6 @@
-// Which views run in the shared graph. It has no changelogs, so it must be able to compute a view again from the topics alone.
+// The shared graph is one graph of operators in which the leader computes the views of captured tables together. It has no
+// changelogs, so it must be able to compute a view again from the topics alone. This file decides whether a new view can run in
+// it, and periodically moves the existing views that qualify.
 import { hasCode, KafkaError, timerMs } from "@moldau/base";
 import { commandOf, type Source } from "@moldau/sql";
 import { keepsEarlierFormat } from "@moldau/sql-engine";
@@ -10,6 +12,7 @@ import type { NodeSettings } from "../options";
 import type { Incidents } from "../persistent/incidents";
 import { describeExisting } from "../persistent/start-offsets";
 
+/** The command version of shared views. A server of an earlier release stops at such a command. */
 const SHARING_VERSION = 5;
 const CHECK_MS = 10_000;
 /** In the graph, a view gets the rows of another view before they are written to a topic, so these columns are not known yet. */
@@ -35,7 +38,7 @@ export class Admission {
 
   /** Whether a new view that follows commits can run in the shared graph. */
   readonly canShare = async (view: Candidate): Promise<boolean> =>
-    this.hasFittingSources(view, new Set()) && (await this.isOpen()) && this.hasFittingTopics(view);
+    this.hasFittingSources(view, new Set()) && (await this.isSharingAllowed()) && this.hasFittingTopics(view);
 
   /** On the leader, moves the stored views that can move. */
   startMove(): void {
@@ -48,23 +51,27 @@ export class Admission {
     clearInterval(this.timer);
   }
 
+  /**
+   * Starts with all views outside the graph, removes those that cannot move until none is left to remove, and stores one
+   * command for the rest.
+   */
   private async move(): Promise<void> {
     const { store } = this;
     const { sequence, queries } = store.state;
-    const logged = [...queries.values()].filter(({ sink }) => sink.view && !sink.view.isShared);
-    const names = new Set(logged.map(({ sink }) => sink.name));
-    const candidates = logged.filter((query) => query.sink.partitions === 1 && this.hasFittingSources(query, names));
-    if (!store.election.isLeader || candidates.length === 0 || !(await this.isOpen())) return;
-    for (const query of logged)
+    const unshared = [...queries.values()].filter(({ sink }) => sink.view && !sink.view.isShared);
+    const names = new Set(unshared.map(({ sink }) => sink.name));
+    const candidates = unshared.filter((query) => query.sink.partitions === 1 && this.hasFittingSources(query, names));
+    if (!store.election.isLeader || candidates.length === 0 || !(await this.isSharingAllowed())) return;
+    for (const query of unshared)
       if (!candidates.includes(query) || !(await this.keepsItsRows(query))) names.delete(query.sink.name);
     // A view moves only with the views that it reads, and with those that follow its commits.
     const staysBehind = (query: StoredQuery): boolean =>
       !this.hasFittingSources(query, names) ||
-      logged.some(
+      unshared.some(
         ({ sink, sources }) =>
           sink.view!.followsCommits && !names.has(sink.name) && sources.some(({ name }) => name === query.sink.name),
       );
-    const remaining = () => logged.filter(({ sink }) => names.has(sink.name));
+    const remaining = () => unshared.filter(({ sink }) => names.has(sink.name));
     for (let query = remaining().find(staysBehind); query; query = remaining().find(staysBehind))
       names.delete(query.sink.name);
     const queryIds = remaining().map(({ id }) => id);
@@ -80,7 +87,7 @@ export class Admission {
    * Whether views may join the graph. That prevents a rollback, so it waits for finalization. With Apache Kafka, which cannot
    * tell when an upgrade has ended, it also needs `sharesViews`.
    */
-  private async isOpen(): Promise<boolean> {
+  private async isSharingAllowed(): Promise<boolean> {
     const { store, settings } = this;
     if (settings.sharesViews === false || (await keepsEarlierFormat(formatLimitsOf(store), SHARING_VERSION)))
       return false;
@@ -88,15 +95,18 @@ export class Admission {
     return (await store.admin.describeFeatures()).supported.some(({ name }) => name.startsWith("moldau."));
   }
 
-  /** `moving` are the views that count as shared. */
+  /**
+   * Whether the view reads a captured table or a view, and only tables without windows and shared views. `moving` count as
+   * shared.
+   */
   private hasFittingSources({ select, sources }: Candidate, moving: ReadonlySet<string>): boolean {
     const isShared = (name: string) => moving.has(name) || this.store.state.catalog.sources.get(name)?.view?.isShared;
+    const isFitting = ({ name, kind, window, view }: Source) => {
+      if (kind !== "TABLE" || window) return false;
+      return !view || (isShared(name) && !RECORD_COLUMN.test(select));
+    };
     return (
-      sources.some(({ changeFormat, view }) => changeFormat?.name === "DEBEZIUM" || view) &&
-      sources.every(
-        ({ name, kind, window, view }) =>
-          kind === "TABLE" && !window && (!view || (isShared(name) && !RECORD_COLUMN.test(select))),
-      )
+      sources.some(({ changeFormat, view }) => changeFormat?.name === "DEBEZIUM" || view) && sources.every(isFitting)
     );
   }
 

@@ -1,5 +1,7 @@
-// One graph with its views, and the feeds that read topics into its tables. All of it can be discarded, and computed again from
-// the topics. `Cut` and `Stage` are defined in view-output.ts.
+// The shared graph is one graph of operators in which the leader computes the views of captured tables together. A computation
+// is one instance of that graph, with its views ("members") and the "feeds" that read topics into its tables. All of it can be
+// discarded, and computed again from the topics. A "cut" is the end offsets of the source topics at one database commit. When
+// the inputs of a view have reached a cut, its changes are "staged": collected for the next Kafka transaction.
 import { isNativeError } from "node:util/types";
 import { createPartitionReaders, type IncomingRecord, type PartitionReaders } from "@moldau/client";
 import { type GraphTable, type TableEvent, ViewGraph } from "@moldau/sql";
@@ -140,6 +142,10 @@ export class Computation {
     await Promise.all(this.readers.map(({ group }) => group.close()));
   }
 
+  /**
+   * Stages the changes of a view, and passes them to the views that read it. A stage that grows too large is published early,
+   * without a cut.
+   */
   private async stage(member: Member, cut: Cut): Promise<void> {
     const { services } = this;
     const { view, output, headers } = member;
@@ -278,6 +284,7 @@ function exceedLimit(stages: readonly Stage[]): boolean {
   return sum(({ records }) => records.length) > STAGE_MAX.records || sum(({ bytes }) => bytes) > STAGE_MAX.bytes;
 }
 
+/** Returns an error instead of throwing it. */
 async function attempt<T>(work: () => T | Promise<T>): Promise<T | Error> {
   try {
     return await work();

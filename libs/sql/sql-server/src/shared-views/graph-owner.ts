@@ -1,4 +1,6 @@
-// The shared graph on the server that owns it. After it has fenced the former owner, it repeats these steps:
+// Runs the shared graph, in which the leader (its "owner") computes the views of captured tables together. A "cut" is the end
+// offsets of the source topics at one database commit, which a capture publishes as a commit mark. A "feed" applies a topic to a
+// table up to its target cut, and an "output" is the topic of a view. After it has fenced the former owner, it repeats these steps:
 //
 //   reconcile   open the topics of new views, and add and remove views
 //   cut         take the latest commit marks
@@ -186,13 +188,15 @@ export class GraphOwner {
     this.isOnDisk = true;
   }
 
-  /** Returns the computation, if it has any views. */
+  /** Makes the outputs and the computation match the stored views. Returns the computation, if it has any views. */
   private async reconcile(): Promise<Computation | undefined> {
     const { store, views } = this.services;
     if (this.published.failure) throw this.published.failure;
     const shared = new Map<string, StoredQuery>();
     for (const query of store.state.queries.values())
       if (query.sink.view?.isShared) shared.set(query.sink.topic, query);
+    // An output stays valid for its first query, and for one that has replaced it (which has a generation), but not after a
+    // drop.
     const isCurrent = (output: ViewOutput): boolean => {
       const query = shared.get(output.topic);
       return (
@@ -222,6 +226,7 @@ export class GraphOwner {
     return this.computation;
   }
 
+  /** Whether the waiting views should start now, because no more have arrived for a while, or the first has waited long enough. */
   private hasGathered(count: number): boolean {
     const nowMs = performance.now();
     const gathering = (this.gathering ??= { firstMs: nowMs, lastMs: nowMs, count });
@@ -319,6 +324,7 @@ export class GraphOwner {
     for (const feed of feeds) feed.aimAt(this.cut);
   }
 
+  /** Applies records until all tables have reached their targets, none arrive, or the time of this round is up. */
   private async advance(computation: Computation): Promise<void> {
     const startMs = performance.now();
     const deadlineMs = startMs + this.patienceMs;

@@ -1,4 +1,6 @@
-// A member is a view that the graph is computing. It produces the records that bring the view's topic up to date with its result.
+// A member is a view that the shared graph is computing. It produces the records that bring the view's topic up to date with
+// its result. Its inputs are feeds, which read topics, and other shared views. A "cut" is the end offsets of the source topics
+// at one database commit, and a view is published only when all its inputs are at the same cut.
 import type { Header, IncomingRecord } from "@moldau/client";
 import { schemaHeaderName } from "@moldau/schema-codecs";
 import type { GraphView } from "@moldau/sql";
@@ -9,6 +11,7 @@ import type { Cut, StagedRecord, ViewOutput } from "./view-output";
 
 /** These headers describe one record, or its writer. */
 const OWN_HEADERS = new Set(["__writer", "__view", schemaHeaderName(true), schemaHeaderName(false)]);
+/** The number of published rows that are checked for deletion before the caller can pause. */
 const SWEPT_IN_STEP = 512;
 
 export interface MemberInputs {
@@ -18,7 +21,7 @@ export interface MemberInputs {
 }
 
 export class Member {
-  /** new → computed → published. */
+  /** A member is "computed" once its first result has been produced, and "published" once that has been committed. */
   phase: "new" | "computed" | "published" = "new";
   /** The headers of the view's latest input record, which carry a trace to its results. */
   headers: readonly Header[] = [];
@@ -75,8 +78,8 @@ export class Member {
     const { keys, values } = output.current!.codec;
     const timestampMs = Math.max(0, ...[...inputs.feeds, ...inputs.upstream].map((each) => each.timestampMs)) || nowMs;
     output.timestampMs = timestampMs;
-    let unmatched = this.phase === "new" ? rows.count : 0;
-    const kept = unmatched > 0 ? scratch() : undefined;
+    let unmatchedPublished = this.phase === "new" ? rows.count : 0;
+    const resultKeys = unmatchedPublished > 0 ? scratch() : undefined;
     for (const feed of inputs.feeds) feed.isUsed = true;
     try {
       for (const changes of this.computed.commit(nowMs)) {
@@ -85,22 +88,22 @@ export class Member {
           const [key, value] = [keys.encode(change.key), change.value && values.encode(change.value)];
           const published = rows.get(key)?.value ?? null;
           if (published !== value) records.push({ key, value, timestampMs, isPresent: published !== null });
-          if (published !== null) unmatched--;
-          kept?.put(key, "");
+          if (published !== null) unmatchedPublished--;
+          resultKeys?.put(key, "");
         }
         yield records;
       }
-      if (kept && unmatched > 0) yield* this.deletions(kept, timestampMs);
+      if (resultKeys && unmatchedPublished > 0) yield* this.deletions(resultKeys, timestampMs);
       if (this.phase === "new") this.phase = "computed";
     } finally {
-      kept?.close();
+      resultKeys?.close();
     }
   }
 
-  private *deletions(kept: ScratchStore, timestampMs: number): Iterable<readonly StagedRecord[]> {
+  private *deletions(resultKeys: ScratchStore, timestampMs: number): Iterable<readonly StagedRecord[]> {
     let [records, count] = [[] as StagedRecord[], 0];
     for (const { key } of this.output.rows.all()) {
-      if (kept.get(key) === null) records.push({ key, value: null, timestampMs, isPresent: true });
+      if (resultKeys.get(key) === null) records.push({ key, value: null, timestampMs, isPresent: true });
       if (++count % SWEPT_IN_STEP > 0) continue;
       yield records;
       records = [];

@@ -31,6 +31,7 @@ export function payloadOf(binary: string): Buffer | string {
   return isAscii(binary) ? binary : bytesOf(binary);
 }
 
+/** The store has each row as its timestamp, a space, and its value. */
 function rowOf(key: string, stored: string): StoredRow {
   const space = stored.indexOf(" ");
   return { key, value: stored.slice(space + 1), timestampMs: Number(stored.slice(0, space)) };
@@ -72,6 +73,7 @@ export class PublishedRows {
   *all(): Iterable<StoredRow> {
     const { prefix } = this;
     for (let from = prefix; ;) {
+      // "!" is the character after the space that ends the prefix, so the range has exactly the keys of this view.
       const page = this.store.range(from, `${this.number}!`, PAGE_ROWS);
       for (const { key, value } of page) yield rowOf(key.slice(prefix.length), value);
       if (page.length < PAGE_ROWS) return;

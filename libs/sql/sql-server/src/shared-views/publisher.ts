@@ -1,5 +1,7 @@
-// Writes the staged records of all shared views in one Kafka transaction. The transactional id belongs to the service, so a new
-// owner of the graph fences the former one.
+// Writes the changes of all shared views in one Kafka transaction. Each view's topic is an "output", whose "stage" has the
+// records for the next transaction. The transaction also commits a view's source offsets with its "standing": whether its topic
+// has the newest database commit, an earlier one, or a part of one. The transactional id belongs to the service, so a new
+// leader fences the former one.
 import { setTimeout as delay } from "node:timers/promises";
 import { backoffMs, hasCode, KafkaError, timerMs } from "@moldau/base";
 import {
@@ -68,6 +70,7 @@ export class Publisher {
   private offsetsDueMs = 0;
   private transaction: Promise<unknown> = Promise.resolve();
 
+  /** Counts the calls of `doubt`. `resolvedDoubts` is its value at the start of the last successful check of the topics. */
   private doubts = 0;
   private resolvedDoubts = 0;
 
@@ -141,23 +144,24 @@ export class Publisher {
     const producer = this.producer!;
     const standings = this.nextStandings();
     const withOffsets = performance.now() >= this.offsetsDueMs;
-    const described = [...standings].filter(([output, standing]) => {
+    const offsetCommits = [...standings].filter(([output, standing]) => {
       const { positions } = output.stage ?? output;
       const hasMoved = () => [...positions].some(([topic, offset]) => output.stored.positions.get(topic) !== offset);
-      return positions.size > 0 && (standing !== output.stored.standing || (withOffsets && hasMoved()));
+      if (positions.size === 0) return false;
+      return standing !== output.stored.standing || (withOffsets && hasMoved());
     });
-    if (described.length > 0 || deliveries.some(({ output }) => output.stage!.records.length > 0)) {
+    if (offsetCommits.length > 0 || deliveries.some(({ output }) => output.stage!.records.length > 0)) {
       this.beganMs = performance.now();
       if (withOffsets) this.offsetsDueMs = this.beganMs + OFFSETS_INTERVAL_MS;
       await producer.beginTransaction();
       for (const delivery of deliveries) await this.send(delivery, deliveries);
       await this.flush(deliveries);
-      for (const [output, standing] of described) await this.sendOffsets(output, standing, deliveries);
+      for (const [output, standing] of offsetCommits) await this.sendOffsets(output, standing, deliveries);
       await this.services.beforeCommit();
       await producer.commitTransaction();
     }
     this.settle(deliveries, standings);
-    for (const [output, standing] of described) output.stored = { standing, positions: output.positions };
+    for (const [output, standing] of offsetCommits) output.stored = { standing, positions: output.positions };
   }
 
   /** All views change in one step, so that a query finds them at one commit. */
@@ -201,7 +205,10 @@ export class Publisher {
     }
   }
 
-  /** A topic that accepts no records must not hold up the other views. */
+  /**
+   * Waits for the acknowledgements. If only some topics accept no records, their views are rejected, so that they do not hold
+   * up the others.
+   */
   private async flush(deliveries: readonly Delivery[]): Promise<void> {
     const unacknowledged = () => deliveries.reduce((sum, each) => sum + each.unacknowledged, 0);
     let [timer, before] = [undefined as NodeJS.Timeout | undefined, unacknowledged()];

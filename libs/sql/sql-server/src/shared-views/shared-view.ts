@@ -1,4 +1,6 @@
-// The query of a shared view, as each server has it. Only on the owner of the graph does it do any work.
+// The shared graph is one graph of operators in which the leader computes the views of captured tables together. Every server
+// has a `SharedView` for each of those views, which stands in for a running topology. Only on the leader, which owns the graph,
+// does it report any progress.
 import type { GraphViewOptions, ViewPlan } from "@moldau/sql";
 import type { TopologyOptions } from "@moldau/streams";
 import type { StoredQuery } from "../commands/service-state";
@@ -53,13 +55,14 @@ export class SharedView implements Execution {
 
   status(): ExecutionStatus {
     const progress = this.host.progressOf(this);
-    // A view is computed after its tables have been read.
+    // The lag is at least 1 until the view is published, because it is computed only after its tables have been read.
     const initialLag = progress && !progress.hasCaughtUp ? Math.max(1, progress.lag) : 0;
     const lag = Math.max(progress?.lag ?? 0, this.isPaused ? 0 : initialLag);
     const tasks = progress ? [{ initialLag }] : [];
     return { state: "RUNNING", rate: this.rate(), lag, processed: this.processed, tasks };
   }
 
+  /** Input records per second, over about the last `RATE_WINDOW_MS`. */
   private rate(): number {
     const [atMs, { processed, samples }] = [performance.now(), this];
     if (atMs - samples.at(-1)!.atMs > RATE_WINDOW_MS / 10) samples.push({ atMs, processed });

@@ -1,4 +1,6 @@
-// The shared views on one server. The leader owns their graph; the other servers only know where to read them.
+// The shared graph is one graph of operators in which the leader computes the views of captured tables together. This class is
+// each server's entry to it. It starts the graph when this server becomes the leader, closes it when another one does, and
+// tells pull queries on which server a view can be read.
 import { timerMs } from "@moldau/base";
 import { Condition } from "@moldau/services-kit";
 import type { RunningTable } from "@moldau/sql-queries";
@@ -110,6 +112,7 @@ export class SharedViews {
   private checkOwnership(): void {
     const { store, settings } = this.services;
     const { election } = store;
+    // After more than a session timeout without certain leadership, another server may have written the views meanwhile.
     const wasAway = store.servers.size > 1 && performance.now() - this.confirmedMs > settings.sessionTimeoutMs;
     if (election.isLeader) this.confirmedMs = performance.now();
     if (this.owner === undefined) {

@@ -1,8 +1,7 @@
-// Applies the records of a topic to a table of the graph, up to one cut after another.
-//
-// Compaction can remove a record before a cut in favor of one after it. A table that was read from the start therefore counts as being
-// at a cut only when it has also passed the end that its topic had at that time, its floor. That also keeps a new owner from returning
-// to an earlier commit.
+// Applies the records of a topic to a table of the shared graph, up to one cut after another. A "cut" is the end offsets of the
+// source topics at one database commit. Compaction can remove a record before a cut in favor of one after it. A table that was
+// read from the start is therefore consistent only when it has also passed its "floor": the end that its topic had when the
+// reading began or ended. The floor also keeps a new leader from publishing an earlier commit than its predecessor did.
 import type { IncomingRecord, PartitionReader } from "@moldau/client";
 import { isOutage } from "@moldau/extensions";
 import type { GraphTable, TableEvent } from "@moldau/sql";
@@ -174,7 +173,8 @@ export class TopicFeed {
   isAt({ ends }: Cut, isFirst: boolean): boolean {
     const end = ends.get(this.topic);
     if (end === undefined || this.live.end > end || this.position < end) return false;
-    return !isFirst || (this.table.isComplete && (this.position >= this.floor || this.services.isSilent()));
+    if (!isFirst) return true;
+    return this.table.isComplete && (this.position >= this.floor || this.services.isSilent());
   }
 
   /** Applies some records. Returns whether there were any. @throws if the topic cannot be read */
@@ -186,6 +186,7 @@ export class TopicFeed {
       for (const { timestampMs } of records) this.timestampMs = Math.max(this.timestampMs, timestampMs);
       this.count += records.length;
       if (records.length > 0) this.services.onRecords(records);
+      // The call takes the next records from the reader, which moves the position past transaction markers.
       live.hasRecordBefore(limit);
     }
     if (!table.isComplete && !this.filling && this.target && this.remaining === 0) this.complete(live);

@@ -1,4 +1,6 @@
-// Whether the topics of the shared views are still those from which the views can be computed.
+// Checks the topics of shared views. These views have no changelogs, and are computed again from their sources after a restart,
+// so each topic must be compacted, have one partition, and keep its id. An `OutdatedView` error makes the leader give the view
+// a new query. Its second argument tells whether that query can still follow database commits.
 import type { Admin } from "@moldau/client";
 import { type Catalog, quoteName } from "@moldau/sql";
 import type { StoredQuery } from "../commands/service-state";

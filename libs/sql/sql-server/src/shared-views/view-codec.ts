@@ -1,4 +1,6 @@
-// The records of a view's topic as rows, and back. Readers cannot wait for a schema, so it is loaded when a record first names it.
+// Converts between the rows of a view and the records of its topic, whose bytes are held as Latin-1 ("binary") strings.
+// Decoding must be synchronous, so `learn` loads the schema of each record in advance. One sample record is kept for each
+// schema, with which the codec of a replacing query loads the same schemas.
 import { formatTraits, type Row, type Value } from "@moldau/rows";
 import { columnsOf, type Source } from "@moldau/sql";
 import { formatOfRole, type RegistryPort, type Role, rowSerde } from "@moldau/sql-engine";
@@ -7,7 +9,8 @@ import { binaryOf, bytesOf, type StoredRow, type ViewRecord } from "./published-
 /** The magic byte and the id of a schema. */
 const FRAME_BYTES = 5;
 
-class Part {
+/** The codec of the keys, or of the values. */
+class RoleCodec {
   /** A record for each schema that has occurred. Undefined if the format has no schemas. */
   readonly samples: Map<string, string> | undefined;
   private readonly serde: ReturnType<typeof rowSerde>;
@@ -19,7 +22,7 @@ class Part {
     this.samples = formatTraits[formatOfRole(sink, role).name].schemaType === undefined ? undefined : new Map();
   }
 
-  async prepare(former: Part | undefined): Promise<void> {
+  async prepare(former: RoleCodec | undefined): Promise<void> {
     await this.serde.prepare?.({ ...this.context, use: "sink" });
     for (const sample of former?.samples?.values() ?? []) await this.learn(sample);
   }
@@ -46,13 +49,13 @@ class Part {
 }
 
 export class ViewCodec {
-  readonly keys: Part;
-  readonly values: Part;
+  readonly keys: RoleCodec;
+  readonly values: RoleCodec;
   private readonly isKey: readonly boolean[];
 
   private constructor(sink: Source, registry: RegistryPort | undefined) {
-    this.keys = new Part(sink, "key", registry);
-    this.values = new Part(sink, "value", registry);
+    this.keys = new RoleCodec(sink, "key", registry);
+    this.values = new RoleCodec(sink, "value", registry);
     this.isKey = sink.columns.map(({ role }) => role === "key");
   }
 
@@ -75,6 +78,7 @@ export class ViewCodec {
     const [key, value] = [this.keys.decode(stored.key), this.values.decode(stored.value)];
     let [inKey, inValue] = [0, 0];
     const row: Value[] = this.isKey.map((isKey) => (isKey ? key[inKey++]! : value[inValue++]!));
+    // These are ROWTIME, ROWPARTITION and ROWOFFSET.
     row.push(stored.timestampMs, null, null);
     return row;
   }

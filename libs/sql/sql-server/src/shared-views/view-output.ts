@@ -1,4 +1,5 @@
-// The topic of a shared view on the server that owns the graph: what it has, and what the next transaction writes to it.
+// The topic of a shared view, as the leader knows it. The leader loads the topic's rows once, and then keeps them in step with
+// what it commits, so that it writes only the rows that differ. The changes for the next transaction are the view's "stage".
 import { setTimeout as delay } from "node:timers/promises";
 import { hasCode, KafkaError, timerMs } from "@moldau/base";
 import type { Admin, Header, IncomingRecord } from "@moldau/client";
@@ -30,6 +31,7 @@ const READ = { bytesMax: 1 << 20, isolation: "read_committed" } as const;
 const OPEN_TRANSACTION_POLL_MS = 100;
 
 export interface StagedRecord extends ViewRecord {
+  /** Whether the topic has a row with this key before the record. */
   readonly isPresent: boolean;
 }
 

@@ -25,7 +25,14 @@ import { sessionOf, type SqlNode } from "../sql-node";
 import { OFFSET_RESET } from "./query-properties";
 import type { Entity, StatementContext } from "./statement-context";
 
-/** @throws NotLeader */
+/** The command version that a rebuild needs. */
+const REBUILD_VERSION = 4;
+
+/**
+ * Authorizes and prepares a statement, and appends its command to the command topic. Topics are deleted afterwards, once no
+ * query uses them.
+ * @throws NotLeader
+ */
 export async function runCommand(statement: Statement, context: StatementContext): Promise<Entity> {
   const { node, caller, text } = context;
   const { store } = node;
@@ -63,7 +70,7 @@ export async function runCommand(statement: Statement, context: StatementContext
  * rollback on its own initiative.
  */
 export async function canRebuildViews({ store }: SqlNode): Promise<boolean> {
-  return !(await keepsEarlierFormat(formatLimitsOf(store), 4));
+  return !(await keepsEarlierFormat(formatLimitsOf(store), REBUILD_VERSION));
 }
 
 /** On the leader: replaces the query of a view with one that reads its sources from the beginning, with the same owner and permissions. */
@@ -151,6 +158,10 @@ function checkCapacity({ store, settings }: SqlNode, statement: Statement): void
   );
 }
 
+/**
+ * Returns what the command stores about the query that it starts. A replacing query keeps the application id and start of its
+ * predecessor.
+ */
 async function prepareLaunch(
   query: PersistentQuery,
   command: Command,
@@ -181,11 +192,13 @@ async function launchOf(
   const shortened = await captures.findShortened(query.sources);
   const shortenedInputs = shortened.length > 0 ? shortened : undefined;
   const { view } = query.sink;
-  const recordsFirstBuild = (view && !view.followsCommits && !view.generation) || undefined;
+  const isNewViewWithoutCommits = view && !view.followsCommits && !view.generation;
+  const recordsFirstBuild = isNewViewWithoutCommits || undefined;
   const topicIds = await topicIdsOf(store.admin, query);
   return { applicationId, startedInputs, topicIds, createdMs, shortenedInputs, recordsFirstBuild };
 }
 
+/** The permissions that the caller must keep for the query to run. The ACLs are read twice, to detect a change during the check. */
 async function grantsFor(node: SqlNode, caller: Caller, query: PersistentQuery, command: Command): Promise<Grant[]> {
   if (!node.settings.requiresAuthentication) return [];
   const accesses = [

@@ -60,6 +60,7 @@ export async function runStatement(
       const id = statement.queryId?.text.toUpperCase();
       const push = transient.list(context.caller).filter((query) => id === undefined || query.id.toUpperCase() === id);
       if (statement.action !== "TERMINATE") return runCommand(statement, context);
+      // TERMINATE ALL ends both kinds of query. An id names either a push query of this server, or a persistent query.
       const stored = id === undefined || push.length === 0 ? await runCommand(statement, context) : undefined;
       for (const query of push) transient.terminate(query.id, context.caller);
       return stored ?? { "@type": "terminateQuery", queryId: push[0]!.id, wasTerminated: true };

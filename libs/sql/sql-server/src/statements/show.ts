@@ -50,6 +50,7 @@ async function showViews(context: StatementContext): Promise<Entity> {
   const { store, captures } = context.node;
   const { catalog } = store.state;
   const statusOf = await collectStatus(context);
+  // A view shows whole database transactions only if it follows commits, and all its tables have the commit marks of a capture.
   const isExact = ({ name, topic, view }: Source): boolean =>
     view
       ? catalog.sources.get(name)?.view?.followsCommits === true &&

@@ -35,7 +35,7 @@ export class CaseRecords {
     this.ports = kafkaPorts(target.admin, target.registry);
   }
 
-  /** Call it after the server has run the statement. */
+  /** Applies a statement to the local catalog, so that the formats of its topics are known. Call it after the server has run it. */
   async learn(statement: Statement): Promise<void> {
     if (!isCommand(statement) || statement.kind === "controlQuery") return;
     const { catalog, ports, properties } = this;

@@ -32,11 +32,9 @@ export function isRestCase(body: JsonObject): boolean {
     const { kind } = stepOf(plainText(text)).statement ?? {};
     return kind === "insertValues" && listOf(body, "inputs").length === 0;
   });
-  return (
-    body.has("responses") ||
-    body.has("expectedError") ||
-    (hasInsert && !body.has("expectedException") && !body.has("post"))
-  );
+  const hasLocalOnlyChecks = body.has("expectedException") || body.has("post");
+  if (body.has("responses") || body.has("expectedError")) return true;
+  return hasInsert && !hasLocalOnlyChecks;
 }
 
 /** Rejects with the difference. */
@@ -87,20 +85,22 @@ class CaseRun {
     }
     if (!waitsForQuery) await records.produceAll();
     const expected = objectsOf(body, "responses");
-    const of = (kind: string) => expected.flatMap((response) => (response.has(kind) ? [response.get(kind)!] : []));
-    of("admin").forEach((each, index) => {
+    const expectedOf = (kind: string) =>
+      expected.flatMap((response) => (response.has(kind) ? [response.get(kind)!] : []));
+    expectedOf("admin").forEach((each, index) => {
       const actual = parseJson(JSON.stringify(entities[index] ?? null));
       if (!hasFields(each, actual)) throw mismatch(each, actual);
     });
-    if (Math.max(of("query").length, of("queryProto").length) > queries.length) {
+    if (Math.max(expectedOf("query").length, expectedOf("queryProto").length) > queries.length) {
       throw new Difference("the case expects more results than it has queries");
     }
+    // A pull query on the result of a persistent query is repeated for a while. Any other result counts at the first attempt.
     const isFinal = this.queryIds.length === 0 || queries.some(({ statement }) => statement.emit !== undefined);
     if (this.queryIds.length > 0 && !waitsForQuery && !body.has("expectedError")) await this.untilProcessed();
     await this.eventually(isFinal ? 0 : SETTLE_MS, async () => {
       for (const [index, { text, statement }] of queries.entries()) {
         const isOrdered = statement.emit !== undefined || statement.orderBy.length > 0;
-        const [rows, messages] = [of("query")[index], of("queryProto")[index]];
+        const [rows, messages] = [expectedOf("query")[index], expectedOf("queryProto")[index]];
         const items = await this.query(text, waitsForQuery ? () => records.produceAll() : undefined);
         if (isArray(rows)) checkResult(rows, items, isOrdered);
         if (isArray(messages))
