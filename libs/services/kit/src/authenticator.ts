@@ -75,6 +75,7 @@ export function createAuthenticator(options: AuthenticatorOptions): Authenticato
 
   const checkTenant = sameTenantCheck(client);
 
+  /** Counts the attempt as a failure in advance, and returns the functions that undo this. Throws 42901 after too many failures. */
   function countAttempt({ user }: Claim, from: string): (() => void)[] {
     const nowMs = Date.now();
     const who = digest(`${from} ${user}`);
@@ -90,15 +91,15 @@ export function createAuthenticator(options: AuthenticatorOptions): Authenticato
   async function verify(key: string, claim: Claim, from: string | undefined): Promise<Caller> {
     // Behind a load balancer all callers share an address, so failures must not lock out previously accepted callers.
     const counted = from === undefined || accepted.has(key) ? [] : countAttempt(claim, from);
-    const takeBack = (): void => counted.forEach((each) => each());
+    const uncountAttempt = (): void => counted.forEach((each) => each());
     const likely = (accepted.get(key)?.caller.client ?? client).sasl?.mechanism;
     const sasl = await firstAccepted(client, claim, likely).catch((error: unknown) => {
-      takeBack();
+      uncountAttempt();
       throw error;
     });
     accepted.delete(key);
     if (sasl === undefined) throw unauthorized("authentication failed; check the username and password, or the token");
-    takeBack();
+    uncountAttempt();
     const confirm = async (): Promise<void> => void (recent(key) ?? (await verifyOnce(key, claim, undefined)));
     let isOfSameTenant = false;
     const requireSameTenant = async (admin?: TenantSource): Promise<void> => {
@@ -123,6 +124,7 @@ export function createAuthenticator(options: AuthenticatorOptions): Authenticato
     return known !== undefined && Date.now() < known.untilMs ? known.caller : undefined;
   }
 
+  /** Concurrent requests with the same credentials share one verification. */
   function verifyOnce(key: string, claim: Claim, from: string | undefined): Promise<Caller> {
     const verified = pending.get(key) ?? verify(key, claim, from).finally(() => pending.delete(key));
     pending.set(key, verified);

@@ -42,6 +42,7 @@ function literal(text: string): Buffer {
   return Buffer.concat([Buffer.from(length), Buffer.from(text, "latin1")]);
 }
 
+/** An HTTP/2 frame of stream 1. Its header has the length (3 bytes), the type, the flags and the stream id (4 bytes). */
 function frame(type: number, flags: number, payload: Buffer): Buffer {
   const header = Buffer.of(0, 0, 0, type, flags, 0, 0, 0, 1);
   header.writeUIntBE(payload.length, 0, 3);

@@ -14,6 +14,7 @@ const CALLERS_MAX = 1_000;
 /** The limit for the cached topic names of all callers together. Unit: characters. */
 const CACHED_LENGTH_MAX = 8_000_000;
 
+/** Caches what each caller may do with topics. The whole cache is cleared every few seconds, or when it is full. */
 export class PermissionCache {
   private readonly callers = new Map<string, CallerPermissions>();
   private untilMs = 0;

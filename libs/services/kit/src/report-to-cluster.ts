@@ -34,7 +34,10 @@ const PROBLEM_MS_MIN = 15_000;
 const RECOVERY_MS = 8_000;
 const ERROR_LENGTH_MAX = 300;
 
-/** Returns a function that reports a clean stop and ends the reports. It never rejects. */
+/**
+ * Periodically sends the service's state to a gateway. Returns a function that reports a clean stop and ends the reports. It
+ * never rejects.
+ */
 export function reportToCluster({
   client,
   log,
@@ -56,20 +59,20 @@ export function reportToCluster({
   let logged = "";
   let hasFailed = false;
   failed?.catch(() => (hasFailed = true));
-  const steadied = holdingFailures();
-  let wellAtMs = performance.now();
+  const withHeldFailures = holdingFailures();
+  let lastHealthyAtMs = performance.now();
 
   /** Resolves with the time until the next report. */
   async function send(): Promise<number> {
     try {
       const { problem, isLeader, workloads = [] } = state?.() ?? {};
-      if (problem === undefined) wellAtMs = performance.now();
+      if (problem === undefined) lastHealthyAtMs = performance.now();
       report = {
         ...report,
         isLeader,
         certificateDays: standalone?.certificateDays(),
-        problem: performance.now() - wellAtMs < PROBLEM_MS_MIN ? undefined : problem,
-        workloads: steadied(workloads, performance.now()),
+        problem: performance.now() - lastHealthyAtMs < PROBLEM_MS_MIN ? undefined : problem,
+        workloads: withHeldFailures(workloads, performance.now()),
       };
       if (await admin.reportService(report)) wasAccepted = true;
       return wasAccepted ? SERVICE_REPORT_INTERVAL_MS : SLOW_INTERVAL_MS;

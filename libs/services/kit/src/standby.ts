@@ -1,4 +1,7 @@
-// A service whose state a mirror copies must not run: its connectors and queries would do the source's work a second time.
+// On a standby cluster, a mirror copies the topics of SQL and Connect from another cluster. Such a service must not run here,
+// because its queries and connectors would do the source's work a second time. This wrapper polls whether a mirror holds the
+// service's topic. It responds with an error while one does, opens the service after a takeover, and stops it again at a
+// failback.
 import { setTimeout as delay } from "node:timers/promises";
 import { hasCode, KafkaError, timerMs } from "@moldau/base";
 import { type ClientOptions, createAdmin, KafkaClientError } from "@moldau/client";
@@ -19,13 +22,17 @@ export async function openUnlessStandby(
   const admin = createAdmin(client);
   const life = new AbortController();
   let isSupported = true;
+  // Why the service is waiting; empty while it is not.
   let reason = "";
   let service: OpenService | undefined;
   let fail!: (error: unknown) => void;
   const failed = new Promise<never>((_, reject) => (fail = reject));
   failed.catch(() => undefined);
 
-  /** Rejects if the cluster is unavailable. Apache Kafka and release 0.4 reject the request. */
+  /**
+   * Whether a mirror holds the topic. Rejects if the cluster is unavailable. A cluster that rejects the request, such as Apache
+   * Kafka, counts as having no mirror, which ends the polling.
+   */
   async function mustWait(): Promise<boolean> {
     const { heldBy } = await admin.mirror({ action: "check", topic }).catch((error: unknown) => {
       if (reason !== "" || (error instanceof KafkaClientError && error.retriable)) throw error;

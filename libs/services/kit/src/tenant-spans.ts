@@ -14,7 +14,10 @@ type Span = Pick<FinishedSpan, "spanId" | "parentSpanId" | "name" | "attributes"
 };
 type Tenant = { readonly name: string; readonly prefix: string };
 
-/** `spans` come from admin ports. Those of the services that run there are the cluster's, and are omitted too. */
+/**
+ * Returns the spans that belong to the tenant, with its prefix removed from names. A span belongs to it if its nearest ancestor
+ * that is a request or a delivery does. Spans without a node id come from the cluster's own services, and are omitted.
+ */
 export function spansOfTenant<S extends Span>(spans: readonly S[], tenant: Tenant): S[] {
   const byId = new Map(spans.filter(({ nodeId }) => nodeId >= 0).map((span) => [span.spanId, span]));
   const isOwn = (span: Span): boolean => {

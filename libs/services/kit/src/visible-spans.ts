@@ -7,6 +7,7 @@ const GROUP = "messaging.consumer.group.name";
 const POSSIBLE_GROUPS = "moldau.possible_groups";
 /** The topics whose ACLs apply to the span's query or connector, separated by commas. */
 const GUARDS = "moldau.acl.topics";
+/** The attributes that name a query or connector. They are shown only to users who may describe all its `GUARDS` topics. */
 const OF_WORKLOAD = ["moldau.sql.query", "moldau.connect.connector", "server.address", GUARDS];
 const CLIENT_IDS = ["messaging.client.id", "messaging.client_id"];
 const ERROR_WITHOUT_NAMES = /^(?:[A-Z_]+|HTTP \d+)$/;
@@ -27,6 +28,7 @@ export async function visibleSpans<S extends Span>(spans: readonly S[], user: Us
   if (spans.length === 0) return [];
   const may = await permissionsFor(spans, user);
   const hiddenKeys = spans.map((span) => hiddenKeysOf(span, may));
+  // A trace is restricted if any of its spans has a hidden name.
   const restricted = new Set(spans.filter((_, i) => hiddenKeys[i]!.length > 0).map(({ traceId }) => traceId));
   const withTopic = new Set(spans.filter(({ attributes }) => TOPIC in attributes).map(({ traceId }) => traceId));
   return spans.map((span, i) => {

@@ -45,6 +45,8 @@ export class LocalCluster {
    * @throws MirrorError if it is rejected; with a retriable code if its outcome is unknown
    */
   async change(name: string, change: MirrorChange): Promise<void> {
+    // Each release since 0.4 has added kinds of changes: revision 1 is release 0.5, and so on. An older controller must not get
+    // them.
     const revision = revisionOf(change, mirrorsOf(this.image).get(name));
     if (revision > 0 && (await this.synchronize(name)) < revision)
       throw new MirrorError(

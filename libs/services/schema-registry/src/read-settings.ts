@@ -23,7 +23,10 @@ const protections =
 /** Values that restrict nothing, and extensions that are built in. */
 const harmless = /^(?:\**|[\w.]+\.(?:DekRegistry|RuleSet)ResourceExtension)$/;
 
-/** Rejects with an error that names key and remedy. */
+/**
+ * Reads the registry's options from its properties and `SCHEMA_REGISTRY_` variables. Rejects with an error that names the key
+ * and the remedy.
+ */
 export async function readSettings(sources: SettingSources): Promise<{ options: RegistryOptions } & ProcessSettings> {
   const properties = new Properties("SCHEMA_REGISTRY_", sources);
   const declared = properties.declared(REGISTRY_KEYS);
@@ -46,7 +49,7 @@ export async function readSettings(sources: SettingSources): Promise<{ options: 
   const requiresAuthentication = needsAuthentication(properties, client);
   const listeners = listenersOf(properties, 8081);
   const scheme = declared.get("inter.instance.protocol");
-  // HTTPS by default: forwarded requests carry passwords.
+  // This is the listener at which other nodes reach this one. HTTPS is preferred, because forwarded requests carry passwords.
   const own =
     listeners.find(({ tls }) => (tls === undefined) === (scheme === "http")) ?? (scheme ? undefined : listeners[0]);
   if (own === undefined) throw new Error(`inter.instance.protocol=${scheme}, but listeners has no such one`);

@@ -34,7 +34,7 @@ export const createError: CreateError = (failure, message) => new RegistryError(
 /** A change was rejected because the topic follows another cluster. */
 class MirroredError extends RegistryError {}
 
-/** The message of each of a tenant's limits names its option. */
+/** Tells a tenant's limit from a mirror, which both cause POLICY_VIOLATION. The message of a limit names its `--max-` option. */
 const isTenantLimit = (error: unknown): boolean => (error as Error).message.includes("--max-");
 
 /** Clients would retry after a status of 500, although only an administrator can lift a limit. */
@@ -61,7 +61,7 @@ export interface Store {
 
 /** The options of a tenant's store. It reads no topic before `load`, and takes no part in elections before `election.join`. */
 export interface OnDemand {
-  /** See `RegisteredSchemas`. */
+  /** Where the store's new schema ids begin. */
   readonly idBase: number;
   /** Called with each record that is read. The record is ignored if the result is false. */
   admits(record: TopicRecord): boolean;
@@ -182,11 +182,15 @@ export class RegistryStore implements Store {
     this.renewLeaderNote();
   }
 
-  /** A mirror removes this leader's URL from the topic, or replaces it with that of the source's leader. */
+  /** Writes this leader's URL to the topic again, because a mirror removes it, or replaces it with that of the source's leader. */
   private renewLeaderNote(): void {
     if (this.isLoaded && this.settings.requiresAuthentication && this.election.isLeader) this.writeLeaderRecordsLater();
   }
 
+  /**
+   * Applies a record of the schemas topic. A record that gives a used id to another schema is skipped, and the leader
+   * overwrites it.
+   */
   private applySchema(record: TopicRecord): boolean {
     const change = changeOf(record, (error) => {
       throw error;

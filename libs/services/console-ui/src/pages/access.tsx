@@ -61,6 +61,7 @@ const aclColumns: Column<AclRow>[] = [
     look: "long",
     cell: ({ principal }) =>
       visible(principal)
+        // A long principal, such as the name in a certificate, may wrap after each colon and comma.
         .split(/(?<=[:,])/)
         .map((part) => [part, <wbr />]),
   },

@@ -65,6 +65,7 @@ const moveColumns: Column<BalancerMoveRow>[] = [
   },
 ];
 
+/** Shows the controller's balancer: the load of each broker, the replica moves, and the "obstacles" that prevent a move. */
 export function BalancerPage() {
   const loaded = useRead("balancer", {});
   const mode = loaded.data?.mode;

@@ -49,6 +49,7 @@ export function ConfigurationPage() {
   );
 }
 
+/** The fields for a broker key and its value. The value's field adapts to the type of a known key. */
 function KeyAndValue() {
   const keys = useRead("config-keys", { type: "broker" }, { refreshes: false }).data ?? [];
   const [typed, setTyped] = useState("");
@@ -77,6 +78,10 @@ function KeyAndValue() {
   );
 }
 
+/**
+ * The editable configuration of a topic, group or broker. An empty name stands for the defaults of all brokers. A row `isOwn`
+ * if its value is set on this resource, and not inherited.
+ */
 export function Configs({ children, ...resource }: ConfigResource & Parent) {
   const set = (key: string, value: string | null) => write("config", { ...resource, key, value });
   const owner = resource.name === "" ? "all brokers" : `${resource.type} ${resource.name}`;

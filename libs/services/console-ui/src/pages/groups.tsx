@@ -33,6 +33,7 @@ function topicsOf({ id, topics }: GroupRow): string {
   return known.slice(0, 3).join(", ") + (known.length > 3 ? ", …" : "");
 }
 
+/** The list of groups. A group that belongs to a query, a connector or another workload (its `owner`) is shown by that name. */
 export const groupList: ListProps<"groups"> = {
   name: "groups",
   params: {},
@@ -101,6 +102,7 @@ const offsetColumns: Column<OffsetRow>[] = [
   { title: "Behind by", look: "number", cell: behindBy },
 ];
 
+/** The columns for a share group, whose records are the jobs of a queue. */
 const queueColumns: Column<OffsetRow>[] = [
   offsetColumns[0]!,
   { title: "Start offset", look: "number minor", cell: ({ committed }) => count(committed) },
@@ -110,6 +112,7 @@ const queueColumns: Column<OffsetRow>[] = [
   { title: "Oldest job", look: "number minor", cell: behindBy },
 ];
 
+/** The figures above the tabs: the lag of an ordinary group, or the job counts of a share group. */
 function progressOf(group: Group) {
   if (group.queue === null) return { "Behind by": behindBy(group), Lag: count(group.lag) };
   const { waiting, running, delayed, deadLetters } = group.queue;

@@ -23,10 +23,13 @@ const tones: Record<Health["status"] | HealthCheck["status"], Tone | "neutral"> 
   unused: "neutral",
 };
 
-/** `isBrief` leaves room for what follows: it omits the passed checks, and the further problems open on a click. */
+/**
+ * The cluster's health verdict with its problems and checks. With `isBrief`, it omits the passed checks, and folds further
+ * problems.
+ */
 export function HealthBanner({ isBrief = false }: { isBrief?: boolean }) {
   const health = useRead("health", {});
-  // An old verdict would mislead.
+  // If a refresh fails, the previous verdict is hidden, because it may no longer be true.
   return (
     <Await loaded={health}>{(found) => health.error === undefined && <Verdict {...found} isBrief={isBrief} />}</Await>
   );

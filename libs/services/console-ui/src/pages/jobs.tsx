@@ -68,9 +68,11 @@ const columnsOf = (group: string): Column<JobRow>[] => [
   { title: "", look: "actions", cell: (job) => <Actions group={group} job={job} /> },
 ];
 
+/** The unfinished jobs of a queue, that is, the records of a share group. The filters are in the URL. */
 export function Jobs({ group }: { group: string }) {
   const { state: chosen, id: jobId } = useRoute().query;
   const state = STATES.find((each) => each === chosen);
+  const isPending = state === "waiting" || state === "delayed";
   const settledId = useSettled(jobId ?? "") || undefined;
   return (
     <List
@@ -100,7 +102,7 @@ export function Jobs({ group }: { group: string }) {
         value={jobId ?? ""}
         onInput={({ currentTarget }) => setQuery({ id: currentTarget.value || undefined, page: undefined })}
       />
-      {(state === "waiting" || state === "delayed") && !jobId && <ActionsForAll group={group} state={state} />}
+      {isPending && !jobId && <ActionsForAll group={group} state={state} />}
     </List>
   );
 }

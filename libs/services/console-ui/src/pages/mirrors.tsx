@@ -45,7 +45,8 @@ function Stopped({ stoppedPartitions }: MirrorLag) {
   return stoppedPartitions > 0 ? <Badge tone="bad">{count(stoppedPartitions)} stopped</Badge> : null;
 }
 
-function Finding({ findings, stoppedPartitions }: MirrorRow) {
+/** Marks a mirror that a health check finds degraded, unless the badge for stopped partitions already shows that. */
+function DegradedBadge({ findings, stoppedPartitions }: MirrorRow) {
   const failure = findings.find(({ isDegraded }) => isDegraded);
   return failure && stoppedPartitions === 0 ? <Badge tone="bad">degraded</Badge> : null;
 }
@@ -72,7 +73,7 @@ const mirrorColumns: Column<MirrorRow>[] = [
     title: "Phase",
     cell: (row) => (
       <>
-        <Phase {...row} /> <Stopped {...row} /> <Finding {...row} />
+        <Phase {...row} /> <Stopped {...row} /> <DegradedBadge {...row} />
       </>
     ),
   },

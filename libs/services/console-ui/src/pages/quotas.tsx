@@ -11,7 +11,7 @@ function exactRate(value: number): string {
   return `${printQuantity(String(value), BYTES) ?? `${value} B`}/s`;
 }
 
-/** Accepts a limit as the table shows it. */
+/** Saves a limit, which may be typed as the table shows it, such as "5 MB/s" or "20 %". */
 async function save(quota: Omit<QuotaRow, "value">, typed: string): Promise<void> {
   const text = typed.trim().replace(/\s*(\/s|%)$/, "");
   const isPlain = !quota.key.endsWith("byte_rate") || Number.isFinite(Number(text));
@@ -33,6 +33,7 @@ const kinds: Record<string, { title: string; unit: string; format(value: number)
   },
   connection_creation_rate: { title: "New connections", unit: "per second", format: (value) => `${value}/s` },
 };
+/** The parts of a quota entity, each with its noun. A part is undefined if the quota does not name it, and null for the default. */
 const parts = [
   ["user", "user"],
   ["clientId", "client"],

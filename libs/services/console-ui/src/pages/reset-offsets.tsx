@@ -33,7 +33,10 @@ const columns: Column<ResetRow>[] = [
   { title: "Change", look: "number", cell: (row) => (changeOf(row) > 0 ? "+" : "") + count(changeOf(row)) },
 ];
 
-/** The preview changes nothing, so a read-only console has it too. */
+/**
+ * Resets a group's offsets in two steps: a preview, which a read-only console also offers, and the commit of exactly those
+ * offsets.
+ */
 export function ResetOffsets({ group }: { group: Group }) {
   const [isOpen, setOpen] = useState(false);
   return (
@@ -51,7 +54,7 @@ export function ResetOffsets({ group }: { group: Group }) {
 function Target({ group }: { group: Group }) {
   const [to, setTo] = useState<ResetQuery["to"]>("earliest");
   const [rows, setRows] = useState<ResetRow[] | undefined>(undefined);
-  // A preview is shown only beside the values that it was made for.
+  // Counts the edits of the form, so that a preview that was requested for earlier values is ignored.
   const edits = useRef(0);
   const discard = () => {
     setRows(undefined);
@@ -84,7 +87,8 @@ function Target({ group }: { group: Group }) {
 function Preview({ group, rows, isShift }: { group: Group; rows: ResetRow[]; isShift: boolean }) {
   const allowsWrites = useContext(AllowsWrites);
   const [page, setPage] = useState(1);
-  const sum = (sign: number) => rows.reduce((total, row) => total + Math.max(0, sign * changeOf(row)), 0);
+  const repeated = rows.reduce((total, row) => total + Math.max(0, -changeOf(row)), 0);
+  const skipped = rows.reduce((total, row) => total + Math.max(0, changeOf(row)), 0);
   let obstacle: string | undefined;
   if (!allowsWrites) obstacle = READ_ONLY;
   else if (group.members)
@@ -96,8 +100,8 @@ function Preview({ group, rows, isShift }: { group: Group; rows: ResetRow[]; isS
         <Pager of={{ page, size: PAGE_SIZE, total: rows.length }} go={setPage} />
       </div>
       <p role="status">
-        The group would read <strong>{plural(sum(-1), "record")}</strong> again and skip{" "}
-        <strong>{sum(1) === 0 ? "none" : count(sum(1))}</strong>.
+        The group would read <strong>{plural(repeated, "record")}</strong> again and skip{" "}
+        <strong>{skipped === 0 ? "none" : count(skipped)}</strong>.
       </p>
       {obstacle ? (
         <p class="notice">{obstacle}</p>

@@ -26,7 +26,7 @@ const columns: Column<TraceRow>[] = [
   { title: "Took", look: "number", cell: ({ workMs }) => millis(workMs) },
 ];
 
-/** Each links to its own traces. */
+/** The topics, queries and connectors that a trace passes through, each with a link to its own traces. */
 function Subjects({ topics, queries, connectors, subject }: TraceRow) {
   const links = Object.entries({ topic: topics, query: queries, connector: connectors }).flatMap(([kind, names]) =>
     names.map((name) => (
@@ -48,6 +48,7 @@ function Problems({ problems }: Pick<Trace, "problems">) {
   );
 }
 
+/** Makes the servers sample requests for three seconds, and then reloads the list. */
 async function sample(): Promise<void> {
   await read("traces", { sample: true, size: 1 });
   events.dispatchEvent(new Event("changed"));

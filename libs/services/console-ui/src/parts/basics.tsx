@@ -11,7 +11,7 @@ export interface Parent {
 }
 export type Tone = "good" | "warn" | "bad" | "accent";
 
-/** A page's title. `above`: the list that it belongs to. */
+/** A page's title. `above` is the name of the list that the page belongs to, and becomes a link back to it. */
 export function Heading({ title, above, note, children }: Parent & { title: string; above?: string; note?: string }) {
   useEffect(() => void (document.title = `${title} · Moldau`), [title]);
   return (
@@ -57,6 +57,7 @@ export function Meter({ share, title }: { share: number | null | undefined; titl
   );
 }
 
+/** A row of labelled figures. */
 export function Facts({ of }: { of: Record<string, ComponentChildren> }) {
   return (
     <dl class="facts">
@@ -70,7 +71,10 @@ export function Facts({ of }: { of: Record<string, ComponentChildren> }) {
   );
 }
 
-/** The first tab is the page's own address. */
+/**
+ * Tabs whose choice is the last part of the URL after `base`. `of` maps their names to their contents. The first tab has `base`
+ * alone.
+ */
 export function Tabs({
   base,
   current,
@@ -111,6 +115,7 @@ export function Problem({ error }: { error: ApiError | undefined }) {
   );
 }
 
+/** Renders loaded data with `children`, and shows its error or a loading notice. */
 export function Await<T>({
   loaded: { data, error, isBusy },
   children,
@@ -126,7 +131,7 @@ export function Await<T>({
   );
 }
 
-/** Each coloured token is an element. */
+/** Further tokens are not coloured, because each coloured token costs a DOM element. */
 const COLOURED_MAX = 3_000;
 
 export function Json({ text }: { text: string }) {

@@ -67,7 +67,10 @@ export function ConfigField({ of: key, name, label = key.key, initial = "", isOp
   );
 }
 
-/** The plain number of a text with a unit; otherwise, what the key accepts. */
+/**
+ * The hint below the field: the plain number for a text with a unit, such as "= 3600000 ms", and otherwise what the key
+ * accepts.
+ */
 function meaningOf(text: string, key: ConfigKey): string {
   const { unit, unlimited, min, max } = key;
   const parsed = parseQuantity(text, key);

@@ -1,10 +1,13 @@
+// Sizes and zooms the picture of a graph. The "frame" is the scrolling element around the picture, and the "room" is the space
+// in it.
 import type { RefObject } from "preact";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { useEvent } from "../state/hooks";
 import type { Size } from "./graph-layout";
 
-/** In pixels: the frame's padding on two sides with a scroll bar, what follows it on the page, and its least height. */
+/** The frame's padding on two sides, with a scroll bar. All lengths are in pixels. */
 const BORDERS = 56;
+/** The height of what follows the frame on the page. */
 const BELOW = 88;
 const HEIGHT_MIN = 480;
 /** A picture scrolls before its text becomes smaller than this. */
@@ -26,7 +29,10 @@ interface Zoom {
 type Room = Size & { frameHeight: number };
 type Frame = RefObject<HTMLElement | null>;
 
-/** The frame ends with the window. In a low window, it takes the window's height, and the page scrolls. */
+/**
+ * Measures the room. The frame normally ends at the bottom of the window. If that leaves too little, it gets the height of the
+ * whole window, and the page scrolls.
+ */
 export function useRoom(frame: Frame): Room {
   const [width, setWidth] = useState(innerWidth);
   const [frameHeight, setFrameHeight] = useState(innerHeight);
@@ -44,6 +50,7 @@ export function useRoom(frame: Frame): Room {
 /** A picture takes the room's width as long as its text stays readable, and scrolls beyond that. `fit` shows all of it. */
 export function useZoom(frame: Frame, { size, room }: { size: Size; room: Size }): Zoom {
   const [chosen, setChosen] = useState<number | "fit" | undefined>(undefined);
+  // The scroll position can be corrected only after the picture has been rendered at its new size.
   const afterZoom = useRef<(() => void) | undefined>(undefined);
   useLayoutEffect(() => {
     afterZoom.current?.();

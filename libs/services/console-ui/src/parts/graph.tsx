@@ -27,7 +27,10 @@ interface GraphProps {
   children: (propsOf: (id: string) => BoxProps) => ComponentChildren;
 }
 
-/** Boxes and arrows from left to right. */
+/**
+ * Draws boxes and arrows from left to right. Each connected part is laid out on its own, and the parts are then packed into the
+ * available width. Pointing at a box fades all that is neither upstream nor downstream of it.
+ */
 export function Graph({ label, box, edges, ids = [], lookOf, children }: GraphProps) {
   const parts = useMemo(() => layOut(edges, ids, box), [JSON.stringify([edges, ids])]);
   const frame = useRef<HTMLDivElement>(null);
@@ -43,10 +46,10 @@ export function Graph({ label, box, edges, ids = [], lookOf, children }: GraphPr
   const places = new Map(
     parts.flatMap(({ boxes }, i) => Array.from(boxes, ([id, corner]) => [id, moved(corner, corners[i]!)] as const)),
   );
-  const sides =
+  const relatedSets =
     pointed !== undefined && places.has(pointed) ? [reach(edges, pointed, 0), reach(edges, pointed, 1)] : [];
   const isFaint = (...ends: readonly string[]) =>
-    (sides.length > 0 && !sides.some((side) => ends.every((id) => side.has(id)))) || undefined;
+    (relatedSets.length > 0 && !relatedSets.some((side) => ends.every((id) => side.has(id)))) || undefined;
   const propsOf = (id: string): BoxProps => ({
     style: inPixels({ ...box, left: places.get(id)!.x, top: places.get(id)!.y }),
     "data-faint": isFaint(id),
@@ -112,7 +115,10 @@ function inPixels(lengths: Record<string, number>): Record<string, string> {
   return Object.fromEntries(Object.entries(lengths).map(([name, length]) => [name, `${length}px`]));
 }
 
-/** Returns the path from the side of the first box to an arrowhead at the last. Only an edge that closes a cycle runs to the left. */
+/**
+ * Returns the SVG path of an edge: one curve between each two of `corners` (the top left corners of its boxes and waypoints),
+ * and an arrowhead. Only an edge that closes a cycle runs to the left.
+ */
 function pathOf(corners: readonly Point[], { width, height }: Size): string {
   const sign = corners.at(-1)!.x > corners[0]!.x ? 1 : -1;
   const [exit, entry, level] = sign > 0 ? [width, -2, height / 2] : [0, width + 2, height / 2 + RETURN_OFFSET];

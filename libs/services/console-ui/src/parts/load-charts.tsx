@@ -10,6 +10,7 @@ const HOUR_MS = 3_600_000;
 const SPAN_MS_MIN = 60_000;
 const HEIGHT = 132;
 
+/** The definition of one chart. Each line reads its value from a sample. */
 interface Kind {
   title: string;
   lines: { of(sample: LoadSample | undefined): number | null | undefined; label?: string }[];
@@ -98,7 +99,7 @@ function Chart({ kind, samples }: { kind: Kind; samples: LoadSample[] }) {
   );
 }
 
-/** Steps without a sample are gaps. */
+/** Converts samples to uPlot's columns: the times, and then the values of each line. A step without a sample is a gap. */
 function dataOf({ lines }: Kind, samples: LoadSample[]): uPlot.AlignedData {
   const endMs = samples.at(-1)?.atMs ?? Date.now();
   const spanMs = Math.min(HOUR_MS, Math.max(SPAN_MS_MIN, endMs - (samples[0]?.atMs ?? endMs)));
@@ -107,6 +108,7 @@ function dataOf({ lines }: Kind, samples: LoadSample[]): uPlot.AlignedData {
   return [times, ...lines.map(({ of }) => times.map((atMs) => of(byTime.get(atMs)) ?? null))];
 }
 
+/** The options of uPlot. Colours are functions that read CSS variables, so that a redraw follows a change of the theme. */
 function optionsOf(
   { lines, format, top }: Kind,
   width: number,

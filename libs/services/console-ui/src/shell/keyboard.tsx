@@ -22,7 +22,8 @@ const keys = [
 export function Keyboard() {
   const [isOpen, setOpen] = useState(false);
   const isAfterG = useRef(false);
-  const act = (key: string): boolean => {
+  // Returns whether the key was a shortcut. "g" followed by the key of a section opens that section.
+  const handleKey = (key: string): boolean => {
     const section = isAfterG.current ? sections.find((each) => each.key === key) : undefined;
     const control = document.querySelector<HTMLElement>(`[aria-keyshortcuts="${CSS.escape(key)}"]`);
     isAfterG.current = key === "g" && section === undefined;
@@ -35,11 +36,12 @@ export function Keyboard() {
   };
   useEvent(document, "keydown", (event: KeyboardEvent) => {
     // Many layouts need Alt or AltGr for brackets.
-    if (event.metaKey || (event.ctrlKey && !event.altKey) || document.querySelector("dialog[open]") !== null) return;
+    const isBrowserShortcut = event.metaKey || (event.ctrlKey && !event.altKey);
+    if (isBrowserShortcut || document.querySelector("dialog[open]") !== null) return;
     const field = (event.target as Element).closest<HTMLElement>("input, select, textarea");
     if (field !== null && event.key !== "Escape") return;
     field?.blur();
-    if (act(event.key) || field !== null) event.preventDefault();
+    if (handleKey(event.key) || field !== null) event.preventDefault();
   });
   return (
     <>

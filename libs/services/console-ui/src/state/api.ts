@@ -1,3 +1,6 @@
+// The browser's client of the console's API. Routes are typed by their kind: `read` is a GET, `lookUp` a POST that changes
+// nothing, `write` changes the cluster or the registry, and `run` goes to Connect. A change fires "changed", on which pages
+// reload.
 import type {
   Failure,
   Login,

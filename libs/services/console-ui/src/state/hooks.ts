@@ -6,6 +6,7 @@ import { type ApiError, events, queryText, read } from "./api";
 const REFRESH_MS = 5_000;
 
 export const AllowsWrites = createContext(false);
+/** What the user may do with SQL and Connect: run queries, and (unless `whyCannotRun` is set) other statements and connectors. */
 export const RunRights = createContext<Pick<Session, "whyCannotRun" | "mayQuery">>({
   whyCannotRun: null,
   mayQuery: true,
@@ -42,6 +43,7 @@ export function useRead<Name extends keyof Reads>(
       );
       if (ending.signal.aborted) return;
       const isRejected = outcome.error !== undefined && outcome.error.status >= 400 && outcome.error.status < 500;
+      // The previous data stays during an outage, but not after a rejection, or if it belongs to other parameters.
       setState((before) => ({ data: isRejected || before.key !== key ? undefined : before.data, key, ...outcome }));
       // What does not exist may be created, or be missing only from the console's cache.
       if (refreshes && (!isRejected || outcome.error.status === 404)) later();

@@ -74,7 +74,7 @@ export function useScript() {
   return { state, start, stop };
 }
 
-/** `shift` is where the script begins in the editor. */
+/** Returns the state after an event of the server's response. `shift` is where the script begins in the editor. */
 function applied(state: ScriptState, event: ScriptEvent, shift: number): ScriptState {
   const shifted = ({ start, end }: TextRange) => ({ start: start + shift, end: end + shift });
   const { results } = state;
@@ -107,6 +107,7 @@ function applied(state: ScriptState, event: ScriptEvent, shift: number): ScriptS
   }
 }
 
+/** Adds rows to a table. A row with a known id replaces its earlier version, and keeps its `order`. */
 function withRows(table: ResultTable, { rows, count }: { rows: ResultRow[]; count: number }): ResultTable {
   const byId = new Map(table.rows.map((row) => [row.id, row]));
   rows.forEach((row, i) => {

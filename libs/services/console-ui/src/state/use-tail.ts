@@ -14,21 +14,22 @@ export interface Tail {
   error?: ApiError;
 }
 
-const fresh: Tail = { rows: [], found: 0, skipped: 0 };
+const EMPTY_TAIL: Tail = { rows: [], found: 0, skipped: 0 };
 
 /**
  * Polls for the records after `start` while `isRunning` and the page is visible. It sends one request at a time, so a
  * slow browser receives fewer records instead of a backlog. Another `start` begins another tail.
  */
 export function useTail(selection: Selection, start: Position[] | undefined, isRunning: boolean): Tail {
-  const [state, setState] = useState({ start, tail: fresh });
+  const [state, setState] = useState({ start, tail: EMPTY_TAIL });
+  // The positions survive a pause. Both values remember their `start`, so that those of an earlier tail are ignored.
   const reached = useRef({ start, positions: start });
   useLayoutEffect(() => {
     if (start === undefined || !isRunning) return;
     if (reached.current.start !== start) reached.current = { start, positions: start };
     const ending = new AbortController();
     const update = (change: (tail: Tail) => Tail) =>
-      setState((now) => ({ start, tail: change(now.start === start ? now.tail : fresh) }));
+      setState((now) => ({ start, tail: change(now.start === start ? now.tail : EMPTY_TAIL) }));
     let timer: number | undefined;
     const later = (delayMs: number) => {
       timer = setTimeout(() => (document.hidden ? later(POLL_MS) : void poll()), Math.min(RETRY_MS, delayMs));
@@ -63,5 +64,5 @@ export function useTail(selection: Selection, start: Position[] | undefined, isR
       clearTimeout(timer);
     };
   }, [start, isRunning]);
-  return state.start === start ? state.tail : fresh;
+  return state.start === start ? state.tail : EMPTY_TAIL;
 }

@@ -12,6 +12,7 @@ const KEYWORDS = new Set(
   VARCHAR VARIABLES WHEN WINDOW WINDOWEND WINDOWSTART WITH WITHIN`.split(/\s+/),
 );
 
+/** Matches a comment, a string, a quoted name, a word, white space or any other character. An unclosed one lasts to the end. */
 const WORDS = /--.*|\/\*[^]*?(?:\*\/|$)|'[^']*'?|`[^`]*`?|"[^"]*"?|\w+|\s+|[^]/g;
 const SUGGESTIONS_MAX = 8;
 

@@ -7,6 +7,7 @@ const threeDigits = new Intl.NumberFormat("en", { maximumSignificantDigits: 3 })
 const twoDigits = new Intl.NumberFormat("en", { maximumSignificantDigits: 2 });
 const short = new Intl.NumberFormat("en", { notation: "compact", maximumSignificantDigits: 3 });
 
+/** Extends a formatter so that it shows a dash for a missing value. */
 function known(format: (value: number) => string): (value: number | null | undefined) => string {
   return (value) => (value === null || value === undefined ? UNKNOWN : format(value));
 }

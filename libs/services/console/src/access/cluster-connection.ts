@@ -9,6 +9,7 @@ import { HttpError } from "@moldau/services-kit";
 /** How the console's clients reach the cluster. */
 export interface ClusterConnection {
   client: ClientOptions;
+  /** Whether the listener uses SASL, so that users must log in. */
   hasLogins: boolean;
   /** The claim of a token that names the user. */
   subjectClaim: string | undefined;
@@ -18,7 +19,8 @@ export interface ClusterConnection {
 const TIMEOUT_MS = 8_000;
 
 /**
- * Prefers a SASL listener, so that an unauthenticated listener does not leave the console open too.
+ * Chooses the gateway listener, and the TLS settings, with which the console's users reach the cluster. A SASL listener is
+ * preferred, so that an unauthenticated listener does not leave the console open too. The client file overrides the choice.
  * @throws HttpError
  */
 export async function chooseConnection(

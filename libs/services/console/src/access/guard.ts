@@ -26,7 +26,11 @@ const headers = new Map([
   ["x-content-type-options", "nosniff"],
 ]);
 
-/** Runs before every route. @throws HttpError */
+/**
+ * Runs before every route. It sets the security headers, and rejects an unknown Host (DNS rebinding), requests from other
+ * sites, passwords without TLS, and bodies that are not JSON.
+ * @throws HttpError
+ */
 export function guard(
   request: IncomingMessage,
   response: ServerResponse,

@@ -116,11 +116,15 @@ export class UserContext {
     const clusterReports = await this.reportsIfAllowed();
     if (clusterReports === undefined)
       throw new HttpError(403, "load, nodes and traces require the Describe permission on the cluster");
+    // The reports of a tenant have no nodes.
     if ("nodes" in clusterReports) return clusterReports;
     throw new HttpError(403, "load and nodes concern the whole cluster, so the users of a tenant cannot see them");
   }
 
-  /** A tenant's administrator gets the reports on the tenant's own topics, groups and requests. */
+  /**
+   * Returns the reports that the user may see: those of the whole cluster, those limited to the user's tenant, or none
+   * (undefined).
+   */
   async reportsIfAllowed(): Promise<ClusterReports | NamedReports | undefined> {
     const { clusterReports } = this.parts;
     // A cluster without security needs no check, so its nodes are visible while its gateways are down.

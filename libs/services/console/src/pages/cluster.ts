@@ -17,7 +17,8 @@ export const clusterReads: Readers<"load" | "object-store" | "nodes"> = {
   async load(input, ctx) {
     const { node } = validateInput(loadInput, input);
     const cluster = await ctx.clusterReports();
-    // The cluster's throughput is counted at the brokers, so that no byte counts twice.
+    // Throughput is counted at the brokers, so that no byte counts twice. A node without a broker shows its clients' traffic
+    // instead.
     const lacksBroker = (await cluster.nodes()).some(
       ({ nodeId, roles }) => nodeId === node && !roles.includes("broker"),
     );

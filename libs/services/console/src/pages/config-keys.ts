@@ -49,6 +49,7 @@ export function plainValue(type: ResourceType, { key, value }: { key: string; va
   return parsed.value;
 }
 
+/** The value that means "no limit" for a key, or null if it has none. */
 function unlimitedOf(definition: ConfigDefinition | undefined): string | null {
   if (/^(log\.)?(local\.)?retention\./.test(definition?.name ?? "") && !definition!.name.includes("check")) return "-1";
   return definition?.default === LONG_MAX ? LONG_MAX : null;

@@ -64,6 +64,10 @@ export const traceReads: Readers<"traces" | "trace"> = {
   },
 };
 
+/**
+ * Collects the spans that the user may see from the nodes and the services. `named` replaces node ids in a text with their
+ * names.
+ */
 async function readSpans(ctx: UserContext, query: { sampleMs?: number; traceId?: string }) {
   const reports = (await ctx.reportsIfAllowed()) ?? (await ctx.clusterReports());
   // The cluster's services have no spans for a tenant.

@@ -8,8 +8,8 @@ const UUID = /[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}/gi;
 const RANDOM_WORD = /(?<=^|[-_.:@])(?:[0-9a-f]{6,}|[b-df-hj-np-tv-xz24-9]{5,10})(?=$|[-_.:@])/g;
 
 /**
- * Merges the clients that have such ids, and the same user, topics and state, so that a failing instance stays visible. A search
- * also shows an instance by itself if only its own id matches.
+ * Merges the instances of a program into one box of the pipeline graph. They must also have the same user, topics and state, so
+ * that a failing instance stays visible. An instance is not merged if the search matches its own id but not the common pattern.
  */
 export function mergeInstances(
   stages: readonly PipelineStage[],
@@ -19,7 +19,8 @@ export function mergeInstances(
   const groups = new Map<string | PipelineStage, PipelineStage[]>();
   for (const stage of stages) {
     const { kind, name, detail, state, reads, writes } = stage;
-    const isMerged = (kind === "producer" || kind === "consumer") && (!matches(name) || matches(patternOf(name)));
+    const isClient = kind === "producer" || kind === "consumer";
+    const isMerged = isClient && (!matches(name) || matches(patternOf(name)));
     const key = isMerged
       ? JSON.stringify([patternOf(name), detail, state, reads.toSorted(), writes.toSorted()])
       : stage;
@@ -35,6 +36,7 @@ export function mergeInstances(
   });
 }
 
+/** Replaces the variable parts of a client id with `*`: "billing-7" becomes "billing-*". */
 function patternOf(clientId: string): string {
   const starred = clientId.replace(UUID, "*").replace(RANDOM_WORD, "*").replace(/\d+/g, "*");
   return starred.replace(/\*(?:[-_.:@]?\*)+/g, "*");

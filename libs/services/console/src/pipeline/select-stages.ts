@@ -1,4 +1,6 @@
-// Chooses the stages that one picture shows: problems first, then the busiest pipelines, each with its surroundings.
+// Chooses the "stages" (topics, clients, queries and connectors) that the pipeline graph shows. The "seeds" are the stages that
+// match the search or the focused topic, or else all that are in use. The graph shows them with everything upstream and
+// downstream. If that is too much, problems come first, and then the busiest pipelines.
 import type { Pipeline, PipelineQuery, PipelineStage } from "@moldau/console-api";
 
 export const STAGES_MAX = 120;
@@ -56,7 +58,10 @@ function graphOf(stages: readonly PipelineStage[]): Vertex[] {
   return [...vertices.values()];
 }
 
-/** Records do not flow through a service: what a REST proxy writes is unrelated to what it reads. */
+/**
+ * The seeds and all stages in one direction. The walk stops at a service, since what a REST proxy writes is unrelated to what
+ * it reads.
+ */
 function reach(seeds: readonly Vertex[], direction: "before" | "after"): Set<Vertex> {
   const found = new Set([...seeds, ...seeds.flatMap((seed) => seed[direction])]);
   for (const vertex of found)
@@ -64,6 +69,10 @@ function reach(seeds: readonly Vertex[], direction: "before" | "after"): Set<Ver
   return found;
 }
 
+/**
+ * Starts with the top seed and the troubled stages, and adds their neighbors breadth first. The other seeds follow until the
+ * picture is full.
+ */
 function mostImportant(matching: ReadonlySet<Vertex>, seeds: readonly Vertex[]): Set<Vertex> {
   const troubled = [...matching].filter((each) => urgencyOf(each) > 0).sort(byImportance);
   const ranked = seeds.toSorted(byImportance);

@@ -39,10 +39,12 @@ export class Downloads {
   async prepare(ctx: UserContext, input: unknown, session: Download["session"]): Promise<{ ticket: string }> {
     const selection = validateInput(downloadInput, input);
     const { topic } = selection;
+    // The matcher is only created to validate the filter.
     matcherOf(ctx.registry, selection, lineOf);
     const { ranges, offline } = await selectedRanges(ctx, await ctx.topic(topic), selection);
     if (offline.length > 0)
       throw new HttpError(503, `the file would be incomplete, because partition ${offline[0]} has no leader`);
+    // One small read checks the permission to read the topic.
     for (const [partition, , end] of ranges.slice(0, 1)) await readerOf(ctx, topic)({ partition, offset: end }, 1);
     if (this.running + this.waiting.size >= DOWNLOADS_MAX)
       throw new HttpError(429, `${DOWNLOADS_MAX} downloads are running in this process; try again when one has ended`);

@@ -91,6 +91,7 @@ class Parser {
     return sign === "!=" ? { kind: "not", part: comparison } : comparison;
   }
 
+  /** Parses a path. Unless its first name is an unquoted "key", "header", "offset" or the like, it is a field of the value. */
   private subject(): Subject {
     const first = this.wordOr("name", "a field");
     const steps: (string | number)[] = [];
@@ -105,7 +106,8 @@ class Parser {
     if (of === "$") return { of: "value", steps };
     if (of === "key" || of === "value") return { of, steps };
     if ((of === "header" || of === "headers") && steps.length > 0) return { of: "header", name: steps.join(".") };
-    if ((of === "partition" || of === "offset" || of === "timestamp") && steps.length === 0) return { of };
+    const isMetadata = of === "partition" || of === "offset" || of === "timestamp";
+    if (isMetadata && steps.length === 0) return { of };
     return { of: "value", steps: [first.text, ...steps] };
   }
 

@@ -19,7 +19,7 @@ const orders: Record<Exclude<Operator, "~">, (order: number) => boolean> = {
   ">=": (order) => order >= 0,
 };
 
-/** A condition on a list or on a repeated header holds if it holds for any item. */
+/** Whether a record passes a filter. A condition on a list or on a repeated header holds if it holds for any item. */
 export function satisfies(filter: Filter, record: IncomingRecord, decoded: DecodedRecord): boolean {
   const roots: Partial<Record<"key" | "value", Found>> = {};
   const rootOf = (part: "key" | "value"): Found => {
@@ -85,6 +85,10 @@ function isObject(value: unknown): value is object {
   return typeof value === "object" && value !== null && !isNumeric(value) && !Array.isArray(value);
 }
 
+/**
+ * An unquoted literal such as 0x2a is compared with the bytes of a whole key, value or header. Any other is compared with its
+ * value.
+ */
 function compares({ value, bytes, text: whole }: Found, operator: Operator, literal: Literal): boolean {
   const { text, isQuoted } = literal;
   if (bytes && !isQuoted && /^0x([\da-f]{2})+$/i.test(text) && value !== text) {
@@ -95,9 +99,10 @@ function compares({ value, bytes, text: whole }: Found, operator: Operator, lite
   return [value].flat().some((item) => comparesScalar(item, operator, literal));
 }
 
+/** Compares as numbers if both sides are numbers, and as text if neither is. A number never matches a text. */
 function comparesScalar(value: unknown, operator: Operator, { text, isQuoted }: Literal): boolean {
-  if (value === null || (text === "null" && !isQuoted))
-    return operator === "=" && value === null && text === "null" && !isQuoted;
+  const isNullLiteral = text === "null" && !isQuoted;
+  if (value === null || isNullLiteral) return operator === "=" && value === null && isNullLiteral;
   if (isObject(value) || Array.isArray(value)) return false;
   const own = String(value);
   if (operator === "~") return own.toLowerCase().includes(text.toLowerCase());

@@ -20,7 +20,9 @@ export class Decoder {
    * not cost a request for each record.
    */
   private readonly failed = new Map<string, Decoded>();
+  /** The first bytes of the data that has been decoded successfully. */
   private readonly accepted = new Set<string>();
+  /** Set once the registry is unavailable, or too many lookups have failed. Only the `accepted` prefixes are decoded after that. */
   private givenUp: Decoded | undefined;
 
   constructor(
@@ -61,7 +63,7 @@ export function searchedText(bytes: Uint8Array | null, decoded?: Decoded): strin
   return bytes === null ? "" : bufferOf(bytes).toString();
 }
 
-/** Shows at most `lengthMax` characters. */
+/** Prepares bytes for display as decoded data, JSON, text or hexadecimal, with at most `lengthMax` characters. */
 export function show(
   data: Uint8Array | null,
   { lengthMax, format = "auto", decoded }: { lengthMax: number; format?: WantedFormat; decoded?: Decoded },
@@ -91,7 +93,7 @@ export function show(
 
 const ENVELOPE = { start: '{"schema":{', payload: '},"payload":' };
 
-/** Connect's JSON converter begins each record with the same long schema, which would fill a row of a list. */
+/** Returns only the payload of a record from Connect's JSON converter, whose long schema would otherwise fill the row of a list. */
 export function withoutConnectSchema(data: Uint8Array | null): Uint8Array | null {
   const buffer = data && bufferOf(data);
   if (buffer?.toString("latin1", 0, ENVELOPE.start.length) !== ENVELOPE.start) return data;

@@ -20,6 +20,7 @@ export const selectionFields = {
   timestampMs: Type.Optional(nonNegative),
 };
 
+/** A range is `[partition, from, to]`, without `to` itself. `offline` has the partitions without a leader. */
 export interface Ranges {
   ranges: Range[];
   offline: number[];
@@ -56,7 +57,10 @@ export async function selectedRanges(
   };
 }
 
-/** If the user is throttled, it retries until `signal` is aborted. */
+/**
+ * Returns a function that fetches from a partition of the topic. With `signal`, it retries a throttled fetch until that is
+ * aborted.
+ */
 export function readerOf({ admin }: UserContext, topic: string, signal?: AbortSignal): ScanOptions<RecordRow>["read"] {
   return async function read(position, bytesMax) {
     const at = { topic, ...position };

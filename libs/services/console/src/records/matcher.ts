@@ -59,7 +59,10 @@ export function rowOf(
   };
 }
 
-/** Some JSON libraries, such as Python's, write each character beyond ASCII as an escape. */
+/**
+ * Returns a test for the text. It also decodes \u escapes, with which some JSON libraries, such as Python's, write characters
+ * beyond ASCII.
+ */
 function finderOf(text: string): (searched: string) => boolean {
   const pattern = searchPattern(text);
   if (/^[ -~]*$/.test(text)) return (searched) => pattern.test(searched);

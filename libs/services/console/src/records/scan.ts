@@ -85,6 +85,7 @@ export class Scan<Row extends Place> {
       .filter(([, from, to]) => from < to);
   }
 
+  /** The lane with the lowest rank is next. A lane that has not been read yet comes first, because its times are unknown. */
   private rankOf({ found, reachedMs }: Lane<Row>): number {
     const timeMs = found[0]?.timestampMs ?? reachedMs;
     if (timeMs === undefined) return -Infinity;
@@ -104,9 +105,11 @@ export class Scan<Row extends Place> {
     else lane.from = last === undefined ? to : last.offset + 1;
     lane.found = found;
     lane.reachedMs = last?.timestampMs ?? reachedMs ?? lane.reachedMs;
+    // The window grows toward `WINDOW_BYTES`, by at most four times. It is halved if it had more matches than can wait.
     lane.window = Math.ceil(lane.window * (last === undefined ? Math.min(4, WINDOW_BYTES / bytes) : 0.5));
   }
 
+  /** Reads a range, and returns its first `waitingMax` matches in the scan's order. */
   private async matchesIn([partition, from, to]: Range): Promise<
     Pick<Lane<Row>, "found" | "reachedMs"> & { bytes: number }
   > {

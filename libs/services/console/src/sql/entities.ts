@@ -28,6 +28,7 @@ const SOURCE = { Name: "name", Topic: "topic", "Key format": "keyFormat", "Value
 const QUERY = { Id: "id", Type: "queryType", State: "state", Sink: "sinks" };
 const TOPIC = { Name: "name", Partitions: "partitions" };
 
+/** For each type of result, the function that turns it into the messages and tables of the SQL page. */
 const views: Readonly<Record<string, (entity: Item) => ScriptEvent[]>> = {
   currentStatus: ({ commandStatus }) => message((commandStatus as Item).message),
   warning_entity: ({ message }) => [{ type: "warning", text: message as string }],

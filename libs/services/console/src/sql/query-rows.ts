@@ -32,6 +32,7 @@ export async function streamQuery({ body, isPush, warn }: Query, { sql, events, 
   const headers = response.headers as Partial<Record<string, string>>;
   const { "moldau-warning": warning, "moldau-key-columns": keys } = headers;
   if (warning !== undefined) warn(warning);
+  // A push query with key columns is shown as a table whose rows are updated. Without them, its rows are appended.
   const keyColumns = isPush && keys !== undefined ? (JSON.parse(keys) as number[]) : undefined;
   const isText = headers["content-type"]?.startsWith("text/plain") === true;
   if (isText) events.send({ type: "columns", kind: "stream", columns: [{ name: "Record" }] });

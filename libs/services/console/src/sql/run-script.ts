@@ -21,6 +21,7 @@ interface Step {
   variables: Record<string, string>;
 }
 
+/** The statements that a read-only console may run. */
 const READS: readonly Statement["kind"][] = [
   "query",
   "print",
@@ -123,6 +124,7 @@ class ScriptSession {
   }
 }
 
+/** The range of each statement in the script, without the comments and semicolons before it. */
 function rangesOf(script: string): TextRange[] {
   let end = 0;
   return splitScript(script).map(({ text }) => {

@@ -28,6 +28,7 @@ export class Properties {
   private readonly problems: ReadonlyMap<string, string>;
   /** The variables with options for Java, by name. */
   private readonly javaOptions: readonly (readonly [variable: string, options: string])[];
+  /** The keys that the service has read. Any other key in the configuration has no effect, and gets a warning. */
   private readonly read = new Set<string>();
 
   /** Later sources take precedence. `prefix` begins the names of the service's environment variables. */
@@ -68,6 +69,7 @@ export class Properties {
     return undefined;
   }
 
+  /** Returns a typed reader for a table of keys, which parses and validates each value when it is read. */
   declared<Keys extends ServiceKeys>(keys: Keys): DeclaredKeys<Keys> {
     return { get: (name) => this.parse(name, keys[name]!) as never };
   }

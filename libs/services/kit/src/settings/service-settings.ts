@@ -23,7 +23,10 @@ export const TELEMETRY_KEYS = [
   "moldau.trace.parent.max.per.second",
 ] as const;
 
-/** The row of these keys in a service's table. */
+/**
+ * The declarations of these keys. Only the first has documentation, so that they share one row in the service's reference
+ * table.
+ */
 export const TELEMETRY_DECLARATIONS = {
   ...(Object.fromEntries(TELEMETRY_KEYS.map((key) => [key, { type: "string" }])) as object),
   [TELEMETRY_KEYS[0]]: {
@@ -45,9 +48,11 @@ interface ClusterKeys {
   readonly bootstrapKey: string;
   /** The prefixes of the keys for TLS and SASL. */
   readonly prefix: string;
+  /** The cluster to use if the keys name none. */
   readonly otherwise: ClientOptions | undefined;
 }
 
+/** The options with which a service reaches the cluster. The credentials of `otherwise` apply only to its own bootstrap servers. */
 export async function clientOf(
   properties: Properties,
   { bootstrapKey, prefix, otherwise = { bootstrap: ["127.0.0.1:9092"] } }: ClusterKeys,
@@ -79,6 +84,7 @@ export async function registryAccessOf(
   return { auth: registryCredentials(read, inherited.sasl), tls: (own || inherited).tls };
 }
 
+/** Whether callers must authenticate: as `authentication.method` says, and by default if the service itself uses SASL. */
 export function needsAuthentication(properties: Properties, { sasl, tls }: ClientOptions): boolean {
   const method = properties.declared(HTTP_KEYS).get("authentication.method");
   if (method !== undefined) return method !== "none";

@@ -66,7 +66,9 @@ export class CompactedTopic {
   private readonly positions: number[];
   /** Known only with `onReplaced`, after the first records. */
   private topicId: string | undefined;
+  /** How often a mirror has replaced the topic. A wait for an offset ends when this changes. */
   private replacements = 0;
+  /** The counts of applied and of failed records, by which `beginChange` notices records of other writers. */
   private applied = 0;
   private skipped = 0;
   private isEnded = false;

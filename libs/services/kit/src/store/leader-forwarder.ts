@@ -38,8 +38,9 @@ export class LeaderForwarder {
   }
 
   /**
-   * Resolves with the result of `handle`. If that throws `NotLeader`, the leader's response is relayed instead. A
-   * request waits for an election for two session timeouts, so that it outlasts the session of a failed leader.
+   * Resolves with the result of `handle`. If that throws `NotLeader`, it relays the leader's response instead, and resolves
+   * with undefined. A request waits for an election for two session timeouts, so that it outlasts the session of a failed
+   * leader.
    */
   async serve(exchange: Exchange, body: Uint8Array | undefined, handle: () => unknown): Promise<unknown> {
     const { election } = this.options;

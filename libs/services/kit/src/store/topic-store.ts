@@ -132,6 +132,7 @@ export class TopicStore<Key extends string> {
     return this.election.isLeader && this.caughtUpIn.get(key) === this.election.term;
   }
 
+  /** Whether a mirror, and not this node, may be writing the topic. Even the leader must then catch up before it uses the state. */
   private mayBeMirrored(key: Key): boolean {
     return this.options.topics[key].onReplaced !== undefined && !this.written.has(key);
   }

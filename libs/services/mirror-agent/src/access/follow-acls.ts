@@ -34,6 +34,7 @@ export function followAccess(session: Omit<Session, "signal">): Task {
     const { image } = local;
     const acls = [...image.acls.values()].map((acl) => ({ mirrors: mirrorsOfAcl(image, acl.id), ...acl }));
     const copied = aclsOfMirror(image, name);
+    // These are the ALLOW ACLs that the mirror has copied, and that an administrator has since deleted in this cluster.
     const deleted = copied.flatMap((id) => {
       const acl = image.acls.has(id) ? undefined : copiedAclOf(image, { name, aclId: id });
       return acl && allows(acl) ? { ...acl, id, mirrors: [name] } : [];
@@ -42,6 +43,7 @@ export function followAccess(session: Omit<Session, "signal">): Task {
     const revoked = aclsNotIn(deleted, { others: acls });
     const plan = planAcls({ name, wanted, local: [...acls, ...revoked], copied });
     const scope = scopeOf(local, session.mirror);
+    // These ACLs were created in this cluster for mirrored resources. Those that the source lacks are reported.
     const own = acls.filter((acl) => acl.mirrors.length === 0 && aclVerdict(acl, scope) === "copied");
     notes.push(
       ...differenceNote(
@@ -68,8 +70,9 @@ function differenceNote(acls: readonly MirrorAcl[], { areRevoked }: { areRevoked
 }
 
 /**
- * Records existing ACLs as this mirror's copies. These are the copies from release 0.4, whose contents were not stored, and,
- * once in a failback, the local ACLs that the source's earlier mirror had copied from this cluster.
+ * Records existing ACLs as this mirror's copies, so that they are deleted when the source revokes them. This concerns two
+ * kinds. Release 0.4 stored only the ids of its copies. In a failback (a mirror back to the original source), this cluster
+ * still has the originals of the ACLs that the other cluster had copied.
  */
 async function claimAcls(session: Omit<Session, "signal">): Promise<void> {
   const { local, name, mirror } = session;

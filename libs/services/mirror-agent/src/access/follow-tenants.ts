@@ -10,7 +10,11 @@ import type { Session } from "../session";
 const { CLUSTER_AUTHORIZATION_FAILED, UNSUPPORTED_VERSION } = KafkaError;
 const NOTES_MAX = 20;
 
-/** Copies the source's tenants with their members and offers, and its topic policies. `tenants` is undefined if they are unknown. */
+/**
+ * Copies the source's tenants with their members and offers (topics that one tenant shares with another), and its topic
+ * policies. A change that this cluster rejects becomes a note in the mirror's status. `tenants` is undefined if the mirror may
+ * not list them.
+ */
 export async function followTenants(
   session: Omit<Session, "signal">,
 ): Promise<{ tenants: readonly TenantDescription[] | undefined; notes: MirrorNote[] }> {

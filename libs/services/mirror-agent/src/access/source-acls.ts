@@ -38,7 +38,10 @@ interface AclsOfMirror {
   readonly topics?: readonly string[];
 }
 
-/** Changes nothing. Rejects if the source does not respond. */
+/**
+ * Reads the source's ACLs, and selects those that the mirror should copy. The notes explain what is skipped, and why. It
+ * changes nothing, and rejects if the source does not respond.
+ */
 export async function readSourceAcls(local: LocalCluster, source: Source, mirror: AclsOfMirror): Promise<SourceAcls> {
   const { errorCode, resources } = await source.client.requestAny(describeAcls, ALL_ACLS);
   const hasAuthorizer = local.context.access.isOn;
@@ -74,6 +77,7 @@ export async function readSourceAcls(local: LocalCluster, source: Source, mirror
   return { wanted: sorted.copied, notes };
 }
 
+/** Divides this cluster's topics into the mirror's and the local ones, which decides whether an ACL is copied. */
 export function scopeOf({ image }: LocalCluster, { name, options, isFailback, topics = [] }: AclsOfMirror): AclScope {
   const mirroredTopics = new Set([...topics, ...topicsOfMirror(image, name).map(({ topic }) => topic.name)]);
   // A failback freezes its topics one by one, and they keep their ACLs meanwhile.

@@ -19,6 +19,7 @@ import { nameOf, partitionsOf } from "../mirrored-partitions";
 const OVERLAP_NOTE_MS = 86_400_000;
 
 export function damageNotes({ image, context }: LocalCluster, { name, phase }: Mirror): MirrorNote[] {
+  // These groups have recently had members in both clusters at once, so records may have been processed twice.
   const overlapped = [...groupsOfMirror(image, name)].flatMap(([groupId, { overlapMs = -Infinity }]) =>
     context.clock.nowMs() - overlapMs < OVERLAP_NOTE_MS ? groupId : [],
   );
@@ -28,6 +29,7 @@ export function damageNotes({ image, context }: LocalCluster, { name, phase }: M
   ];
 }
 
+/** Lists the partitions that had stopped copying before a failover, and those in which it has aborted open transactions. */
 function failoverNotes(image: MetadataImage, name: string): MirrorNote[] {
   const partitions = topicsOfMirror(image, name).flatMap(({ topic, mirrored }) =>
     mirrored.savedFrom ? [] : partitionsOf(topic),
@@ -36,7 +38,8 @@ function failoverNotes(image: MetadataImage, name: string): MirrorNote[] {
     const kind = mirrorStopOf(image, each)?.kind;
     return kind === undefined || kind === "deleted" ? [] : `${nameOf(each)} (${kind})`;
   });
-  // The check of workloads has stopped those whose topics may disagree.
+  // The review after a failover has already stopped the queries and connectors whose topics may disagree, so these need no
+  // note.
   const reviewed = mirrorReviewOf(image, name) ? workloadsOf(image) : [];
   const checked = new Set(reviewed.flatMap(({ outputs, stateTopics }) => [...outputs, ...stateTopics]));
   const aborted = partitions.filter((each) => {

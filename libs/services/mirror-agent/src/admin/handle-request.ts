@@ -1,3 +1,6 @@
+// The `moldau mirror` commands. Each is checked against both clusters as far as necessary, and then stored as a change of the
+// metadata. A "cut-over" makes this cluster forward writes to the source. A "promotion" makes it the owner of the topics
+// without loss, and a "failover" does so when the source is lost.
 import { assert, KafkaError } from "@moldau/base";
 import {
   isServiceTopic,
@@ -178,7 +181,7 @@ async function checkPatterns(local: LocalCluster, name: string, patterns: readon
     throw new MirrorError(`Mirror ${name} has no topic ${listed(unmatched)}.`, KafkaError.RESOURCE_NOT_FOUND);
 }
 
-/** A source that still responds may have revoked permissions since the last round. */
+/** Copies the ACLs once more before the failover, because a source that still responds may have revoked permissions meanwhile. */
 async function failOver(local: LocalCluster, mirror: Mirror, topics: string[] | undefined): Promise<void> {
   const { name, options } = mirror;
   if (isFollowing(mirror) && !mirror.isPaused && options.copiesAcls && local.context.access.isOn) {
@@ -192,6 +195,7 @@ async function failOver(local: LocalCluster, mirror: Mirror, topics: string[] | 
   await local.change(name, { kind: "failover", topics, awaitsReview: copiesServices(options) || undefined });
 }
 
+/** Rejects a cut-over unless all partitions have caught up, and the mirror's user may write to the source's topics. */
 async function checkCutover(local: LocalCluster, mirror: Mirror): Promise<void> {
   const { name, options } = mirror;
   // The controller decides these cases.
@@ -225,6 +229,7 @@ async function checkCutover(local: LocalCluster, mirror: Mirror): Promise<void> 
   });
 }
 
+/** Replaces a mirrored topic with an empty one, which is then copied again from the beginning. */
 async function resync(local: LocalCluster, mirror: Mirror, topicName: string): Promise<void> {
   const { name } = mirror;
   const replaces = local.image.topicsByName.get(topicName)?.id;

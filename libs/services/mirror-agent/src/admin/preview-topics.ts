@@ -1,3 +1,4 @@
+// The checks of topics in the preview of a new mirror. Each returns notes, which the command shows to the user.
 import { KafkaError } from "@moldau/base";
 import type { MirrorNote, MirrorOptions, MirrorPreview } from "@moldau/extensions";
 import { hasRole, mirroredTopicOf } from "@moldau/metadata";
@@ -69,7 +70,10 @@ export function replicationNotes({ image }: LocalCluster, topics: readonly Topic
   return mirrorNotes("replicas-reduced", { names: reduced.map(({ name }) => name), brokers });
 }
 
-/** Reads the oldest batch of partitions, beginning with one of each topic. Moldau stores no older formats. */
+/**
+ * Finds topics with batches in a format before v2, which Moldau cannot store. It reads the oldest batch of each partition until
+ * the time is up, beginning with one partition of each topic.
+ */
 export async function formatNotes(source: Source, topics: readonly TopicAtSource[]): Promise<MirrorNote[]> {
   if (await source.isMoldau()) return [];
   const all = topics.flatMap(({ name, partitions }) => partitions.map((_, partition) => ({ topic: name, partition })));

@@ -53,6 +53,7 @@ export async function previewMirror(
   return { preview: await examine(local, source, { name, options, isFailback }, topics), options };
 }
 
+/** Runs all checks side by side. Each returns notes, and some also fill in the topics, groups or ACL count of the preview. */
 async function examine(
   local: LocalCluster,
   source: Source,

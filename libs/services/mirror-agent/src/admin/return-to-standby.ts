@@ -11,7 +11,10 @@ import { mirrorsAt } from "../supervise/failback-plan";
 
 const DELETE_MS = 10_000;
 
-/** Makes an ended mirror follow its source again. Its supervisor then saves and removes what was written here. */
+/**
+ * Makes a mirror follow its source again after a promotion or failover, such as a rehearsal. This only changes the metadata.
+ * The mirror's supervisor then saves the records that were written here meanwhile, and removes them from the topics.
+ */
 export async function returnToStandby(local: LocalCluster, source: Source, name: string): Promise<void> {
   const mirror = mirrorsOf(local.image).get(name)!;
   if (isFollowing(mirror)) return;

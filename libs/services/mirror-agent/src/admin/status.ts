@@ -30,6 +30,7 @@ export async function describeMirror(
 ): Promise<MirrorStatus> {
   const { image } = local;
   const {
+    // These three fields are internal, and are not part of the status.
     connectionId: _connectionId,
     hasClaimedAcls: _hasClaimedAcls,
     returnedMs: _returnedMs,
@@ -41,6 +42,7 @@ export async function describeMirror(
   const states = await local.describe(
     all.flatMap(({ topic, mirrored }) => (isReadOnly(mirrored) ? partitionsOf(topic) : [])),
   );
+  // `states` has the partitions of all read-only topics in one list, from which each topic takes its own.
   let next = 0;
   const topics = all.map((each) => {
     const count = isReadOnly(each.mirrored) ? each.topic.partitions.length : 0;

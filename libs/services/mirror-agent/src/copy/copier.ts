@@ -21,7 +21,12 @@ const REFRESH_MS = 10_000;
 /** A topic counts as deleted only after it has been missing this long, because a broker's metadata may be outdated. */
 const MISSING_MS = 3_000;
 
-/** Copies the partitions of one mirror that belong to this gateway. */
+/**
+ * Copies the partitions of one mirror that belong to this gateway. Each partition has a "cursor" with its position, and a
+ * `FetchLoop` fetches for the cursors of one broker at the source. Two periodic tasks support the loops. One refreshes the
+ * metadata of the source. The other assigns the partitions, finds the log end for a cursor without a position, and reports the
+ * progress to the local leaders.
+ */
 export class Copier implements FetchOwner {
   /** The cursors, by topic id and partition. */
   #cursors = new Map<string, Cursor>();
@@ -69,6 +74,10 @@ export class Copier implements FetchOwner {
       .map((cursor) => `is copying ${nameOf(cursor)}${cursor.problem === "" ? "" : `: ${cursor.problem}`}`);
   }
 
+  /**
+   * Records in the metadata that a partition cannot be copied any further. With `endOffset`, it does so only if the local log
+   * still ends there.
+   */
   stop(cursor: Cursor, stop: MirrorStop, endOffset?: number): void {
     if (cursor.isStopping) return;
     cursor.isStopping = true;
@@ -102,6 +111,7 @@ export class Copier implements FetchOwner {
     return this.session.local.context.clock.monotonicMs();
   }
 
+  /** Updates the cursors after a change of the metadata, and gives this gateway its share of the mirror's rate limit. */
   #assign(): void {
     const { local, name, mirror } = this.session;
     const { image } = local;
@@ -204,8 +214,8 @@ export class Copier implements FetchOwner {
   async #callLeaders(): Promise<void> {
     this.#assign();
     const cursors = [...this.#cursors.values()].filter(({ isStopping }) => !isStopping);
-    const lost = cursors.filter(({ position, appending }) => position === undefined && appending === 0);
-    await Promise.all([this.#findPositions(lost), this.#report(cursors)]);
+    const unpositioned = cursors.filter(({ position, appending }) => position === undefined && appending === 0);
+    await Promise.all([this.#findPositions(unpositioned), this.#report(cursors)]);
   }
 
   async #findPositions(cursors: readonly Cursor[]): Promise<void> {
@@ -223,6 +233,10 @@ export class Copier implements FetchOwner {
     }
   }
 
+  /**
+   * Tells the local leaders the source's offsets. A response shows whether a position is still right, and has dead letters to
+   * forward.
+   */
   async #report(cursors: readonly Cursor[]): Promise<void> {
     const settled = cursors.map(({ position, appending }) => (appending === 0 ? position : undefined));
     const queries = cursors.map((cursor) => ({ ...cursor, report: this.#reportOf(cursor), takesLetters: true }));
@@ -240,6 +254,10 @@ export class Copier implements FetchOwner {
     }
   }
 
+  /**
+   * During a cut-over, a broker cannot write the dead letters of a share group to a mirrored topic, so they go through the
+   * source.
+   */
   async #forwardLetters({ topicId, partition }: Cursor, { id, batch }: WaitingLetters): Promise<void> {
     const [result] = await this.forwarder.forward([{ topicId, partition, records: batch }], {
       channel: -1,

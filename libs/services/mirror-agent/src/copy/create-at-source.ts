@@ -10,7 +10,11 @@ import { readSourceTopics } from "../supervise/source-topics";
 
 const RETRY_MS = 100;
 
-/** See `MirrorAgent.createTopic`. Services keep their topics in the cluster in which they run. */
+/**
+ * During a cut-over, writes go to the source, so a topic that a client creates here is created there, and then mirrored.
+ * Returns undefined if the topic is to be created locally instead. That includes names that begin with `_`, because services
+ * keep their topics in the cluster in which they run.
+ */
 export async function createAtSource(
   sessions: readonly Session[],
   topic: NewTopic,
@@ -21,6 +25,7 @@ export async function createAtSource(
     selectsTopic(mirror.options, name) &&
     !(mirror.promotion?.state === "done" && isPromoted(mirror, name));
   const session = name.startsWith("_") ? undefined : sessions.find(isForwarded);
+  // A promotion is about to end the forwarding, so the request waits for its outcome.
   while (session?.mirror.phase === "draining" && !session.signal.aborted) await sleep(RETRY_MS);
   if (session === undefined || !isForwarded(session)) return undefined;
   try {

@@ -51,7 +51,9 @@ export interface FetchOwner {
 }
 
 type Result = FetchResponse["responses"][number]["partitions"][number];
+/** The cursors of a fetch, each with the position from which it was fetched. */
 type Asked = ReadonlyMap<Cursor, FetchPosition>;
+/** Batches of one partition that are appended in one call. */
 type CursorPiece = PartitionPiece & { cursor: Cursor };
 
 /**
@@ -162,6 +164,7 @@ export class FetchLoop {
     return response;
   }
 
+  /** Handles a partition's successful result: adds its batches to `pieces`, and notes the source's offsets for the lag. */
   #take(cursor: Cursor, result: Result, { pieces, receivedMs }: { pieces: CursorPiece[]; receivedMs: number }): void {
     const { highWatermark, logStartOffset, divergingEpoch } = result;
     const fetched = { records: result.records ?? NO_RECORDS, highWatermark, divergingOffset: divergingEpoch.endOffset };
@@ -211,6 +214,10 @@ export class FetchLoop {
     this.owner.refreshSource();
   }
 
+  /**
+   * Handles OFFSET_OUT_OF_RANGE. The source's start and end offsets decide whether a partition skips ahead, is retried, or
+   * stops.
+   */
   async #moveIntoRange(cursors: readonly Cursor[], pieces: CursorPiece[]): Promise<void> {
     const { source, local } = this.owner.session;
     const positions = cursors.map(({ position }) => position);

@@ -26,7 +26,10 @@ interface Write extends ForwardedWrite {
   result: AppendResult;
 }
 
-/** Writes the batches of local producers to a mirror's source, and waits until they have returned through the mirror. */
+/**
+ * During a cut-over, writes the batches of local producers to the mirror's source. A batch is acknowledged only when the mirror
+ * has copied it back, so that a client can read what it has written.
+ */
 export class Forwarder {
   /** Settles when the writes so far have been handed to their connections. */
   #sent: Promise<unknown> = Promise.resolve();
@@ -153,6 +156,7 @@ export class Forwarder {
   }
 }
 
+/** A result that makes the producer send the batch again. */
 export function retry(write: ForwardedWrite, errorMessage: string): AppendResult {
   return { ...newAppendResult(write, KafkaError.NOT_LEADER_OR_FOLLOWER), errorMessage };
 }

@@ -1,5 +1,6 @@
-// Copies the states of a share group's jobs between the clusters. One delayed job holds a share group's start offset back, so
-// the jobs after it would run again without their states.
+// Copies the delivery states of a share group's records (its "jobs") between the clusters. The start offset alone is not
+// enough: one delayed job holds it back, so the finished jobs after it would run again. Only a Moldau source shows these
+// states.
 import { KafkaError, type KafkaErrorCode, kafkaErrorName, type Uuid } from "@moldau/base";
 import type { ProtocolCall } from "@moldau/client";
 import type { MirrorNote } from "@moldau/extensions";
@@ -30,6 +31,7 @@ const writeState = callOf(
 );
 /** A range may have the text of an error, and a write must fit into one record. */
 const RANGES_PER_WRITE = 200;
+/** The delivery state of an acknowledged record (KIP-932). */
 const ACKNOWLEDGED = 2;
 
 export type FinishedJobs = Readonly<Record<"source" | "local", number>>;

@@ -1,4 +1,5 @@
-// Copies the source's offsets of a group to this cluster.
+// Copies the source's offsets of a group to this cluster. An offset is capped at the local high watermark, because the mirror
+// may not have copied the records before it yet.
 import { KafkaError } from "@moldau/base";
 import { isReadOnly, type MirroredGroup, mirroredGroupOf, mirroredTopicOf, mirrorStopOf } from "@moldau/metadata";
 import {
@@ -20,6 +21,7 @@ export type HighWatermarks = (partition: SourcePartition) => number | undefined;
 /** After these stops, the source's offsets may refer to other records than the local ones. */
 const OTHER_RECORDS: readonly string[] = ["diverged", "recreated", "deleted"];
 
+/** The group's state in this mirror, as the metadata has it; undefined if the mirror does not know the group. */
 export function entryOf({ local, name }: Session, groupId: string): MirroredGroup | undefined {
   return mirroredGroupOf(local.image, groupId).find(({ mirror }) => mirror === name);
 }
@@ -98,6 +100,7 @@ export interface OffsetCopy {
   readonly highWatermarkOf: HighWatermarks;
 }
 
+/** Makes the local offsets equal to the wanted ones, and copies the delivery states of a share group. */
 export async function copyOffsets(session: Session, copy: OffsetCopy): Promise<void> {
   const { entry, wanted, present } = copy;
   const { capped } = capOffsets(wanted, copy.highWatermarkOf);

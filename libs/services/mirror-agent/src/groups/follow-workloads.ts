@@ -1,4 +1,5 @@
-// A workload's record, with its incidents, follows its group, its outputs or its state to this cluster.
+// Copies workload records from the source. Such a record describes a service, query, connector, streams application or queue,
+// with its incidents. It is copied if the mirror copies one of the workload's groups, output topics or state topics.
 import { KafkaError, type KafkaErrorCode } from "@moldau/base";
 import {
   isRunBy,
@@ -44,16 +45,13 @@ export async function followWorkloads(session: Session): Promise<MirrorNote[]> {
     record.changedMs < (mirror.returnedMs ?? mirror.createdMs) &&
     belongsToSource(record);
   const atSource = new Set(described.workloads.map(workloadKeyOf));
-  const changes: WorkloadChange[] = workloadsOf(image)
+  const isRemovedAtSource = (record: WorkloadRecord) => {
+    if (!record.isCopy || !follows(record) || atSource.has(workloadKeyOf(record))) return false;
     // The source removes the record of an ended workload when its last incident is closed.
-    .filter(
-      (each) =>
-        isOutdated(each) ||
-        (each.isCopy &&
-          follows(each) &&
-          !atSource.has(workloadKeyOf(each)) &&
-          (each.hasEnded || openIncidentsOf(each).length === 0)),
-    )
+    return record.hasEnded || openIncidentsOf(record).length === 0;
+  };
+  const changes: WorkloadChange[] = workloadsOf(image)
+    .filter((each) => isOutdated(each) || isRemovedAtSource(each))
     .map((each) => ({ action: "remove", workload: workloadIdOf(each) }));
   for (const record of described.workloads.filter(follows)) {
     const change = { action: "copy", workload: workloadIdOf(record), record } as const;

@@ -1,4 +1,5 @@
-// A share group's isolation level, attempts and dead-letter topic are settings of the group (KIP-848, KIP-932).
+// Copies the configuration of groups (KIP-848, KIP-932), such as a share group's isolation level, attempts and dead-letter
+// topic.
 import { KafkaError } from "@moldau/base";
 import type { MirrorNote } from "@moldau/extensions";
 import { definitionsOf } from "@moldau/config";
@@ -12,7 +13,9 @@ import type { Session } from "../session";
 import { batchesOf } from "./scheduling";
 
 const { GROUP } = ConfigResourceType;
+/** The `ConfigSource` of a value that is set on a group. */
 const SET_FOR_GROUP = 8;
+/** SET and DELETE are operations of IncrementalAlterConfigs. */
 const SET = 0;
 const DELETE = 1;
 /** The settings of known groups are read in every fifth round. */

@@ -1,3 +1,8 @@
+// Decides in which cluster each consumer group runs. A mirrored group is "following" while it runs at the source and its
+// offsets are copied, "moving" during their final copy, and "moved" once it runs here. A "local" group is an unrelated one with
+// the same id. The state is stored in the metadata as the group's "entry". A review reads the groups of both clusters, stores
+// the transitions, and then copies offsets: from the source for following groups, and during a cut-over back to it for moved
+// ones.
 import { KafkaError } from "@moldau/base";
 import {
   activeMirroredGroupOf,
@@ -71,6 +76,7 @@ interface Round {
 interface Decision extends GroupTransition {
   readonly isChange: boolean;
   readonly offsets: OffsetsOfBoth;
+  /** The local offsets of a moved group that the source does not have yet. */
   readonly unwritten: readonly GroupOffset[];
 }
 
@@ -114,7 +120,8 @@ export class GroupReview {
   async one(groupId: string, onResponse: (isInUse: boolean, version: number | undefined) => void): Promise<void> {
     const entry = entryOf(this.session, groupId);
     const group = await this.#readOne(groupId);
-    const isInUse = group.usesMirror && (entry === undefined || (entry.state === "moved" && group.hasMembers));
+    const hasReturnedToSource = entry?.state === "moved" && group.hasMembers;
+    const isInUse = group.usesMirror && (entry === undefined || hasReturnedToSource);
     onResponse(isInUse, entry?.version);
     if (isInUse) await this.#reviewOne(groupId, group, entry);
   }
@@ -203,6 +210,7 @@ export class GroupReview {
     await this.#copy(await this.#transition(decisions, round), round);
   }
 
+  /** Collects the facts about one group, from which `nextGroupState` chooses its state. */
   #decide(group: ReviewedGroup, allLocal: readonly GroupOffset[], round: Round): Decision {
     const { groupId, isShareGroup, atSource, finished } = group;
     const { local, mirror } = this.session;

@@ -93,8 +93,9 @@ export async function localOffsetsOf(local: LocalCluster, group: GroupRef): Prom
 }
 
 /**
- * Commits and deletes offsets of a group. The coordinator accepts that only while the group's state is `entry`.
- * Leader epochs are omitted, because that of a capped offset is unknown.
+ * Commits and deletes offsets of a group. The client id carries `entry`, the group's state in the mirror, and the coordinator
+ * accepts the request only while that state is current. Leader epochs are omitted, because an offset may have been capped at
+ * the local high watermark, where its epoch is unknown.
  * @throws MirrorError
  */
 export async function writeLocalOffsets(

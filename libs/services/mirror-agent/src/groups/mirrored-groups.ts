@@ -1,4 +1,8 @@
-// What a gateway does for the requests of groups while a mirror follows its source.
+// Keeps a group from running in both clusters at once. A mirrored group is "following" while it runs at the source and its
+// offsets are copied, "moving" during their final copy, and "moved" once it runs here. The gateway calls `admit` before a
+// member joins, which checks the source and moves the group if necessary. It calls `refresh` before it serves the offsets of a
+// following group, and `writeBack` after a commit during a cut-over. `GroupRuns` lets concurrent requests for a group share one
+// such run.
 import { BoundedMap } from "@moldau/base";
 import type { MirroredGroups } from "@moldau/host";
 import { isFollowing, isGroupHeld, writesOffsetsBack } from "@moldau/metadata";
@@ -29,7 +33,7 @@ export function createMirroredGroups(local: LocalCluster, sessions: Sessions): M
 
 class GroupRequests implements MirroredGroups {
   readonly #lastTimesMs = new BoundedMap<string, number>(REMEMBERED_MAX);
-  /** The groups that a source uses, with the version of the entry that does not say so yet. */
+  /** The groups that a look-up has found in use at a source, until the metadata has a newer entry for them than `version`. */
   readonly #unrecorded = new BoundedMap<string, { session: Session; version: number | undefined }>(REMEMBERED_MAX);
   /** The look-ups of groups without an entry that their sources have not responded to yet. */
   readonly #firstLookUps = new Set<{ session: Session; groupId: string }>();
@@ -52,6 +56,7 @@ class GroupRequests implements MirroredGroups {
     private readonly sessions: Sessions,
   ) {}
 
+  /** Resolves with whether the group may run here, after waiting at most `waitMs` for its move. */
   async admit(groupId: string, { waitMs, signal }: { waitMs: number; signal: AbortSignal }): Promise<boolean> {
     const { clock } = this.local.context;
     const deadlineMs = clock.monotonicMs() + waitMs;

@@ -1,4 +1,7 @@
-// Moves a group from the source to this cluster: following -> moving -> moved.
+// Moves a group from the source to this cluster. A mirrored group is "following" while it runs at the source and its offsets
+// are copied, "moving" during their final copy, and "moved" once it runs here. A group can move when it has no members at the
+// source, and the mirror has copied the records up to its offsets. That is checked again in the state "moving", in which the
+// coordinator rejects the periodic copies of offsets.
 import { type MirroredGroupState, stateTopicsByApplication } from "@moldau/extensions";
 import { belongsToSource, type MirroredGroup, workloadsOf } from "@moldau/metadata";
 import { type GroupOffset, offsetKeyOf, selectsGroup } from "@moldau/mirror";
@@ -28,30 +31,30 @@ export async function moveGroup(session: Session, groupId: string): Promise<stri
   if (entry === undefined || !belongsToSource(entry)) return undefined;
   // The periodic review releases such a group too, but it does not run while the source is unreachable.
   if (!selectsGroup(session.mirror.options, groupId)) {
-    await change(session, { groupId, entry }, undefined);
+    await storeState(session, { groupId, entry }, undefined);
     return undefined;
   }
   if (entry.state === "following") {
     // A group may wait for hours, and its attempts must not fill the metadata log.
-    const readiness = await examine(session, groupId);
+    const readiness = await readinessOf(session, groupId);
     if ("obstacle" in readiness) return readiness.obstacle;
-    await change(session, { groupId, entry }, "moving");
+    await storeState(session, { groupId, entry }, "moving");
     entry = { ...entry, state: "moving", version: entry.version + 1 };
   }
-  const readiness = await examine(session, groupId);
+  const readiness = await readinessOf(session, groupId);
   if ("obstacle" in readiness) {
-    await change(session, { groupId, entry }, "following");
+    await storeState(session, { groupId, entry }, "following");
     return readiness.obstacle;
   }
   const isMirrored = mirroredTopicsOf(session);
   const all = await localOffsetsOf(session.local, { groupId, isShareGroup: entry.isShareGroup });
   await copyOffsets(session, { groupId, entry, present: all.filter(({ topic }) => isMirrored(topic)), ...readiness });
-  await change(session, { groupId, entry }, "moved");
+  await storeState(session, { groupId, entry }, "moved");
   session.local.context.telemetry.log.info({ mirror: session.name, group: groupId }, "group has moved to this cluster");
   return undefined;
 }
 
-async function examine(session: Session, groupId: string): Promise<Readiness> {
+async function readinessOf(session: Session, groupId: string): Promise<Readiness> {
   const { source } = session;
   const isMirrored = mirroredTopicsOf(session);
   // The request for metadata verifies the cluster id.
@@ -80,7 +83,8 @@ function statePartitionsOf({ local }: Session, groupId: string): SourcePartition
   );
 }
 
-async function change(
+/** Stores the group's next state, unless its entry has changed meanwhile. Undefined releases the group from the mirror. */
+async function storeState(
   { local, name }: Session,
   { groupId, entry }: { groupId: string; entry: MirroredGroup },
   state: MirroredGroupState | undefined,

@@ -1,3 +1,5 @@
+// A new cluster's registry creates its topic before any mirror exists. This file checks whether that topic has no schemas, so
+// that a mirror may replace it with the source's.
 import { KafkaError } from "@moldau/base";
 import { decompress } from "@moldau/compression";
 import { isReadOnly, mirroredTopicOf, type TopicImage } from "@moldau/metadata";
@@ -9,6 +11,7 @@ import { readHere, succeeded } from "../supervise/compare-logs";
 const READ_BYTES = 1024 * 1024;
 /** A topic without schemas is far smaller. */
 const TOPIC_BYTES_MAX = 16 * READ_BYTES;
+/** The replica id of a consumer in ListOffsets. EARLIEST and LATEST are the special timestamps of that request. */
 const CONSUMER = -1;
 const EARLIEST = -2;
 const LATEST = -1;

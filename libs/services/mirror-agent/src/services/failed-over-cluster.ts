@@ -1,4 +1,7 @@
-// Describes the topics and groups after a failover as a restore does, so that the same check applies to both.
+// After a failover, the mirrored topics and offsets may be from slightly different moments, which can make the state of a query
+// or connector inconsistent. A restore from a backup has the same problem, so this file describes the cluster in the form that
+// the restore's check takes. `exact` is the period during which the source had exactly the local content, and `completeMs` the
+// time up to which the copy is complete.
 import { addTo } from "@moldau/base";
 import { decompress } from "@moldau/compression";
 import {
@@ -98,6 +101,7 @@ async function describeTopic(local: LocalCluster, topic: TopicImage, storedCompl
   };
 }
 
+/** Reads a topic as `read_committed` would, except that a transaction's records are returned at its commit marker. */
 async function* readCommitted(local: LocalCluster, topic: TopicImage): AsyncGenerator<TextRecord> {
   for (const partition of partitionsOf(topic)) {
     const { logStartOffset, highWatermark } = succeeded((await local.describe([partition]))[0]);

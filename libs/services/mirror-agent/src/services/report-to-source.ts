@@ -1,4 +1,5 @@
-// The source has no credentials for its standby, so the standby tells it whether it has taken the connectors over.
+// A standby cluster copies the connectors of its source, and only one of the two may run them. The source has no credentials
+// for its standby, so the standby reports to it whether it is still following, or has taken over.
 import { hasCode, KafkaError } from "@moldau/base";
 import type { MirrorNote, StandbyReport } from "@moldau/extensions";
 import { connectConfigTopics, isReadOnly, type MetadataImage, type Mirror, mirroredTopicOf } from "@moldau/metadata";
@@ -51,6 +52,8 @@ async function send(session: Session, reports: readonly StandbyReport[]): Promis
   // This request verifies that the addresses still lead to the source.
   await source.refresh([]);
   for (const report of reports) {
+    // The source responds with a question if it needs a report that is known to be current. The second report is made from
+    // fresh metadata, and confirms that question.
     const { question } = await source.admin.mirror({ action: "report", report });
     if (question === undefined) continue;
     await local.synchronize(name);

@@ -1,4 +1,5 @@
-// Which state of SQL, Connect and `moldau apply` a mirror copies, and what stays behind.
+// Chooses which internal topics of SQL, Connect and `moldau apply` a mirror copies, and reports the work that it leaves behind.
+// A "standby" is a mirror that copies these topics too, so that queries and connectors continue here after a takeover.
 import { shellWord } from "@moldau/base";
 import {
   isRunBy,
@@ -36,7 +37,10 @@ export function idleServiceTopics(image: MetadataImage): Set<string> {
   return new Set(idle.flatMap(({ stateTopics }) => [...stateTopics, ...stateTopics.map(processingLogOf)]));
 }
 
-/** The standby of a Moldau cluster also copies its services, except those that this cluster uses itself. */
+/**
+ * Completes the options of a new mirror. The standby of a Moldau cluster also selects the topics of its services, except those
+ * of services that this cluster uses itself.
+ */
 export async function optionsOfNewMirror(
   local: LocalCluster,
   source: Source,
@@ -54,9 +58,11 @@ export async function optionsOfNewMirror(
   const own = [...local.image.topicsByName.values()].flatMap(({ id, name }) =>
     returning?.has(id) || idle.has(name) ? [] : name,
   );
+  // The services that have their own topics here are excluded as a whole.
   const families = [
     ...new Set(own.filter((topic) => familyOf(topic) !== topic || topic === "_moldau-apply").map(familyOf)),
   ];
+  // Services of the source may have topics with other names than the default ones.
   const declared = ((await source.admin.describeWorkloads())?.workloads ?? [])
     .flatMap((record) =>
       isService(record) && !record.stateTopics.some((topic) => own.includes(topic)) ? record.stateTopics : [],

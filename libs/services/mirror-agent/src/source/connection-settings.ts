@@ -43,7 +43,7 @@ function checkProperties(properties: Record<string, string>): void {
   }
 }
 
-/** Finds the bytes for which the value of a property stands. */
+/** Resolves the value of a TLS property to bytes: either a file that the client has sent with the request, or PEM text. */
 class Contents {
   constructor(
     private readonly properties: ReadonlyMap<string, string>,

@@ -11,6 +11,7 @@ import type { LocalCluster } from "../local-cluster";
 import { MirrorError } from "../mirror-error";
 import type { Source } from "../source/source";
 
+/** The `ConfigSource` of a default value. */
 const KAFKA_DEFAULT = 5;
 const NODE_WAIT_MS = 3_000;
 const NOTHING: ReadonlyMap<string, string> = new Map();
@@ -49,6 +50,7 @@ async function settingsOf(
   throw new MirrorError(`no ${role} of this cluster reports its settings`, KafkaError.REQUEST_TIMED_OUT);
 }
 
+/** The topic configuration that this cluster's brokers apply by default, and whether they have tiered storage. */
 export async function readTopicDefaults(local: LocalCluster): Promise<Omit<ConfigTarget, "accepts">> {
   const given = new Map<string, string>();
   for (const { name, value, configSource } of await settingsOf(local, "broker", null))
@@ -61,7 +63,10 @@ export async function readTopicDefaults(local: LocalCluster): Promise<Omit<Confi
   };
 }
 
-/** Without DescribeConfigs on the source's cluster, there is nothing to compare. */
+/**
+ * Warns of settings that are weaker here than at the source. Without DescribeConfigs on the source's cluster, there is nothing
+ * to compare.
+ */
 export async function brokerSettingNotes(local: LocalCluster, source: Source): Promise<MirrorNote[]> {
   const nodeId = Math.min(...(await source.admin.describeCluster()).nodes.map((node) => node.nodeId));
   const atSource = await source.admin.describeConfigs({ type: "broker", name: `${nodeId}` }).catch(() => []);

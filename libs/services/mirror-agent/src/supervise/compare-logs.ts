@@ -64,8 +64,9 @@ export async function readHere(
 }
 
 /**
- * Whether the clusters have different batches at this offset; false if one of them has none. Epochs cannot show that
- * after a restore from older disks, which uses the same epochs again.
+ * Whether the clusters have different batches at this offset; false if one of them has none. `copyIs` tells which cluster has
+ * copied from the other. Leader epochs cannot show the difference, because a restore from older disks uses the same epochs
+ * again.
  */
 export async function differsAt(
   { source, local }: Session,

@@ -1,3 +1,5 @@
+// A promotion makes this cluster the owner of mirrored topics, and is declined if it could lose records. These functions return
+// the reasons as sentences for the operator, each with its remedy.
 import { durationText } from "@moldau/base";
 import { isRunBy, WORKLOAD_TITLES } from "@moldau/extensions";
 import { isPromoted, type MetadataImage, mirrorStopOf, topicsOfMirror } from "@moldau/metadata";
@@ -9,6 +11,7 @@ import { followingTopics, nameOf, partitionsOf } from "../mirrored-partitions";
 import type { Session } from "../session";
 import type { Source } from "../source/source";
 
+/** A partition that is not ready for the promotion, with its local leader's report. */
 export interface Hindered {
   readonly partition: string;
   readonly obstacle: Obstacle;
@@ -38,7 +41,7 @@ export function stopReasons(
   });
 }
 
-/** Returns the reasons for the promotion of some topics, to which the problems of the others do not matter. */
+/** For the promotion of only some topics: names those of them that are not copied, or lack partitions. */
 export async function uncopiedReasons({ local, name, mirror, source }: Session): Promise<string[]> {
   const copies = new Map(
     topicsOfMirror(local.image, name).map(({ topic, mirrored }) => [topic.name, { ...topic, ...mirrored }]),

@@ -1,3 +1,6 @@
+// A failback is a mirror in the opposite direction: its source is the cluster that once took the topics over from this one. A
+// "handover" records the offset and epoch at which that happened in a partition. Records that this cluster has after it are
+// saved, and the topic then becomes a copy of the source's.
 import { hasCode, KafkaError, type Uuid } from "@moldau/base";
 import type { MirrorHandover, MirrorNote, MirrorOptions, MirrorStatus } from "@moldau/extensions";
 import { mirroredTopicOf } from "@moldau/metadata";

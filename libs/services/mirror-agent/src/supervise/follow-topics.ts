@@ -1,3 +1,7 @@
+// Creates and updates the local copies of the source's topics, in periodic rounds. A mirrored topic is "copying" while it
+// follows the source, and "owned" after a takeover. In a failback or a return to standby, a local topic is first frozen
+// ("saving"), so that the records that only this cluster has can be saved. A "handover" is the offset at which a cluster took a
+// partition over.
 import { KafkaError, type Uuid } from "@moldau/base";
 import type { MirrorHandover, MirrorNote } from "@moldau/extensions";
 import {

@@ -1,4 +1,5 @@
-// After a takeover, finds the records of the source that this cluster lacks.
+// After a takeover, producers that were not moved may still write to the source, and this cluster never gets those records.
+// This task compares the source's partitions with their "handover", the offset at which this cluster took each of them over.
 import { countText, isSetAsideTopic, KafkaError } from "@moldau/base";
 import type { MirrorNote } from "@moldau/extensions";
 import { handoverOf, isFollowing, isOwnProducerId, type TopicOfMirror, topicsOfMirror } from "@moldau/metadata";
@@ -131,8 +132,9 @@ async function notesOnTopic(
 }
 
 /**
- * Later records are no loss if the source has become a mirror of this cluster, or if they are forwarded batches that
- * were not acknowledged, and that their producers have sent here again.
+ * Classifies what the source has from the handover (`from`) to its `end`. Later records are no loss if the source has become a
+ * mirror of this cluster, which this cluster's seal (the control record of its takeover) shows. Nor are forwarded batches that
+ * were not acknowledged, because their producers have sent them here again.
  */
 async function examine(
   session: Session,

@@ -1,7 +1,7 @@
-/**
- * A promotion has two steps. `checking` does not affect clients. `draining` holds the local writes,
- * so it is declined unless the source's last records are committed here within the pause.
- */
+// A promotion makes this cluster the owner of mirrored topics without losing records. It has two steps. "Checking" does not
+// affect clients: it waits until the partitions have caught up, and no producer has written to the source for a quiet period.
+// "Draining" holds the local writes, so the promotion is declined unless the last records of the source are committed here
+// within a short pause.
 import { KafkaError } from "@moldau/base";
 import type { MirrorNote } from "@moldau/extensions";
 import { isPromoted, type Promotion } from "@moldau/metadata";
@@ -26,7 +26,10 @@ export function drainMsOf({ from }: Promotion): number {
   return from === "forwarding" ? 1_600 : 10_000;
 }
 
-/** `synchronize` copies topics, settings and ACLs now, and resolves with their notes. */
+/**
+ * Runs the remaining steps, and stores the outcome. `synchronize` copies topics, settings and ACLs now, and resolves with their
+ * notes.
+ */
 export async function runPromotion(session: Session, synchronize: () => Promise<MirrorNote[]>): Promise<void> {
   const { local, name } = session;
   const { clock } = local.context;
@@ -114,11 +117,11 @@ class Drain {
   async run(): Promise<boolean> {
     const { source, local, signal } = this.session;
     const partitions = copiedPartitions(this.session);
-    const where = (is: (i: number) => boolean) => listed(partitions.filter((_, i) => is(i)).map(nameOf));
+    const namesWhere = (is: (i: number) => boolean) => listed(partitions.filter((_, i) => is(i)).map(nameOf));
     let before: (number | string)[] = [];
     for (; !this.#isOver && !signal.aborted; await sleep(SETTLE_MS, { signal })) {
       const ends = await source.offsets(partitions, "end");
-      const unknown = where((i) => typeof ends[i] === "string");
+      const unknown = namesWhere((i) => typeof ends[i] === "string");
       if (unknown !== "") {
         this.#reason = `The source does not report the ends of ${unknown}. Try again.`;
         await source.refresh(partitions.map(({ topic }) => topic)).catch(() => undefined);
@@ -128,17 +131,18 @@ class Drain {
       const states = await local.describe(queries, { deadlineMs: drainMsOf(this.session.mirror.promotion!) });
       const heldMs = local.context.clock.monotonicMs() - this.terms.beganMs;
       const { isForced } = this.terms;
-      const written = isForced ? "" : where((i) => states[i]!.writers.some(({ ageMs }) => ageMs < heldMs));
+      // Each of these is the list of the partitions that have one problem, and is empty if none has it.
+      const written = isForced ? "" : namesWhere((i) => states[i]!.writers.some(({ ageMs }) => ageMs < heldMs));
       const moving = isForced
         ? ""
-        : where((i) => {
+        : namesWhere((i) => {
             const { logEndOffset, unclaimedAgeMs } = states[i]!;
             return ends[i] !== before[i] || logEndOffset > (ends[i] as number) || unclaimedAgeMs >= 0;
           });
-      const behind = where(
+      const behind = namesWhere(
         (i) => states[i]!.errorCode !== KafkaError.NONE || states[i]!.highWatermark < (ends[i] as number),
       );
-      const open = where((i) => states[i]!.lastStableOffset < states[i]!.highWatermark);
+      const open = namesWhere((i) => states[i]!.lastStableOffset < states[i]!.highWatermark);
       if (written + behind + open + moving === "") return true;
       if (behind !== "") this.#reason = `The last records of ${behind} were not copied within the pause. Try again.`;
       else if (open !== "") this.#reason = `The source has open transactions in ${open}. Stop their producers.`;

@@ -1,7 +1,7 @@
-/**
- * The part of a failback, or a return to standby, that compares a frozen topic with the source. Every step follows from
- * the logs and the metadata, so any gateway can continue it.
- */
+// In a failback or a return to standby, a local topic must become a copy of the source's again, but may have records that the
+// source lacks. The topic is "frozen" (closed to writes) first. This file finds where the two logs diverge, at the latest at
+// the "handover" (the offset of the takeover), and saves the later records in a separate topic. The topic is then truncated
+// there or, if that is not safe, replaced. Every step follows from the logs and the metadata, so any gateway can continue it.
 import { isTrue, KafkaError } from "@moldau/base";
 import { hasStateTopicName, type MirrorHandover } from "@moldau/extensions";
 import {
@@ -54,10 +54,12 @@ export async function saveRecords(session: Session, frozen: FrozenTopic): Promis
   const { topic, atSource } = frozen;
   if (mirroredTopicOf(local.image, topic.id)?.truncationOffsets) return truncateTopic(session, topic.id, atSource);
   const savedTopic = () => topicsOfMirror(local.image, name).find(({ mirrored }) => mirrored.savedFrom === topic.id);
+  // The topic for the saved records does not exist at first. It is "sealing" when they are copied, and finally "owned".
   const state = savedTopic()?.mirrored.state;
   if (state === "sealing" || mayHaveRunningService(session, topic)) return;
 
   const ranges = await unmirroredRanges(session, frozen);
+  // The local log can continue as the copy if it is intact, and has a common beginning with that of the source.
   const staysInPlace =
     frozen.handovers.length > 0 &&
     topic.partitions.length <= atSource.leaderEpochs.length &&
@@ -104,11 +106,10 @@ function truncationOffsets(
 /** Services and applications discard what they have built from a compacted topic only if its id changes. */
 function feedsLocalState({ local, mirror }: Session, { name }: TopicImage): boolean {
   if (name.startsWith("_") || name === mirror.options.schemaTopic || hasStateTopicName(name)) return true;
-  return workloadsOf(local.image).some(
-    ({ kind, inputs, outputs, stateTopics }) =>
-      stateTopics.includes(name) ||
-      ((kind === "streams" || kind === "query") && [...inputs, ...outputs].includes(name)),
-  );
+  return workloadsOf(local.image).some(({ kind, inputs, outputs, stateTopics }) => {
+    if (stateTopics.includes(name)) return true;
+    return (kind === "streams" || kind === "query") && [...inputs, ...outputs].includes(name);
+  });
 }
 
 /**

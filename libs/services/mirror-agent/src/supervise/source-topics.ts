@@ -14,6 +14,7 @@ import { readTopicDefaults } from "./broker-settings";
 
 const TOPICS_PER_REQUEST = 200;
 
+/** The settings whose omission from a copy deserves a warning, each with the reason and its consequence. */
 const HARMFUL_OMISSIONS: ReadonlyMap<string, string> = new Map([
   [
     "min.insync.replicas",

@@ -1,4 +1,5 @@
-// What a mirror does about stopped partitions without an administrator.
+// The mirror stops copying a partition whose topic the source has deleted or recreated, or whose log it cannot continue. These
+// functions handle such partitions without an administrator, as far as the option `deletedTopics` allows.
 import { KafkaError } from "@moldau/base";
 import { hasStateTopicName } from "@moldau/extensions";
 import { handoverOf, type MetadataImage, mirrorStopOf, type SourceTopic, type TopicImage } from "@moldau/metadata";
@@ -11,7 +12,10 @@ function isDeletedAtSource(image: MetadataImage, topic: TopicImage): boolean {
   );
 }
 
-/** An application's reset deletes its state topics. A copy that stayed would bring the old state back after a takeover. */
+/**
+ * Removes the copies of deleted topics or, with "keep", takes them over. The state topics of an application are always removed,
+ * because its reset has deleted them, and a kept copy would bring the old state back after a takeover.
+ */
 export async function followDeletions({ local, name, mirror }: Session): Promise<void> {
   const { deletedTopics = "stop" } = mirror.options;
   if (deletedTopics === "stop" || mirror.phase !== "mirroring") return;
@@ -38,6 +42,7 @@ export async function followRecreated(
   const partitions = partitionsOf(topic);
   const isUnused = (await local.describe(partitions)).every(({ errorCode, logEndOffset }, i) => {
     const { endOffset = 0, abortedProducerIds: aborted = [] } = handoverOf(local.image, partitions[i]!) ?? {};
+    // The takeover itself has appended control records, which do not count as use.
     const controlRecords = aborted.length > 0 ? aborted.length + 2 : 1;
     return errorCode === KafkaError.NONE && logEndOffset <= endOffset + controlRecords;
   });

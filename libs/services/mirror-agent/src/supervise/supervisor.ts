@@ -35,7 +35,11 @@ const SUBJECTS: Record<MirrorTask, { kind: MirrorNote["kind"]; what: string }> =
   standby: { kind: "config", what: "The source could not be told which cluster runs the connectors" },
 };
 
-/** The work of a mirror that one gateway does for the cluster, until the signal of its session is aborted. */
+/**
+ * The work of a mirror that one gateway does for the whole cluster, until the signal of its session is aborted. Periodic
+ * "tasks" copy topics, groups, ACLs and workloads, and store their findings as notes for the mirror's status. "Steps" carry out
+ * a promotion or a takeover, and therefore also run after every change of the metadata.
+ */
 export class Supervisor {
   readonly #topics: TopicFollower;
   readonly #groupConfigs: GroupConfigs;

@@ -31,6 +31,7 @@ const TOPIC_LENGTH_MAX = 249;
 export function routeOf(operation: Operation, parts: Dependencies): Route {
   return {
     method: operation.method,
+    // OpenAPI's `{name}` becomes the router's `:name`, and a literal colon is doubled.
     path: operation.path.replaceAll(":", "::").replace(/\{(\w+)\}/g, ":$1"),
     async handle(exchange) {
       const memory = parts.memory.lease();

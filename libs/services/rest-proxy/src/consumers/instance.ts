@@ -137,7 +137,7 @@ export class Instance {
   /** Replaces the assignment. Partitions that stay assigned keep their position. */
   async assign(partitions: readonly TopicPartitionName[]): Promise<void> {
     if (this.topics !== undefined) throw bothWays();
-    await this.giveBack();
+    await this.rewindAndCommit();
     const known = new Map(this.positions().map((each) => [partitionName(each), each.offset]));
     const distinct = new Map(partitions.map((each) => [partitionName(each), each]));
     await this.consumer.assign(
@@ -159,7 +159,7 @@ export class Instance {
 
   seek(positions: readonly Position[]): void {
     this.checkAssigned(positions);
-    this.putBack();
+    this.rewindToHeld();
     for (const position of positions) this.consumer.seek(position);
   }
 
@@ -199,6 +199,7 @@ export class Instance {
     return this.closed;
   }
 
+  /** Polls into `held` until there are enough records, or the time is up. */
   private async fill({ waitMs, bytesMax, admin, isAbandoned }: Read): Promise<void> {
     const deadlineMs = performance.now() + waitMs;
     while (this.closed === undefined && !isAbandoned()) {
@@ -230,13 +231,14 @@ export class Instance {
     return new Map(this.held.toReversed().map((record) => [partitionName(record), record]));
   }
 
-  private putBack(): void {
+  /** Discards the records that were polled but not delivered, and seeks back so that they are polled again. */
+  private rewindToHeld(): void {
     for (const position of this.firstHeld().values()) this.consumer.seek(position);
     this.held = [];
   }
 
-  private giveBack(): Promise<void> {
-    this.putBack();
+  private rewindAndCommit(): Promise<void> {
+    this.rewindToHeld();
     return this.commitIfAutomatic();
   }
 
@@ -267,7 +269,7 @@ export class Instance {
 
   private async leave(): Promise<void> {
     if (this.suspended !== undefined) return;
-    await this.giveBack();
+    await this.rewindAndCommit();
     await this.consumer.close();
   }
 
@@ -297,8 +299,8 @@ export class Instance {
       isolation,
       sessionTimeoutMs,
       fetchBytesMax: FETCH_BYTES_MAX,
-      onRevoked: () => this.giveBack(),
-      onLost: () => this.putBack(),
+      onRevoked: () => this.rewindAndCommit(),
+      onLost: () => this.rewindToHeld(),
     });
   }
 }

@@ -107,6 +107,7 @@ export class PeerProxies {
     await this.member?.close();
   }
 
+  /** Asks a proxy whether it has the instance. It must prove its identity by signing a nonce. */
   private async has(url: string, key: string): Promise<boolean> {
     const nonce = randomUUID();
     const { status, text } = await this.dependencies.forwarder.get(

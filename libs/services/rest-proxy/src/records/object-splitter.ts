@@ -13,22 +13,25 @@ export class ObjectSplitter {
     return this.begun.length;
   }
 
-  /** The objects that end in this piece. Throws where the next one cannot be found any more. */
+  /** Yields the objects that end in this piece. Throws for text outside an object, or for an object that is too long. */
   *push(piece: string): Generator<string> {
     let start = 0;
     for (let i = 0; i < piece.length; i++) {
-      const sign = piece[i]!;
+      const character = piece[i]!;
       if (this.state === "after backslash") this.state = "in string";
       else if (this.state === "in string") {
-        if (sign === "\\") this.state = "after backslash";
-        else if (sign === '"') this.state = "outside";
-      } else if (sign === "{") {
+        if (character === "\\") this.state = "after backslash";
+        else if (character === '"') this.state = "outside";
+      } else if (character === "{") {
         if (this.depth++ === 0) start = i;
       } else if (this.depth === 0) {
-        if (sign.trim() === "") continue;
-        throw new HttpError(400, `expected { and found ${sign}; send JSON objects one after another, without commas`);
-      } else if (sign === '"') this.state = "in string";
-      else if (sign === "}" && --this.depth === 0) {
+        if (character.trim() === "") continue;
+        throw new HttpError(
+          400,
+          `expected { and found ${character}; send JSON objects one after another, without commas`,
+        );
+      } else if (character === '"') this.state = "in string";
+      else if (character === "}" && --this.depth === 0) {
         const whole = this.extended(piece.slice(start, i + 1));
         this.begun = "";
         yield whole;

@@ -48,7 +48,8 @@ export class Schemas {
   ) {}
 
   /**
-   * While the registry is unavailable, the records of a batch fail together instead of timing out one after another.
+   * Returns the encoder for a choice of schema. An outage of the registry is remembered briefly, so that the records of a batch
+   * fail together instead of timing out one after another.
    */
   async writer(choice: SchemaChoice, request: Traced): Promise<Writer> {
     const { outage } = this;

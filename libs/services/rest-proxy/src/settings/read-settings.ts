@@ -31,7 +31,10 @@ const limitKeys: Record<keyof Limits, KeyName<typeof PROXY_KEYS, "int" | "long">
 const restrictions =
   /^(?:api\.endpoints\.(?:allow|block)list|api\.v[23]\.enable|authentication\.roles|(?:kafka\.rest\.)?resource\.extension\.class(?:es)?|rest\.servlet\.initializor\.classes|listener\.name\..*)$/;
 
-/** Rejects with an error that names key and remedy. */
+/**
+ * Reads the proxy's options from its properties and `KAFKA_REST_` variables. Rejects with an error that names the key and the
+ * remedy.
+ */
 export async function readSettings(sources: SettingSources): Promise<{ options: StartOptions } & ProcessSettings> {
   const properties = new Properties("KAFKA_REST_", sources);
   const declared = properties.declared(PROXY_KEYS);

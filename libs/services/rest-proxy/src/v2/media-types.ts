@@ -5,8 +5,8 @@ export const formats = ["binary", "json", "avro", "jsonschema", "protobuf"] as c
 export type Format = (typeof formats)[number];
 
 /** Old clients name version 1, or none; their produce requests are the same. */
-const own = new RegExp(`^application/vnd\\.kafka(?:\\.(${formats.join("|")}))?(?:\\.v[12])?\\+json$`);
-const general = /^(?:application|\*)\/(?:json|\*)$/;
+const kafkaType = new RegExp(`^application/vnd\\.kafka(?:\\.(${formats.join("|")}))?(?:\\.v[12])?\\+json$`);
+const generalType = /^(?:application|\*)\/(?:json|\*)$/;
 
 export function mediaTypeOf(format?: Format): string {
   return `application/vnd.kafka.${format === undefined ? "" : `${format}.`}v2+json`;
@@ -15,13 +15,14 @@ export function mediaTypeOf(format?: Format): string {
 /** The format of a produce request; binary if its type names none. */
 export function formatOf(contentType: string | undefined): Format {
   const [type = ""] = typesIn(contentType);
-  if (own.test(type) || general.test(type) || type === "application/octet-stream") return formatIn(type) ?? "binary";
+  if (kafkaType.test(type) || generalType.test(type) || type === "application/octet-stream")
+    return formatIn(type) ?? "binary";
   const message = `Content-Type must be application/vnd.kafka.FORMAT.v2+json, with one of ${formats.join(", ")}`;
   throw new HttpError(415, message);
 }
 
 export function responseTypeFor(accept: string | undefined): string {
-  const type = typesIn(accept).find((each) => own.test(each) || general.test(each));
+  const type = typesIn(accept).find((each) => kafkaType.test(each) || generalType.test(each));
   if (type === undefined) throw new HttpError(406, `Accept must allow ${mediaTypeOf()} or application/json`);
   return type === "application/json" ? type : mediaTypeOf();
 }
@@ -33,7 +34,7 @@ export function accepts(accept: string | undefined, format: Format): boolean {
 }
 
 function formatIn(type: string): Format | undefined {
-  return own.exec(type)?.[1] as Format | undefined;
+  return kafkaType.exec(type)?.[1] as Format | undefined;
 }
 
 function typesIn(header: string | undefined): string[] {

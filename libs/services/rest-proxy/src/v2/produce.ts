@@ -1,4 +1,5 @@
-// Version 2: produce. Source: AbstractProduceAction, which returns 200 even if no record was written.
+// Version 2: produce. Source: AbstractProduceAction. That class returns 200 even if no record was written, whereas this route
+// responds with the status of the first failure, and still lists each record's outcome.
 import { HttpError, Reply } from "@moldau/services-kit";
 import { nullish, type Static, strictObject, Type } from "@moldau/validation";
 import { Code, httpErrorOf } from "../api/errors";

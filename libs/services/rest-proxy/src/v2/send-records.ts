@@ -14,6 +14,7 @@ const STALL_MS = 30_000;
 /** JSON repeats the names of fields, so it can be much larger than the records. */
 const EXPANSION_MAX = 4;
 
+/** Responds with an instance's next records. They count as delivered only once the whole response has been written. */
 export async function sendRecords(instance: Instance, ctx: RequestContext): Promise<void> {
   const { request, response, query, limits, clients } = ctx;
   const { format, waitMs = limits.readWaitMs } = instance.settings;
@@ -33,7 +34,7 @@ export async function sendRecords(instance: Instance, ctx: RequestContext): Prom
   let length = 0;
   try {
     for (const record of records) {
-      texts.push(await shown(record, format, ctx));
+      texts.push(await recordJson(record, format, ctx));
       length += texts.at(-1)!.length;
       if (length > EXPANSION_MAX * limits.readBytesMax) break;
     }
@@ -59,7 +60,7 @@ function isSent(response: ServerResponse, body: string): Promise<boolean> {
   });
 }
 
-async function shown(record: IncomingRecord, format: Format, ctx: RequestContext): Promise<string> {
+async function recordJson(record: IncomingRecord, format: Format, ctx: RequestContext): Promise<string> {
   const decoded = async (part: Part): Promise<string> => {
     const bytes = record[part];
     if (bytes === null) return "null";

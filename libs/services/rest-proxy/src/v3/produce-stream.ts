@@ -22,6 +22,7 @@ export async function produceStream(
 ): Promise<void> {
   const { request, response, memory } = stream;
   const lines = new Lines(response, { isHolding: request.headers["content-length"] !== undefined });
+  // The records in flight, in order. Each promise resolves when the line of its record has been added, after those before it.
   const window: Promise<void>[] = [];
   let bytes = 0;
   let failure: HttpError | undefined;
@@ -65,8 +66,8 @@ async function* recordsOf({ request, memory, limits, caller }: Stream): AsyncGen
 }
 
 /**
- * The status is that of the first failure, as far as it can be known: a request of known length gets one complete
- * response, but an open stream needs its first line immediately.
+ * Writes the lines of the response. For a request of known length, it holds them back, so that the status can be that of the
+ * first failure. An open stream needs its first line immediately.
  */
 class Lines {
   private held = "";

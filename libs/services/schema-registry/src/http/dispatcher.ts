@@ -86,6 +86,7 @@ export class Dispatcher {
     });
   }
 
+  /** An immutable route is tried on the current state first. Any other request, and one that has failed, refreshes the state. */
   private async handleWithoutTenants(call: Call): Promise<unknown> {
     const { store } = this;
     const { caller, route } = call;
@@ -101,6 +102,10 @@ export class Dispatcher {
     return this.handle(call, { store, permissions });
   }
 
+  /**
+   * Serves a request from the store of the caller's tenant. A change goes to the leader of the cluster's registry first, and
+   * from there to the leader of the tenant's own group, if that is another registry.
+   */
   private async handleWithTenants(call: Call, tenants: TenantStores): Promise<unknown> {
     const { caller, route, exchange, body } = call;
     const ofCaller = this.permissions.of(caller);
@@ -163,6 +168,10 @@ export class Dispatcher {
     });
   }
 
+  /**
+   * Why a request with the caller's credentials must not go to this leader. Writing its URL to the topic proves that it may
+   * change schemas.
+   */
   private whyUntrusted(leader: string): string | undefined {
     const { settings, schemas } = this.store;
     if (!settings.requiresAuthentication || schemas.note.leader === leader || settings.trustedLeaders?.includes(leader))

@@ -24,7 +24,10 @@ export interface RegistryRoute {
   readonly permission: AclOperation | "authenticated";
   /** The response never changes, so a follower refreshes its state only before it returns an error. */
   readonly isImmutable?: true;
-  /** `own`: the path's subject is not replaced by its alias. `deks`: `aliasForDeks` takes precedence. */
+  /**
+   * By default, an alias of the path's subject is followed. `own` prevents that, and `deks` prefers the alias for encryption
+   * keys.
+   */
   readonly alias?: "own" | "deks";
   handle(ctx: RequestContext): unknown;
 }
@@ -39,7 +42,10 @@ export const route = (
   return { method, path, permission, handle, ...more };
 };
 
-/** The schemas with which a request is served, and the caller's permissions on them. */
+/**
+ * The schemas with which a request is served, and the caller's permissions on them. With tenants, these can also be the schemas
+ * of a topic that another tenant shares with the caller.
+ */
 export interface Source {
   readonly store: Store;
   readonly permissions: Permissions;
@@ -137,7 +143,7 @@ export class RequestContext {
     return this.query.get(name)?.toLowerCase() === "true";
   }
 
-  /** The parameter `subjectPrefix`; `otherwise` applies outside /contexts. */
+  /** The parameter `subjectPrefix`, qualified with the context. `otherwise` is its default for a path outside /contexts. */
   prefix(otherwise: string): string {
     const prefix = this.query.get("subjectPrefix") ?? (this.params["context"] === undefined ? otherwise : "");
     return prefix.startsWith(ANY_CONTEXT) ? prefix : qualify(prefix, this.scope);

@@ -1,4 +1,6 @@
-// Serializers look up the subject of a topic here before they fall back to its name. Source: AssociationsResource.java.
+// The routes for associations. An association ties a subject to the keys or the values of a topic (its "resource"), and
+// serializers look it up before they fall back to the subject TOPIC-value. With the lifecycle STRONG, removing the association
+// can also delete the subject. Source: AssociationsResource.java.
 import { randomUUID } from "node:crypto";
 import { HttpError, Reply } from "@moldau/services-kit";
 import {
@@ -120,6 +122,7 @@ async function put(
   );
   for (const [i, order] of orders.entries()) {
     await requireReferences(ctx, { subject: planned[i]!.subject, references: order.entry.schema?.references });
+    // A decision has no effect until it is committed, so this call only validates the entry.
     associate(schemas, order);
   }
   const made: Associated[] = [];
@@ -139,6 +142,7 @@ async function remove(
     "delete",
     toRemove.flatMap(({ lifecycle, subject }) => (cascade && lifecycle === "STRONG" ? subject : [])),
   );
+  // All removals are validated before the first one is committed.
   for (const each of toRemove) dissociate(schemas, each, cascade);
   if (!ctx.flag("dryRun")) for (const each of toRemove) await commit(dissociate(schemas, each, cascade));
 }

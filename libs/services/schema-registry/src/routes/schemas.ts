@@ -1,4 +1,5 @@
-// Source: SchemasResource.java.
+// The routes under /schemas, which find schemas by id or GUID, or list them. The "holders" of an id are the subject versions
+// that have it. Source: SchemasResource.java.
 import { groupBy } from "@moldau/base";
 import {
   Code,
@@ -32,6 +33,7 @@ export const schemaRoutes = [
   }),
 ];
 
+/** The parameter `subject`, which selects the context in which an id is looked up. */
 const hintOf = (ctx: RequestContext): string => ctx.subjectNamed(ctx.query.get("subject") ?? "");
 
 function withId(ctx: RequestContext): Promise<readonly RegisteredSchema[]> {
@@ -73,6 +75,7 @@ async function describeGuid(ctx: RequestContext) {
   return Object.assign(entity, { id: undefined, subject: undefined, version: undefined });
 }
 
+/** The subjects and versions that have the id. */
 async function placesOfId(ctx: RequestContext) {
   return (await withId(ctx))
     .filter(({ deleted }) => ctx.deleted || !deleted)

@@ -1,4 +1,5 @@
-// Source: ConfigResource.java, ModeResource.java, ContextsResource.java.
+// The routes for compatibility settings, modes and contexts. Source: ConfigResource.java, ModeResource.java,
+// ContextsResource.java.
 import {
   Code,
   contextOf,
@@ -19,6 +20,7 @@ import {
 import { type RequestContext, route } from "../http/request-context";
 import { WHOLE_REGISTRY } from "../http/permissions";
 
+/** These routes act on the named subject itself, even if it is an alias of another one. */
 const own = { alias: "own" } as const;
 const modeRequestJson = json.object({ mode: modeJson });
 

@@ -1,4 +1,5 @@
-// Source: SubjectsResource.java, SubjectVersionsResource.java, CompatibilityResource.java.
+// The routes under /subjects and /compatibility. Source: SubjectsResource.java, SubjectVersionsResource.java,
+// CompatibilityResource.java.
 import {
   alreadyRegistered,
   ANY_CONTEXT,

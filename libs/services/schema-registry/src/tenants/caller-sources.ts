@@ -35,6 +35,10 @@ interface SharedSource extends Source {
 
 type Request = Pick<Exchange, "params" | "query"> & { readonly isRead: boolean };
 
+/**
+ * Returns the schemas for a request. A tenant reads another tenant's topic under an "alias", as long as the owner offers it. A
+ * user of the cluster, which has no tenant, reads a tenant's topic under its full name.
+ */
 export async function sourceFor(caller: CallerParts, request: Request): Promise<Source> {
   const { store, permissions, tenant } = caller;
   const { params } = request;
@@ -69,7 +73,10 @@ export async function sourceFor(caller: CallerParts, request: Request): Promise<
   return onlySource(own, shared, params);
 }
 
-/** @throws RegistryError if the id may mean different schemas */
+/**
+ * For an id without a topic: returns the first store that has the id, provided that all others agree on its schema.
+ * @throws RegistryError if the id may mean different schemas
+ */
 async function onlySource(own: Source, shared: readonly SharedSource[], params: Exchange["params"]): Promise<Source> {
   const ownHolders = await own.permissions.visible(holdersIn(own, params));
   const found = [
@@ -95,6 +102,7 @@ async function onlySource(own: Source, shared: readonly SharedSource[], params: 
   );
 }
 
+/** The subject versions in a store that have the id or GUID of the request. */
 function holdersIn({ store: { schemas } }: Source, { id, guid }: Exchange["params"]) {
   return guid === undefined ? schemas.holdersOf(Number(id), "") : schemas.withGuid(guid);
 }

@@ -1,5 +1,6 @@
-// Topics whose schemas are in another store than the caller's: the aliases of a tenant, and, for a user of the cluster, the
-// topics of tenants under their full names.
+// Finds the topics whose schemas are in another store than the caller's. For a tenant, these are its "aliases": the names under
+// which it reads topics that other tenants, or the cluster, offer to it. For a user of the cluster, they are the topics of
+// tenants under their full names, which begin with the prefix of the tenant.
 import type { Admin } from "@moldau/client";
 import type { TopicNames } from "@moldau/schemas";
 

@@ -10,7 +10,7 @@ import { defaultSettings, type NodeSettings } from "../options";
 import { type Commit, createError, limitError, RegistryStore, type Store, type TopicKind } from "../store";
 import { RecordSizes } from "./record-sizes";
 
-/** New ids begin at a multiple of this number, below `ID_BASE_MAX`, which leaves 147 million ids. */
+/** Each store begins its ids at a random multiple of this number below `ID_BASE_MAX`, so that the ids of tenants rarely collide. */
 const ID_STEP = 1_000;
 const ID_BASE_MAX = 2_000_000_000;
 /** A tenant can write any number of damaged records, each of which is logged. */

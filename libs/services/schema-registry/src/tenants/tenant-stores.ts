@@ -95,7 +95,8 @@ export class TenantStores {
     let { bytes } = this;
     for (const entry of this.entries.values()) {
       const isBeyondLimits = bytes > loadedTenantBytesMax || this.count > loadedTenantsMax;
-      if (!this.mustLeaveGroup(entry) && (entry.requests > 0 || !(isBeyondLimits || isExpired(entry)))) continue;
+      const isEvictable = entry.requests === 0 && (isBeyondLimits || isExpired(entry));
+      if (!isEvictable && !this.mustLeaveGroup(entry)) continue;
       bytes -= entry.store?.bytes ?? 0;
       this.unload(entry);
     }

@@ -40,6 +40,7 @@ const topicColumns: Column<string>[] = [
 const CONFIRMATION_MS = 6_000;
 const confirmations = { pause: "Pause requested.", resume: "Resume requested.", restart: "Restart requested." };
 
+/** The page of one connector, with its controls. A control shows a confirmation for a few seconds, or its error. */
 export function ConnectorPage({ name, tab }: { name: string; tab: string | undefined }) {
   const loaded = useRead("connector", { name });
   const [{ note, error }, setOutcome] = useState<{ note?: string; error?: ApiError }>({});
@@ -115,7 +116,7 @@ function Card<Row>({ columns, rows, empty }: { columns: Column<Row>[]; rows: Row
   );
 }
 
-/** A connector that has failed before it ran a task has only a trace. */
+/** The connector's last error. A connector that has failed before it ran a task has only a stack trace. */
 function LastError({ connector: { lastError, cause, trace } }: { connector: Connector }) {
   if (lastError === null && trace === null) return null;
   return (

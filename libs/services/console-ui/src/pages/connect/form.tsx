@@ -15,7 +15,10 @@ interface FormProps {
   isNew: boolean;
 }
 
-/** Validation connects to the other system, so it runs on request and not while a host or a password is being typed. */
+/**
+ * Edits the configuration of a connector, as fields or as JSON, and validates, tries or saves it. Validation connects to the
+ * other system, so after the first render it runs only on request, and not while a host or a password is being typed.
+ */
 export function ConnectorForm({ initial, definitions, isNew }: FormProps) {
   const [config, setConfig] = useState(initial);
   /** The text of the JSON view, while that view is shown. */
@@ -33,7 +36,9 @@ export function ConnectorForm({ initial, definitions, isNew }: FormProps) {
     );
   }, []);
 
-  const attempt = (name: string, work: (config: ConnectorConfig) => Promise<string | void> | void) => async () => {
+  // Returns a handler that runs `work` with the current configuration, and shows `name` meanwhile. The text that `work` returns
+  // is shown afterwards. Only one action runs at a time.
+  const actionOf = (name: string, work: (config: ConnectorConfig) => Promise<string | void> | void) => async () => {
     if (activity !== undefined) return;
     setStatus({ activity: name });
     try {
@@ -45,8 +50,9 @@ export function ConnectorForm({ initial, definitions, isNew }: FormProps) {
       setStatus({ error: error as ApiError });
     }
   };
-  const ifValid = (name: string, work: (config: ConnectorConfig) => Promise<string | void>) =>
-    attempt(name, async (current) => {
+  // Like `actionOf`, but an invalid configuration shows its errors in the fields instead of running `work`.
+  const validatedActionOf = (name: string, work: (config: ConnectorConfig) => Promise<string | void>) =>
+    actionOf(name, async (current) => {
       const found = await run("validate-connector", { config: current });
       setKeys(found);
       const invalid = found.filter(({ errors }) => errors.length > 0);
@@ -55,9 +61,11 @@ export function ConnectorForm({ initial, definitions, isNew }: FormProps) {
       setTimeout(() => form.current?.querySelector<HTMLElement>("[aria-invalid=true]")?.focus());
       return `${plural(invalid.length, "key")} to correct`;
     });
-  const validate = ifValid("Validating…", () => Promise.resolve("The configuration is valid."));
-  const dryRun = ifValid("Reading records…", async (config) => setPreview(await run("dry-run-connector", { config })));
-  const save = ifValid("Saving…", async (config) => {
+  const validate = validatedActionOf("Validating…", () => Promise.resolve("The configuration is valid."));
+  const dryRun = validatedActionOf("Reading records…", async (config) =>
+    setPreview(await run("dry-run-connector", { config })),
+  );
+  const save = validatedActionOf("Saving…", async (config) => {
     await run("save-connector", { config, isNew });
     location.hash = href(["connectors", config.name!.trim()]);
   });
@@ -68,7 +76,7 @@ export function ConnectorForm({ initial, definitions, isNew }: FormProps) {
     setKeys(keys.map((key) => (key.name === name ? { ...key, errors: [], warnings: [] } : key)));
     setStatus({ activity });
   };
-  const showFields = attempt("", () => setJson(null));
+  const showFields = actionOf("", () => setJson(null));
   const onSubmit = (event: Event) => {
     event.preventDefault();
     void validate();

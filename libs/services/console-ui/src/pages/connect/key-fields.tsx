@@ -6,6 +6,8 @@ import { Badge, type Parent } from "../../parts/basics";
 import { visible } from "../../text/layout";
 
 const UNGROUPED = "More keys";
+/** The group that is always shown, without a title. */
+const MAIN_GROUP = "";
 
 interface KeyFieldsProps {
   keys: ConnectorKey[];
@@ -16,17 +18,18 @@ interface KeyFieldsProps {
 
 /** Important keys and keys with values come first. The others are folded into their groups. */
 export function KeyFields({ keys, config, isNew, edit }: KeyFieldsProps) {
-  // Fixed when the fields appear, so that a field does not move while the user types in it.
+  // The keys that stay in the main group. The list does not follow the values, so that a field does not move while the user
+  // types.
   const [pinned, setPinned] = useState(Object.keys(config));
   const byName = new Map(keys.map((key) => [key.name, key]));
   for (const name of [...pinned, ...Object.keys(config)]) if (!byName.has(name)) byName.set(name, undefinedKey(name));
   const groups = new Map<string, ConnectorKey[]>([
-    ["", []],
+    [MAIN_GROUP, []],
     [UNGROUPED, []],
   ]);
   for (const key of byName.values()) {
     const isFirst = key.isRequired || key.isImportant || pinned.includes(key.name);
-    const group = isFirst ? "" : (key.group ?? UNGROUPED);
+    const group = isFirst ? MAIN_GROUP : (key.group ?? UNGROUPED);
     groups.set(group, [...(groups.get(group) ?? []), key]);
   }
   const fieldsOf = (group: ConnectorKey[]) =>
@@ -44,7 +47,7 @@ export function KeyFields({ keys, config, isNew, edit }: KeyFieldsProps) {
       {[...groups]
         .filter(([, group]) => group.length > 0)
         .map(([title, group]) =>
-          title === "" ? (
+          title === MAIN_GROUP ? (
             <div key={title}>{fieldsOf(group)}</div>
           ) : (
             <Group key={title} title={title} keys={group}>
@@ -57,6 +60,7 @@ export function KeyFields({ keys, config, isNew, edit }: KeyFieldsProps) {
   );
 }
 
+/** A stand-in definition for a key that the plug-in does not define. */
 function undefinedKey(name: string): ConnectorKey {
   const type = isSecretPluginKey(name) ? "password" : "string";
   const absent = { documentation: "", group: null, defaultValue: null, isRequired: false };
@@ -108,6 +112,7 @@ function KeyField({
     "aria-describedby": `${id}-problems ${id}-help`,
     onInput: ({ currentTarget }: { currentTarget: { value: string } }) => onEdit(currentTarget.value),
   };
+  // "[hidden]" stands for a stored secret, and is shown as it is.
   const isMasked = type === "password" && value !== "[hidden]";
   const input = isMasked ? (
     <input {...control} type="password" autocomplete="new-password" />

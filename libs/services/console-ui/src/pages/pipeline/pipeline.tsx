@@ -18,6 +18,10 @@ const BOX = { width: 160, height: 76 };
 /** A name wraps after its first dots and underscores, rather than inside a word. */
 const BREAKS_MAX = 4;
 
+/**
+ * Draws how records flow through the cluster. Each box is a "stage": a topic, or a client, query or connector that reads or
+ * writes topics. The URL has the search text, the topic to focus on, and the stage whose drawer is open.
+ */
 export function PipelinePage() {
   const { topic, q: typed = "", stage: openedId } = useRoute().query;
   const q = useSettled(typed);
@@ -84,7 +88,8 @@ function Picture({ stages, focus }: { stages: readonly Stage[]; focus: string | 
     const beyond = box.getBoundingClientRect().right - frame.getBoundingClientRect().right;
     if (beyond > 0) frame.scrollBy(beyond + BOX.width, 0);
   }, [stages.find(({ state }) => STATE_TONES[state] === "bad")?.id]);
-  // Records pile up on the way into a stage that has a problem.
+  // An edge has the color of a problem in the stage that it enters, because records pile up there. Otherwise it is highlighted
+  // if both of its ends have traffic.
   const lookOf = (edge: Edge) =>
     STATE_TONES[byId.get(edge[1])!.state] ?? (edge.every((id) => byId.get(id)!.rate) ? "accent" : undefined);
   return (

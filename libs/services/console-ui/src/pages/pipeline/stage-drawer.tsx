@@ -6,6 +6,7 @@ import { visible } from "../../text/layout";
 import { count, seconds } from "../../text/units";
 import { nameOf, pageOf, rateOf, STATE_TONES, titleOf } from "./stage-text";
 
+/** The details of one box of the pipeline graph: a topic, or a client, query or connector. */
 export function StageDrawer({ stage }: { stage: PipelineStage }) {
   const { kind, name, state, detail, problem } = stage;
   const page = pageOf(stage);

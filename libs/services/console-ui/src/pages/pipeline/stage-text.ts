@@ -1,3 +1,4 @@
+// The names, colors and links of stages, which are the boxes of the pipeline graph. An `Owner` is the kind and name of a stage.
 import type { Owner, PipelineStage } from "@moldau/console-api";
 import type { Tone } from "../../parts/basics";
 import { href } from "../../state/route";
@@ -27,6 +28,7 @@ export function titleOf(owner: Owner): string {
     : `${owner.kind === "streams" ? "streams application" : owner.kind} ${nameOf(owner)}`;
 }
 
+/** The rate of a consumer is measured in bytes, and that of any other stage in records. */
 export function rateOf({ kind, rate }: PipelineStage): string {
   if (rate === 0) return "idle";
   return kind === "consumer" ? byteRate(rate) : perSecond(rate);

@@ -35,32 +35,39 @@ interface DraftEditorProps {
   onChange: (change: (draft: Draft) => Draft) => void;
 }
 
-/** A key or a value with its format. */
-export function DraftEditor({ topic, part, draft, example: first, onChange }: DraftEditorProps) {
+/**
+ * Edits the key or the value of a record to produce, as a "draft": a text and its format. For the format "schema", the user
+ * chooses a subject and a version, and the server generates an example that fits the schema.
+ */
+export function DraftEditor({ topic, part, draft, example: initialExample, onChange }: DraftEditorProps) {
   const title = part === "key" ? "Key" : "Value";
   const [subject, setSubject] = useState(`${topic}-${part}`);
-  const [{ example, error }, setChosen] = useState<{ example?: SchemaExample; error?: ApiError }>({ example: first });
-  const requests = useRef(0);
+  const [{ example, error }, setChosen] = useState<{ example?: SchemaExample; error?: ApiError }>({
+    example: initialExample,
+  });
+  // Numbers the requests for examples, so that the response to an earlier choice is ignored.
+  const latestRequest = useRef(0);
   // A user's own text survives the choice of another schema.
   const isUntouched = (text: string) => text === "" || text === example?.text;
+  // Detaches the draft from its schema while another one loads, and returns the number of the new request.
   const dropSchema = () => {
     onChange(({ text }) => ({ format: "schema", text: isUntouched(text) ? "" : text }) as Draft);
-    return ++requests.current;
+    return ++latestRequest.current;
   };
   const choose = (wanted: Reads["schema-example"]["request"], { replacesText = false } = {}) => {
     const request = dropSchema();
     read("schema-example", wanted).then(
       (found) => {
-        if (request !== requests.current) return;
+        if (request !== latestRequest.current) return;
         setChosen({ example: found });
         onChange(({ text }) => ({ ...draftFrom(found, wanted.subject), ...(text && !replacesText && { text }) }));
       },
-      (error: ApiError) => request === requests.current && setChosen({ error }),
+      (error: ApiError) => request === latestRequest.current && setChosen({ error }),
     );
   };
   const setFormat = (format: string) => {
     if (format === "schema") return choose({ subject });
-    requests.current++;
+    latestRequest.current++;
     onChange(({ text }) => ({ format, text }) as Draft);
   };
   const { format } = draft;

@@ -9,10 +9,10 @@ import { draftFrom, DraftEditor, plainFormats } from "./draft-editor";
 
 type Header = RecordDraft["headers"][number];
 
-/** The examples are those of the topic's subjects, if they exist. */
+/** The form's initial record. For a new record, it has examples for the topic's key and value subjects, if those exist. */
 type Start = RecordDraft & { examples?: Partial<Record<"key" | "value", SchemaExample>> };
 
-/** `from` is PARTITION-OFFSET of the record to start from, or `new`. */
+/** The dialog that produces a record. `from` is `new`, or the `PARTITION-OFFSET` of a record to start from. */
 export function ProduceDialog({ topic, from }: { topic: string; from: string }) {
   const [loaded, setLoaded] = useState<Loaded<Start>>({ isBusy: true });
   useLayoutEffect(() => {

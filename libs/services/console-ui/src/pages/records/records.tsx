@@ -16,16 +16,20 @@ import { SearchForm } from "./search-form";
 const placeOf = ({ partition, offset }: RecordRow) => `${partition}-${offset}`;
 const numberOf = (text: string | undefined) => (text === undefined ? undefined : Number(text));
 
-/** `whyNoProduce`: why the user cannot produce to the topic; undefined if the user can. */
+/**
+ * The Records tab of a topic. It shows the matches of the search in the URL and, in live mode, the new records after the end of
+ * that search. `whyNoProduce` is the reason why the user cannot produce to the topic, if there is one.
+ */
 export function Records({ topic, whyNoProduce }: { topic: string; whyNoProduce: string | undefined }) {
   const { query } = useRoute();
   const { q: text = "", filter = "", from = "newest", record } = query;
   const isLive = query.live === "true" && from === "newest";
-  const [round, setRound] = useState(0);
+  // Incrementing the count runs the same search again.
+  const [searchCount, setSearchCount] = useState(0);
   const [isPaused, setPaused] = useState(false);
   const [downloadError, setDownloadError] = useState<ApiError | undefined>(undefined);
   const restart = () => {
-    setRound(round + 1);
+    setSearchCount(searchCount + 1);
     setPaused(false);
     setDownloadError(undefined);
   };
@@ -38,7 +42,10 @@ export function Records({ topic, whyNoProduce }: { topic: string; whyNoProduce: 
     ...(from === "time" && { timestampMs: numberOf(query.at) }),
     ...(from === "offset" && { offset: numberOf(query.at) }),
   };
-  const search = useSearch({ ...selection, order: from === "newest" ? "newest" : "oldest" }, `${round} ${isLive}`);
+  const search = useSearch(
+    { ...selection, order: from === "newest" ? "newest" : "oldest" },
+    `${searchCount} ${isLive}`,
+  );
   const tail = useTail(selection, isLive ? search.ends : undefined, !isPaused);
   const { phase, offline } = search;
   const rows = [...tail.rows, ...search.rows].slice(0, RECORD_ROWS_MAX);
@@ -127,6 +134,7 @@ function TailStatus({ tail: { found, skipped }, isPaused }: { tail: Tail; isPaus
   );
 }
 
+/** `passed` is the number of offsets that were searched, and `rest` has the remaining ranges as `[partition, from, to]`. */
 function Progress({ search: { phase, found, passed, rest }, isFiltered }: { search: Search; isFiltered: boolean }) {
   if (rest === undefined) return <span role="status">{phase === "running" ? "Reading…" : "Stopped."}</span>;
   const total = rest.reduce((sum, [, from, to]) => sum + to - from, passed);
@@ -150,6 +158,7 @@ function Progress({ search: { phase, found, passed, rest }, isFiltered }: { sear
 /** Characters before a match that stay in sight. */
 const LEAD = 32;
 
+/** One line of a key or value. It begins shortly before the first match of `marked`, which is highlighted. */
 export function Preview({ shown: { format, text, schemaId }, marked }: { shown: Shown; marked: RegExp | undefined }) {
   if (format === "null") return <span class="muted">null</span>;
   const line = format === "hex" ? spacedHex(text) : visible(text);

@@ -16,7 +16,10 @@ const columns: Column<Replayed["sentByTopic"][number]>[] = [
   { title: "Records", look: "number", cell: ({ records }) => count(records) },
 ];
 
-/** The preview changes nothing, so a read-only console has it too. `group` limits it to a share group's letters. */
+/**
+ * Replays a dead-letter topic: each record is produced again to the topic in which it has failed. The dialog begins with a
+ * preview, which a read-only console also offers. `group` limits the replay to the dead letters of one share group.
+ */
 export function ReplayButton(request: Pick<ReplayRequest, "topic" | "group">) {
   const [isOpen, setOpen] = useState(false);
   return (

@@ -22,16 +22,23 @@ const examples = [
   ["timestamp < 2030-01-31T12:00Z", "Also offset and partition."],
 ] as const;
 
+/**
+ * The toolbar of a topic's records. It writes the search to the URL: `q` is a text, `filter` a condition on fields, `from`
+ * where to start, and `at` the offset or time of that start.
+ */
 export function SearchForm({ query, onSearch }: { query: Route["query"]; onSearch: () => void }) {
-  // A choice applies until the URL names another start.
-  const [choice, setChoice] = useState({ instead: query.from, from: query.from ?? "newest" });
-  const from = choice.instead === query.from ? choice.from : (query.from ?? "newest");
+  // The start that the user has selected reaches the URL only when the form is submitted. The selection remembers which start
+  // the URL had at the time, so that it is discarded when the URL changes otherwise, such as by the Back button.
+  const urlStart = query.from ?? "newest";
+  const [selection, setSelection] = useState({ fromInUrl: query.from, from: urlStart });
+  const from = selection.fromInUrl === query.from ? selection.from : urlStart;
   const [showsHelp, setShowsHelp] = useState(false);
+  // The URL's offset or time applies only to the URL's kind of start.
   const at = from === query.from ? query.at : undefined;
   const onSubmit = (event: Event) => {
     event.preventDefault();
     const field = fieldsOf(event.currentTarget as HTMLFormElement);
-    setChoice({ instead: from, from });
+    setSelection({ fromInUrl: from, from });
     setQuery({
       q: field("q"),
       filter: field("filter"),
@@ -73,7 +80,7 @@ export function SearchForm({ query, onSearch }: { query: Route["query"]; onSearc
           label="Start"
           options={starts}
           value={from}
-          onChoose={(from) => setChoice({ instead: query.from, from })}
+          onChoose={(from) => setSelection({ fromInUrl: query.from, from })}
         />
         {from === "offset" && (
           <input type="number" name="at" min={0} required aria-label="Offset" placeholder="Offset" defaultValue={at} />

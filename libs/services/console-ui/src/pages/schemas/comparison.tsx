@@ -90,6 +90,10 @@ export function Reasons({ of }: { of: string[] }) {
   );
 }
 
+/**
+ * A line diff of two schemas, in which long unchanged parts are folded. If the diff takes too long, the whole text counts as
+ * replaced.
+ */
 export function Diff({ of }: { of: SchemaComparison }) {
   const changes = useMemo(() => {
     const [before, after] = [textOf(of.before), textOf(of.after)];

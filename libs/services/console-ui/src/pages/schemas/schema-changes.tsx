@@ -29,7 +29,7 @@ const meanings: Record<(typeof compatibilityLevels)[number], string> = {
 
 export const levelName = (level: string) => level.toLowerCase().replace("_", ", ");
 
-/** The check changes nothing, so a read-only console has it too. `from` is the version that the new one starts from. */
+/** Registers a schema after a compatibility check, which a read-only console also offers. `from` is the version to start from. */
 export function RegisterSchema({ subject, from }: { subject?: string; from?: Schema }) {
   const [isOpen, setOpen] = useState(false);
   const title = subject === undefined ? "Register a schema" : `New version of ${subject}`;
@@ -179,7 +179,7 @@ function Outcome({ schema, check }: { schema: NewSchema; check: SchemaCheck }) {
   );
 }
 
-/** Without a subject, it sets the registry's default. */
+/** Sets the compatibility level of a subject or, without one, the registry's default. An empty level removes the subject's own. */
 export function SetCompatibility({ subject }: { subject?: string }) {
   const { data } = useRead("compatibility", { subject }, { refreshes: false });
   if (data === undefined) return null;

@@ -3,7 +3,7 @@ import type { RefObject } from "preact";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { completionAt, sqlTokens, type Suggestion } from "../../text/sql";
 
-/** Each coloured word is an element. */
+/** A longer text is not coloured, because each coloured word costs a DOM element. */
 const COLOURED_LENGTH_MAX = 20_000;
 
 export function Sql({ text }: { text: string }) {
@@ -50,7 +50,7 @@ export function Editor({ area, text, mistake, catalog, onEdit, onRun }: EditorPr
     setCompletion(null);
   };
   /** Returns whether the key was used. */
-  const act = ({ key, ctrlKey, metaKey, shiftKey }: KeyboardEvent): boolean => {
+  const handleKey = ({ key, ctrlKey, metaKey, shiftKey }: KeyboardEvent): boolean => {
     if (key === "Enter" && (ctrlKey || metaKey)) {
       setCompletion(null);
       onRun();
@@ -62,8 +62,8 @@ export function Editor({ area, text, mistake, catalog, onEdit, onRun }: EditorPr
         ...completion,
         chosen: ((completion.chosen ?? 0) + (key === "ArrowUp" ? length - 1 : 1)) % length,
       });
-    } else if ((key === "Tab" && !shiftKey) || (key === "Enter" && completion.chosen !== undefined))
-      accept(completion.chosen ?? 0);
+    } else if (key === "Tab" && !shiftKey) accept(completion.chosen ?? 0);
+    else if (key === "Enter" && completion.chosen !== undefined) accept(completion.chosen);
     else {
       if (/^(?:Arrow|Home|End|Page|Escape)/.test(key)) setCompletion(null);
       return key === "Escape";
@@ -71,7 +71,7 @@ export function Editor({ area, text, mistake, catalog, onEdit, onRun }: EditorPr
     return true;
   };
   const onKeyDown = (event: KeyboardEvent) => {
-    if (event.isComposing || !act(event)) return;
+    if (event.isComposing || !handleKey(event)) return;
     event.preventDefault();
     event.stopPropagation();
   };

@@ -10,6 +10,7 @@ import { Sql } from "./editor";
 const PAGE_SIZE = 50;
 const TITLE_LENGTH_MAX = 300;
 
+/** The results of a script, with one card for each statement. */
 export function Results({ of: { text, results, statementCount, phase } }: { of: ScriptState }) {
   const dropped = statementCount - results.length;
   return (
@@ -46,6 +47,10 @@ function Part({ of, isRunning }: { of: ResultPart; isRunning: boolean }) {
   }, [of, isRunning]);
 }
 
+/**
+ * A table of kind "stream" appends rows and shows the newest first, a "table" updates its rows by key, and a "list" is a
+ * finished result.
+ */
 function Rows({ table, isRunning }: { table: ResultTable; isRunning: boolean }) {
   const { kind, columns } = table;
   const [page, setPage] = useState(1);

@@ -12,7 +12,7 @@ import { Results } from "./results";
 
 const HISTORY_MAX = 50;
 const SOURCES_SHOWN_MAX = 30;
-/** The properties of a connector may be secret. */
+/** Such a script is not added to the history, because the properties of a connector may be secret. */
 const CREATES_CONNECTOR = /\b(?:SOURCE|SINK)\s+CONNECTOR\b/i;
 
 interface HistoryEntry {
@@ -20,6 +20,10 @@ interface HistoryEntry {
   atMs: number;
 }
 
+/**
+ * The SQL page: an editor that runs the selected text or all of it, the results, and a list of sources whose names a click
+ * inserts.
+ */
 export function Workbench() {
   const { whyCannotRun, mayQuery } = useContext(RunRights);
   const catalog = useRead("sql-catalog", {}, { refreshes: false });

@@ -10,6 +10,7 @@ import { href } from "../../state/route";
 import { visible } from "../../text/layout";
 import { count, plural } from "../../text/units";
 
+/** The prefix of the form fields that hold configuration keys. */
 const CONFIG = "config:";
 const usualKeys = { "cleanup.policy": "Cleanup policy", "retention.ms": "Retention" };
 
@@ -43,6 +44,7 @@ export function CreateTopic() {
   );
 }
 
+/** The configuration fields of a new topic: the usual keys, and those that the user adds. */
 function NewConfigs() {
   const loaded = useRead("config-keys", { type: "topic" }, { refreshes: false });
   const [shown, setShown] = useState(Object.keys(usualKeys));
