@@ -46,8 +46,9 @@ export class LookupCache {
         this.entries.set(key, entry, ENTRY_BYTES + key.length + sizeOf(value));
       })
       .catch((error: unknown) => {
-        const isOfRecords = error instanceof CodecError || (error as SchemaRegistryError).code === SCHEMA_NOT_FOUND;
-        if (isOfRecords) entry.expiresMs = performance.now() + FAILURE_TTL_MS;
+        // An invalid or unknown schema would be requested again for each record that names it, so that failure is cached.
+        const isBadSchema = error instanceof CodecError || (error as SchemaRegistryError).code === SCHEMA_NOT_FOUND;
+        if (isBadSchema) entry.expiresMs = performance.now() + FAILURE_TTL_MS;
         else this.entries.delete(key);
       });
     return answer;

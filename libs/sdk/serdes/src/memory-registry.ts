@@ -25,6 +25,7 @@ export class MemoryRegistry {
   private respond(method: string, path: string, schema: Schema): unknown {
     const parts = path.split("?")[0]!.split("/").slice(1).map(decodeURIComponent);
     const [root, subject = "", id, version] = parts;
+    // The parts of the path at these positions are parameters, which the route shows as `*`.
     const variables = root === "schemas" ? [2] : [1, 3];
     const route = `${method} ${parts.map((part, i) => (variables.includes(i) ? "*" : part)).join("/")}`;
     const ofSubject = this.versions.filter((each) => each.subject === subject);

@@ -64,6 +64,10 @@ async function schemasOf(registry: RegistryClient, subject: string): Promise<Com
   return schemas;
 }
 
+/**
+ * Loads the schemas for one use of a serde in a topology. The result's `load` fetches the schema that some bytes name, and
+ * returns undefined if there is nothing to fetch.
+ */
 export async function preparedSerde<T>(
   registry: RegistryClient,
   options: PreparedOptions,
@@ -75,6 +79,7 @@ export async function preparedSerde<T>(
   const headerName = schemaHeaderName(isKey);
   let writer = use === "source" ? undefined : await findWriter(registry, choice, context);
   let refreshAtMs = performance.now() + registry.latestTtlMs;
+  // A serde that names no schema or version of its own can write a value with a schema of the input records.
   const followsInput = choice.schema === undefined && versionOf(choice) === "latest";
   // The schema of an output topic that has a subject of its own is a contract with its consumers.
   const writesAsInput = followsInput && (use === "store" || writer?.subject !== subjectOf(topic));

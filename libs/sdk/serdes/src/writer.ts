@@ -75,10 +75,12 @@ export function writerFor(registry: RegistryClient, choice: SchemaChoice, contex
   );
 }
 
+/** Returns the subject's version that a choice asks for, or undefined if its `id` or its `schema` decides. */
 export function versionOf({ id, version, schema }: SchemaChoice): SchemaChoice["version"] {
   return id === undefined ? (version ?? (schema ? undefined : "latest")) : undefined;
 }
 
+/** Fetches or registers the chosen schema, and compiles it. */
 async function choose(registry: RegistryClient, choice: SchemaChoice, context: SerdeContext): Promise<Chosen> {
   const { schema, id, strategy = "topic", message, normalize } = choice;
   const subjectFor = (known?: Compiled) =>

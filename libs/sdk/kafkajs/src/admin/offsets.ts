@@ -5,6 +5,10 @@ import type { Session } from "../session";
 import { protocolError } from "../translate-error";
 import { describeGroup } from "./groups";
 
+/**
+ * The methods of kafkajs's admin client that concern offsets. As in kafkajs, offsets are strings, and `resetOffsets` commits
+ * the placeholders -2 (earliest) or -1 (latest), which `resolveOffsets` later replaces with real offsets.
+ */
 export function offsetAdmin(session: Session): OffsetAdmin {
   const ensureGroup = (groupId: string) => ensure(groupId, `Invalid groupId ${groupId}`);
 

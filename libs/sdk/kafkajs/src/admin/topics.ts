@@ -5,6 +5,7 @@ import { partitionMetadataOf } from "../partitions";
 import type { Session } from "../session";
 import { ensureTopicList, rejectedOf, throwFirstError, useWithin } from "./requests";
 
+/** The methods of kafkajs's admin client that concern topics, with its validation and its errors. */
 export function topicAdmin(session: Session): TopicAdmin {
   return {
     async describeCluster() {

@@ -15,7 +15,10 @@ export function isRebalance(error: unknown): boolean {
   return error instanceof KafkaJSProtocolError && REBALANCE_ERRORS.includes(error.code);
 }
 
-/** The offset commits of one generation. They are sent one at a time, so that a retry cannot overwrite a later offset. */
+/**
+ * The offset commits of one generation of the group. They are sent one at a time, so that a retry cannot overwrite a later
+ * offset. In kafkajs's terms, a partition's "resolved" offset is the one after the last message that the program has handled.
+ */
 export class Commits {
   private committedMs = performance.now();
   private last: Promise<unknown> = Promise.resolve();

@@ -20,6 +20,10 @@ import { PartitionAssigners } from "./round-robin";
 import type { Subscription } from "./run-context";
 import { Supervisor } from "./supervisor";
 
+/**
+ * Implements kafkajs's consumer. `run` starts a `Supervisor`, which restarts the consumer after a crash. Its `Membership` is
+ * the current member of the group, and holds the pauses and seeks.
+ */
 export function createConsumer(context: KafkaContext, given: ConsumerConfig): Consumer {
   const config = {
     sessionTimeout: 30_000,
@@ -40,6 +44,7 @@ export function createConsumer(context: KafkaContext, given: ConsumerConfig): Co
   const topics = new Map<string, Subscription>();
   let supervisor: Supervisor | undefined;
 
+  /** The current member of the group. Throws unless `run` has been called. */
   function running(): Membership {
     ensure(supervisor?.membership, "Consumer group was not initialized, consumer#run must be called first");
     return supervisor.membership;

@@ -1,4 +1,6 @@
-// Consumes the partitions of one assignment: consuming → rebalancing | stopping.
+// Consumes the partitions of one assignment, until a rebalance or a stop. `schedule` visits the partitions in turn, and starts
+// at most one task for each: a seek, a batch for the program's handler, or a recovery from an error. `freeHandlers` limits how
+// many batches are handled at once.
 import { setMaxListeners } from "node:events";
 import { setTimeout as delay } from "node:timers/promises";
 import { timerMs } from "@moldau/base";
@@ -66,6 +68,7 @@ export class Generation implements HandlerHost {
     this.opened = this.open(assigned).catch((error: unknown) => this.state === "consuming" && host.crash(error));
   }
 
+  /** Whether a seek is pending for the partition, so that the rest of its batch must be skipped. */
   isStale({ name }: OwnedPartition): boolean {
     return this.host.seeks.size > 0 && this.host.seeks.has(name);
   }
@@ -141,6 +144,7 @@ export class Generation implements HandlerHost {
     }
   }
 
+  /** Marks the partition as busy until `work` has ended, and crashes the consumer if that fails for any reason but a rebalance. */
   private track(owned: OwnedPartition, work: Promise<void>): void {
     owned.isBusy = true;
     const task = work

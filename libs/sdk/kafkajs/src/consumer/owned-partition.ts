@@ -35,7 +35,8 @@ export class OwnedPartition {
    */
   take(recordsMax: number): IncomingRecord[] | undefined {
     const { resolved, reader } = this;
-    // A handler that resolves nothing may be waiting for a larger batch.
+    // A handler that resolves nothing may be waiting for a larger batch, so its records are fetched again. The reader also
+    // seeks if the handler resolved an offset outside the last batch.
     const wasDeclined = resolved === this.takenFrom && this.taken.length > 0;
     if (wasDeclined || resolved < this.takenFrom || resolved > reader.position) this.seek(resolved);
     this.takenFrom = resolved;

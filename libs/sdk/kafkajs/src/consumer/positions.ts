@@ -35,6 +35,8 @@ export async function findPositions(
 ): Promise<Map<string, Position>> {
   if (partitions.length === 0) return new Map();
   const committed = await admin.committedOffsets(context.config.groupId, { partitions, requireStable: true });
+  // `EARLIEST` and `LATEST` stand in for a missing offset until the second loop looks them up. `context.starts` remembers the
+  // result for as long as the partition has no committed offset.
   const positions = new Map(committed.map((at) => [nameOf(at), at.offset]));
   for (const at of partitions) {
     const offset = positions.get(nameOf(at)) ?? LATEST;

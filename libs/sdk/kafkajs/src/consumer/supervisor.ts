@@ -4,7 +4,7 @@ import { asError } from "../translate-error";
 import { Membership } from "./membership";
 import type { RunContext } from "./run-context";
 
-/** One call of `run`: running → crashed → running again, or stopped. */
+/** Keeps the consumer in its group for one call of `run`. A transient crash is followed by a new `Membership`, until `stop`. */
 export class Supervisor {
   /** Undefined after a crash or a stop. */
   membership: Membership | undefined;
@@ -70,6 +70,7 @@ export class Supervisor {
   }
 }
 
+/** Returns true if the retries ran out, or if the innermost cause of the error is retriable. */
 function isTransient(error: Error): boolean {
   // The iteration of a set includes what is added meanwhile, and ends at a cycle.
   const chain = new Set<Error & { retriable?: boolean }>([error]);

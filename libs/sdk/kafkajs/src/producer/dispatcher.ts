@@ -27,8 +27,10 @@ import { type LatestResponse, SendResult } from "./send-result";
 export class Dispatcher {
   /** The coordinator has not confirmed the last abort, so the next transaction repeats it first. */
   isAbortPending = false;
+  /** kafkajs sets `acks` for each send, but a producer of the client has one value, so there is a producer for each. */
   private readonly byAcks = new Map<number, Producer & ProducerQueue>();
   private ofTransactions: (TransactionalProducer & ProducerQueue) | undefined;
+  /** Each response overwrites this object, which all `SendResult`s share. */
   private readonly response: LatestResponse = { logAppendTimeMs: -1, logStartOffset: -1 };
   private readonly hooks: ProducerHooks;
   private readonly metadata = new WeakMap<TopicDescription, PartitionMetadata[]>();

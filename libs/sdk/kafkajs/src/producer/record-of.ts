@@ -31,6 +31,7 @@ export function recordOf(topic: string, message: Message, nowMs: number, onText:
   };
 }
 
+/** Converts a key, a value or a header's value. Bytes, strings and null are kept, and the rest becomes text or is rejected. */
 export function dataOf(given: unknown, onText?: OnText): Data {
   if (typeof given === "string" || given instanceof Uint8Array) return given;
   if (given === undefined || given === null) return null;
