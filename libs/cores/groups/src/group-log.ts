@@ -35,6 +35,8 @@ export function encodeGroupRecord(record: Exclude<GroupRecord, TransactionMarker
         ? { leaderEpoch: value.leaderEpoch }
         : { expireTimestamp: value.expireTimestampMs }),
     };
+    // Kafka's schema has no place for these two fields of `CommittedOffset`. They are stored as tagged fields, which Kafka
+    // ignores. The version with tags has no expiry time, so each tag also carries that.
     const { largeOffset, rewindsSeenMs, expireTimestampMs } = value;
     if (largeOffset === undefined && rewindsSeenMs === undefined)
       return groupRecords.write("OffsetCommit", key, draft, version);
@@ -86,7 +88,7 @@ export function decodeGroupRecord(
   if (record.name === "OffsetCommit" || record.name === "LegacyOffsetCommit") {
     const { group: groupId, topic, partition } = record.key;
     if (record.value === null) return { kind: "offset", groupId, topic, partition, value: null };
-    const offset = { kind: "offset" as const, groupId, topic, partition, value: committed(record.value) };
+    const offset = { kind: "offset" as const, groupId, topic, partition, value: decodeCommittedOffset(record.value) };
     return transaction === undefined ? offset : { ...offset, transaction };
   }
   if (record.name !== "GroupMetadata")
@@ -121,7 +123,7 @@ export function decodeGroupRecord(
 type OffsetValue = NonNullable<GroupRecords["OffsetCommit"]["value"]>;
 type LegacyOffsetValue = NonNullable<GroupRecords["LegacyOffsetCommit"]["value"]>;
 
-function committed(value: OffsetValue | LegacyOffsetValue): CommittedOffset {
+function decodeCommittedOffset(value: OffsetValue | LegacyOffsetValue): CommittedOffset {
   return {
     leaderEpoch: "leaderEpoch" in value ? value.leaderEpoch : -1,
     metadata: value.metadata,

@@ -49,8 +49,8 @@ export interface CommittedOffset {
   /** The expiry time from a request of versions 2 to 4 with a retention time; otherwise -1. */
   readonly expireTimestampMs: number;
   /**
-   * The offset takes account of the partition's rewinds up to this time (`rewinds.ts`). Absent if the commit time already shows
-   * that.
+   * A rewind is a loss of records at the end of the partition's log (`rewinds.ts`). The offset takes account of the rewinds up
+   * to this time. It is absent if the commit time already shows that.
    */
   readonly rewindsSeenMs?: number;
 }
@@ -80,8 +80,9 @@ export interface GroupMetadataMember {
 }
 
 /**
- * Records with equal keys may share a batch. The transactional offsets of a producer need a batch of their own, and a marker is a control
- * batch with one record. Two equal markers in a row are written as one.
+ * Returns a key that decides which records may share a batch: those with equal keys, where ordinary records have none. The
+ * transactional offsets of a producer need a batch of their own, and a marker is a control batch with one record. Two equal
+ * markers in a row are written as one.
  */
 export function batchKeyOf(record: GroupRecord): string | undefined {
   if (record.kind === "marker") {
@@ -91,9 +92,13 @@ export function batchKeyOf(record: GroupRecord): string | undefined {
   return `p${record.transaction.producerId}:${record.transaction.producerEpoch}`;
 }
 
-/** Approximate bytes of a record in the log. Strings count one byte per character, except for the metadata of offsets. */
+/**
+ * Estimates the bytes of a record in the log. Strings count one byte per character, except for the metadata of offsets. The
+ * numbers are allowances for framing and for fields of fixed size.
+ */
 export function sizeOfGroupRecord(record: GroupRecord): number {
-  if (record.kind === "marker") return 78;
+  const markerBatchBytes = 78;
+  if (record.kind === "marker") return markerBatchBytes;
   if (record.kind === "share") return sizeOfShareRecord(record);
   if (isStreamsRecord(record)) return sizeOfStreamsRecord(record);
   if (isConsumerRecord(record)) return sizeOfConsumerRecord(record);

@@ -13,7 +13,10 @@ import { isStreamsRecord, type StreamsRecord } from "./streams/streams-record";
 import { lazySubscribedTopics } from "./subscribed-topics";
 import { TransactionGuards } from "./offsets/transaction-guards";
 
-/** All groups and offsets of one shard. */
+/**
+ * All groups and offsets of one shard, which is one partition of `__consumer_offsets`. `replay` applies the records of that
+ * partition. The collections belong to a `Timeline`, which rolls them back if records cannot be appended.
+ */
 export class GroupState {
   /** The groups of the classic protocol. */
   readonly groups: TimelineMap<string, ClassicGroup>;
@@ -23,6 +26,7 @@ export class GroupState {
   readonly streamsGroups: TimelineMap<string, StreamsGroup>;
   /** Offsets of transactions that have not ended. */
   readonly pending: PendingOffsets;
+  /** Detects a transaction that ends while its TxnOffsetCommit is being verified. */
   readonly guards: TransactionGuards;
   private readonly offsets: OffsetStore;
   /** The groups that the current round of expiry still has to check, in reverse order; undefined between rounds. */
@@ -109,6 +113,7 @@ export class GroupState {
       created.replay(record);
     } else if ((kind === "consumer group" || kind === "streams group") && record.value === null) {
       if (!groups.delete(groupId)) return;
+      // Offsets that outlive their group belong to an empty classic group.
       if (this.hasOffsets(groupId) && !this.groups.has(groupId)) this.create(groupId, null);
     } else group?.replay(record);
   }

@@ -1,3 +1,6 @@
+// Finds the topics that a classic `consumer` group subscribes to, by decoding its members' otherwise opaque metadata. The
+// coordinator needs them because the offsets of subscribed topics must neither expire nor be deleted (KIP-496).
+
 import { sameBytes } from "./classic/classic-member";
 
 const CONSUMER = "consumer";
@@ -24,21 +27,21 @@ export function subscribedTopics(
 ): ReadonlySet<string> | undefined {
   if (protocolType !== CONSUMER) return undefined;
   const topics = new Set<string>();
-  let before: Uint8Array = new Uint8Array(0);
+  let previousList: Uint8Array = new Uint8Array(0);
   let readBytes = 0;
   for (const metadata of metadataOfMembers) {
     const end = endOfTopics(metadata);
     if (end === undefined) return undefined;
     const list = metadata.subarray(TOPICS_FROM, end);
     // Usually all members subscribe to the same topics.
-    if (sameBytes(list, before)) continue;
-    before = list;
+    if (sameBytes(list, previousList)) continue;
+    previousList = list;
     readBytes += list.length;
     if (readBytes > READ_BYTES_MAX) return undefined;
     for (let at = 0; at < list.length;) {
       const length = ((list[at] as number) << 8) | (list[at + 1] as number);
       at += 2;
-      topics.add(utf8(list.subarray(at, at + length)));
+      topics.add(decodeUtf8(list.subarray(at, at + length)));
       at += length;
     }
   }
@@ -68,7 +71,8 @@ function endOfTopics(bytes: Uint8Array): number | undefined {
 const CHAR_CODES_MAX = 4_096;
 
 /** Decodes UTF-8. This package has no TextDecoder, because its compiler settings exclude I/O and host APIs. Valid topic names are ASCII. */
-function utf8(bytes: Uint8Array): string {
+function decodeUtf8(bytes: Uint8Array): string {
+  // The fast path is for ASCII, where no byte has its highest bit set.
   let bits = 0;
   for (let i = 0; i < bytes.length; i++) bits |= bytes[i] as number;
   if (bits < 0x80 && bytes.length <= CHAR_CODES_MAX)
@@ -76,12 +80,14 @@ function utf8(bytes: Uint8Array): string {
   let text = "";
   for (let i = 0; i < bytes.length;) {
     const first = bytes[i++] as number;
-    let extra = 0;
+    let continuationBytes = 0;
     let point = first;
-    if (first >= 0xf0) [extra, point] = [3, first & 0x07];
-    else if (first >= 0xe0) [extra, point] = [2, first & 0x0f];
-    else if (first >= 0xc0) [extra, point] = [1, first & 0x1f];
-    for (; extra > 0; extra--) point = (point << 6) | ((bytes[i++] ?? 0) & 0x3f);
+    // The first byte tells how many bytes follow, and has the highest bits of the code point. Each following byte adds six
+    // bits.
+    if (first >= 0xf0) [continuationBytes, point] = [3, first & 0x07];
+    else if (first >= 0xe0) [continuationBytes, point] = [2, first & 0x0f];
+    else if (first >= 0xc0) [continuationBytes, point] = [1, first & 0x1f];
+    for (; continuationBytes > 0; continuationBytes--) point = (point << 6) | ((bytes[i++] ?? 0) & 0x3f);
     text += String.fromCodePoint(Math.min(point >>> 0, 0x10ffff));
   }
   return text;

@@ -9,7 +9,10 @@ import { keepSession, onSessionTimer } from "./heartbeat";
 import { onJoinTimer, rebalanceOrCompleteJoin, removeMember, startRebalance } from "./rebalance";
 import { onSyncTimer } from "./sync";
 
-/** Groups whose members use JoinGroup and SyncGroup, with any protocol type. Source: ClassicGroup.java. */
+/**
+ * The rules that the code for offsets, timers and administration needs for a classic group: one whose members use JoinGroup and
+ * SyncGroup, with any protocol type. `GroupType` describes each method. Source: ClassicGroup.java.
+ */
 export const classicGroupType: GroupType<ClassicGroup> = {
   name: "classic",
   states: ["Empty", "PreparingRebalance", "CompletingRebalance", "Stable"],
@@ -26,12 +29,15 @@ export const classicGroupType: GroupType<ClassicGroup> = {
 
   checkOffsetCommit(group, { generation, memberId, groupInstanceId, transactional }) {
     if (generation < 0 && group.state === "Empty") return KafkaError.NONE;
-    if (generation >= 0 || memberId !== "" || groupInstanceId !== null) {
+    const namesMember = generation >= 0 || memberId !== "" || groupInstanceId !== null;
+    if (namesMember) {
       const errorCode = group.checkMember(memberId, groupInstanceId);
       if (errorCode !== KafkaError.NONE) return errorCode;
       if (generation !== group.generation) return KafkaError.ILLEGAL_GENERATION;
-      // Producers before TxnOffsetCommit v3 send no member; they are fenced by their transaction.
-    } else if (!transactional) return KafkaError.UNKNOWN_MEMBER_ID;
+    } else if (!transactional) {
+      // Only producers may omit the member, as they do before TxnOffsetCommit v3. They are fenced by their transaction.
+      return KafkaError.UNKNOWN_MEMBER_ID;
+    }
     // The member knows the new generation but not its assignment yet, so it cannot have consumed anything in it.
     const unassigned = !transactional && group.state === "CompletingRebalance";
     return unassigned ? KafkaError.REBALANCE_IN_PROGRESS : KafkaError.NONE;

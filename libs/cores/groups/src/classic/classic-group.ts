@@ -13,7 +13,10 @@ export interface Rebalance {
   readonly startedAtMs: number;
 }
 
-/** The group's scalar fields. They are kept in one timeline value, and so are rolled back together. */
+/**
+ * The group's scalar fields. They are kept in one `TimelineValue`, which is rolled back if the coordinator cannot append the
+ * records of a change.
+ */
 interface Facts {
   readonly state: ClassicGroupState;
   readonly previousState: ClassicGroupState;
@@ -222,7 +225,10 @@ export class ClassicGroup {
     this.pendingSync.delete(memberId);
   }
 
-  /** Replays a record, see `GroupMetadata`. Known members keep their waiting calls and other protocols. */
+  /**
+   * Sets the group to the state in a replayed record. Members that are already known keep their waiting requests, and also the
+   * protocols that they offer, of which the record has only the chosen one.
+   */
   load(value: GroupMetadata, topics: SubscribedTopics): void {
     const kept = new Set(value.members.map((member) => member.memberId));
     for (const memberId of [...this.members.keys()]) if (!kept.has(memberId)) this.remove(memberId);

@@ -17,10 +17,11 @@ export function heartbeat(state: GroupState, call: CallId, { body }: { body: Hea
   const consumerGroup = state.consumerGroups.get(body.groupId);
   if (consumerGroup !== undefined) return heartbeatConsumerGroup(state, consumerGroup, call, body, step);
   const group = state.groups.get(body.groupId);
-  step.answer("heartbeat", call, { errorCode: check(group, body, step) });
+  step.answer("heartbeat", call, { errorCode: acceptHeartbeat(group, body, step) });
 }
 
-function check(group: ClassicGroup | undefined, body: HeartbeatRequest, step: Step): KafkaErrorCode {
+/** Returns the error code of the response, and extends the session if the member belongs to the current generation. */
+function acceptHeartbeat(group: ClassicGroup | undefined, body: HeartbeatRequest, step: Step): KafkaErrorCode {
   if (body.groupId === "") return KafkaError.INVALID_GROUP_ID;
   if (group === undefined) return KafkaError.UNKNOWN_MEMBER_ID;
   const errorCode = group.checkMember(body.memberId, body.groupInstanceId);
@@ -39,6 +40,8 @@ export function keepSession(group: ClassicGroup, memberId: string, step: Step): 
 
 /** A session timed out. A member with a waiting call counts as alive, unless it waits in its first JoinGroup. */
 export function onSessionTimer(state: GroupState, group: ClassicGroup, memberId: string, step: Step): void {
+  // The client got this id with MEMBER_ID_REQUIRED, but never joined with it. A group that was created only for that client is
+  // removed.
   if (group.pendingJoin.has(memberId)) {
     group.remove(memberId);
     if (group.isBlank && !state.hasOffsets(group.groupId)) state.groups.delete(group.groupId);

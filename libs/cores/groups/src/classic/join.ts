@@ -14,6 +14,7 @@ import type { Step } from "../step";
 import { NO_CALLS, addWaitingCall } from "./waiting-calls";
 import { sessionKey } from "../timer-key";
 
+/** The request, its caller, and the id that the member gets if it has none yet. */
 type Ask = GroupCalls["join"]["ask"];
 
 /**
@@ -62,6 +63,7 @@ export function join(state: GroupState, call: CallId, ask: Ask, step: Step): voi
   else joinAgain(state, group, call, ask, step);
 }
 
+/** Handles a request without a member id: from a new member, or from a static member that has restarted. */
 function joinAsNew(state: GroupState, group: ClassicGroup, call: CallId, ask: Ask, step: Step): void {
   const { body, caller, newMemberId } = ask;
   if (body.groupInstanceId !== null) {
@@ -76,6 +78,7 @@ function joinAsNew(state: GroupState, group: ClassicGroup, call: CallId, ask: As
   } else addMember(state, group, call, ask, newMemberId, step);
 }
 
+/** Handles a request with a member id: one that was returned with MEMBER_ID_REQUIRED, or that of a current member. */
 function joinAgain(state: GroupState, group: ClassicGroup, call: CallId, ask: Ask, step: Step): void {
   const { body } = ask;
   const { memberId } = body;
@@ -195,6 +198,7 @@ function replaceStaticMember(
       const value = group.toMetadata({ generation: group.generation, assignments: "current", nowMs: step.nowMs });
       step.record({ kind: "group", groupId: group.groupId, value });
       const leads = group.leaderId === newMemberId;
+      // Since v9, a leader can be told that it need not compute assignments (KIP-814).
       const maySkip = caller.apiVersion >= 9;
       step.answer("join", call, {
         ...joinReply(group, newMemberId),
@@ -221,8 +225,8 @@ function replaceStaticMember(
 }
 
 /**
- * During the join phase, only members that have joined count, so the last to join are rejected. Otherwise all members of
- * the generation count.
+ * Whether `group.max.size` admits the member. During the join phase, only members that have joined count, so the last to join
+ * are rejected. Otherwise all members of the generation count.
  */
 function hasRoom(group: ClassicGroup, memberId: string, groupMaxSize: number): boolean {
   const member = group.members.get(memberId);

@@ -67,6 +67,10 @@ function noneIsMember(
   return { members: leaving.map(({ memberId, groupInstanceId }) => ({ memberId, groupInstanceId, errorCode })) };
 }
 
+/**
+ * Removes one member and returns its error code. An empty `memberId` selects a static member by its instance id. A pending
+ * member is a client that got its id with MEMBER_ID_REQUIRED and has not joined with it yet.
+ */
 function leaveOne(
   group: ClassicGroup,
   { memberId, groupInstanceId, reason }: Pick<Leaving, "memberId" | "groupInstanceId" | "reason">,

@@ -168,6 +168,7 @@ function becomeEmpty(group: ClassicGroup, step: Step, removed: readonly string[]
   }
   const generation = group.generation + 1;
   const value = group.toMetadata({ generation, assignments: "current", nowMs: step.nowMs });
+  // The state becomes Empty when this record is replayed.
   step.record({ kind: "group", groupId, value });
   step.report({ event: "group is empty", groupId, generation });
 }

@@ -67,6 +67,10 @@ export function refuseAssignment(
   step.answer("refuseAssignment", call, null);
 }
 
+/**
+ * Records the leader's assignments, and responds to all members that wait for theirs. Replaying the record makes the group
+ * Stable.
+ */
 function assign(group: ClassicGroup, body: SyncGroupRequest, step: Step): void {
   const assignments = new Map<string, Uint8Array>();
   for (const { memberId, assignment } of body.assignments) assignments.set(memberId, copyBytes(assignment));

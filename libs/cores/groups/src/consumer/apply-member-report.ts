@@ -19,9 +19,10 @@ import { updateTargetAssignment } from "./target-assignment";
 import { awaitRevocation, cancelConsumerTimers } from "./timers";
 import { recordAndApply } from "./record-and-apply";
 
-/** The content of a valid heartbeat or JoinGroup. */
+/** What a member reports about itself in a valid heartbeat or JoinGroup. */
 export interface Report {
   readonly memberId: string;
+  /** The member's identity, subscription and settings. */
   readonly facts: MemberFacts;
   /** Partitions that the member says it owns; null if the request does not have them. */
   readonly owned: Assignment | null;
@@ -57,6 +58,7 @@ export function applyMemberReport(state: GroupState, groupId: string, report: Re
   return stepForward(state, group, memberId, owned, step);
 }
 
+/** Records the member's next step towards its target assignment, if it can take one, and returns the member after that step. */
 function stepForward(
   state: GroupState,
   group: ConsumerGroup,

@@ -41,24 +41,26 @@ export function joinConsumerGroup(
     step.answer("join", call, { errorCode, memberId });
   const { groupInstanceId } = body;
   const isNew = body.memberId === "";
-  const former = groupInstanceId === null ? undefined : group.staticMember(groupInstanceId);
-  const known = group.members.has(body.memberId) || (isNew && former !== undefined);
+  const instanceOwner = groupInstanceId === null ? undefined : group.staticMember(groupInstanceId);
+  const known = group.members.has(body.memberId) || (isNew && instanceOwner !== undefined);
   if (!known && group.members.size >= state.config.groupConsumerMaxSize) {
     return refuse(KafkaError.GROUP_MAX_SIZE_REACHED, "");
   }
   const metadata = body.protocols[0]?.metadata ?? EMPTY_BYTES;
   const subscription = readSubscription(metadata, state.cluster);
-  if (subscription === undefined || !fits(group, body)) return refuse(KafkaError.INCONSISTENT_GROUP_PROTOCOL);
+  if (subscription === undefined || !hasCompatibleProtocols(group, body))
+    return refuse(KafkaError.INCONSISTENT_GROUP_PROTOCOL);
   if (isNew && groupInstanceId === null && caller.apiVersion >= 4) {
     return refuse(KafkaError.MEMBER_ID_REQUIRED, ask.newMemberId);
   }
   if (groupInstanceId !== null && !isNew) {
-    if (former === undefined) return refuse(KafkaError.UNKNOWN_MEMBER_ID);
-    if (former.memberId !== body.memberId) return refuse(KafkaError.FENCED_INSTANCE_ID);
+    if (instanceOwner === undefined) return refuse(KafkaError.UNKNOWN_MEMBER_ID);
+    if (instanceOwner.memberId !== body.memberId) return refuse(KafkaError.FENCED_INSTANCE_ID);
   }
 
   const memberId = isNew ? ask.newMemberId : body.memberId;
-  const replaced = isNew ? former : undefined;
+  const replaced = isNew ? instanceOwner : undefined;
+  // If a restarted static member replaces the last member of the consumer protocol, the group becomes a classic group again.
   const replacesLastConsumer = replaced !== undefined && downgradeAllowed(state, group, new Set([replaced.memberId]));
   const replacesOnlyMember = replaced !== undefined && replaced.classic === null && group.members.size === 1;
   if (replaced !== undefined) replaceStaticMember(state, groupId, replaced, memberId, step);
@@ -140,13 +142,16 @@ export function heartbeatConsumerGroup(
     return step.answer("heartbeat", call, { errorCode: KafkaError.ILLEGAL_GENERATION });
   }
   keepConsumerSession(state, group.groupId, found, step);
-  const mustJoin =
-    found.memberEpoch < group.epoch ||
-    found.state === "UnrevokedPartitions" ||
-    (found.state === "UnreleasedPartitions" && !group.waitsForOthers(found));
+  const mustJoin = hasStepToTake(group, found);
   if (mustJoin) awaitJoin(group, found, step);
   else stopAwaitingJoin(group, found.memberId, step);
   step.answer("heartbeat", call, { errorCode: mustJoin ? KafkaError.REBALANCE_IN_PROGRESS : KafkaError.NONE });
+}
+
+/** Whether the member has a new epoch to get, partitions to revoke, or partitions to take that others have released. */
+function hasStepToTake(group: ConsumerGroup, member: ConsumerMember): boolean {
+  if (member.memberEpoch < group.epoch || member.state === "UnrevokedPartitions") return true;
+  return member.state === "UnreleasedPartitions" && !group.waitsForOthers(member);
 }
 
 /** LeaveGroup, also by an administrator, who can remove static members of either protocol by instance id. */
@@ -174,6 +179,7 @@ export function leaveConsumerGroup(
 
 type ClassicMemberOfGroup = ConsumerMember & { readonly classic: ClassicFacts };
 
+/** Returns the classic member that a request names, or else the error code for the response. */
 function classicMember(
   group: ConsumerGroup,
   memberId: string,
@@ -193,7 +199,7 @@ function isClassic(member: ConsumerMember): member is ClassicMemberOfGroup {
  * Whether a classic member may join the group. The member must be of type `consumer` and have a protocol in common with the
  * other classic members.
  */
-function fits(group: ConsumerGroup, body: JoinAsk["body"]): boolean {
+function hasCompatibleProtocols(group: ConsumerGroup, body: JoinAsk["body"]): boolean {
   if (body.protocolType !== CONSUMER || body.protocols.length === 0) return false;
   const others = [...group.members.values()].filter(isClassic).filter(({ memberId }) => memberId !== body.memberId);
   return body.protocols.some(({ name }) =>

@@ -282,7 +282,10 @@ export class ConsumerGroup {
     if (member.instanceId !== null) this.staticMembers.set(member.instanceId, memberId);
   }
 
-  /** Most members of a group subscribe to the same topics, so they share one list. */
+  /**
+   * Returns the first member's list if it has the same names. Most members subscribe to the same topics, so they then share one
+   * array.
+   */
   private shared(names: readonly string[]): readonly string[] {
     for (const { subscribedTopicNames } of this.members.values()) {
       return sameNames(subscribedTopicNames, names) ? subscribedTopicNames : names;

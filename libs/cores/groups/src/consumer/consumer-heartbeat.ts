@@ -141,6 +141,10 @@ interface Entry {
   readonly replaces?: ConsumerMember;
 }
 
+/**
+ * Checks the member's id, instance id and epoch against the group, without changing anything. `owned` has the partitions that
+ * the member reports, or is null if it reports none.
+ */
 function enter(
   state: GroupState,
   group: ConsumerGroup | undefined,
@@ -150,16 +154,17 @@ function enter(
 ): Entry | Refusal {
   const joins = body.memberEpoch === JOIN_EPOCH;
   if (group === undefined) return joins ? enterNew(state, body, memberId) : noGroup(body.groupId);
-  const former = body.instanceId === null ? undefined : group.staticMember(body.instanceId);
+  const instanceOwner = body.instanceId === null ? undefined : group.staticMember(body.instanceId);
   const member = group.members.get(memberId);
-  if (member === undefined && former === undefined && group.members.size >= state.config.groupConsumerMaxSize) {
+  if (member === undefined && instanceOwner === undefined && group.members.size >= state.config.groupConsumerMaxSize) {
     return full(state);
   }
-  if (body.instanceId !== null && former?.memberId !== memberId) {
-    if (!joins) return former === undefined ? unknownInstance(body) : fencedInstance(body, former);
-    if (former === undefined) return member === undefined ? {} : checkEpoch(member, body.memberEpoch, owned);
-    if (former.classic === null && former.memberEpoch !== STATIC_LEAVE_EPOCH) return unreleased(body, former);
-    return { replaces: former };
+  if (body.instanceId !== null && instanceOwner?.memberId !== memberId) {
+    if (!joins) return instanceOwner === undefined ? unknownInstance(body) : fencedInstance(body, instanceOwner);
+    if (instanceOwner === undefined) return member === undefined ? {} : checkEpoch(member, body.memberEpoch, owned);
+    if (instanceOwner.classic === null && instanceOwner.memberEpoch !== STATIC_LEAVE_EPOCH)
+      return unreleased(body, instanceOwner);
+    return { replaces: instanceOwner };
   }
   if (member !== undefined) return checkEpoch(member, body.memberEpoch, owned);
   return joins ? {} : unknownMember(memberId, body.groupId);
@@ -196,6 +201,7 @@ function checkEpoch(member: ConsumerMember, epoch: number, owned: Assignment | n
   return lostAnswer ? {} : fenced(member, epoch);
 }
 
+/** Applies an accepted heartbeat and builds the response. A field that is null or -1 keeps the member's previous value. */
 function applyHeartbeat(
   state: GroupState,
   { body, caller }: Ask,
@@ -225,10 +231,9 @@ function applyHeartbeat(
     step,
   );
   keepConsumerSession(state, groupId, member, step);
-  const isFullRequest =
-    body.rebalanceTimeoutMs !== -1 &&
-    (body.subscribedTopicNames !== null || body.subscribedTopicRegex !== null) &&
-    body.topicPartitions !== null;
+  const hasSubscription = body.subscribedTopicNames !== null || body.subscribedTopicRegex !== null;
+  // Clients omit unchanged fields. They send all fields after an error, when they may have missed their assignment.
+  const isFullRequest = body.rebalanceTimeoutMs !== -1 && hasSubscription && body.topicPartitions !== null;
   const sendsAssignment =
     body.memberEpoch === JOIN_EPOCH || isFullRequest || !sameAssignment(before.assigned, member.assigned);
   return {

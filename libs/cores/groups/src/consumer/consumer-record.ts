@@ -70,7 +70,10 @@ export function isConsumerRecord<R extends { readonly kind: string }>(record: R)
   return record.kind.startsWith("consumer ");
 }
 
-/** Approximate bytes of a record in the log. Strings count one byte per character. */
+/**
+ * Estimates the bytes of a record in the log. Strings count one byte per character. The numbers are allowances for the record's
+ * framing, for length prefixes and for fields of fixed size.
+ */
 export function sizeOfConsumerRecord(record: ConsumerRecord): number {
   const key = 24 + record.groupId.length;
   switch (record.kind) {

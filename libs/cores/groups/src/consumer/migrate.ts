@@ -1,3 +1,7 @@
+// Converts a running group between the classic protocol and the consumer protocol (KIP-848, online migration). An upgrade
+// happens when the first member of the consumer protocol joins, and a downgrade when the last one leaves.
+// `group.consumer.migration.policy` decides which directions are allowed.
+
 import { KafkaError } from "@moldau/base";
 import type { ClassicGroup } from "../classic/classic-group";
 import { EMPTY_BYTES, metadataFor } from "../classic/classic-member";
@@ -73,14 +77,14 @@ export function upgrade(
     memberId,
     memberEpoch,
     previousMemberEpoch,
-    state: at,
+    state: memberState,
     assigned,
     pendingRevocation,
     ...facts
   } of members) {
     recordAndApply(state, step, { kind: "consumer member", groupId, memberId, value: facts });
     recordAndApply(state, step, { kind: "consumer target", groupId, memberId, value: assigned });
-    const progress = { memberEpoch, previousMemberEpoch, state: at, assigned, pendingRevocation };
+    const progress = { memberEpoch, previousMemberEpoch, state: memberState, assigned, pendingRevocation };
     recordAndApply(state, step, { kind: "consumer current", groupId, memberId, value: progress });
   }
   recordAndApply(state, step, {

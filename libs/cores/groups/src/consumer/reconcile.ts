@@ -31,6 +31,10 @@ export function reconcile(group: ConsumerGroup, member: ConsumerMember, owned: A
   }
 }
 
+/**
+ * Compares the member's partitions with its target. If it must still revoke some, it gets `epoch` and no new partitions.
+ * Otherwise it gets the target's epoch, and the partitions of its target that are free.
+ */
 function advance(
   group: ConsumerGroup,
   member: ConsumerMember,

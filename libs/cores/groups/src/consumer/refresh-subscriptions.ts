@@ -1,3 +1,6 @@
+// Keeps a consumer group's subscribed topics in line with its members and with the cluster's metadata. A change raises the
+// group epoch, which starts a rebalance. Each change is described in words, which are logged as the reason of that rebalance.
+
 import { assert, type Uuid } from "@moldau/base";
 import type { GroupState } from "../group-state";
 import type { Step } from "../step";

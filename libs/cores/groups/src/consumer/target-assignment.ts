@@ -48,7 +48,7 @@ export function updateTargetAssignment(state: GroupState, group: ConsumerGroup, 
   if (group.rebalance !== null) group.rebalance = { ...group.rebalance, assignor: name };
 }
 
-/** The current racks. A change raised the epoch, and the resulting target is recorded. */
+/** The current racks of the subscribed partitions, by topic id. */
 function racksOf(state: GroupState, group: ConsumerGroup): Map<Uuid, PartitionRacks> {
   const partitionRacks = new Map<Uuid, PartitionRacks>();
   for (const [name, { id }] of group.topics) {
@@ -58,7 +58,10 @@ function racksOf(state: GroupState, group: ConsumerGroup): Map<Uuid, PartitionRa
   return partitionRacks;
 }
 
-/** Members with the same subscription share one set, because groups of thousands may subscribe to thousands of topics. */
+/**
+ * Returns a function that gives the ids of a member's topics. Members with the same subscription share one set, because groups
+ * of thousands may subscribe to thousands of topics.
+ */
 function topicIdsIn(group: ConsumerGroup): (member: ConsumerMember) => ReadonlySet<Uuid> {
   const known = new Map<readonly string[], Map<string, Set<Uuid>>>();
   return (member) => {

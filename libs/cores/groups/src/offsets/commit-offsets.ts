@@ -97,6 +97,10 @@ export function decideOffsets(
   );
 }
 
+/**
+ * Returns the value to store. If the partition has lost records at the end of its log (a rewind, see `rewinds.ts`), the value
+ * also notes which of these losses the commit takes into account.
+ */
 function committedValue(
   state: GroupState,
   { groupId, topic, partition }: { groupId: string; topic: string; partition: number },

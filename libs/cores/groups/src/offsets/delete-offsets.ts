@@ -43,7 +43,10 @@ export function deleteOffsets(
   step.answer("deleteOffsets", call, { errorCode: KafkaError.NONE, topics });
 }
 
-/** Deletes the offsets of deleted topics in all groups. */
+/**
+ * Deletes the offsets of deleted topics in all groups. One call writes a limited number of tombstones; `more` asks for another
+ * call.
+ */
 export function forgetTopics(
   state: GroupState,
   call: CallId,

@@ -57,11 +57,12 @@ function expireOffsetsOf(
   const retentionStartMsOf = type.retentionStartOf(group);
   if (retentionStartMsOf === undefined) return "some left";
   const isSubscribedTo = type.subscriptionOf(group);
+  // If the cluster's metadata gives this time for the group, the retention of its offsets does not begin before it.
   const { offsetsKeptSinceMs = -Infinity } = state.cluster.overrides(groupId);
-  let left = state.pending.hasTransactions(groupId);
+  let hasOffsetsLeft = state.pending.hasTransactions(groupId);
   for (const [topic, partitions] of state.offsetsOf(groupId)) {
     if (isSubscribedTo(topic)) {
-      left = true;
+      hasOffsetsLeft = true;
       continue;
     }
     for (const [partition, committed] of partitions) {
@@ -69,10 +70,10 @@ function expireOffsetsOf(
         committed.expireTimestampMs === -1
           ? step.nowMs - Math.max(retentionStartMsOf(committed), offsetsKeptSinceMs) >= state.config.offsetsRetentionMs
           : step.nowMs >= committed.expireTimestampMs;
-      if (!expired || state.pending.has(groupId, topic, partition)) left = true;
+      if (!expired || state.pending.has(groupId, topic, partition)) hasOffsetsLeft = true;
       else if (step.recordCount >= TOMBSTONES_PER_STEP) return "full";
       else step.record({ kind: "offset", groupId, topic, partition, value: null });
     }
   }
-  return left ? "some left" : "none left";
+  return hasOffsetsLeft ? "some left" : "none left";
 }

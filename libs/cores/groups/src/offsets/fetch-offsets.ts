@@ -24,28 +24,30 @@ export function fetchOffsets(
   const found = findGroup(state, groupId);
   const errorCode = found?.type.checkOffsetFetch(found.group, ask.member) ?? KafkaError.NONE;
   if (errorCode !== KafkaError.NONE) return step.answer("fetchOffsets", call, { groupId, topics: [], errorCode });
-  // An outdated offset is never returned, even before its cut is recorded.
+  // If the partition has lost records at the end of its log (a rewind), the committed offset may refer to them. The corrected
+  // offset is returned, even before the correction is recorded.
   const current = (topic: string, partition: number, committed: CommittedOffset | undefined) =>
     committed && (afterRewinds(committed, state.cluster.rewinds(topic, partition))?.replacement ?? committed);
-  const show = (topic: string, partition: number, committed: CommittedOffset | undefined): FetchedPartition =>
+  const responseFor = (topic: string, partition: number, committed: CommittedOffset | undefined): FetchedPartition =>
     requireStable && state.pending.has(groupId, topic, partition)
-      ? shown(partition, undefined, KafkaError.UNSTABLE_OFFSET_COMMIT)
-      : shown(partition, current(topic, partition, committed), KafkaError.NONE);
+      ? partitionResponse(partition, undefined, KafkaError.UNSTABLE_OFFSET_COMMIT)
+      : partitionResponse(partition, current(topic, partition, committed), KafkaError.NONE);
   const topics =
     ask.topics === null
       ? [...state.offsetsOf(groupId)].map(([name, partitions]) => ({
           name,
-          partitions: [...partitions].map(([partition, committed]) => show(name, partition, committed)),
+          partitions: [...partitions].map(([partition, committed]) => responseFor(name, partition, committed)),
         }))
       : ask.topics.map(({ name, partitionIndexes }) => ({
           name,
           partitions: partitionIndexes.map((partition) =>
-            show(name, partition, state.offset(groupId, name, partition)),
+            responseFor(name, partition, state.offset(groupId, name, partition)),
           ),
         }));
   step.answer("fetchOffsets", call, { groupId, topics, errorCode: KafkaError.NONE });
 }
 
+/** Lists the partitions for which the group has committed offsets. */
 export function committedPartitions(
   state: GroupState,
   call: CallId,
@@ -59,7 +61,11 @@ export function committedPartitions(
   step.answer("committedPartitions", call, topics);
 }
 
-function shown(partitionIndex: number, committed: CommittedOffset | undefined, errorCode: number): FetchedPartition {
+function partitionResponse(
+  partitionIndex: number,
+  committed: CommittedOffset | undefined,
+  errorCode: number,
+): FetchedPartition {
   return {
     partitionIndex,
     committedOffset: committed?.largeOffset ?? committed?.offset ?? -1,

@@ -16,6 +16,7 @@ function seenMsOf({ rewindsSeenMs, commitTimestampMs }: CommittedOffset): number
   return rewindsSeenMs ?? commitTimestampMs - NOTICE_MS;
 }
 
+/** Whether the offset was committed without knowledge of the rewind, and so may refer to the lost records. */
 function isMissedBy(committed: CommittedOffset, rewind: PartitionRewind): boolean {
   const { offset, leaderEpoch, largeOffset } = committed;
   // No log reaches a large offset, so it is not a position.
@@ -37,7 +38,7 @@ export function isValidatedByConsumer({ leaderEpoch }: CommittedOffset): boolean
   return leaderEpoch >= 0;
 }
 
-/** Returns undefined unless the offset is outdated. */
+/** Returns the correction of an outdated offset, or undefined if the offset is not outdated. `rewinds` are ordered by time. */
 export function afterRewinds(
   committed: CommittedOffset,
   rewinds: readonly PartitionRewind[],
@@ -50,8 +51,8 @@ export function afterRewinds(
 }
 
 /**
- * Returns a new commit with the time up to which it knows the rewinds. Until the `former` offset has been cut, the group's
- * members continue from their old positions, so their commits are outdated too.
+ * Returns a new commit with the time up to which it knows the rewinds. `former` is the offset that it replaces. While that one
+ * is outdated and uncorrected, the group's members continue from their old positions, so their commits are outdated too.
  */
 export function withRewindsSeen(
   committed: CommittedOffset,

@@ -11,8 +11,9 @@ const EPOCH_BUMPS_FROM_VERSION = 2;
 const MEMBER_EPOCH_ERRORS_FROM_VERSION = 6;
 
 /**
- * Called before a TxnOffsetCommit is verified at the transaction's coordinator. If the transaction already has offsets in this shard, no
- * verification is needed. Otherwise returns a guard for the commit, see `TransactionGuards`.
+ * Called before a TxnOffsetCommit is verified at the transaction's coordinator. If the transaction already has offsets in this
+ * shard (`ongoing`), no verification is needed. Otherwise it returns a guard: a token that the commit must present, and that
+ * becomes invalid if the transaction's marker arrives during the verification.
  */
 export function guardTransaction(
   state: GroupState,
@@ -85,6 +86,7 @@ export function endTransaction(
   const isFenced =
     openEpoch !== undefined &&
     (transactionVersion >= EPOCH_BUMPS_FROM_VERSION ? producerEpoch <= openEpoch : producerEpoch < openEpoch);
+  // With `idleMs`, the marker may only end a transaction that has committed no offset for that long.
   const late = isFenced || (idleMs !== undefined && state.pending.hasCommitAfter(producerId, step.nowMs - idleMs));
   if (!late) step.record({ kind: "marker", producerId, producerEpoch, coordinatorEpoch, commit });
   step.answer("endTransaction", call, late ? KafkaError.INVALID_PRODUCER_EPOCH : KafkaError.NONE);

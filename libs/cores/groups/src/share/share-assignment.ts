@@ -1,3 +1,6 @@
+// The target assignment of a share group: the partitions that each member is to read. A change of members or topics raises the
+// group epoch, and the next heartbeat computes the target for that epoch.
+
 import { javaHashCode, type Uuid } from "@moldau/base";
 import {
   type Assignment,
@@ -13,6 +16,7 @@ import type { ShareGroup } from "./share-group";
 import { assignSimply } from "./simple-assignor";
 
 export const SHARE_ASSIGNOR = "simple";
+const FNV_PRIME = 0x100000001b3n;
 
 /** Raises the group epoch, so that the next heartbeat computes a new target. */
 export function raiseShareEpoch(state: GroupState, group: ShareGroup, reason: string, step: Step): void {
@@ -52,7 +56,7 @@ export function updateShareTarget(state: GroupState, group: ShareGroup, step: St
     members.filter((member) => !member.takesAllPartitions),
     assignable,
   );
-  // A job worker that is free must be able to take any job.
+  // The workers of a job queue bypass the assignor and get all partitions, because a free worker must be able to take any job.
   for (const { memberId, topicIds, takesAllPartitions } of members) {
     if (!takesAllPartitions) continue;
     const all = topicIds.map((topicId) => ({ topicId, partitions: [...(assignable.get(topicId) ?? [])] }));
@@ -69,7 +73,7 @@ export function updateShareTarget(state: GroupState, group: ShareGroup, step: St
   step.report({ event: "rebalance completed", groupId, ...facts });
 }
 
-/** The subscribed partitions that have state. */
+/** The subscribed partitions whose state has been initialized in `__share_group_state`. Only those can be assigned. */
 function assignableOf({ cluster }: GroupState, group: ShareGroup): Assignment {
   const assignable = new Map<Uuid, readonly number[]>();
   for (const name of group.subscribedNames()) {
@@ -87,7 +91,7 @@ function assignableOf({ cluster }: GroupState, group: ShareGroup): Assignment {
 function hashOf(assignable: Assignment): bigint {
   let hash = 0n;
   for (const [topicId, { length }] of assignable) {
-    hash = BigInt.asIntN(64, (hash * 0x100000001b3n + BigInt(javaHashCode(topicId))) * 0x100000001b3n + BigInt(length));
+    hash = BigInt.asIntN(64, (hash * FNV_PRIME + BigInt(javaHashCode(topicId))) * FNV_PRIME + BigInt(length));
   }
   return hash;
 }

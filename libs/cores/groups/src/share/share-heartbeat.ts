@@ -43,11 +43,13 @@ export function shareHeartbeat(state: GroupState, ask: Ask, step: Step): Reply {
   if (outdated !== undefined) return outdated;
   const before = updateMember(state, group, ask, step);
   keepShareSession(state, group, memberId, step);
+  // Partitions can be assigned only when they have state in `__share_group_state`. The caller initializes it and repeats the
+  // heartbeat.
   if (ask.mayInitialize && lacksState(state, group, before.subscribedTopicNames)) return "needsState";
   updateShareTarget(state, group, step);
   const member = adoptTarget(state, group, before, step);
   // A member at an older epoch has lost the response with its assignment.
-  const isKnown =
+  const knowsAssignment =
     memberEpoch === before.memberEpoch &&
     body.subscribedTopicNames === null &&
     sameAssignment(before.assigned, member.assigned);
@@ -57,7 +59,7 @@ export function shareHeartbeat(state: GroupState, ask: Ask, step: Step): Reply {
     memberEpoch: member.memberEpoch,
     heartbeatIntervalMs:
       state.cluster.overrides(groupId).shareHeartbeatIntervalMs ?? state.config.groupShareHeartbeatIntervalMs,
-    assignment: isKnown ? null : { topicPartitions: topicPartitionsOf(member.assigned) },
+    assignment: knowsAssignment ? null : { topicPartitions: topicPartitionsOf(member.assigned) },
   };
 }
 
@@ -109,8 +111,10 @@ function updateMember(state: GroupState, group: ShareGroup, { body, caller }: As
   const resubscribes =
     !sameNames(before.subscribedTopicNames, value.subscribedTopicNames) ||
     before.takesAllPartitions !== value.takesAllPartitions;
-  const hasMoved = (["rackId", "clientId", "clientHost"] as const).some((field) => before[field] !== value[field]);
-  if (!resubscribes && !hasMoved) return before;
+  const hasOtherClient = (["rackId", "clientId", "clientHost"] as const).some(
+    (field) => before[field] !== value[field],
+  );
+  if (!resubscribes && !hasOtherClient) return before;
   recordAndApply(state, step, { kind: "share", name: "ShareGroupMemberMetadata", groupId, memberId, value });
   if (resubscribes) raiseShareEpoch(state, group, `member ${memberId} ${known ? "changes its topics" : "joins"}`, step);
   return group.members.get(memberId)!;

@@ -11,6 +11,7 @@ export interface AssignedMember {
 interface SharedPartition {
   readonly topicId: Uuid;
   readonly partition: number;
+  /** The number of members that have the partition so far. */
   holders: number;
 }
 
@@ -53,6 +54,10 @@ function topicSetsOf(members: readonly AssignedMember[], assignable: Assignment)
   return topicSets.values();
 }
 
+/**
+ * Divides the partitions among members that subscribe to all of them. Each partition has `holdersMax` places, and each member
+ * gets `quota` of all places, or one more.
+ */
 function assignTopicSet({ members, partitions }: TopicSet): Map<AssignedMember, Set<SharedPartition>> {
   const all = [...partitions.values()].flatMap((ofTopic) => [...ofTopic.values()]);
   const holdersMax = Math.ceil(members.length / all.length);

@@ -1,4 +1,6 @@
 // A share group's list of the partitions that have state in `__share_group_state`; see `StatePartitions`.
+// That state is in another topic, so each change takes two steps. A `begin` function records the intent, the caller then
+// writes or deletes the state, and an `end` function records the result.
 // Source: GroupMetadataManager.maybeCreateInitializeShareGroupStateRequest, alterShareGroupOffsets,
 // sharePartitionsEligibleForOffsetDeletion.
 import { KafkaError, type Uuid } from "@moldau/base";
@@ -28,6 +30,7 @@ export function partitionsWithState({ cluster }: GroupState, group: ShareGroup |
   return new Map([...initialized].filter(([topicId]) => cluster.topicName(topicId) !== undefined));
 }
 
+/** Marks the subscribed partitions without state as initializing, and returns them as `missing`. */
 export function beginInitialize(
   state: GroupState,
   { groupId }: Ask<"shareBeginInitialize">,
@@ -42,6 +45,7 @@ export function beginInitialize(
   return { missing: markInitializing(state, group, subscribed, step), initialized: group.statePartitions.initialized };
 }
 
+/** Prepares a reset of an empty group's offsets, creating the group if necessary. Returns null if the reset may proceed. */
 export function beginReset(state: GroupState, ask: Ask<"shareBeginReset">, step: Step): ShareRejection | null {
   const group = findOrCreateShareGroup(state, ask.groupId, step);
   if ("errorCode" in group) return group;
@@ -61,6 +65,7 @@ export function endInitialize(state: GroupState, { groupId, partitions }: Ask<"s
   return null;
 }
 
+/** Marks the given topics of an empty group as deleting, or all of its topics if none are given. Returns the marked ids. */
 export function beginDelete(state: GroupState, ask: Ask<"shareBeginDelete">, step: Step): ShareRejection | Uuid[] {
   const group = findShareGroup(state, ask.groupId);
   if ("errorCode" in group) return group;

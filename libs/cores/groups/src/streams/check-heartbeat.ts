@@ -16,7 +16,7 @@ export interface Rejection {
   readonly errorMessage: string;
 }
 
-/** The index of running tasks repeats the process id for each task. Kafka Streams sends a UUID. */
+/** The length is limited because the group stores the process id again for each running task. Kafka Streams sends a UUID. */
 const PROCESS_ID_MAX = 255;
 
 export const invalidRequest = (errorMessage: string): Rejection => ({
@@ -56,7 +56,10 @@ export function checkBody(body: Body): Rejection | undefined {
   return errorMessage === undefined ? undefined : { errorCode: KafkaError.STREAMS_INVALID_TOPOLOGY, errorMessage };
 }
 
-/** A task takes four bytes in the request, and as much memory as the id of its subtopology once it has a task id. */
+/**
+ * Limits the reported tasks. A task takes only four bytes in the request, but its id in memory repeats the id of its
+ * subtopology.
+ */
 function checkReportSize(report: readonly TaskIds[]): Rejection | undefined {
   if (report.some(({ subtopologyId }) => subtopologyId.length > SUBTOPOLOGY_ID_MAX)) {
     return invalidRequest(`A subtopology id is longer than ${SUBTOPOLOGY_ID_MAX} characters.`);
@@ -103,20 +106,25 @@ export function checkEpoch(
   epoch: number,
   owned: Tasks | null,
 ): Rejection | undefined {
-  const isCurrent =
-    epoch === current.memberEpoch ||
-    (epoch < current.memberEpoch &&
-      epoch === current.previousMemberEpoch &&
-      owned !== null &&
-      !someTask(owned, (task, role) => !current.assigned[role].has(task) && !current.assigned.active.has(task)));
-  if (isCurrent && (current.state !== "Unknown" || (owned !== null && countTasks(owned) === 0))) return undefined;
+  const isPrevious = epoch < current.memberEpoch && epoch === current.previousMemberEpoch;
+  const isAccepted = epoch === current.memberEpoch || (isPrevious && ownsOnlyAssigned(owned, current));
+  // A state that this release does not know was written by a later one. Such a member must first close all its tasks.
+  const mustCloseTasks = current.state === "Unknown" && (owned === null || countTasks(owned) !== 0);
+  if (isAccepted && !mustCloseTasks) return undefined;
   return {
     errorCode: KafkaError.FENCED_MEMBER_EPOCH,
     errorMessage: `Member ${memberId} is at epoch ${current.memberEpoch}, not ${epoch}. It must close its tasks and join again.`,
   };
 }
 
-/** A task that the member was given stays valid, even if its topic was recreated with fewer partitions. */
+function ownsOnlyAssigned(owned: Tasks | null, { assigned }: CurrentAssignment): boolean {
+  return owned !== null && !someTask(owned, (task, role) => !assigned[role].has(task) && !assigned.active.has(task));
+}
+
+/**
+ * Rejects a reported task that does not exist in the topology. A task that the member was given stays valid, even if its
+ * topic was recreated with fewer partitions.
+ */
 export function checkOwnedTasks(
   owned: Tasks,
   { assigned, pendingRevocation }: CurrentAssignment,

@@ -39,17 +39,18 @@ export function configureTopology(topology: Topology, cluster: Topics): Configur
     taskCounts: new Map<string, number>(),
     missingTopics,
   });
-  const existing = (name: string) => cluster.topic(name)?.partitionCount;
+  const existingCount = (name: string) => cluster.topic(name)?.partitionCount;
 
   const missingSources = [...new Set(subtopologies.flatMap(({ sourceTopics }) => sourceTopics))]
-    .filter((name) => existing(name) === undefined)
+    .filter((name) => existingCount(name) === undefined)
     .sort();
   if (missingSources.length > 0) {
     return notReady(StatusCode.MISSING_SOURCE_TOPICS, `Source topics ${summarizeTopics(missingSources)} are missing.`);
   }
 
-  const wanted = repartitionCounts(topology, (name) => existing(name)!);
-  const countOf = (name: string) => existing(name) ?? wanted.get(name) ?? 0;
+  // `wanted` has the partition count that each repartition topic should have. `copartition` adjusts it.
+  const wanted = repartitionCounts(topology, (name) => existingCount(name)!);
+  const countOf = (name: string) => existingCount(name) ?? wanted.get(name) ?? 0;
   for (const subtopology of subtopologies) {
     const mismatch = copartition(subtopology, countOf, wanted);
     if (mismatch !== undefined) return notReady(StatusCode.INCORRECTLY_PARTITIONED_TOPICS, mismatch);
@@ -68,10 +69,10 @@ export function configureTopology(topology: Topology, cluster: Topics): Configur
       internalTopics.set(topic.name, { ...topic, partitions });
     }
   }
-  const mismatch = sizeProblem(taskCounts) ?? existingTopicProblem(internalTopics.values(), existing);
+  const mismatch = sizeProblem(taskCounts) ?? existingTopicProblem(internalTopics.values(), existingCount);
   if (mismatch !== undefined) return notReady(StatusCode.INCORRECTLY_PARTITIONED_TOPICS, mismatch);
 
-  const missing = [...internalTopics.values()].filter(({ name }) => existing(name) === undefined);
+  const missing = [...internalTopics.values()].filter(({ name }) => existingCount(name) === undefined);
   if (missing.length === 0) return { metadataHash, problem: undefined, taskCounts, missingTopics: [] };
   const names = summarizeTopics(missing.map(({ name }) => name).sort());
   return notReady(StatusCode.MISSING_INTERNAL_TOPICS, `Internal topics are missing: ${names}`, missing);
@@ -113,10 +114,10 @@ function sizeProblem(taskCounts: ReadonlyMap<string, number>): string | undefine
 
 function existingTopicProblem(
   topics: Iterable<InternalTopic>,
-  existing: (topic: string) => number | undefined,
+  existingCount: (topic: string) => number | undefined,
 ): string | undefined {
   for (const { name, partitions } of topics) {
-    const found = existing(name) ?? partitions;
+    const found = existingCount(name) ?? partitions;
     if (found !== partitions) {
       return `Existing topic ${name} has different number of partitions: expected ${partitions}, found ${found}`;
     }

@@ -1,4 +1,5 @@
-// Members leave, time out, or are replaced.
+// Handles the members of a streams group that leave, time out or are replaced, and their timers.
+
 import { JOIN_EPOCH, STATIC_LEAVE_EPOCH } from "../consumer/consumer-member";
 import { recordAndApply } from "../consumer/record-and-apply";
 import type { GroupState } from "../group-state";
@@ -10,6 +11,10 @@ import { streamsSettingsOf } from "./streams-settings";
 import { raiseEpoch } from "./target-assignment";
 import { countTasks, NO_TASKS } from "./tasks";
 
+/**
+ * Removes a member and starts a rebalance. If the group is then empty, its target epoch catches up and its unrecorded state is
+ * reset.
+ */
 export function removeMember(
   state: GroupState,
   group: StreamsGroup,
@@ -27,8 +32,8 @@ export function removeMember(
 }
 
 /**
- * A static member keeps its tasks until it returns or its session ends. Its successor starts again at epoch 0, so the
- * assignment epochs do as well.
+ * Records that a static member has left temporarily. It keeps its tasks until it returns or its session ends. Its successor
+ * starts again at epoch 0, so the epochs at which its active tasks were assigned are reset to 0 too.
  */
 export function suspendStaticMember(state: GroupState, groupId: string, member: StreamsMember, step: Step): void {
   const { memberId, current } = member;
@@ -93,6 +98,7 @@ export function onStreamsTimer(state: GroupState, group: StreamsGroup, timer: Gr
   }
 }
 
+/** Starts the members' timers after the coordinator has loaded the group. */
 export function onStreamsLoaded(state: GroupState, { groupId, members }: StreamsGroup, step: Step): void {
   const { sessionTimeoutMs } = streamsSettingsOf(state, groupId);
   for (const member of members.values()) {

@@ -30,6 +30,10 @@ export function reconcile(group: StreamsGroup, member: StreamsMember, owned: Tas
   return isStillWaiting ? current : next;
 }
 
+/**
+ * Compares the member's tasks with its target. If it must still revoke some, it gets `epoch` and no new tasks. Otherwise it
+ * gets the target's epoch and the target's free tasks. `assignmentEpochs` has the epoch at which it got each active task.
+ */
 function advance(group: StreamsGroup, member: StreamsMember, epoch: number, owned: Tasks | null): CurrentAssignment {
   const { assigned: before, memberEpoch: previousMemberEpoch, assignmentEpochs } = member.current;
   const target = group.targetOf(member.memberId);
@@ -73,8 +77,8 @@ function mayStillRun(
   owned: Tasks | null,
   { assigned, pendingRevocation }: Pick<CurrentAssignment, "assigned" | "pendingRevocation">,
 ): boolean {
-  return someTask(
-    pendingRevocation,
-    (task, role) => owned === null || owned[role].has(task) || (hasTask(owned, task) && !hasTask(assigned, task)),
-  );
+  return someTask(pendingRevocation, (task, role) => {
+    if (owned === null || owned[role].has(task)) return true;
+    return hasTask(owned, task) && !hasTask(assigned, task);
+  });
 }

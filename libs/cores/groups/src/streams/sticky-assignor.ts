@@ -32,7 +32,7 @@ interface Process {
 }
 
 interface Member {
-  readonly given: AssignorMember;
+  readonly input: AssignorMember;
   readonly process: Process;
   readonly active: Set<TaskId>;
   readonly standby: Set<TaskId>;
@@ -58,18 +58,19 @@ export function assignSticky(input: AssignorInput): Map<string, Tasks> {
   const stateful = tasks.filter(({ isStateful }) => isStateful);
   const quota = Math.ceil((tasks.length + stateful.length * standbys) / members.length);
   if (standbys > 0) assignStandbys(stateful, processes, { replicas: 1 + standbys, quota });
-  return new Map(members.map(({ given, active, standby }) => [given.memberId, { active, standby, warmup: new Set() }]));
+  return new Map(members.map(({ input, active, standby }) => [input.memberId, { active, standby, warmup: new Set() }]));
 }
 
-function processesOf({ members: given, rackAwareAssignmentTags }: AssignorInput) {
+/** Creates the assignor's mutable members, and groups them by process. A member is one thread of a Streams process. */
+function processesOf({ members: inputs, rackAwareAssignmentTags }: AssignorInput) {
   const processes = new Map<string, Process>();
-  const members = [...given]
+  const members = [...inputs]
     .sort((a, b) => (a.memberId < b.memberId ? -1 : 1))
     .map((each) => {
       const tags = rackAwareAssignmentTags.map((tag) => each.clientTags.find(({ key }) => key === tag)?.value);
       const process = processes.get(each.processId) ?? { members: [], tags, tasks: new Set<TaskId>() };
       processes.set(each.processId, process);
-      const member: Member = { given: each, process, active: new Set(), standby: new Set() };
+      const member: Member = { input: each, process, active: new Set(), standby: new Set() };
       process.members.push(member);
       return member;
     });
@@ -86,25 +87,26 @@ function tasksOf({ subtopologies }: AssignorInput, members: readonly Member[]): 
     }
   }
   for (const member of members) {
-    const { previous, taskOffsets } = member.given;
+    const { previous, taskOffsets } = member.input;
     for (const id of new Set([...previous.active, ...previous.standby, ...taskOffsets.keys()])) {
       tasks.get(id)?.holders.push(member);
     }
   }
   for (const { id, holders } of tasks.values()) {
-    const rank = ({ given: { previous } }: Member) => {
+    const rank = ({ input: { previous } }: Member) => {
       if (previous.active.has(id)) return 2;
       return previous.standby.has(id) ? 1 : 0;
     };
-    const offset = ({ given }: Member) => given.taskOffsets.get(id) ?? 0;
+    const offset = ({ input }: Member) => input.taskOffsets.get(id) ?? 0;
     holders.sort((a, b) => rank(b) - rank(a) || offset(b) - offset(a));
   }
   return [...tasks.values()];
 }
 
 /**
- * Members keep their tasks in the order of partitions, so that one that has too many gives up some of each subtopology.
- * The rest is handed out in the order of subtopologies, which spreads each subtopology over the processes.
+ * Assigns each active task in three passes: to its previous member, to a process that has its state, or to the least loaded
+ * process. The first passes go in the order of partitions, so that a member with too many tasks gives up some of each
+ * subtopology. The last goes in the order of subtopologies, which spreads each subtopology over the processes.
  */
 function assignActive(
   tasks: readonly Task[],
@@ -124,7 +126,7 @@ function assignActive(
   const byPartition = [...tasks].sort((a, b) => a.partition - b.partition);
   for (const task of byPartition) {
     const [previous] = task.holders;
-    if (previous?.given.previous.active.has(task.id) && hasRoom(previous)) place(task, previous);
+    if (previous?.input.previous.active.has(task.id) && hasRoom(previous)) place(task, previous);
   }
   for (const task of unassigned(byPartition)) {
     // The threads of a process share its state directory.
@@ -137,7 +139,10 @@ function assignActive(
   }
 }
 
-/** `quota` is the total number of tasks up to which a member keeps its standby tasks. */
+/**
+ * Gives each task `replicas` replicas, counting the active one. First, members that have a task's state keep it as a standby,
+ * as long as they have fewer than `quota` tasks. The remaining standbys go to the least loaded processes.
+ */
 function assignStandbys(
   tasks: readonly Task[],
   processes: readonly Process[],

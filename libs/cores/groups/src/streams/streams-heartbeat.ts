@@ -35,7 +35,10 @@ type Decided = StreamsHeartbeatReply | Rejection;
 
 /** Clients of version 0 fail on a status that they do not know (KAFKA-20744). */
 const CLIENT_TAGS_STATUS_VERSION = 1;
-/** Kafka 4.4 has only internal keys for these two, because it does not assign warm-up tasks either. */
+/**
+ * Responses must carry these two values. They matter for warm-up tasks, which neither Moldau nor Kafka 4.4 assigns, so they are
+ * fixed.
+ */
 const TASK_OFFSET_INTERVAL_MS = 60_000;
 const ACCEPTABLE_RECOVERY_LAG = 10_000;
 
@@ -73,6 +76,10 @@ function decide(state: GroupState, ask: Ask, step: Step): Decided {
   );
 }
 
+/**
+ * Adds a member. In a group with members, its topology must match theirs or be older. The first member sets the group's
+ * topology, and starts the initial rebalance delay.
+ */
 function join(state: GroupState, ask: Ask, step: Step): Decided {
   const { groupId, memberId, instanceId } = ask.body;
   const topology = copyTopology(ask.body.topology!);
@@ -145,10 +152,9 @@ function applyHeartbeat(
   step.scheduleIn(sessionKey(groupId, memberId), settings.sessionTimeoutMs);
 
   // A member that reports other tasks than it should have may have lost the response that carried them.
+  const reportsOtherTasks = owned !== null && !sameTasks(owned, current.assigned);
   const sendsTasks =
-    body.memberEpoch === JOIN_EPOCH ||
-    !sameTasks(before.current.assigned, current.assigned) ||
-    (owned !== null && !sameTasks(owned, current.assigned));
+    body.memberEpoch === JOIN_EPOCH || !sameTasks(before.current.assigned, current.assigned) || reportsOtherTasks;
   const { epoch: endpointInformationEpoch, endpoints } = endpointInformationOf(group, state.cluster);
   const { problem, missingTopics } = group.configured(state.cluster);
   return {

@@ -7,10 +7,10 @@ export type Subtopology = Topology["subtopologies"][number];
 /** A repartition or changelog topic. A partition count or replication factor of 0 leaves the choice to the cluster. */
 export type InternalTopic = Subtopology["stateChangelogTopics"][number];
 
-/** In the worst case, resolving partition counts takes time in proportion to the product of these two limits. */
+/** The subtopologies and topics are limited, because resolving partition counts can take time in proportion to their product. */
 const SUBTOPOLOGIES_MAX = 2_000;
 const TOPICS_MAX = 10_000;
-/** This limit exists because an assignment is computed in one step. */
+/** The tasks are limited, because the coordinator computes an assignment without interruption. */
 export const TASKS_MAX = 100_000;
 /** This limit exists because each task id contains the id of its subtopology. */
 export const SUBTOPOLOGY_ID_MAX = 255;

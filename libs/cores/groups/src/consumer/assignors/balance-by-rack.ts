@@ -35,11 +35,12 @@ export function balanceByRack(task: RackTask): number[] {
 class RackBalancer {
   private readonly memberCount: number;
   /** Each member gets this many partitions, or one more. */
-  private readonly least: number;
+  private readonly baseQuota: number;
   /** Number of members that get one more. */
   private readonly extra: number;
   /** Rack number by member, or NONE. */
   private readonly rackOf: number[];
+  /** The members of each rack, by rack number. */
   private readonly membersIn: number[][] = [];
   /** The kind of each partition, which stands for the racks that have both a replica and members. NONE if there is no such rack. */
   private readonly kindOf: number[] = [];
@@ -53,11 +54,11 @@ class RackBalancer {
 
   constructor(private readonly task: RackTask) {
     this.memberCount = task.memberRacks.length;
-    this.least = Math.floor(task.owners.length / this.memberCount);
+    this.baseQuota = Math.floor(task.owners.length / this.memberCount);
     this.extra = task.owners.length % this.memberCount;
     this.owners = new Array<number>(task.owners.length).fill(NONE);
     this.loads = task.memberRacks.map(() => 0);
-    this.quotas = task.memberRacks.map(() => this.least);
+    this.quotas = task.memberRacks.map(() => this.baseQuota);
     const numbers = new Map<string, number>();
     this.rackOf = task.memberRacks.map((rack, member) => {
       if (rack === null) return NONE;
@@ -82,6 +83,7 @@ class RackBalancer {
     return this.owners;
   }
 
+  /** Fills `kindOf` and `racksOfKind`. `numbers` has the number of each rack that has members. */
   private findKinds(numbers: ReadonlyMap<string, number>): void {
     const byList = new Map<readonly string[], number>();
     const byRacks = new Map<string, number>();
@@ -106,21 +108,21 @@ class RackBalancer {
   /** Finds the partitions that are local and can stay with their member within its quota. */
   private findStays(): boolean[] {
     const local = this.task.memberRacks.map((): number[] => []);
-    const had = this.task.memberRacks.map(() => 0);
+    const previousLoads = this.task.memberRacks.map(() => 0);
     const { owners } = this.task;
     for (let partition = 0; partition < owners.length; partition++) {
       const member = owners[partition]!;
       if (member === NONE) continue;
-      had[member]!++;
+      previousLoads[member]!++;
       if (this.isLocal(partition, member)) local[member]!.push(partition);
     }
-    const most = [...local.keys()]
-      .filter((member) => local[member]!.length > this.least)
-      .sort((a, b) => had[b]! - had[a]! || a - b);
-    const withExtra = new Set(most.slice(0, this.extra));
+    const mayKeepExtra = [...local.keys()]
+      .filter((member) => local[member]!.length > this.baseQuota)
+      .sort((a, b) => previousLoads[b]! - previousLoads[a]! || a - b);
+    const withExtra = new Set(mayKeepExtra.slice(0, this.extra));
     const stays = new Array<boolean>(owners.length).fill(false);
     for (const [member, partitions] of local.entries()) {
-      const quota = this.least + (withExtra.has(member) ? 1 : 0);
+      const quota = this.baseQuota + (withExtra.has(member) ? 1 : 0);
       for (const partition of spread(partitions, quota)) stays[partition] = true;
     }
     return stays;
@@ -128,9 +130,9 @@ class RackBalancer {
 
   /** Chooses the rack of each partition; NONE if it cannot be local. `keeps` tells whether it stays with its member. */
   private chooseRacks(stays: readonly boolean[]): { rackFor: number[]; keeps: boolean[] } {
-    const { task, kindOf, racksOfKind, membersIn, least } = this;
+    const { task, kindOf, racksOfKind, membersIn, baseQuota } = this;
     const network = new MaxFlow(3 + racksOfKind.length + membersIn.length);
-    // The nodes are the source, the sink, the pool, the kinds and the racks. A rack reaches the sink directly with `least`
+    // The nodes are the source, the sink, the pool, the kinds and the racks. A rack reaches the sink directly with `baseQuota`
     // partitions for each member, and through the pool with the partitions that some members get in addition.
     const pool = 2;
     const kindNode = (kind: number): number => 3 + kind;
@@ -140,16 +142,18 @@ class RackBalancer {
       racks.map((rack) => network.connect(kindNode(kind), rackNode(rack), Infinity)),
     );
     const toSink = membersIn.map((members, rack) =>
-      network.connect(rackNode(rack), MaxFlow.SINK, least * members.length),
+      network.connect(rackNode(rack), MaxFlow.SINK, baseQuota * members.length),
     );
     const toPool = membersIn.map((members, rack) => network.connect(rackNode(rack), pool, members.length));
     const poolToSink = network.connect(pool, MaxFlow.SINK, this.extra);
 
-    const room = membersIn.map((members) => least * members.length);
+    const room = membersIn.map((members) => baseQuota * members.length);
+    // The partitions of each kind are sorted into three lists. `staying` has those that remain local at their member, by rack.
+    // `movable` has those that could remain at their member without being local, and `unplaced` has all others.
     const waiting = racksOfKind.map((): { unplaced: number[]; movable: number[] } => ({ unplaced: [], movable: [] }));
     const staying = racksOfKind.map((racks) => racks.map((): number[] => []));
     // Remaining quota of each member, for partitions that stay without being local.
-    const spareQuota = task.memberRacks.map(() => least);
+    const spareQuota = task.memberRacks.map(() => baseQuota);
     for (let i = 0; i < stays.length; i++) if (stays[i]) spareQuota[task.owners[i]!]!--;
     for (let partition = 0; partition < stays.length; partition++) {
       const kind = kindOf[partition]!;
@@ -161,6 +165,7 @@ class RackBalancer {
         waiting[kind]!.movable.push(partition);
       } else waiting[kind]!.unplaced.push(partition);
     }
+    // The staying partitions form the initial flow. The first run adds the unplaced partitions, and the second the movable ones.
     for (const [kind, racks] of racksOfKind.entries()) {
       network.addCapacity(fromSource[kind]!, waiting[kind]!.unplaced.length);
       for (const [at, rack] of racks.entries()) {
@@ -177,6 +182,8 @@ class RackBalancer {
     for (const [kind, { movable }] of waiting.entries()) network.addCapacity(fromSource[kind]!, movable.length);
     network.run();
 
+    // The flow gives only a count for each kind and rack. Staying partitions fill these counts first, and the others take what
+    // is left.
     const rackFor = new Array<number>(task.owners.length).fill(NONE);
     const keeps = new Array<boolean>(task.owners.length).fill(false);
     for (const [kind, racks] of racksOfKind.entries()) {
@@ -211,25 +218,25 @@ class RackBalancer {
   private setQuotas(rackFor: readonly number[], keeps: readonly boolean[]): void {
     const { task, membersIn, quotas } = this;
     const kept = task.memberRacks.map((): number[] => []);
-    const wants = task.memberRacks.map(() => 0);
+    const keepableCounts = task.memberRacks.map(() => 0);
     const inRack = membersIn.map(() => 0);
     for (let partition = 0; partition < rackFor.length; partition++) {
       const member = task.owners[partition]!;
       const rack = rackFor[partition]!;
       if (rack !== NONE) inRack[rack]!++;
       if (keeps[partition]) kept[member]!.push(partition);
-      if (member !== NONE && (keeps[partition] || rack === NONE)) wants[member]!++;
+      if (member !== NONE && (keeps[partition] || rack === NONE)) keepableCounts[member]!++;
     }
-    const byWants = (a: number, b: number): number => wants[b]! - wants[a]! || a - b;
+    const byKeepable = (a: number, b: number): number => keepableCounts[b]! - keepableCounts[a]! || a - b;
     let extra = this.extra;
     for (const [rack, members] of membersIn.entries()) {
-      const needed = Math.max(0, inRack[rack]! - this.least * members.length);
-      const first = [...members].sort((a, b) => kept[b]!.length - kept[a]!.length || byWants(a, b));
+      const needed = Math.max(0, inRack[rack]! - this.baseQuota * members.length);
+      const first = [...members].sort((a, b) => kept[b]!.length - kept[a]!.length || byKeepable(a, b));
       for (const member of first.slice(0, needed)) quotas[member]!++;
       extra -= needed;
     }
     assert(extra >= 0, "racks need more partitions than there are");
-    const others = [...quotas.keys()].filter((member) => quotas[member] === this.least).sort(byWants);
+    const others = [...quotas.keys()].filter((member) => quotas[member] === this.baseQuota).sort(byKeepable);
     for (const member of others.slice(0, extra)) quotas[member]!++;
     for (const [member, partitions] of kept.entries()) {
       for (const partition of spread(partitions, quotas[member]!)) this.give(partition, member);

@@ -90,7 +90,10 @@ function rebalanceAmong(ownership: Ownership, members: readonly number[], former
   return true;
 }
 
-/** The partitions of one kind that the members in a rack can give away in a swap. The end of this file defines the kinds. */
+/**
+ * The partitions of one kind that the members in a rack can give away in a swap. The kind tells whether a partition is local at
+ * its member, and in which other rack it would be local: see `REMOTE`, `remoteWithReplicaIn` and `localWithReplicaIn`.
+ */
 interface Offers {
   readonly indexes: Set<PartitionIndex>;
   /**
@@ -190,7 +193,11 @@ class Exchange {
     return false;
   }
 
-  /** Prefers a partition that the other member did not have before. */
+  /**
+   * Exchanges the partition for one of a member in a rack where it is local, and returns whether there was such a partner. It
+   * prefers a partition that the other member did not have before this assignment (`onlyNew`), because moving that one costs
+   * nothing.
+   */
   private swap(index: PartitionIndex, owner: number): boolean {
     const to = this.rackOf[owner]!;
     // The kinds are ordered with the best first.
@@ -209,6 +216,10 @@ class Exchange {
     return false;
   }
 
+  /**
+   * Finds an offered partition to swap with the one at `index`. Each of the two members must subscribe to the topic that it
+   * would get.
+   */
   private find(
     offers: Offers | undefined,
     { index, owner, onlyNew }: { readonly index: PartitionIndex; readonly owner: number; readonly onlyNew: boolean },
@@ -216,6 +227,7 @@ class Exchange {
     if (offers === undefined) return undefined;
     const { members, topicIds } = this.ownership;
     const topic = this.topics[index]!;
+    // This number identifies the search by the owner's subscription, the topic and `onlyNew`.
     const search = (this.subscriptions[owner]! * topicIds.length + topic) * 2 + Number(onlyNew);
     if (offers.failed.has(search)) return undefined;
     let checked = 0;

@@ -26,7 +26,7 @@ export const range: Assignor = (input) => {
     const owners = racks === undefined ? ranges : improveRackLocality(ranges, subscribers, topicIds, racks);
     for (const [partition, owner] of owners.entries()) {
       const { memberId } = subscribers[owner]!;
-      for (const topicId of topicIds) take(result, memberId, topicId, partition);
+      for (const topicId of topicIds) addPartition(result, memberId, topicId, partition);
     }
   }
   return result satisfies ReadonlyMap<string, Assignment>;
@@ -74,6 +74,7 @@ function rangesOf(count: number, memberCount: number): number[] {
   return owners;
 }
 
+/** Returns the owner of each partition number after balancing by rack, or `ranges` if that makes no more partitions local. */
 function improveRackLocality(
   ranges: number[],
   subscribers: readonly AssignorMember[],
@@ -82,7 +83,7 @@ function improveRackLocality(
 ): number[] {
   const owners = balanceByRack({
     owners: ranges,
-    racks: ranges.map((_, partition) => inAll(topicIds, partition, racks)),
+    racks: ranges.map((_, partition) => commonRacks(topicIds, partition, racks)),
     memberRacks: subscribers.map(({ rackId }) => rackId),
   });
   let gain = 0;
@@ -98,14 +99,19 @@ function improveRackLocality(
 }
 
 /** Racks in which this partition number has a replica for all of the topics. */
-function inAll([first, ...others]: readonly Uuid[], partition: number, racks: Racks): readonly string[] {
+function commonRacks([first, ...others]: readonly Uuid[], partition: number, racks: Racks): readonly string[] {
   if (first === undefined) return [];
   const racksOfFirst = racks.of(first, partition);
   if (others.length === 0) return racksOfFirst;
   return racksOfFirst.filter((rack) => others.every((topicId) => racks.of(topicId, partition).includes(rack)));
 }
 
-function take(result: Map<string, Map<Uuid, number[]>>, memberId: string, topicId: Uuid, partition: number): void {
+function addPartition(
+  result: Map<string, Map<Uuid, number[]>>,
+  memberId: string,
+  topicId: Uuid,
+  partition: number,
+): void {
   let assignment = result.get(memberId);
   if (assignment === undefined) {
     assignment = new Map();

@@ -16,7 +16,7 @@ const ROUNDS_MAX = 16;
  */
 export function balanceMixed(ownership: Ownership): void {
   const topicIds = byNeed(ownership);
-  for (const topicId of topicIds) handOut(ownership, topicId);
+  for (const topicId of topicIds) assignUnowned(ownership, topicId);
   for (let round = 0; round < ROUNDS_MAX; round++) {
     let moves = 0;
     for (const topicId of topicIds) moves += balanceTopic(ownership, topicId);
@@ -24,6 +24,7 @@ export function balanceMixed(ownership: Ownership): void {
   }
 }
 
+/** Sorts the topics by their partitions per subscriber, with the highest first. */
 function byNeed(ownership: Ownership): Uuid[] {
   const need = (topicId: Uuid): number => ownership.owners(topicId).length / ownership.subscribers(topicId).length;
   return [...ownership.topicIds].sort(
@@ -32,7 +33,7 @@ function byNeed(ownership: Ownership): Uuid[] {
   );
 }
 
-function handOut(ownership: Ownership, topicId: Uuid): void {
+function assignUnowned(ownership: Ownership, topicId: Uuid): void {
   for (const [partition, owner] of ownership.owners(topicId).entries()) {
     if (owner === NONE) ownership.give(topicId, partition, leastLoadedOf(ownership, ownership.subscribers(topicId)));
   }
@@ -41,21 +42,22 @@ function handOut(ownership: Ownership, topicId: Uuid): void {
 /** Balances one topic, moving each partition at most once. Returns the number of moves. */
 function balanceTopic(ownership: Ownership, topicId: Uuid): number {
   const subscribers = ownership.subscribers(topicId);
-  const has = new Map<number, number[]>();
+  const partitionsByOwner = new Map<number, number[]>();
   for (const [partition, owner] of ownership.owners(topicId).entries()) {
-    const partitions = has.get(owner);
-    if (partitions === undefined) has.set(owner, [partition]);
+    const partitions = partitionsByOwner.get(owner);
+    if (partitions === undefined) partitionsByOwner.set(owner, [partition]);
     else partitions.push(partition);
   }
   for (let moves = 0; ; moves++) {
-    let most = NONE;
-    for (const [index, partitions] of has) {
-      if (partitions.length > 0 && (most === NONE || ownership.load(index) > ownership.load(most))) most = index;
+    let mostLoaded = NONE;
+    for (const [index, partitions] of partitionsByOwner) {
+      if (partitions.length > 0 && (mostLoaded === NONE || ownership.load(index) > ownership.load(mostLoaded)))
+        mostLoaded = index;
     }
     const to = leastLoadedOf(ownership, subscribers);
-    const from = has.get(most) ?? [];
+    const from = partitionsByOwner.get(mostLoaded) ?? [];
     const partition = from.at(-1);
-    if (partition === undefined || ownership.load(most) - ownership.load(to) <= 1) return moves;
+    if (partition === undefined || ownership.load(mostLoaded) - ownership.load(to) <= 1) return moves;
     from.pop();
     ownership.give(topicId, partition, to);
   }

@@ -17,6 +17,7 @@ const ROUNDS_MAX = 16;
 export const uniform: Assignor = (input) => {
   const ownership = new Ownership(input);
   const racks = relevantRacks(input);
+  // Only the balancing by rack needs the owners from before this assignment.
   const former = new Map(racks === undefined ? [] : ownership.topicIds.map((id) => [id, [...ownership.owners(id)]]));
   if (haveSameSubscription(input.members)) {
     balanceAlike(ownership);
@@ -42,10 +43,10 @@ function balanceAlike(ownership: Ownership): void {
   if (memberCount === 0) return;
   let total = 0;
   for (const topicId of ownership.topicIds) total += ownership.owners(topicId).length;
-  const least = Math.floor(total / memberCount);
-  const quotas = new Array<number>(memberCount).fill(least);
+  const baseQuota = Math.floor(total / memberCount);
+  const quotas = new Array<number>(memberCount).fill(baseQuota);
   const byLoad = [...quotas.keys()].sort((a, b) => ownership.load(b) - ownership.load(a) || a - b);
-  for (const index of byLoad.slice(0, total % memberCount)) quotas[index] = least + 1;
+  for (const index of byLoad.slice(0, total % memberCount)) quotas[index] = baseQuota + 1;
 
   takeExcess(ownership, quotas);
   const belowQuota = byLoad.filter((index) => ownership.load(index) < (quotas[index] ?? 0)).sort((a, b) => a - b);
@@ -86,13 +87,13 @@ function takeExcess(ownership: Ownership, quotas: readonly number[]): void {
     const byCount = [...counts.keys()].sort((a, b) => counts[b]! - counts[a]! || a - b);
     // Each topic with the highest count gives up one partition per round. A topic with fewer partitions joins in when the count
     // has fallen to its own.
-    let most: number[] = [];
+    let fullestTopics: number[] = [];
     let next = 0;
     for (let count = counts[byCount[0]!] ?? 0; isAbove(); count--) {
       const from = next;
-      while (counts[byCount[next]!] === count) most.push(byCount[next++]!);
-      if (next > from) most = most.sort((a, b) => a - b);
-      for (const at of most) {
+      while (counts[byCount[next]!] === count) fullestTopics.push(byCount[next++]!);
+      if (next > from) fullestTopics = fullestTopics.sort((a, b) => a - b);
+      for (const at of fullestTopics) {
         const [topicId, partitions] = lists[at]!;
         if (isAbove()) ownership.give(topicId, partitions.pop() ?? NONE, NONE);
       }
