@@ -8,10 +8,12 @@ import type { MetadataRecord } from "./records";
 import type { BucketTerm } from "./stored/schemas";
 import { storedDocuments } from "./stored/stored-documents";
 
-/** The metadata position from which a state in the bucket was made. Earlier releases store no term. */
+/** The position in the metadata log at which the state in the bucket of tiered storage was saved. */
 export interface BucketPosition {
+  /** Identifies the cluster that owns the bucket. Each restore starts a new generation. */
   readonly generation: number;
   readonly offset: number;
+  /** The random id of the controller's term. It is absent in states that earlier releases have uploaded. */
   readonly term?: string | undefined;
 }
 
@@ -20,6 +22,7 @@ type Image = Pick<MetadataImage, "configs" | "offset">;
 const { bucket } = storedDocuments;
 const TERMS_KEPT = 32;
 
+/** The latest terms, oldest first. Each is a pair of its id and the metadata offset at which it began. */
 function termsOf(image: Image): readonly BucketTerm[] {
   return bucket.terms.read(image) ?? [];
 }
@@ -52,7 +55,9 @@ export function isBucketAhead(stored: BucketPosition | undefined, image: Image):
   const terms = termsOf(image);
   const at = terms.findIndex(([id]) => id === stored.term);
   const startOffsets = terms.map(([, startOffset]) => startOffset);
+  // The term is known. The bucket is ahead if its offset lies beyond the point at which the next term began in this log.
   if (at >= 0) return stored.offset > (startOffsets[at + 1] ?? Infinity);
+  // An unknown term belongs to another history, unless it is so old that it has been dropped from the list.
   const mayBeForgotten = terms.length === TERMS_KEPT && stored.offset <= startOffsets[0]!;
   return !mayBeForgotten;
 }

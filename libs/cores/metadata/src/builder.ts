@@ -14,6 +14,9 @@ import {
 import { type ConfigEntry, configKey, emptyImage, ImageData, type ImageParts } from "./image-data";
 import { LeaderRecoveryState, type MetadataRecord, type MetadataRecordValues, NO_LEADER_CHANGE } from "./records";
 
+/** Kafka's ConfigResource.Type.TOPIC. */
+const TOPIC_RESOURCE_TYPE = 2;
+
 /** Offset and controller epoch that an image reaches with the records just applied. */
 export interface ImagePosition {
   offset: number;
@@ -69,7 +72,7 @@ export class ImageBuilder {
       case "NodeRolesRecord":
         return this.changeNode(record.value.nodeId, undefined, { roles: [...record.value.roles] });
       case "UnregisterBrokerRecord":
-        this.nodeAt(record.value.brokerId, record.value.brokerEpoch);
+        this.requireNode(record.value.brokerId, record.value.brokerEpoch);
         this.ownBrokers().delete(record.value.brokerId);
         this.nodes.add(record.value.brokerId);
         return;
@@ -176,6 +179,7 @@ export class ImageBuilder {
 
   private changeRegistration(value: MetadataRecordValues["BrokerRegistrationChangeRecord"]): void {
     const change: Partial<Mutable<NodeRegistration>> = {};
+    // In Kafka's record, 1 sets a flag, -1 clears it, and 0 leaves it unchanged.
     if (value.fenced === 1) change.fenced = true;
     if (value.fenced === -1) change.fenced = false;
     if (value.inControlledShutdown === 1) change.inControlledShutdown = true;
@@ -184,12 +188,12 @@ export class ImageBuilder {
   }
 
   private changeNode(nodeId: NodeId, epoch: number | undefined, change: Partial<NodeRegistration>): void {
-    const node = this.nodeAt(nodeId, epoch);
+    const node = this.requireNode(nodeId, epoch);
     this.ownBrokers().set(nodeId, { ...node, ...change });
     this.nodes.add(nodeId);
   }
 
-  private nodeAt(nodeId: NodeId, epoch: number | undefined): NodeRegistration {
+  private requireNode(nodeId: NodeId, epoch: number | undefined): NodeRegistration {
     const node = this.parts.brokers.get(nodeId);
     assert(node !== undefined, `a metadata record changes node ${nodeId}, which is not registered`);
     assert(
@@ -212,7 +216,7 @@ export class ImageBuilder {
     this.ownTopicsById().delete(topicId);
     if (this.parts.shardOwners.has(topicId)) this.ownShardOwners().delete(topicId);
     this.shards.delete(topicId);
-    const resource = { type: 2, name: topic.name };
+    const resource = { type: TOPIC_RESOURCE_TYPE, name: topic.name };
     if (this.parts.configEntries.has(configKey(resource))) {
       this.ownConfigEntries().delete(configKey(resource));
       this.configs.set(configKey(resource), resource);
@@ -373,6 +377,10 @@ export class ImageBuilder {
     }
   }
 
+  /**
+   * Returns a map that this round may write to. The first call copies the map, and passes the copy to `keep`, which puts it
+   * into the new image.
+   */
   private own<K, V>(map: ReadonlyMap<K, V>, keep: (copy: Map<K, V>) => void): Map<K, V> {
     if (this.owned.has(map)) return map as Map<K, V>;
     const copy = new Map(map);

@@ -12,11 +12,11 @@ export function diffImages(before: MetadataImage, after: MetadataImage): Metadat
   assert(before instanceof ImageData && after instanceof ImageData, "image was not made by this package");
   const topics = new Map<Uuid, TopicDelta>();
   for (const topic of before.topicsById.values()) {
-    if (!after.topicsById.has(topic.id)) topics.set(topic.id, whole(topic, "deleted"));
+    if (!after.topicsById.has(topic.id)) topics.set(topic.id, wholeTopicDelta(topic, "deleted"));
   }
   for (const topic of after.topicsById.values()) {
     const former = before.topicsById.get(topic.id);
-    if (former === undefined) topics.set(topic.id, whole(topic, "created"));
+    if (former === undefined) topics.set(topic.id, wholeTopicDelta(topic, "created"));
     else if (former !== topic) {
       const partitions = new Set<number>();
       for (const each of topic.partitions) {
@@ -70,7 +70,7 @@ export function diffImages(before: MetadataImage, after: MetadataImage): Metadat
   };
 }
 
-function whole(topic: TopicImage, kind: TopicDelta["kind"]): TopicDelta {
+function wholeTopicDelta(topic: TopicImage, kind: TopicDelta["kind"]): TopicDelta {
   return { id: topic.id, name: topic.name, kind, partitions: new Set(topic.partitions.map((each) => each.partition)) };
 }
 

@@ -1,5 +1,7 @@
-// A pool is a set of standalone gateways that send clients only to each other. Its clients are divided into shares, by client id
-// and host. A route is the traffic of one share with one broker, and belongs to one gateway: by a hash, or by the pool's plan.
+// A pool is a set of standalone gateways that send clients only to each other. Its clients are divided into shares, by client
+// id and host. A route is the traffic of one share with one broker. By default, a hash decides which gateway serves a route. To
+// even out the load, the controller stores a plan for the pool (`ClientPlan`), which overrides the hash for some routes.
+
 import type { NodeId } from "@moldau/base";
 import type { MetadataImage, NodeRegistration } from "./image";
 import { EPHEMERAL_MARKER, poolMarker, poolOf, SELF_MARKER } from "./markers";
@@ -29,11 +31,15 @@ export function clientPlanRecords(image: MetadataImage, pool: string, plan: Clie
   return storedDocuments.gatewayPools.plan.records(image, plan, poolMarker(pool));
 }
 
-/** Returns false while the pool has a gateway of an earlier release. */
+/**
+ * Whether all gateways of the pool understand plans. A gateway of an earlier release lacks the pool's marker and uses only the
+ * hash, so no plan may apply while it runs.
+ */
 function followsPlans(image: Pick<MetadataImage, "brokers">, pool: string): boolean {
   return runningGateways(image, pool).every(({ endpoints }) => endpoints.has(poolMarker(pool)));
 }
 
+/** Whether a node is a gateway of the pool. A gateway with `SELF_MARKER` advertises only itself, and so belongs to no pool. */
 export function isInPool(
   node: { readonly roles: readonly string[]; readonly endpoints: ReadonlyMap<string, unknown> },
   pool: string,
@@ -72,6 +78,8 @@ export function anchoredGateway<G extends { readonly nodeId: NodeId; readonly ra
   available: readonly G[] = pool.gateways,
 ): G | undefined {
   const { gateways, brokerIds, rackOf } = pool;
+  // The brokers are spread evenly over the list of gateways. That pattern is then rotated until the anchor's broker lands on
+  // the anchor's gateway.
   const startOf = (id: NodeId, { length }: readonly G[]) =>
     Math.floor((brokerIds.indexOf(id) * length) / brokerIds.length);
   const ofAnchor = closestGateways(gateways, rackOf(anchor.brokerId));

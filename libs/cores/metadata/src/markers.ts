@@ -17,7 +17,10 @@ export const SELF_MARKER = "own-address";
 
 const POOL = "pool-";
 
-/** Returns the marker of every standalone gateway that follows a `ClientPlan`. The default pool has the empty name. */
+/**
+ * Returns the marker that names a standalone gateway's pool, the set of gateways that serve the same clients. The default pool
+ * has the empty name.
+ */
 export function poolMarker(pool: string): string {
   return POOL + pool;
 }

@@ -1,4 +1,8 @@
-// What gateways and coordinators conclude from the state of a mirrored group.
+// A mirror copies the topics and group offsets of another cluster, its source. A group must run in only one of the two
+// clusters, so the metadata stores a state for it: `following` while it belongs to the source, `moving` while it is handed
+// over, `moved` once it runs here, and `local` if this cluster has an unrelated group with that id. Gateways and coordinators
+// use these functions to interpret it.
+
 import type { MetadataImage } from "./image";
 import { isFollowing, mirroredGroupOf, mirrorsOf } from "./mirrors";
 import type { Mirror, MirroredGroup } from "./stored/schemas";
@@ -40,12 +44,18 @@ function awaitsReview(image: Configs, groupId: string): boolean {
   );
 }
 
-/** Whether the commits of groups that have moved are written to the source, so that the groups can go back. */
+/**
+ * Whether the commits of moved groups are also written to the source, so that the groups can go back. That is so while local
+ * writes are forwarded to the source (`forwarding`), and during a promotion that began in that phase (`draining`).
+ */
 export function writesOffsetsBack({ phase, promotion }: Mirror): boolean {
   return phase === "forwarding" || (phase === "draining" && promotion?.from === "forwarding");
 }
 
-/** The client id of a request that copies offsets. It is valid until the group's next transition. */
+/**
+ * The client id with which a mirror commits copied offsets. It includes the version of the group's state, so a late copy can be
+ * rejected.
+ */
 export function groupCopyClientId({ mirror, version }: MirroredGroup): string {
   return `${GROUP_COPY_CLIENT_PREFIX}${mirror}:${version}`;
 }

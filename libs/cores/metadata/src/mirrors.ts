@@ -1,4 +1,8 @@
-// The stored state of mirrors, and what follows from it.
+// Reads and writes the state of mirrors in the metadata. A mirror copies the topics, groups and ACLs of another cluster, its
+// source, until a promotion (planned) or a failover (after a loss) makes this cluster their owner. A failback mirrors in the
+// opposite direction afterwards. Functions named `…Of` read a value from an image, and those named `…Record` or `…Records`
+// return the records that store it.
+
 import type { Uuid } from "@moldau/base";
 import type {
   MirrorHandover,
@@ -37,7 +41,10 @@ export function isPromoted({ promotion }: Mirror, topic: string): boolean {
   return promotion?.topics?.some((pattern) => matchesPattern(pattern, topic)) ?? true;
 }
 
-/** Returns the mirror's phase for one topic. The promotion of some topics does not hold the writes to the others. */
+/**
+ * Returns the mirror's phase for one topic. A promotion pauses writes (`draining`) only for the topics that it includes. The
+ * others stay in the previous phase.
+ */
 export function phaseOfTopic(mirror: Mirror, topic: string): MirrorPhase {
   return mirror.phase === "draining" && !isPromoted(mirror, topic) ? mirror.promotion!.from : mirror.phase;
 }
@@ -240,5 +247,6 @@ export function mirroredAclRecord(
   acl: MirrorAcl | undefined,
 ): MetadataRecord {
   // A value has at most 32,767 bytes, which a resource name alone can reach. A long ACL is therefore stored as `true`.
-  return mirroredAcl.copy.record(acl && (JSON.stringify(acl).length > 10_000 || acl), aclId, name);
+  const isTooLong = acl !== undefined && JSON.stringify(acl).length > 10_000;
+  return mirroredAcl.copy.record(isTooLong ? true : acl, aclId, name);
 }

@@ -4,8 +4,9 @@ import { isEphemeral } from "./gateway-pools";
 import { EPHEMERAL_MARKER } from "./markers";
 
 /**
- * The names that people see for standalone gateways and ephemeral coordinators: their host names. Nodes on one host
- * also have their ports, or their ids if a load balancer gives them the same port.
+ * Returns display names for standalone gateways and ephemeral coordinators, whose node ids mean little to people. The name is
+ * `host` if the node is alone on its host, and otherwise `host:port`. If a load balancer gives two of them the same port, it is
+ * `host#nodeId`.
  */
 export function nodeNamesOf({ brokers }: Pick<MetadataImage, "brokers">): Map<NodeId, string> {
   const nodes = [...brokers.values()]
@@ -20,6 +21,7 @@ export function nodeNamesOf({ brokers }: Pick<MetadataImage, "brokers">): Map<No
   );
 }
 
+/** Returns the node's machine and the port of its first listener, or an empty list if it has no endpoint. */
 function placeOf({ nodeId, endpoints }: NodeRegistration): { nodeId: NodeId; host: string; port: number }[] {
   const [first] = endpoints.values();
   // The address for clients may be that of a load balancer.

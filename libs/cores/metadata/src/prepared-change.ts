@@ -4,9 +4,10 @@ import type { MetadataImage } from "./image";
 import { ImageData, type ImageParts } from "./image-data";
 
 /**
- * The result of committing, at `position`, a change that was already applied when it was proposed. This saves reading and
- * applying its records a second time. Undefined if `before` is not the image that the change was prepared on. Not for records
- * whose contents depend on their offset (RegisterBrokerRecord).
+ * The active controller applies a change to its image when it proposes the change. When the change is committed at `position`,
+ * this function reuses that result instead of applying the records again. It returns undefined if `before` is not the image
+ * that the change was prepared on. It must not be used for records whose contents depend on their offset
+ * (RegisterBrokerRecord).
  */
 export function commitPreparedChange(
   change: MetadataDelta,

@@ -1,4 +1,7 @@
-// What the cluster knows about the records that a partition has lost, or may have lost.
+// Reads and writes two kinds of documents in the metadata. A loss is a range of offsets that a partition has lost, which is
+// kept until an administrator acknowledges it. A doubt notes why one replica may lack records, which matters when a leader is
+// elected.
+
 import type { NodeId, Uuid } from "@moldau/base";
 import type { RecordLoss } from "@moldau/extensions";
 import { partitionKey } from "./balancer-intent";
@@ -46,7 +49,7 @@ export function clearReplicaDoubts(image: Image, id: PartitionId): MetadataRecor
 export function recordLossesOf(image: MetadataImage): RecordLoss[] {
   return recordLosses.ids(image).flatMap((key) => {
     const [topicId, index] = key.split(":") as [Uuid, string];
-    // Release 0.5 leaves the losses of a topic that it deletes.
+    // The topic may be gone, because a controller of release 0.5 deletes a topic without removing its losses.
     const topic = image.topicsById.get(topicId)?.name;
     if (topic === undefined) return [];
     return (recordLosses.ranges.read(image, key) ?? []).map((range) => ({ topic, partition: Number(index), ...range }));

@@ -1,7 +1,7 @@
 import { NO_NODE, type NodeId, type Uuid } from "@moldau/base";
 import { hasRole, isActive, isInternalTopic, type MetadataImage, type PartitionImage, type TopicImage } from "./image";
 
-/** A shard gets another owner. */
+/** A shard, which is one partition of a coordinator's internal topic, gets another coordinator as its owner. */
 export interface ShardMove {
   readonly topicId: Uuid;
   readonly partition: number;
@@ -44,6 +44,10 @@ function leaderWithout({ leader, replicas, isr }: PartitionImage, leavingId: Nod
   return replicas.find((each) => each !== leavingId && isr.includes(each)) ?? NO_NODE;
 }
 
+/**
+ * Returns the new owner of each partition of one topic. `total` counts the shards of each node across all topics, and is
+ * updated here.
+ */
 function ownersOf(
   image: MetadataImage,
   topic: TopicImage,

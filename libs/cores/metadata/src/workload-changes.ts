@@ -1,4 +1,8 @@
-// The effect of a change on a workload's record. The controller stores it, and gateways skip the changes without effect.
+// A workload is a service, query, connector, streams application or queue. Its record in the metadata has its groups and
+// topics, its desired state (`target`), and its incidents: reports of lost or incorrect data, which stay open until they are
+// resolved or acknowledged. A copy is a record that a restore or a mirror has brought from another cluster. This file computes
+// the effect of a change on a record. The controller stores the result, and gateways skip the changes without effect.
+
 import { murmur2 } from "@moldau/base";
 import {
   FURTHER_INCIDENTS,
@@ -27,8 +31,9 @@ export function workloadAfter(
   author: WorkloadAuthor,
 ): WorkloadRecord | undefined {
   const after = apply(before, change, author);
-  // A copy keeps its acknowledgements, because a mirror would otherwise open the incidents again.
-  if (after === undefined || (after.hasEnded && !after.isCopy && openIncidentsOf(after).length === 0)) return undefined;
+  if (after === undefined) return undefined;
+  // An ended workload is kept only for its open incidents. A copy stays too, or a mirror would open its acknowledged incidents again.
+  if (after.hasEnded && !after.isCopy && openIncidentsOf(after).length === 0) return undefined;
   return before && contentOf(before) === contentOf(after) ? before : { ...after, changedMs: author.nowMs };
 }
 
@@ -67,7 +72,8 @@ function apply(
   const id = workloadIdOf(change.workload);
   const record = before ?? { ...id, ...UNDECLARED, owner, target: "running", changedMs, incidents: [] };
   const { incidents } = record;
-  const isMeant = ({ key }: Incident) => !("key" in change) || (change.key ?? key) === key;
+  // A change without a key applies to all incidents.
+  const isSelected = ({ key }: Incident) => !("key" in change) || (change.key ?? key) === key;
   switch (change.action) {
     case "declare": {
       const target = change.target ?? record.target;
@@ -83,9 +89,11 @@ function apply(
     case "open-incident":
       return { ...record, incidents: withIncident(incidents, change.incident, change.ifChanged) };
     case "resolve":
-      return before && { ...before, incidents: incidents.filter((each) => !isMeant(each)) };
+      return before && { ...before, incidents: incidents.filter((each) => !isSelected(each)) };
     case "acknowledge":
-      return before && { ...before, incidents: incidents.map((each) => (isMeant(each) ? acknowledged(each) : each)) };
+      return (
+        before && { ...before, incidents: incidents.map((each) => (isSelected(each) ? acknowledged(each) : each)) }
+      );
     case "retire":
       return before && { ...before, target: "retired", incidents: incidents.map(acknowledged) };
     case "remove":
@@ -107,7 +115,7 @@ function withFormerTopics(record: WorkloadRecord, before: WorkloadRecord): Workl
   return former.length === 0 ? record : { ...record, formerTopics: former.slice(0, WORKLOAD_LIMITS.listLength) };
 }
 
-/** What an administrator has decided about the earlier copy stays in effect. */
+/** Replaces an earlier copy with the source's current record. A retirement or acknowledgement in this cluster stays in effect. */
 function copyOver(before: WorkloadRecord | undefined, original: WorkloadRecord): WorkloadRecord {
   if (before?.target === "retired" && !before.hasEnded) return before;
   const incidents = original.incidents.map(
@@ -134,12 +142,16 @@ function withIncident(
   const shorten = (text: string) => text.slice(0, WORKLOAD_LIMITS.textLength);
   const known = incidents.find((each) => each.key === key);
   const cause = ifChanged ? hashOf(shorten(message)) : undefined;
-  if (known && cause !== undefined && (known.message === shorten(message) || known.causes?.includes(cause)))
-    return incidents;
+  if (known && cause !== undefined) {
+    const wasReported = known.message === shorten(message) || known.causes?.includes(cause);
+    if (wasReported) return incidents;
+  }
   const causes = cause === undefined ? known?.causes : [...(known?.causes ?? []), cause].slice(-WORKLOAD_LIMITS.causes);
   if (known && (!known.isAcknowledged || known.atMs === atMs))
     return incidents.map((each) => (each === known ? { ...known, causes } : each));
   const others = incidents.filter((each) => each !== known);
+  // If the list is full, acknowledged incidents are dropped. If it is still full, one last incident says that there were
+  // further ones.
   const kept = others.length < WORKLOAD_LIMITS.incidents ? others : openIncidentsOf({ incidents: others });
   if (kept.length >= WORKLOAD_LIMITS.incidents && key !== FURTHER_INCIDENTS.key)
     return withIncident(kept, { ...FURTHER_INCIDENTS, atMs });

@@ -6,6 +6,10 @@ interface Wait {
 
 /** Appends that wait for an offset, ordered by it. They usually arrive in order, so this is a queue with occasional insertions. */
 export class AppendWaits {
+  /**
+   * The waits begin at `#head`. Completed ones stay before it until the array is emptied or compacted, which is cheaper than
+   * shifting.
+   */
   #queue: Wait[] = [];
   #head = 0;
 
@@ -27,7 +31,7 @@ export class AppendWaits {
     if (first === undefined || first.requiredOffset > offset) return undefined;
     this.#head++;
     if (this.#head === this.#queue.length) {
-      // Assigning the length would be a call into the runtime, for each append.
+      // Popping is faster in V8 than setting the length to 0, and this runs for each append.
       while (this.#queue.length > 0) this.#queue.pop();
       this.#head = 0;
     } else if (this.#head > 256 && this.#head * 2 > this.#queue.length) {

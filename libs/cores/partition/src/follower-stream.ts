@@ -128,7 +128,11 @@ export class FollowerStream {
 /** A push counts as at least this large, since the follower keeps a buffer for each. Unit: bytes. */
 const PUSH_BYTES_MIN = 4 * 1024;
 
-/** The bytes that a leader has pushed to one follower, for all partitions, and that the follower has not finished writing. */
+/**
+ * Flow control for one follower: the bytes that a leader has pushed to it, for all partitions, and that it has not finished
+ * writing. Bytes are taken when a batch is accepted, sent when the accepted batches go out as one push, and released when the
+ * follower reports them.
+ */
 export class StreamWindow {
   readonly limitBytes: number;
   /** These three counters are totals since the stream was opened. */
@@ -156,7 +160,8 @@ export class StreamWindow {
   /** Notes that the next push is sent. Returns the bytes that the follower will release for it. */
   send(): number {
     const bytes = this.unsentBytes === 0 ? 0 : Math.max(this.unsentBytes, PUSH_BYTES_MIN);
-    this.#takenBytes = this.#sentBytes += bytes;
+    this.#sentBytes += bytes;
+    this.#takenBytes = this.#sentBytes;
     return bytes;
   }
 

@@ -36,8 +36,9 @@ export function trackFollowers(
 }
 
 /**
- * The smallest log end of the maximal ISR, and of followers that are about to join it: they would never catch up with a busy
- * leader otherwise. Source: Partition.maybeIncrementLeaderHW.
+ * The offset to which the high watermark may rise: the smallest log end in the maximal ISR, which is the ISR with the replicas
+ * of a pending proposal. Followers that are about to join count too, because they would otherwise never catch up with a busy
+ * leader. Source: Partition.maybeIncrementLeaderHW.
  */
 export function replicatedEnd(leader: LeaderState, view: LeaderView): number {
   const isr = maximalIsr(leader.inSync);
@@ -45,14 +46,15 @@ export function replicatedEnd(leader: LeaderState, view: LeaderView): number {
   let lowest = view.writtenEnd;
   for (const follower of leader.followers.values()) {
     if (follower.logEndOffset >= lowest) continue;
-    const counts =
-      isr.has(follower.replicaId) ||
-      (follower.eligible &&
-        follower.logEndOffset >= 0 &&
-        isCaughtUp(follower, view.readableEnd, view.nowMs, view.settings.replicaLagTimeMaxMs));
+    const counts = isr.has(follower.replicaId) || (follower.eligible && hasFetchedAndCaughtUp(follower, view));
     if (counts) lowest = follower.logEndOffset;
   }
   return lowest;
+}
+
+function hasFetchedAndCaughtUp(follower: FollowerProgress, view: LeaderView): boolean {
+  const hasFetched = follower.logEndOffset >= 0;
+  return hasFetched && isCaughtUp(follower, view.readableEnd, view.nowMs, view.settings.replicaLagTimeMaxMs);
 }
 
 /**

@@ -42,6 +42,8 @@ export abstract class LeaderSteps extends ReplicaView {
     const { header, marker, acks, nowMs } = ask;
     const error = this.checkLeader(ask.leaderEpoch);
     if (error !== KafkaError.NONE) return refused(error, "this node does not lead the partition in that epoch");
+    // Only a coordinator's append to its internal topic has an owner epoch, which fences coordinators that have lost the
+    // partition.
     if (ask.ownerEpoch >= 0) {
       const { ownerEpoch, claimOffset = -1 } = ask;
       const fenced = this.producerState.owners.refusal({ ownerEpoch, claimOffset, isClaim: marker?.kind === "claim" });
@@ -64,8 +66,8 @@ export abstract class LeaderSteps extends ReplicaView {
   }
 
   /**
-   * Appends a batch unchanged and unchecked, at or above the assigned end. It is a batch of a mirror's source, or a seal
-   * (`seal.ts`).
+   * Appends a batch unchanged and unchecked, at or above the assigned end. It is a batch that a mirror has copied from another
+   * cluster, or the control record that ends such a copy (`seal.ts`).
    */
   appendMirrored(
     header: BatchHeader,
@@ -244,6 +246,7 @@ export abstract class LeaderSteps extends ReplicaView {
     return { kind: "duplicate", baseOffset, timestamp, waitId: this.log.wait(ask.acks, verdict.lastOffset + 1) };
   }
 
+  /** Adopts an ISR that the controller has confirmed, which ends any pending proposal. */
   protected settleIsr(isr: ReadonlySet<NodeId>, nowMs: number): void {
     const state = this.current;
     if (state.role !== "leader") return;

@@ -68,16 +68,17 @@ export class PartitionReplica extends LeaderSteps {
     this.producerState.owners.grant(ownerEpoch);
   }
 
+  /** Applies the partition's state from the metadata, unless it is outdated, and returns how the replica's role has changed. */
   assign(assignment: Assignment, nowMs: number): Transition {
     const state = this.current;
     if (this.#isClosed) return { kind: "unchanged" };
-    const first = this.knownPartitionEpoch < 0;
-    if (!first && assignment.leaderEpoch < state.leaderEpoch) return { kind: "unchanged" };
-    if (!first && assignment.partitionEpoch < this.knownPartitionEpoch) return { kind: "unchanged" };
+    const isFirstAssignment = this.knownPartitionEpoch < 0;
+    if (!isFirstAssignment && assignment.leaderEpoch < state.leaderEpoch) return { kind: "unchanged" };
+    if (!isFirstAssignment && assignment.partitionEpoch < this.knownPartitionEpoch) return { kind: "unchanged" };
     // The response to a proposal has only the ISR, so the metadata of the same partition epoch still add to it.
     this.addingCount = assignment.adding?.length ?? 0;
     this.mayHaveElr = (assignment.elr?.length ?? 0) > 0;
-    if (!first && assignment.partitionEpoch === this.knownPartitionEpoch) {
+    if (!isFirstAssignment && assignment.partitionEpoch === this.knownPartitionEpoch) {
       this.advanceHighWatermark(nowMs);
       return { kind: "unchanged" };
     }

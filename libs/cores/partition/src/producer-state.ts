@@ -22,8 +22,9 @@ const LATE_TRANSACTION_BUFFER_MS = 5 * 60_000;
  */
 export class ProducerState {
   readonly producers = new Producers();
+  /** Decides which coordinator may write, if this is a partition of a coordinator's internal topic (a shard). */
   readonly owners = new OwnerFence();
-  /** The latest seal, which has ended the mirroring of this partition. */
+  /** The latest seal: the control record that ends the copying of this partition from another cluster. */
   seal: Seal | undefined;
   readonly #transactions = new Transactions();
   readonly #verifications = new Verifications();
@@ -62,6 +63,7 @@ export class ProducerState {
     const verdict = ofCoordinator ? this.producers.checkOfCoordinator(header) : this.producers.check(header);
     if (verdict.kind !== "new") return verdict;
     const { producerId, producerEpoch } = header;
+    // The first batch of a client's transaction is accepted only with the guard that `beginVerification` has returned.
     const guard = ask.verification;
     if (guard === undefined || ofCoordinator || !isTransactional(header.attributes)) return verdict;
     if (this.producers.isInTransaction(producerId, producerEpoch)) return verdict;
@@ -77,6 +79,7 @@ export class ProducerState {
       return undefined;
     }
     if (marker?.kind === "seal") {
+      // The source cluster's producers are forgotten, because local producers may get the same ids.
       this.producers.keepOnly((producerId) => producerId >= marker.firstKeptId && producerId < marker.endKeptId);
       const firstOpenOffset = this.producers.openTransactions()[0]?.firstOffset;
       this.seal = sealAfter(this.seal, { sealId: marker.sealId, offset: header.baseOffset, firstOpenOffset });

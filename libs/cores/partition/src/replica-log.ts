@@ -34,8 +34,13 @@ export class ReplicaLog {
   assignedEnd: number;
   readonly #producerState: ProducerState;
   readonly #effects: EffectCollector;
+  /**
+   * The sizes of the batches above the high watermark and above the last stable offset. Waiting fetches need them to count
+   * `min_bytes`.
+   */
   readonly #uncommitted = new UncommittedBytes();
   readonly #unstable = new UncommittedBytes();
+  /** The appends with acks=1 wait in the first queue, and those with acks=all in the second. */
   readonly #writtenWaits = new AppendWaits();
   readonly #committedWaits = new AppendWaits();
   #lastWaitId = 0;
@@ -149,7 +154,8 @@ export class ReplicaLog {
 
   /** An append with these acks waits for `requiredOffset`. Returns its id, or 0 if it need not wait. */
   wait(acks: number, requiredOffset: number): number {
-    if (acks === 0 || (acks === 1 ? this.writtenEnd : this.highWatermark) >= requiredOffset) return 0;
+    const reachedOffset = acks === 1 ? this.writtenEnd : this.highWatermark;
+    if (acks === 0 || reachedOffset >= requiredOffset) return 0;
     const waitId = ++this.#lastWaitId;
     (acks === 1 ? this.#writtenWaits : this.#committedWaits).add(waitId, requiredOffset);
     return waitId;

@@ -17,6 +17,7 @@ export abstract class ReplicaView {
   protected current: ReplicaState = { role: "offline", leaderEpoch: -1, error: KafkaError.NOT_LEADER_OR_FOLLOWER };
   protected knownPartitionEpoch = -1;
   protected assigned: readonly NodeId[] = [];
+  /** The number of replicas that a reassignment is adding. */
   protected addingCount = 0;
   /** Whether the controller lists eligible leader replicas, or may do so after a change that the metadata do not show yet. */
   protected mayHaveElr = false;
@@ -78,7 +79,9 @@ export abstract class ReplicaView {
   }
   /**
    * min(min.insync.replicas, replication factor): a topic may have fewer replicas than its minimum. Replicas that are being
-   * added do not raise it. Controllers before 0.5 count them, however, and nothing may be committed while those keep an ELR.
+   * added do not raise it. Controllers before release 0.5 do count them, and list eligible leader replicas (ELR) while the ISR
+   * is below that higher minimum. An ELR is valid only while nothing is committed, so the higher minimum applies here as long
+   * as there may be one.
    */
   get effectiveMinIsr(): number {
     const factor = this.mayHaveElr ? this.assigned.length : this.replicationFactor;

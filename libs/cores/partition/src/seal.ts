@@ -5,7 +5,7 @@
  */
 import type { ProducerSnapshotEntry } from "./producers";
 
-/** The producer id under which a snapshot stores the seal, as it stores a claim. */
+/** A producer snapshot has no place for a seal, so it is stored as the entry of this producer id, which no producer has. */
 const SEAL_ENTRY_ID = -3;
 
 export interface Seal {
@@ -18,6 +18,7 @@ export interface Seal {
   readonly lastOffset: number;
 }
 
+/** The state after a seal record at `offset`. `firstOpenOffset` is that of the oldest transaction that is still open there. */
 export function sealAfter(
   before: Seal | undefined,
   { sealId, offset, firstOpenOffset }: { sealId: number; offset: number; firstOpenOffset: number | undefined },
@@ -28,8 +29,9 @@ export function sealAfter(
 }
 
 /**
- * Encodes a seal as an entry of a producer snapshot. Other readers of snapshots see a producer without an open transaction.
- * The timestamp holds the stable offset.
+ * Encodes a seal as an entry of a producer snapshot. Other readers of snapshots see a producer without an open transaction. The
+ * fields are reused: `coordinatorEpoch` holds the seal's id, `timestamp` the stable offset, and `producerEpoch` is 1 if the
+ * seal is complete. `lastOffset` minus `offsetDelta` gives its end offset.
  */
 export function entryOfSeal({ sealId, endOffset, stableOffset, lastOffset }: Seal): ProducerSnapshotEntry {
   const isComplete = lastOffset >= 0;

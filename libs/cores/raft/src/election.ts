@@ -1,3 +1,7 @@
+// Raft's elections, with a pre-vote before each (KIP-996). A recovering node has started with an empty disk and may not vote
+// (`recovery.ts`). `lostEnd` is set while a node lacks entries that its disk has lost. `raft.ts` lists the transitions between
+// roles.
+
 import { assert, NO_NODE, type NodeId, ZERO_UUID } from "@moldau/base";
 import { isSame, isVoter, tally } from "./configuration";
 import { isBehind } from "./entry-log";
@@ -118,9 +122,10 @@ function hasLiveLeader(state: RaftState): boolean {
 }
 
 /**
- * If two nodes stand at the same time, they would split the votes. That is likely after the leader's process has ended. The node with the
- * longer log, or else the lower id, goes first then: the other one grants its vote and becomes a follower. This does not apply to a node
- * that has rejected the other's pre-vote, and only while timeouts are short, since a quorum may reach only one of the two.
+ * Answers a pre-vote. Two nodes that stand at the same time would split the votes, which is likely after the leader's process
+ * has ended. With equal logs, the lower id therefore goes first: it rejects its rival, and the rival grants its vote and
+ * becomes a follower. A node does not go first if its rival has already rejected it, or once timeouts are no longer short,
+ * since a quorum may reach only one of the two.
  */
 export function onPreVote(state: RaftState, message: PreVote): void {
   const { log, nodeId, role } = state;
@@ -180,11 +185,13 @@ export function onVote(state: RaftState, message: Vote): void {
     if (!message.transfer && hasLiveLeader(state)) return;
     becomeFollower(state, message.term, NO_NODE);
   }
+  const isVoteFree = state.vote === NO_NODE && state.leaderId === NO_NODE;
+  const mayVoteForSender = state.vote === message.from || isVoteFree;
   const granted =
     message.term === state.term &&
     !state.recovering &&
     state.role.kind !== "leader" &&
-    (state.vote === message.from || (state.vote === NO_NODE && state.leaderId === NO_NODE)) &&
+    mayVoteForSender &&
     hasAllEntries(state, message);
   if (granted) {
     if (state.vote !== message.from) state.hardStateChanged = true;

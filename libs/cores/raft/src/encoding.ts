@@ -39,10 +39,13 @@ const typeCodes = {
 } as const satisfies Record<RaftMessage["type"], number>;
 
 const entryTypes: readonly EntryType[] = ["leader", "data", "configuration"];
-/** term, type, payload length */
+/** The bytes of an entry's term (8), type (1) and payload length (4). */
 const ENTRY_HEADER = 13;
 const UUID_LENGTH = 22;
-/** id, directory, count of endpoints */
+/** The bits in the flags of an `append-ack`. */
+const ACK_ACCEPTED = 1;
+const ACK_RECOVERING = 2;
+/** The bytes of a voter without endpoints: its id, its directory id and the count of endpoints. */
 const VOTER_MIN = 4 + UUID_LENGTH + 4;
 
 /** The bytes are not a valid raft message. */
@@ -199,8 +202,11 @@ function readVoter(source: Source): Voter {
   return { id, directoryId, endpoints };
 }
 
-/** Reads version 1, which lists the ids of the voters and then those of the learners. The learners are skipped. */
-function readFormerConfiguration(source: Source): Configuration {
+/**
+ * Reads version 1, which old logs and snapshots may still contain. It lists the ids of the voters, and then those of the
+ * learners (members without a vote), which are skipped.
+ */
+function readConfigurationV1(source: Source): Configuration {
   const ids = (): NodeId[] => Array.from({ length: source.count(4) }, () => source.i32());
   const voters = ids().map(staticVoter);
   ids();
@@ -224,7 +230,7 @@ export function decodeConfiguration(bytes: Uint8Array): Configuration {
   const source = new Source(bytes);
   const version = source.u8();
   if (version !== 1) checkVersion(version, CONFIGURATION_VERSION);
-  const configuration = version === 1 ? readFormerConfiguration(source) : readConfiguration(source);
+  const configuration = version === 1 ? readConfigurationV1(source) : readConfiguration(source);
   source.end();
   return configuration;
 }
@@ -233,7 +239,10 @@ function checkVersion(version: number, known: number): void {
   if (version !== known) throw new RaftDecodeError(`version ${version}, but this node supports ${known}`);
 }
 
-/** Encodes a message without its addresses, which are in the envelope. */
+/**
+ * Encodes a message without its addresses, which are in the envelope. `head` writes the common fields, and allocates `size`
+ * further bytes for the fields of the message's type.
+ */
 export function encodeRaftMessage(message: RaftMessage): Uint8Array {
   const head = (size: number): Sink =>
     new Sink(10 + UUID_LENGTH + size)
@@ -293,7 +302,7 @@ export function encodeRaftMessage(message: RaftMessage): Uint8Array {
 }
 
 function ackFlags(message: AppendAck): number {
-  return (message.accepted ? 1 : 0) | (message.recovering === true ? 2 : 0);
+  return (message.accepted ? ACK_ACCEPTED : 0) | (message.recovering === true ? ACK_RECOVERING : 0);
 }
 
 /**
@@ -339,10 +348,13 @@ function readBody(source: Source, code: number, head: Head): RaftMessage {
     }
     case typeCodes["append-ack"]: {
       const flags = source.u8();
-      if (flags > 3) throw new RaftDecodeError(`${flags} are not valid flags of a response`);
+      if (flags > (ACK_ACCEPTED | ACK_RECOVERING))
+        throw new RaftDecodeError(`${flags} are not valid flags of a response`);
       const index = source.u64();
       const hint = { hintIndex: source.u64(), hintTerm: source.u64() };
-      return { type: "append-ack", accepted: (flags & 1) === 1, index, ...head, ...hint, ...recoveringIf(flags > 1) };
+      const accepted = (flags & ACK_ACCEPTED) !== 0;
+      const recovering = recoveringIf((flags & ACK_RECOVERING) !== 0);
+      return { type: "append-ack", accepted, index, ...head, ...hint, ...recovering };
     }
     case typeCodes.heartbeat:
       return { type: "heartbeat", commit: source.u64(), round: source.u64(), ...head };

@@ -58,6 +58,7 @@ export interface ReceivingLog {
   readonly log: Pick<EntryLog, "termAt">;
 }
 
+/** Decides whether this node may process a message, by comparing the identity of the sender's log with its own. */
 export function judgeSender(own: ReceivingLog, sender: LogIdentity, message: RaftMessage): HistoryVerdict {
   const { identity } = own;
   if (areUnrelated(identity, sender)) return "foreign";
@@ -67,6 +68,8 @@ export function judgeSender(own: ReceivingLog, sender: LogIdentity, message: Raf
   if (hasOrigin && hasId) return "accept";
   // A leader of this quorum has every committed entry.
   if (identity.isCommitted || (identity.isMigrated && !hasOrigin)) return "ignore";
+  // This node's own id is uncommitted, so a leader may replace it. But if the sender has an entry with the same index and term,
+  // and another id, Raft would keep the wrong entry, so the logs must be unrelated.
   return message.type === "append" && claimsToShare(own, message) ? "foreign" : "accept";
 }
 

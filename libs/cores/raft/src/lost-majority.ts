@@ -15,7 +15,10 @@ export interface VoterReport {
   readonly isRecovering: boolean;
   readonly lastIndex: number;
   readonly lastTerm: number;
-  /** Absent in release 0.6. */
+  /**
+   * Identifies the quorum that wrote the log (`history.ts`). Voters of release 0.6 do not report it, and then count as related
+   * to all others.
+   */
   readonly identity?: LogIdentity | undefined;
 }
 
@@ -37,6 +40,10 @@ export interface MajorityFacts {
   readonly lostIds: readonly NodeId[];
 }
 
+/**
+ * Returns the voters to reinstate, which means that they may vote despite their lost disks, or the reason why that is not
+ * possible.
+ */
 export function planMajority({ voterIds, reports, lostIds }: MajorityFacts): MajorityPlan {
   const logs = reports.map(({ identity }) => identity ?? EMPTY_LOG);
   if (logs.some((one) => logs.some((other) => areUnrelated(one, other)))) return { kind: "different-histories" };

@@ -23,11 +23,10 @@ export function becomeFollower(state: RaftState, term: number, leaderId: NodeId)
 
 /** Follows the sender of a message that only the leader of `term` sends. */
 export function followLeader(state: RaftState, term: number, leaderId: NodeId): void {
-  assert(
-    term > state.term || (state.role.kind !== "leader" && (state.leaderId === NO_NODE || state.leaderId === leaderId)),
-    `term ${term} has two leaders, ${state.leaderId} and ${leaderId}`,
-  );
+  const knowsOtherLeader = state.role.kind === "leader" || (state.leaderId !== NO_NODE && state.leaderId !== leaderId);
+  assert(term > state.term || !knowsOtherLeader, `term ${term} has two leaders, ${state.leaderId} and ${leaderId}`);
   if (term > state.term || state.role.kind !== "follower" || state.leaderId !== leaderId) {
+    // A partly received snapshot from the previous leader is abandoned.
     state.incoming = undefined;
     becomeFollower(state, term, leaderId);
   }

@@ -74,6 +74,10 @@ export function onSnapshotAck(state: RaftState, leader: Leader, message: Snapsho
 
 // ---- follower
 
+/**
+ * Receives one chunk of the leader's snapshot, and replaces the log after the last one. If this log already has the snapshot's
+ * last entry, the snapshot is not needed, and the node only confirms its commit index.
+ */
 export function onSnapshotChunk(state: RaftState, message: SnapshotChunk): void {
   if (message.term < state.term) return rejectStale(state, message.from);
   followLeader(state, message.term, message.from);
@@ -147,6 +151,7 @@ export function onSnapshotSaved(state: RaftState, snapshot: SnapshotMetadata): v
   state.snapshot = snapshot;
   const kept = Math.max(state.log.baseIndex, snapshot.index - state.settings.trailingEntries);
   state.log.compactTo(kept);
+  // Of the configurations that the snapshot covers, only the last one is still needed.
   const current = state.configurations.filter((each) => each.index <= snapshot.index).length;
   state.configurations.splice(0, Math.max(0, current - 1));
   state.effects.compactedTo = kept;

@@ -148,7 +148,11 @@ export interface RaftState {
    * votes as if it still had those entries.
    */
   lostEnd: LogPosition | undefined;
-  /** Until this tick, its pre-vote needs all voters: see `awaitsAllVoters`. Undefined until a majority has granted one. */
+  /**
+   * After a restart, a node needs the pre-votes of all voters until this tick, because a majority may have started on outdated
+   * disks (`awaitsAllVoters` in election.ts). It is undefined until a majority has granted a pre-vote, and 0 if no such wait
+   * applies.
+   */
   unanimousUntil: number | undefined;
   term: number;
   vote: NodeId;

@@ -37,7 +37,7 @@ export function expiredSegments(
 ): { count: number; reason: RetentionReason | undefined } {
   const { segments } = state;
   const endOf = (index: number): number => segments[index + 1]?.baseOffset ?? state.logEndOffset;
-  const leading = (expired: (segment: RetentionSegment, index: number) => boolean): number => {
+  const countOldest = (expired: (segment: RetentionSegment, index: number) => boolean): number => {
     let count = 0;
     for (const segment of segments) {
       const lastAndEmpty = count === segments.length - 1 && segment.sizeBytes === 0;
@@ -48,14 +48,14 @@ export function expiredSegments(
   };
   const counts: Record<RetentionReason, number> = { time: 0, size: 0, logStart: 0 };
   const deletable = limits.tiered ? segments.length : segments.length - 1;
-  counts.logStart = leading((_segment, index) => index < deletable && endOf(index) <= state.logStartOffset);
+  counts.logStart = countOldest((_segment, index) => index < deletable && endOf(index) <= state.logStartOffset);
   const byPolicy = limits.deleteByPolicy && !limits.tiered;
   if (byPolicy && limits.retentionMs >= 0) {
-    counts.time = leading((segment) => state.nowMs - segment.largestTimestamp > limits.retentionMs);
+    counts.time = countOldest((segment) => state.nowMs - segment.largestTimestamp > limits.retentionMs);
   }
   if (byPolicy && limits.retentionBytes >= 0) {
     let surplus = segments.reduce((sum, segment) => sum + segment.sizeBytes, 0) - limits.retentionBytes;
-    counts.size = leading((segment) => {
+    counts.size = countOldest((segment) => {
       surplus -= segment.sizeBytes;
       return surplus >= 0;
     });

@@ -1,3 +1,6 @@
+/** An index entry stores the distance from the segment's base offset as an int32. */
+const RELATIVE_OFFSET_MAX = 0x7fff_ffff;
+
 /** A segment, as far as the grouping depends on it. */
 export interface GroupedSegment {
   baseOffset: number;
@@ -21,13 +24,13 @@ export function groupSegments<S extends GroupedSegment>(
   for (const [i, segment] of segments.entries()) {
     const { sizeBytes, offsetIndexBytes, timeIndexBytes } = segment;
     const lastOffset = (segments[i + 1]?.baseOffset ?? limits.endOffset) - 1;
-    const fits =
-      group !== undefined &&
+    const bytesFit =
       sum.sizeBytes + sizeBytes <= limits.segmentBytes &&
       sum.offsetIndexBytes + offsetIndexBytes <= limits.indexBytes &&
-      sum.timeIndexBytes + timeIndexBytes <= limits.indexBytes &&
-      (sizeBytes === 0 || lastOffset - group[0]!.baseOffset <= 0x7fff_ffff);
-    if (!fits) {
+      sum.timeIndexBytes + timeIndexBytes <= limits.indexBytes;
+    const offsetsFit =
+      group !== undefined && (sizeBytes === 0 || lastOffset - group[0]!.baseOffset <= RELATIVE_OFFSET_MAX);
+    if (!bytesFit || !offsetsFit) {
       group = [];
       groups.push(group);
       sum = { sizeBytes: 0, offsetIndexBytes: 0, timeIndexBytes: 0 };

@@ -1,3 +1,7 @@
+// A shard is one partition of a coordinator's internal topic, such as `__consumer_offsets`. This file runs the state machine of
+// a shard. A step handles one request or timer, and may produce entries, which are the records to append. Entries change the
+// state at once, and the `Timeline` rolls them back if their append fails.
+
 import { assert, KafkaError, type KafkaErrorCode } from "@moldau/base";
 import { Timeline } from "@moldau/timeline";
 import type { ShardEffect } from "./shard-effect";

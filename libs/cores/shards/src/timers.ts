@@ -64,6 +64,10 @@ export class Timers {
     }
   }
 
+  /**
+   * Returns the heap's first node that is still valid. It drops the nodes of canceled timers, and queues postponed timers
+   * again.
+   */
   private head(): Node | undefined {
     for (;;) {
       const node = this.heap[0];

@@ -14,7 +14,10 @@ export interface Acknowledgement {
   readonly delayMs?: number;
   /** The error of a release or a rejection, for the dead letter. */
   readonly failure?: string;
-  /** Whether a renewal means that the worker starts this job and runs no other. */
+  /**
+   * A job worker sets this on a renewal when it starts this job and runs no other, so that a crash can be attributed to the
+   * job.
+   */
   readonly runsAlone?: boolean;
 }
 
@@ -43,8 +46,8 @@ export function checkAcknowledgements(acknowledgements: readonly Acknowledgement
 }
 
 /**
- * Checks that the holder has every acknowledged record. As in Kafka, offsets below the start offset are ignored. Source:
- * SharePartition.acknowledge.
+ * Checks that `holder`, a share session, has acquired every acknowledged record. `window` has the states of the unfinished
+ * records. As in Kafka, offsets below the start offset are ignored. Source: SharePartition.acknowledge.
  */
 export function checkHolder(window: Window, holder: string, acknowledgement: Acknowledgement): Rejection | undefined {
   const { unfinished, startOffset, endOffset } = window;

@@ -1,9 +1,9 @@
 import type { LogBatch } from "./log-page";
 import { type Range, sizeOf } from "./range";
 
-/** What a job worker adds to a fetch. A suspect is a job during which workers have crashed or frozen repeatedly. */
-/** Whether the worker accepts a suspect in this fetch. */
+/** What the worker of a job queue adds to a share fetch. A job is a record. */
 export interface WorkerTerms {
+  /** Whether the worker accepts a suspect in this fetch: a job during which workers have crashed or frozen repeatedly. */
   readonly takesSuspect: boolean;
   readonly extraLockMs: number;
   /** If set, only these offsets are acquired: the member still runs them, but has lost their locks. Ascending. */
@@ -33,7 +33,7 @@ export interface AcquiredRange {
   firstOffset: number;
   lastOffset: number;
   deliveryCount: number;
-  /** 0 unless the holder is a worker. */
+  /** How often a worker was lost while it held these records. It is 0 unless the holder is a worker. */
   interruptions: number;
 }
 
@@ -44,7 +44,7 @@ export interface BatchPart<Batch extends LogBatch = LogBatch> {
   lastOffset: number;
 }
 
-/** What one fetch has acquired from one page. */
+/** Collects the records that one share fetch acquires from one page, which is a stretch of the log that the broker has read. */
 export class Acquisition<Batch extends LogBatch = LogBatch> {
   readonly ranges: AcquiredRange[] = [];
   readonly parts: BatchPart<Batch>[] = [];
@@ -72,7 +72,7 @@ export class Acquisition<Batch extends LogBatch = LogBatch> {
     return this.bytes + batch.sizeBytes <= maxBytes || (atLeastOne && this.parts.length === 0);
   }
 
-  /** Returns whether the records continue the previous acquired range. */
+  /** Adds acquired records, and returns whether they extend the previous acquired range. */
   add(batch: Batch, range: Range, suspectCount: number): boolean {
     this.#suspectCount = suspectCount;
     const { firstOffset, lastOffset, deliveryCount } = range;
@@ -88,12 +88,14 @@ export class Acquisition<Batch extends LogBatch = LogBatch> {
 
     const last = this.ranges.at(-1);
     const { batchSize, isRecordLimit } = this.request;
+    const mayExceedBatchSize = isRecordLimit || part?.batch === batch;
+    const hasRoom = last !== undefined && (mayExceedBatchSize || sizeOf(last) < batchSize);
     const continues =
       last !== undefined &&
+      hasRoom &&
       last.lastOffset + 1 === firstOffset &&
       last.deliveryCount === deliveryCount &&
-      last.interruptions === interruptions &&
-      (isRecordLimit || part?.batch === batch || sizeOf(last) < batchSize);
+      last.interruptions === interruptions;
     if (continues) last.lastOffset = lastOffset;
     else this.ranges.push({ firstOffset, lastOffset, deliveryCount, interruptions });
     return continues;

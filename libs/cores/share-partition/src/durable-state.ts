@@ -1,3 +1,7 @@
+// Converts between a share-partition's state in memory and the batches that the share coordinator stores. In memory, the window
+// has the unfinished records as ranges of offsets with the same state. Locks are normally not stored, so a new leader delivers
+// acquired records again. With order by key they are stored (`member`), because the member may still be running the record.
+
 import { JobInterruptions } from "@moldau/extensions";
 import type { Now, ShareSettings } from "./settings";
 import { ABSENT, type Range } from "./range";
@@ -66,7 +70,8 @@ export function restoreBatches(
       range.failure = batch.failure ?? "";
       window.set(range, "archiving");
     } else if (batch.member && settings.ordersByKey) {
-      // The previous leader may have renewed the lock until just now.
+      // The lock is restored without a session, and for its whole duration, because the previous leader may have renewed it
+      // just now.
       window.set(range, "acquired", ABSENT);
       Object.assign(range, { member: batch.member, extraLockMs: batch.extraLockMs ?? 0, loss: "leader gone" });
       range.deliveryCount++;

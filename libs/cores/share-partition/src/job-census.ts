@@ -1,3 +1,6 @@
+// A job is a deliverable record of a queue. The window has the delivery states of the unfinished records up to the highest
+// offset that the group has seen. A page is a stretch of the log that the driver has read.
+
 import { JOB_STATES } from "@moldau/extensions";
 import { alikeRecords } from "./alike-records";
 import { DeliveryState } from "./durable-state";
@@ -114,8 +117,9 @@ export class JobCensus {
   }
 
   /**
-   * A change of a later job adds any number of offsets to the window as available ones, and examining them takes a while. Until then,
-   * this is the difference between them and the jobs that the census has found there before.
+   * When an operator changes a job beyond the window, all offsets before it enter the window as available, whether they are
+   * jobs or not. Until they are examined, this returns the difference between those offsets and the jobs that the census had
+   * found there.
    */
   #correction(wallMs: number): { waiting: number; delayed: number } {
     const correction = { waiting: 0, delayed: 0 };

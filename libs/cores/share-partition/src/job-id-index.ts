@@ -13,8 +13,10 @@ interface Block {
 }
 
 /**
- * The offsets of the jobs that have an id, by a 32-bit hash of the id, in 8 bytes each. Different ids can have the same hash, so the
- * client compares the ids of the records that it reads. The index is filled by the searches that use it, and costs nothing otherwise.
+ * Finds the jobs (records) of a queue by the id that their producer gave them. It stores each offset with a 32-bit hash of the
+ * id, in 8 bytes. Different ids can have the same hash, so the client compares the ids of the records that it reads. The index
+ * is filled from the pages of the log that searches read, and costs nothing otherwise. `window` tells which offsets are still
+ * unfinished.
  */
 export class JobIdIndex {
   #blocks: Block[] = [];

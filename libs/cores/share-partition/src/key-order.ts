@@ -3,11 +3,15 @@ import type { Range } from "./range";
 export type KeyedRecord = Pick<Range, "key" | "firstOffset">;
 
 /**
- * The unfinished records of each key, in offset order. Only the first record of a key may be delivered. Keys are compared by hash:
- * a collision orders two keys together, which costs parallelism but never breaks the order.
+ * Tracks the unfinished records of each key in a share-partition, in offset order. Only the first record of a key may be
+ * delivered. Keys are compared by hash: a collision orders two keys together, which costs parallelism but never breaks the
+ * order.
  */
 export class KeyOrder {
-  /** Most keys have one record, which needs no list. The offsets before `first` are finished. */
+  /**
+   * The offsets by key. Most keys have one record, whose offset is stored alone. In a list, the entries before the index
+   * `first` are finished.
+   */
   readonly #byKey = new Map<number, number | { offsets: number[]; first: number }>();
 
   /** `knownOffset`: the keys of all unfinished records below it were added. */

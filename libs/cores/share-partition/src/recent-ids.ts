@@ -14,6 +14,10 @@ export interface IdOwner {
   readonly producerId: number;
 }
 
+/**
+ * A slot has three elements in each array: `high`, `middle` and `low` in `#digests`, and `untilMs`, `offset` and `producerId`
+ * in `#owners`.
+ */
 const FIELDS = 3;
 const SLOT_BYTES = FIELDS * (Uint32Array.BYTES_PER_ELEMENT + Float64Array.BYTES_PER_ELEMENT);
 const SLOTS_MIN = 64;
@@ -24,8 +28,9 @@ const FREE = 0;
 const FORGOTTEN = 1;
 
 /**
- * The ids whose deduplication period has not ended, as a hash table in typed arrays: 45 to 72 bytes for each id of any length, and no
- * work for the garbage collector. An expired id keeps its slot until the table is rebuilt.
+ * Remembers the ids of recent jobs, so that a job whose id was used within its deduplication period is recognized. It is a hash
+ * table in typed arrays: 45 to 72 bytes for each id of any length, and no work for the garbage collector. An expired id keeps
+ * its slot until the table is rebuilt.
  */
 export class RecentIds {
   #digests = new Uint32Array(0);
@@ -54,7 +59,7 @@ export class RecentIds {
       : undefined;
   }
 
-  /** Keeps an owner with a higher offset. A new id needs room. */
+  /** Stores the id's owner, unless a record with a higher offset owns it. Check `hasRoomFor` before adding a new id. */
   set(digest: IdDigest, { untilMs, offset, producerId }: IdOwner): void {
     const owners = this.#owners;
     const at = this.#positionOf(digest);

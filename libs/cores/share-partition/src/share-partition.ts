@@ -1,3 +1,8 @@
+// The window has the delivery states of the unfinished records, as ranges of offsets with the same state. A page is a stretch
+// of the log that the driver has read for a step. A holder is a share session that has acquired records. A worker is a member
+// that runs records as the jobs of a queue, and a suspect is a job during which workers were lost repeatedly. With order by
+// key, a record is blocked while an earlier one with its key is unfinished.
+
 import { assert, KafkaError } from "@moldau/base";
 import {
   type Acknowledgement,
@@ -134,6 +139,7 @@ export class SharePartition {
     this.#transitions.configure(settings);
   }
 
+  /** Lets the window compress the parts that are not in use, to save memory. */
   #packIdleBlocks(): void {
     this.#window.packIdleBlocks(this.#changes.nextNumber);
   }
@@ -154,6 +160,8 @@ export class SharePartition {
   nextOffset(fromOffset: number, worker?: WorkerTerms): number | undefined {
     const window = this.#window;
     if (this.#changes.backlog >= BACKLOG_MAX || this.#freeLocks + OVERSHOOT_MAX <= 0) return undefined;
+    // Below this offset, the records' states and keys are known. `wanted` is the first one to deliver. If it lies beyond, the
+    // result is the next record whose key must be read, or the first new record.
     const knownOffset = this.#transitions.order?.knownOffset ?? window.endOffset;
     let wanted: number | undefined;
     if (worker?.reclaim !== undefined) {
@@ -228,6 +236,7 @@ export class SharePartition {
     } else this.#take(alike, batch, acquisition, now);
   }
 
+  /** Acquires as many of these records as the limits of the fetch and the free locks allow. */
   #take<Batch extends LogBatch>(
     { offset, lastOffset, known }: AlikeRecords,
     batch: Batch,
@@ -264,7 +273,10 @@ export class SharePartition {
     if (acquisition.records >= retryMax) acquisition.isComplete = true;
   }
 
-  /** A worker isolates suspects itself, so its other retries need not be delivered in small groups. */
+  /**
+   * How many records a fetch may have together with this retry; Infinity for no limit. Records that have failed repeatedly go
+   * in small groups, to isolate the one at fault. A worker finds that one itself, so only its suspects are delivered alone.
+   */
   #retryMax(range: Range, worker: WorkerTerms | undefined): number {
     if (worker === undefined) return retryRecordsMax(this.#settings, range);
     return range.state === "suspect" && worker.reclaim === undefined ? 1 : Infinity;
@@ -282,6 +294,7 @@ export class SharePartition {
       const range = isNew ? window.extend(each) : window.isolate(each, each)[0];
       const key = page.keys[each - page.firstOffset]!;
       if (range === undefined || Number.isNaN(key)) continue;
+      // The hash is shifted by one, so that it differs from NO_KEY.
       range.key = 1 + (key >>> 0);
       order.add(range);
       if (range.state === "available" || range.state === "suspect") this.#transitions.makeAvailable(range);

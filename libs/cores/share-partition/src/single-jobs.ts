@@ -1,3 +1,6 @@
+// A job is a deliverable record of a queue. The window has the delivery states of the unfinished records up to the highest
+// offset that the group has seen. A page is a stretch of the log that the driver has read.
+
 import type { JobAction, JobOutcome, JobRange, JobState } from "@moldau/extensions";
 import { alikeRecords } from "./alike-records";
 import { DeliveryState } from "./durable-state";
@@ -21,7 +24,7 @@ export interface JobsOwner {
 /**
  * The record states in which a job of each state can be. A record that no fetch has examined may turn out to have a delay header.
  */
-const MAY_BE: Record<JobState, readonly RecordState[]> = {
+const POSSIBLE_RECORD_STATES: Record<JobState, readonly RecordState[]> = {
   waiting: WAITING_STATES,
   delayed: ["available", "blocked", "delayed"],
   running: ["acquired"],
@@ -45,7 +48,9 @@ export class SingleJobs {
   /** The first offset from `fromOffset` on that may be in one of the states; Infinity if there is none. */
   nextOffset(fromOffset: number, states: readonly JobState[]): number {
     const { window } = this;
-    const known = states.flatMap((state) => MAY_BE[state]).map((state) => window.find(fromOffset, state) ?? Infinity);
+    const known = states
+      .flatMap((state) => POSSIBLE_RECORD_STATES[state])
+      .map((state) => window.find(fromOffset, state) ?? Infinity);
     const unseen = states.some((state) => state !== "running") ? Math.max(fromOffset, window.endOffset) : Infinity;
     return Math.min(unseen, ...known);
   }

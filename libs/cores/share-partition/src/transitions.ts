@@ -11,7 +11,11 @@ const FROZE =
   "The worker stopped renewing its lock while it ran only this job. If the job computes, raise jobTimeoutMs.";
 const EXPIRED = "The job was still waiting when the retention of its topic ended.";
 
-/** What becomes of a range when its delivery ends, and which endings use up an attempt. */
+/**
+ * Decides what becomes of a range of records when its delivery ends, and which endings use up an attempt. `window` has the
+ * ranges, and `changes` collects what must be written to the share coordinator. `range.member` is set only if the lock protects
+ * the order of a key, in which case the lock is stored too. The holder `ABSENT` keeps such a lock while its session is gone.
+ */
 export class Transitions {
   /** Set with order by key. */
   order: KeyOrder | undefined;
@@ -77,7 +81,8 @@ export class Transitions {
   lose(range: Range, loss: Loss, now: Now): void {
     if (loss === "leader gone") return this.undoDelivery(range, 0, now);
     if (range.holding === "consumer") return this.#endAttempt(range, { backsOff: loss !== "closed", failure: "" }, now);
-    if (range.member !== "" && range.holder !== ABSENT && (loss === "lost" || loss === "gateway gone")) {
+    const isDisconnected = loss === "lost" || loss === "gateway gone";
+    if (range.member !== "" && range.holder !== ABSENT && isDisconnected) {
       range.loss = loss;
       return this.window.set(range, "acquired", ABSENT);
     }

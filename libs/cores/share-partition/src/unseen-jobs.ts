@@ -2,6 +2,7 @@ import { packRows, unpackRows } from "@moldau/base";
 import type { JobRange } from "@moldau/extensions";
 import { sizeOf } from "./range";
 
+/** A run is packed as a row of three numbers: its first offset, its last offset and its due time. */
 const COLUMNS = 3;
 const BLOCK_RUNS_MAX = 1_024;
 
@@ -27,8 +28,9 @@ interface Block {
 }
 
 /**
- * The jobs that no fetch has reached, as far as the log has been read for them. Jobs without a delay share a run, and a run takes about
- * five bytes.
+ * Remembers which offsets of a queue are jobs, and when they are due, for the part of the log that no fetch has reached. This
+ * lets the broker count waiting and delayed jobs without reading the log again. Jobs without a delay share a run. Runs are
+ * packed into blocks, where each takes about five bytes.
  */
 export class UnseenJobs {
   #blocks: Block[] = [];

@@ -10,11 +10,13 @@ import {
 } from "./state-batches";
 
 const BLOCK_BATCHES_MAX = 256;
+/** The number of fields that `pack` writes for each batch. */
 const COLUMNS = 7;
 
 interface Block {
   readonly lastOffset: number;
   readonly length: number;
+  /** The block's ranges, either as objects or packed into bytes, which saves memory. */
   readonly content: readonly StateBatch[] | Uint8Array;
 }
 
@@ -45,24 +47,24 @@ export class BatchList {
       return new BatchList(all.length <= EXACT_BATCHES_MAX ? [blockOf(all)] : packedBlocks(all));
     }
     const blocks: Block[] = [];
-    let next = 0;
+    let nextChange = 0;
     let fromOffset = startOffset;
     for (const block of this.blocks) {
       const upTo = block === this.blocks.at(-1) ? Infinity : block.lastOffset;
       if (upTo < startOffset) continue;
       // Only the first remaining block can have ranges below the start offset.
       const isFirst = fromOffset <= startOffset;
-      const hasChanges = next < pending.length && pending[next]!.firstOffset <= upTo;
+      const hasChanges = nextChange < pending.length && pending[nextChange]!.firstOffset <= upTo;
       if (!isFirst && !hasChanges) blocks.push(block);
       else {
-        const own: StateBatch[] = [];
-        for (; next < pending.length && pending[next]!.firstOffset <= upTo; next++) {
-          const change = pending[next]!;
+        const blockChanges: StateBatch[] = [];
+        for (; nextChange < pending.length && pending[nextChange]!.firstOffset <= upTo; nextChange++) {
+          const change = pending[nextChange]!;
           // A change that reaches beyond this block is applied in part, and again to the next block.
-          own.push(cut(change, change.firstOffset, Math.min(change.lastOffset, upTo)));
+          blockChanges.push(cut(change, change.firstOffset, Math.min(change.lastOffset, upTo)));
           if (change.lastOffset > upTo) break;
         }
-        append(blocks, combineBatches(batchesOf(block), own, fromOffset, 0));
+        append(blocks, combineBatches(batchesOf(block), blockChanges, fromOffset, 0));
       }
       fromOffset = upTo + 1;
     }
@@ -77,8 +79,8 @@ export class BatchList {
   /** The ranges and parts of ranges below `endOffset`. */
   below(endOffset: number): BatchList {
     const whole = this.blocks.filter(({ lastOffset }) => lastOffset < endOffset);
-    const next = this.blocks[whole.length];
-    const parts = (next === undefined ? [] : batchesOf(next))
+    const boundary = this.blocks[whole.length];
+    const parts = (boundary === undefined ? [] : batchesOf(boundary))
       .filter(({ firstOffset }) => firstOffset < endOffset)
       .map((each) => cut(each, each.firstOffset, Math.min(each.lastOffset, endOffset - 1)));
     return new BatchList(parts.length === 0 ? whole : [...whole, blockOf(parts)]);

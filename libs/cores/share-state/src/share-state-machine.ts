@@ -48,7 +48,12 @@ const invalid = (errorMessage: string): StateResult => failed(KafkaError.INVALID
 const fencedLeader = failed(KafkaError.FENCED_LEADER_EPOCH, "A newer leader of the partition has read the state.");
 const fencedState = failed(KafkaError.FENCED_STATE_EPOCH, "The state of the share-partition has been reset.");
 
-/** One shard of `__share_group_state` (KIP-932). Source: ShareCoordinatorShard. */
+/**
+ * The state machine of one partition of `__share_group_state` (KIP-932). It stores the start offset and the delivery states of
+ * each share-partition, as a snapshot record followed by updates. The log is pruned instead of compacted: the driver has all
+ * states rewritten as snapshots, and then deletes the older records. An orphan is the state of a deleted topic. Source:
+ * ShareCoordinatorShard.
+ */
 export class ShareStateMachine implements ShardMachine<
   ShareStateRequest,
   ShareStateReply,
@@ -121,10 +126,11 @@ export class ShareStateMachine implements ShardMachine<
     const { snapshot: stored, batches: known = BatchList.empty } = this.state.get(key) ?? {};
     if (stored !== undefined && keepExisting) return done;
     if (stored !== undefined && isOlder(stateEpoch, stored.stateEpoch)) return fencedState;
-    const keeps =
+    // A reset normally forgets all delivery states. Those after the new start offset stay on request, or if only one job is skipped.
+    const keepsBatches =
       stored !== undefined &&
       (keepFinished ? startOffset >= stored.startOffset : stateEpoch === -1 && skipsOne(stored, known, startOffset));
-    const batches = keeps ? known.with([], startOffset) : BatchList.empty;
+    const batches = keepsBatches ? known.with([], startOffset) : BatchList.empty;
     const snapshot = {
       snapshotEpoch: stored?.snapshotEpoch ?? -1,
       stateEpoch: stateEpoch === -1 ? this.state.nextStateEpoch : stateEpoch,
@@ -145,6 +151,7 @@ export class ShareStateMachine implements ShardMachine<
     if (isOlder(leaderEpoch, snapshot.leaderEpoch)) return fencedLeader;
     const unknown = this.checkPartition(key);
     if (unknown !== undefined) return unknown;
+    // If the partition has lost records at the end of its log (a rewind), the states of those offsets are removed first.
     const rewound = rewoundState(stored, { leaderEpoch, rewinds });
     const current = rewound?.state ?? stored;
     const { snapshotEpoch, stateEpoch, startOffset, deliveryCompleteCount } = current.snapshot;
@@ -193,7 +200,10 @@ export class ShareStateMachine implements ShardMachine<
     return done;
   }
 
-  /** A state that needs several records gets a snapshot only when the log is pruned. */
+  /**
+   * Records an update, or a snapshot if one is due. A state that is too large for one record gets a snapshot only when the log
+   * is pruned.
+   */
   private update(stored: StoredState, value: ShareUpdate, step: Step): void {
     const isDue = (stored.updateCount + 1) % (this.config.updatesPerSnapshot + 1) === 0;
     const snapshot = isDue ? nextSnapshot(applyUpdate(stored, value), step.nowMs) : undefined;
@@ -223,6 +233,10 @@ export class ShareStateMachine implements ShardMachine<
     step.record({ kind: "snapshot", key: deleted.key, value: null });
   }
 
+  /**
+   * Writes new snapshots for as many of `keys` as fit into one step, and deletes orphans. `count` tells how many are done. If
+   * the next one is written only in part, the caller passes `fromOffset` back to continue it.
+   */
   private rewrite({ keys, fromOffset }: Ask<"rewrite">, step: Step): Reply<"rewrite"> {
     const reply: Reply<"rewrite"> = { count: 0 };
     let bytes = 0;
@@ -265,6 +279,7 @@ function skipsOne({ startOffset }: StoredState["snapshot"], batches: BatchList, 
   return startOffset >= 0 && newOffset === unfinished + 1;
 }
 
+/** Whether a request's epoch is outdated. The epoch -1 skips the check. */
 function isOlder(asked: number, stored: number): boolean {
   return asked !== -1 && asked < stored;
 }

@@ -11,7 +11,7 @@ export interface StoredState {
   readonly updateCount: number;
 }
 
-/** All share-partitions of one shard. */
+/** The states of all share-partitions in one partition of `__share_group_state`, built by replaying its records. */
 export class ShareStates {
   private readonly states: TimelineMap<string, StoredState>;
   /** The snapshot with the highest state epoch so far. Its share-partition may have been deleted. */
@@ -54,6 +54,8 @@ export class ShareStates {
       const { stateBatches, isPartial, ...snapshot } = value;
       const empty = { key, snapshot, batches: BatchList.empty, updateCount: 0 };
       if (value.stateEpoch >= this.nextStateEpoch) this.highest = empty;
+      // A partial snapshot has only the first page of a large state, so it is applied on top of the known ranges. A whole one
+      // replaces them.
       const { batches } = isPartial === true ? (this.states.get(id) ?? empty) : empty;
       this.states.set(id, { ...empty, batches: batches.with(stateBatches, value.startOffset) });
     } else {
@@ -65,7 +67,7 @@ export class ShareStates {
   }
 }
 
-/** Source: ShareCoordinatorShard.merge. */
+/** Returns the state after an update record. The value -1 leaves a field unchanged. Source: ShareCoordinatorShard.merge. */
 export function applyUpdate({ key, snapshot, batches, updateCount }: StoredState, update: ShareUpdate): StoredState {
   const startOffset = update.startOffset === -1 ? snapshot.startOffset : update.startOffset;
   const updated = {

@@ -59,7 +59,10 @@ export function flatten(batches: readonly StateBatch[]): readonly StateBatch[] {
   return overlay(flatten(batches.slice(0, half)), flatten(batches.slice(half)), 0);
 }
 
-/** One pass over two ascending, disjoint lists, from offset `from` on. */
+/**
+ * Merges two ascending, disjoint lists in one pass, from offset `from` on. Where they overlap, the range that is further along
+ * wins.
+ */
 function overlay(older: readonly StateBatch[], newer: readonly StateBatch[], from: number): StateBatch[] {
   const result: StateBatch[] = [];
   let i = 0;
@@ -74,6 +77,7 @@ function overlay(older: readonly StateBatch[], newer: readonly StateBatch[], fro
     const first = Math.min(aStart, bStart);
     if (first === Infinity) return result;
     const winner = aStart < bStart || (aStart === bStart && isFurther(a!, b!)) ? a! : b!;
+    // The piece ends where a range that covers `first` ends, or just before the other range begins.
     const last = Math.min(aStart === first ? a!.lastOffset : aStart - 1, bStart === first ? b!.lastOffset : bStart - 1);
     append(result, cut(winner, first, last));
     next = last + 1;
@@ -123,6 +127,7 @@ export function isFinished({ deliveryState }: StateBatch): boolean {
   return deliveryState === ACKNOWLEDGED || deliveryState === ARCHIVED;
 }
 
+/** Compares by stage (available, archiving, finished), then by delivery count, and then by state. */
 function isFurther(a: StateBatch, b: StateBatch): boolean {
   return (stageOf(a) - stageOf(b) || a.deliveryCount - b.deliveryCount || a.deliveryState - b.deliveryState) > 0;
 }

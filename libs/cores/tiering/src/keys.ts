@@ -16,6 +16,7 @@ export type ObjectKind = "log" | "index" | "page" | "log-tail";
 
 const BASE64URL = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
 
+/** Converts a topic id from base64url to hexadecimal. Its 22 characters have 132 bits, of which the first 128 are the id. */
 export function topicKeyOf(topicId: Uuid): string {
   const bits = [...topicId].map((digit) => BASE64URL.indexOf(digit).toString(2).padStart(6, "0")).join("");
   return BigInt(`0b${bits.slice(0, 128)}`)
@@ -41,7 +42,8 @@ export function objectKey(partition: BucketPartition, name: string, kind: Object
 }
 
 /**
- * A name for a new segment or page. Each attempt has its own, so an object is never overwritten.
+ * A name for a new segment or page: `BASE_OFFSET-CLAIM_NUMBER-RANDOM`. The claim number counts how often a leader has taken
+ * over the partition's manifest. Each attempt has its own name, so an object is never overwritten.
  * @param random from 0 to 1, exclusive
  */
 export function objectName(of: { baseOffset: number; claimNumber: number; random: number }): string {
@@ -56,8 +58,9 @@ export function parseObjectName(text: string): { name: string; baseOffset: numbe
 }
 
 /**
- * The longest tail that reaches beyond the manifest. A tail has the records after the last stable offset at a clean stop.
- * No manifest lists it, because its transactions can still commit if the cluster starts again. Its name has its end offset.
+ * Finds the longest tail that reaches beyond the manifest. A tail is an object with the records after the last stable offset,
+ * which a leader uploads at a clean stop. No manifest lists it, because its transactions can still commit if the cluster starts
+ * again. Its name has its end offset in place of a base offset.
  */
 export function latestTail(
   keys: Iterable<string>,

@@ -1,3 +1,6 @@
+// Compares a leader's log on its disk with the manifest, which lists the partition's segments in the bucket of tiered storage.
+// For a compacted topic, the bucket has a copy of the whole log, and `cleanOffset` tells how far that copy was compacted.
+
 import { epochAt, type Extent, type Manifest } from "./manifest";
 import type { TierSettings } from "./settings";
 

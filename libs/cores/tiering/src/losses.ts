@@ -16,6 +16,7 @@ export type Listing = ReadonlyMap<string, { readonly sizeBytes: number; readonly
 export const MISSING = "is missing";
 export const ARCHIVED = "is archived by a lifecycle rule, and must be copied to a storage class with immediate access";
 
+/** Checks that a segment's log and index are listed and readable, and that the log has the expected size. */
 export function lossOf(
   segment: RemoteSegment,
   { partition, listing }: { partition: BucketPartition; listing: Listing },

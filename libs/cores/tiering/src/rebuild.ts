@@ -13,6 +13,10 @@ export type FoundSegment = Pick<SegmentOrigin, "segment" | "epochs"> &
 
 export type RebuiltLog = Pick<Manifest, "logStartOffset" | "endOffset" | "cleanOffset" | "epochs" | "segments">;
 
+/**
+ * A claim is a leader's takeover of the manifest, and its number is part of each object's name. The comparators below sort the
+ * latest first.
+ */
 const claimOf = ({ segment }: FoundSegment) => parseObjectName(segment.name)?.claimNumber ?? 0;
 const byClaim = (a: FoundSegment, b: FoundSegment) => claimOf(b) - claimOf(a);
 const byEnd = (a: FoundSegment, b: FoundSegment) => b.segment.endOffset - a.segment.endOffset;
@@ -52,7 +56,10 @@ export function rebuiltLog(
   };
 }
 
-/** The entries of a lost page. `next` is the segment after the page. */
+/**
+ * Rebuilds the entries of a lost page, which is an object that lists a manifest's older segments. `next` is the segment after
+ * the page.
+ */
 export function rebuiltPage(
   found: readonly FoundSegment[],
   { startOffset, next }: { startOffset: number; next: FoundSegment },
@@ -61,6 +68,10 @@ export function rebuiltPage(
   return chain.slice(0, -1).map(({ segment }) => segment);
 }
 
+/**
+ * Follows the segments backwards from `last` to `startOffset`, and returns them oldest first. Gaps get placeholders. With
+ * `mayBeginLater`, the chain ends without one when no earlier segment exists.
+ */
 function chainTo(
   last: FoundSegment,
   found: readonly FoundSegment[],
@@ -85,6 +96,10 @@ function chainTo(
   return chain.reverse();
 }
 
+/**
+ * Chooses among the segments that end where `next` begins: the one that its index names, or else one of the same or an earlier
+ * claim.
+ */
 function previousOf(next: FoundSegment, adjacent: readonly FoundSegment[]): FoundSegment | undefined {
   const named = adjacent.find(({ segment }) => segment.name === next.previous);
   if (named || next.previous !== undefined) return named;

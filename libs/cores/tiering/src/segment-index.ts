@@ -8,6 +8,7 @@ export interface Chunk extends Extent {
   readonly crc32c: number;
 }
 
+/** The object that is stored beside each segment in the bucket of tiered storage. */
 export interface SegmentIndex {
   readonly name: string;
   /** The chunks cover the segment's bytes and offsets. A segment without batches has none. */
@@ -19,7 +20,7 @@ export interface SegmentIndex {
   readonly aborted: readonly AbortedTransaction[];
   /** The state of the producers at the segment's end, for a replica that begins there. */
   readonly producers: readonly ProducerSnapshotEntry[];
-  /** Earlier releases do not write it. */
+  /** This is absent in the indexes of earlier releases, so a rebuild must then derive it from the segment. */
   readonly origin?: SegmentOrigin;
 }
 
@@ -77,17 +78,17 @@ export class SegmentIndexer {
   /** Adds the next whole batches. Returns the offset of a batch with a wrong CRC or length, which ends the upload. */
   add(bytes: Uint8Array): number | undefined {
     let chunk = this.#chunks.at(-1);
-    let summedUpTo = 0;
+    let checksummedUpTo = 0;
     let checkedUpTo = 0;
-    const sumUpTo = (end: number) => {
-      if (chunk && end > summedUpTo) chunk.crc32c = crc32c(bytes, summedUpTo, end, chunk.crc32c);
-      summedUpTo = end;
+    const extendChecksum = (end: number) => {
+      if (chunk && end > checksummedUpTo) chunk.crc32c = crc32c(bytes, checksummedUpTo, end, chunk.crc32c);
+      checksummedUpTo = end;
     };
     for (const { header, position } of batchesOf(bytes)) {
       if (!checkCrc(bytes, position, header)) return header.baseOffset;
       checkedUpTo = position + header.sizeBytes;
       if (!chunk || chunk.sizeBytes + header.sizeBytes > this.#options.chunkBytes) {
-        sumUpTo(position);
+        extendChecksum(position);
         chunk = this.#beginChunk();
       }
       chunk.endOffset = lastOffset(header) + 1;
@@ -101,7 +102,7 @@ export class SegmentIndexer {
       if (aborted) this.aborted.push(aborted);
     }
     if (checkedUpTo < bytes.length) return chunk?.endOffset ?? this.#options.baseOffset;
-    sumUpTo(bytes.length);
+    extendChecksum(bytes.length);
     this.#producers.onHighWatermark(Infinity);
     return undefined;
   }

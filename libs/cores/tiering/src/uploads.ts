@@ -23,12 +23,20 @@ interface Circumstances {
   readonly urgentOffset?: number;
 }
 
+/**
+ * Returns the next step, or undefined if nothing is due. `manifest` lists what the bucket already has. In the mode `tiered` the
+ * bucket keeps the history, and in the mode `copy` it has a copy of a compacted log.
+ */
 export function nextUpload(manifest: Manifest, log: LocalLog, circumstances: Circumstances): Upload | undefined {
   if (circumstances.settings.isCopyDisabled) return undefined;
   if (manifest.mode === "tiered") return nextOfTiered(manifest, log, circumstances);
   return manifest.mode === "copy" ? nextOfCopy(manifest, log, circumstances) : undefined;
 }
 
+/**
+ * A closed segment is uploaded at once, unless both copy lags are set, in which case it waits until one is reached. Without
+ * such a delay, the stable part of an unfinished segment is also uploaded at each upload interval.
+ */
 function nextOfTiered(manifest: Manifest, log: LocalLog, circumstances: Circumstances): Upload | undefined {
   const { settings, nowMs } = circumstances;
   const { local, copyLagMs, copyLagBytes } = settings;
@@ -116,9 +124,9 @@ export function uploadLagOf(
 function dueMsOf(segments: readonly SegmentFile[], { copyLagMs, copyLagBytes }: UploadDelay): number {
   const first = segments[0]!;
   let followingBytes = -first.sizeBytes;
-  const reaching = segments.find(({ sizeBytes }) => {
+  const segmentAtLagBytes = segments.find(({ sizeBytes }) => {
     followingBytes += sizeBytes;
     return followingBytes >= copyLagBytes;
   });
-  return Math.min(first.modifiedMs + copyLagMs, reaching?.modifiedMs ?? Infinity);
+  return Math.min(first.modifiedMs + copyLagMs, segmentAtLagBytes?.modifiedMs ?? Infinity);
 }

@@ -1,3 +1,6 @@
+// Ends a transaction in two phases. `prepare` records the outcome, the coordinator then writes a marker to each partition, and
+// `complete` records that all markers are written.
+
 import { assert } from "@moldau/base";
 import type { Step } from "./step";
 import { timeoutKey } from "./timer-key";

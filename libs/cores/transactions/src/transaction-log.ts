@@ -42,12 +42,12 @@ export function encodeTransactionRecord({ transactionalId, value }: TransactionR
   if (value.valueVersion === 0) return transactionRecords.write("TransactionLog", { transactionalId }, draft, 0);
   const { previousProducerId, nextProducerId, clientTransactionVersion, lastProducerEpoch } = value;
   const flexible: Draft<LogValue> = { ...draft, previousProducerId, nextProducerId, clientTransactionVersion };
-  const known = lastProducerEpoch === impliedLastEpoch(value);
+  const isImplied = lastProducerEpoch === impliedLastEpoch(value);
   const tags = { unknownTags: [{ tag: LAST_PRODUCER_EPOCH_TAG, data: int16(lastProducerEpoch) }] };
   return transactionRecords.write(
     "TransactionLog",
     { transactionalId },
-    known ? flexible : { ...flexible, ...tags },
+    isImplied ? flexible : { ...flexible, ...tags },
     1,
   );
 }

@@ -15,7 +15,7 @@ export const raftMutants: readonly Mutant[] = [
     name: "raft-two-votes-a-term",
     arena: "raft",
     file: "libs/cores/raft/src/election.ts",
-    find: "(state.vote === message.from || (state.vote === NO_NODE && state.leaderId === NO_NODE)) &&",
+    find: "mayVoteForSender &&",
     replace: "",
     breaks: ["one-controller-per-term"],
     why: "a second vote in a term would allow two leaders (Raft 5.2)",

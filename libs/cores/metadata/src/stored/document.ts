@@ -1,5 +1,8 @@
-// How the rows of `storedDocuments` are read and written. A row is a config resource, and a document is a typed value under one
-// of its keys. A `*` at the end of a name or key stands for an argument, such as a topic id.
+// Moldau stores its own metadata (mirrors, tenants and so on) as Kafka ConfigRecords of private resource types. This file
+// builds typed accessors for them. `resource` declares one config resource, called a row of the table `storedDocuments`. A
+// document is a typed value under one of its keys. A `*` at the end of a resource name or key stands for an argument, such as a
+// topic id. The accessors take these arguments in that order, and call them the address.
+
 import type { ConfigResource, MetadataImage } from "../image";
 import { type MetadataRecord, record } from "../records";
 
@@ -110,6 +113,7 @@ type Documents<Name extends string, Declarations> = {
     : never;
 };
 
+/** Declares a config resource with the name `pattern`. The result has an accessor for each field of `declarations`. */
 export function resource<Name extends string, Declarations extends Record<string, AnyDeclaration>>(
   policy: ResourcePolicy,
   pattern: Name,
@@ -156,6 +160,11 @@ interface ResourceAccess {
   readonly recordOf: (id: Id | undefined, key: string, value: string | null) => MetadataRecord;
 }
 
+/**
+ * Builds the accessor of one document. `first` and `second` are its address: `first` is the argument of the resource name if
+ * that has one, and the next is the argument of the key. Parsed values are cached by the identity of the resource's immutable
+ * map.
+ */
 function documentOf({ name, values, recordOf }: ResourceAccess, declaration: AnyDeclaration): object {
   const { format, isLong, bytesMax } = declaration;
   const key = new NamePattern(declaration.key);
@@ -171,6 +180,7 @@ function documentOf({ name, values, recordOf }: ResourceAccess, declaration: Any
   function print(value: unknown, first?: Id, second?: Id): string | null {
     if (value === undefined) return null;
     const printed = format.print(value);
+    // A UTF-16 unit takes at most three bytes, so short texts need no exact count.
     if (3 * printed.length <= bytesMax || utf8Length(printed) <= bytesMax) return printed;
     const document = `${name.with(first)}/${keyAt(first, second)}`.slice(0, 300);
     throw new RangeError(
@@ -219,6 +229,9 @@ function joinParts(values: Values, key: string): string | undefined {
   return joined || undefined;
 }
 
+/**
+ * Splits a long document, and returns the parts that differ from the stored ones. Null removes a part that is no longer needed.
+ */
 function changedParts(values: Values, key: string, printed: string): [key: string, part: string | null][] {
   // Surrogates are escaped, so that no part ends within a pair.
   const escaped = printed.replace(/[\ud800-\udfff]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16)}`);

@@ -1,3 +1,7 @@
+// Handles the members' responses to the leader's appends and heartbeats. `progress.match` is the last index that a member has
+// confirmed. A member is in one of three phases: `probe` searches for the point where the logs agree, `replicate` streams
+// entries, and `snapshot` sends a snapshot (`progress.ts`).
+
 import { assert } from "@moldau/base";
 import { progressOf } from "./members";
 import type { AppendAck, HeartbeatAck } from "../messages";
@@ -38,6 +42,9 @@ function onAccepted(state: RaftState, leader: Leader, progress: Progress, messag
   }
 }
 
+/**
+ * Moves back to an earlier index after a member has rejected an append. The hint in the response tells where its log may agree.
+ */
 function onRejected(state: RaftState, progress: Progress, message: AppendAck): void {
   const { phase } = progress;
   if (phase.kind === "snapshot") return;

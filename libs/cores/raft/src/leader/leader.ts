@@ -1,3 +1,5 @@
+// The requests that only a leader accepts: proposing an entry, changing the voters, and transferring leadership.
+
 import type { NodeId } from "@moldau/base";
 import { configurationProblem, normalizeConfiguration } from "../configuration";
 import { encodeConfiguration } from "../encoding";
@@ -12,6 +14,7 @@ function refuse(reason: Refusal["reason"], detail: string): Refusal {
   return { ok: false, reason, detail };
 }
 
+/** Appends a data entry and sends it to the members. The result has the entry's position, which is not committed yet. */
 export function propose(state: RaftState, payload: Uint8Array): ProposalOutcome {
   const { role, settings } = state;
   if (role.kind !== "leader") return refuse("not-leader", "this node is not the leader");

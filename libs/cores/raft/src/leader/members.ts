@@ -57,6 +57,8 @@ export function progressOf(
   const directoryId = message.fromDirectory ?? ZERO_UUID;
   let progress = leader.progress.get(message.from);
   if (progress === undefined) return undefined;
+  // `retired` lists the disks that this member has used before. Such a disk counts again only if it answers a heartbeat that
+  // was sent after it was replaced, which proves that the message is not a late one.
   const isRecent = message.type === "heartbeat-ack" && message.round >= progress.retiredAtRound;
   if (progress.retired.includes(directoryId) && !isRecent) return undefined;
   if (progress.directoryId === ZERO_UUID) {
@@ -66,8 +68,8 @@ export function progressOf(
       (voter) => voter.id === message.from && voter.directoryId === ZERO_UUID,
     );
     // If the voter is known with its disk, messages from its other disks count for no quorum anyway.
-    const former = [...progress.retired.filter((each) => each !== directoryId), progress.directoryId];
-    const retired = isStatic ? former.slice(-RETIRED_MAX) : [];
+    const previousDisks = [...progress.retired.filter((each) => each !== directoryId), progress.directoryId];
+    const retired = isStatic ? previousDisks.slice(-RETIRED_MAX) : [];
     if (isStatic) leader.round++;
     progress = { ...newProgress(state.log.lastIndex, state.now, directoryId), retired, retiredAtRound: leader.round };
     leader.progress.set(message.from, progress);

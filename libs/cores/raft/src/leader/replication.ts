@@ -1,3 +1,7 @@
+// The leader's side of log replication: appending entries, sending them to the members, and advancing the commit index. In the
+// phase `probe`, a member gets one append at a time, until the point where the logs agree is found. In `replicate`, appends are
+// pipelined.
+
 import { assert, type NodeId } from "@moldau/base";
 import { entryBytes } from "../entry-log";
 import { reachedByQuorum } from "./members";

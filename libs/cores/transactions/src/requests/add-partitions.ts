@@ -25,8 +25,8 @@ export function addPartitions(
 ): void {
   const partitions = ask.topics.map(({ name, partitions }) => ({ topic: name, partitions }));
   const verdict = check(state, ask.transactionalId, ask);
-  const added = "transaction" in verdict ? add(state, verdict.transaction, partitions, 0, step) : verdict.errorCode;
-  const partitionErrorCode = errorForVersion("addPartitions", ask.caller.apiVersion, added);
+  const errorCode = "transaction" in verdict ? add(state, verdict.transaction, partitions, 0, step) : verdict.errorCode;
+  const partitionErrorCode = errorForVersion("addPartitions", ask.caller.apiVersion, errorCode);
   step.answer("addPartitions", call, {
     resultsByTopicV3AndBelow: ask.topics.map(({ name, partitions }) => ({
       name,
@@ -47,8 +47,8 @@ export function addOffsets(
 ): void {
   const verdict = check(state, body.transactionalId, body);
   const partitions = [{ topic: OFFSETS_TOPIC, partitions: [offsetsPartition] }];
-  const added = "transaction" in verdict ? add(state, verdict.transaction, partitions, 0, step) : verdict.errorCode;
-  step.answer("addOffsets", call, { errorCode: errorForVersion("addOffsets", caller.apiVersion, added) });
+  const errorCode = "transaction" in verdict ? add(state, verdict.transaction, partitions, 0, step) : verdict.errorCode;
+  step.answer("addOffsets", call, { errorCode: errorForVersion("addOffsets", caller.apiVersion, errorCode) });
 }
 
 /**
@@ -66,8 +66,8 @@ export function verify(
   if ("errorCode" in verdict) errorOf = () => verdict.errorCode;
   else if (ask.add) {
     const clientTransactionVersion = state.config.transactionVersion() >= 2 ? 2 : 0;
-    const added = add(state, verdict.transaction, ask.partitions, clientTransactionVersion, step);
-    errorOf = () => added;
+    const errorCode = add(state, verdict.transaction, ask.partitions, clientTransactionVersion, step);
+    errorOf = () => errorCode;
   } else {
     const { partitions } = verdict.transaction.value;
     errorOf = (topic, partition) =>
@@ -99,7 +99,10 @@ function check(state: TransactionState, transactionalId: string, producer: Produ
   return { transaction };
 }
 
-/** Adds the partitions; opens a transaction if there is none. */
+/**
+ * Adds the partitions, and opens a transaction if there is none. `clientTransactionVersion` is 2 if the client uses
+ * transactions v2, otherwise 0.
+ */
 function add(
   state: TransactionState,
   { transactionalId, value }: Transaction,

@@ -53,6 +53,7 @@ function decideOn(state: TransactionState, ask: Ask, step: Step): Decision {
   return isV2 ? endV2(state, transaction, ask, step) : endV1(state, transaction, ask, step);
 }
 
+/** Ends a transaction without raising the epoch, as all clients before transactions v2 (KIP-890) expect. */
 function endV1(state: TransactionState, transaction: Transaction, { body }: Ask, step: Step): Decision {
   const { value } = transaction;
   const current = currentProducer(value);
@@ -64,6 +65,10 @@ function endV1(state: TransactionState, transaction: Transaction, { body }: Ask,
   return current;
 }
 
+/**
+ * Ends a transaction and raises the epoch. If the epochs are used up, it first asks the caller for a new producer id
+ * (`needsProducerId`).
+ */
 function endV2(state: TransactionState, transaction: Transaction, ask: Ask, step: Step): Decision {
   const { body } = ask;
   const { value } = transaction;

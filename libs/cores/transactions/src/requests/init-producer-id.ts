@@ -52,17 +52,17 @@ function decideOn(state: TransactionState, ask: Ask, step: Step): Decision {
   const transaction = state.get(transactionalId);
   if (transaction === undefined) return create(state, transactionalId, timeoutMs, ask.newProducerId, step);
   const { value } = transaction;
-  const self = producerId === -1 ? undefined : { producerId, producerEpoch };
-  const isCurrent = self !== undefined && isSame(self, currentProducer(value));
-  const isRetry = self !== undefined && isSame(self, previousProducer(value));
-  if (self !== undefined && !isCurrent && !isRetry) return { errorCode: KafkaError.PRODUCER_FENCED };
+  const requester = producerId === -1 ? undefined : { producerId, producerEpoch };
+  const isCurrent = requester !== undefined && isSame(requester, currentProducer(value));
+  const isRetry = requester !== undefined && isSame(requester, previousProducer(value));
+  if (requester !== undefined && !isCurrent && !isRetry) return { errorCode: KafkaError.PRODUCER_FENCED };
   if (isPrepared(value)) return { errorCode: KafkaError.CONCURRENT_TRANSACTIONS };
   if (!isIdle(value)) {
     fence(state, transaction, "a producer was initialized", isCurrent, step);
     return { errorCode: KafkaError.CONCURRENT_TRANSACTIONS };
   }
   if (isRetry && value.producerEpoch < MAX_EPOCH) return answerAgain(state, transaction, timeoutMs, step);
-  return renew(state, transaction, { self, timeoutMs, newProducerId: ask.newProducerId }, step);
+  return renew(state, transaction, { requester, timeoutMs, newProducerId: ask.newProducerId }, step);
 }
 
 function create(
@@ -90,10 +90,14 @@ function create(
   return initialized(transactionalId, value, step);
 }
 
+/**
+ * Raises the epoch of an idle transactional id. If the epochs are used up, it needs a new producer id, which the caller must
+ * supply.
+ */
 function renew(
   state: TransactionState,
   { transactionalId, value }: Transaction,
-  ask: { self: Producer | undefined; timeoutMs: number; newProducerId: number | undefined },
+  ask: { requester: Producer | undefined; timeoutMs: number; newProducerId: number | undefined },
   step: Step,
 ): Decision {
   const { producerId, producerEpoch } = value;
@@ -104,7 +108,7 @@ function renew(
   }
   assert(isIdle(value), "a new producer takes over a transaction that has not ended");
   assert(!isSame(next, value), "a new producer does not fence its predecessor");
-  const lastProducerEpoch = ask.self?.producerEpoch ?? -1;
+  const lastProducerEpoch = ask.requester?.producerEpoch ?? -1;
   const change = { ...empty(ask.timeoutMs), ...next, lastProducerEpoch };
   return initialized(transactionalId, nextValue(value, state.config, step.nowMs, change), step);
 }
