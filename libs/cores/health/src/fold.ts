@@ -12,7 +12,11 @@ interface Reported {
   message: string;
 }
 
-/** Replaces many problems of one kind and level by the first, which then names the others. Those of tenants do not hide the cluster's own. */
+/**
+ * Shortens a list of problems for display. Problems are of one kind if they have the same id and level. If a kind has more than
+ * `LINES_MAX`, only its first problem remains, and its message names the subjects of the others. The problems of tenants form
+ * separate kinds, so that they cannot hide the cluster's own.
+ */
 export function foldKinds<T extends Reported>(problems: readonly T[]): T[] {
   const kinds = new Map<string | T, T[]>();
   const kindOf = (each: T) => (each.id === undefined ? each : `${each.id} ${each.level} ${each.tenant === undefined}`);

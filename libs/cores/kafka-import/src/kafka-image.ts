@@ -6,7 +6,7 @@ import type { KafkaMetadata } from "./kafka-node";
 export function kafkaImageOf({ records, endOffset, epoch }: KafkaMetadata): MetadataImage {
   const builder = new ImageBuilder(emptyImage(), { offset: endOffset, epoch });
   const topicNames = new Map<string, string>();
-  const partitions = new Map<string, number>();
+  const partitionCounts = new Map<string, number>();
   for (const record of inPartitionOrder(records)) {
     switch (record.name) {
       case "RegisterControllerRecord":
@@ -18,11 +18,12 @@ export function kafkaImageOf({ records, endOffset, epoch }: KafkaMetadata): Meta
         // These are about Kafka's own controllers, or were already handled while reading the log.
         continue;
       case "ClearElrRecord": {
+        // Moldau has no such record. It becomes a change of each partition of the topic, or of all topics if the name is empty.
         const { topicName } = record.value;
         for (const [topicId, name] of topicNames) {
           if (topicName !== "" && name !== topicName) continue;
           const value = { topicId, eligibleLeaderReplicas: [], lastKnownElr: [] };
-          for (let partitionId = 0; partitionId < (partitions.get(topicId) ?? 0); partitionId++) {
+          for (let partitionId = 0; partitionId < (partitionCounts.get(topicId) ?? 0); partitionId++) {
             builder.apply({ name: "PartitionChangeRecord", value: { ...value, partitionId } });
           }
         }
@@ -33,11 +34,11 @@ export function kafkaImageOf({ records, endOffset, epoch }: KafkaMetadata): Meta
         break;
       case "RemoveTopicRecord":
         topicNames.delete(record.value.topicId);
-        partitions.delete(record.value.topicId);
+        partitionCounts.delete(record.value.topicId);
         break;
       case "PartitionRecord": {
         const { topicId, partitionId } = record.value;
-        partitions.set(topicId, Math.max(partitions.get(topicId) ?? 0, partitionId + 1));
+        partitionCounts.set(topicId, Math.max(partitionCounts.get(topicId) ?? 0, partitionId + 1));
         break;
       }
       default:
@@ -48,7 +49,10 @@ export function kafkaImageOf({ records, endOffset, epoch }: KafkaMetadata): Meta
   return builder.finish().image;
 }
 
-/** Kafka's snapshots list a topic's partitions in the order of a hash map. */
+/**
+ * Sorts each run of PartitionRecords of one topic. Kafka's snapshots list them in the order of a hash map, but `ImageBuilder`
+ * allows no gaps.
+ */
 function* inPartitionOrder(records: readonly MetadataRecord[]): Generator<MetadataRecord, void> {
   let run: (MetadataRecord & { name: "PartitionRecord" })[] = [];
   const flush = () => run.sort((a, b) => a.value.partitionId - b.value.partitionId);

@@ -1,5 +1,8 @@
+// Plans an import from the log directories of a stopped Apache Kafka cluster. Each broker whose directories were given becomes
+// a node of the new cluster, with the replicas that it has. Nothing is copied here.
+
 import { isTrue, type NodeId, type Uuid } from "@moldau/base";
-import type { MetadataImage, PartitionImage, TopicImage } from "@moldau/metadata";
+import { ConfigResourceType, type MetadataImage, type PartitionImage, type TopicImage } from "@moldau/metadata";
 import type { FoundPartition, KafkaDirectory } from "./kafka-node";
 
 /** The sources cannot be imported as requested. Commands report an error of this name as one line, and exit with status 2. */
@@ -81,26 +84,26 @@ export function planImport(
   const found = replicasFound(nodes, image, notes);
   const partitions = new Map<Uuid, PartitionPlan[]>();
   const replicas: ReplicaPlan[] = [];
-  const missing = new Missing();
-  let fewer = 0;
+  const missing = new UnusablePartitions();
+  let shrunkPartitionCount = 0;
   for (const topic of image.topicsById.values()) {
     const plans: PartitionPlan[] = [];
     for (const partition of topic.partitions) {
-      const here = found.get(`${topic.id}:${partition.partition}`) ?? new Map<NodeId, ReplicaPlan>();
-      const plan = partitionPlan(topic, partition, { here, newIds, options, missing });
-      if (plan.replicas.length < partition.replicas.length) fewer++;
+      const foundReplicas = found.get(`${topic.id}:${partition.partition}`) ?? new Map<NodeId, ReplicaPlan>();
+      const plan = partitionPlan(topic, partition, { foundReplicas, newIds, options, missing });
+      if (plan.replicas.length < partition.replicas.length) shrunkPartitionCount++;
       plans.push(plan);
       for (const nodeId of plan.replicas) {
-        const replica = here.get(nodeId);
+        const replica = foundReplicas.get(nodeId);
         if (replica !== undefined) replicas.push(replica);
       }
     }
     partitions.set(topic.id, plans);
   }
   missing.refuse();
-  if (fewer > 0) {
+  if (shrunkPartitionCount > 0) {
     notes.push(
-      `${fewer} partitions have fewer replicas than in Kafka, because only directories of ${nodes.length === 1 ? "one broker" : `${nodes.length} brokers`} were given`,
+      `${shrunkPartitionCount} partitions have fewer replicas than in Kafka, because only directories of ${nodes.length === 1 ? "one broker" : `${nodes.length} brokers`} were given`,
     );
   }
   return { clusterId, image, nodes, partitions, replicas, withoutSecurity: options.withoutSecurity, notes };
@@ -146,7 +149,7 @@ function refuseUnclean(directories: readonly KafkaDirectory[], { unclean }: Plan
 
 function refuseTiered(image: MetadataImage): void {
   const tiered = [...image.topicsById.values()].filter(({ name }) =>
-    isTrue(image.configs(2, name).get("remote.storage.enable")),
+    isTrue(image.configs(ConfigResourceType.TOPIC, name).get("remote.storage.enable")),
   );
   if (tiered.length === 0) return;
   throw new PlanError(
@@ -187,12 +190,12 @@ function replicasFound(
   const found = new Map<string, Map<NodeId, ReplicaPlan>>();
   for (const { nodeId, kafkaNodeId, sources } of nodes) {
     for (const directory of sources) {
-      const strangers = [...directory.leftovers];
+      const unassigned = [...directory.leftovers];
       for (const source of directory.partitions) {
         const { topic, partition, topicId } = source;
         const assigned = image.partition(topicId, partition)?.replicas.includes(kafkaNodeId) ?? false;
         if (!assigned) {
-          strangers.push(`${topic}-${partition}`);
+          unassigned.push(`${topic}-${partition}`);
           continue;
         }
         const key = `${topicId}:${partition}`;
@@ -206,8 +209,8 @@ function replicasFound(
         replicas.set(nodeId, { topic, partition, nodeId, source, directory });
         found.set(key, replicas);
       }
-      if (strangers.length > 0) {
-        notes.push(`${directory.path}: skipped directories that belong to no topic: ${strangers.join(", ")}`);
+      if (unassigned.length > 0) {
+        notes.push(`${directory.path}: skipped directories that belong to no topic: ${unassigned.join(", ")}`);
       }
     }
   }
@@ -215,10 +218,10 @@ function replicasFound(
 }
 
 interface PartitionFacts {
-  here: ReadonlyMap<NodeId, ReplicaPlan>;
+  foundReplicas: ReadonlyMap<NodeId, ReplicaPlan>;
   newIds: ReadonlyMap<NodeId, NodeId>;
   options: PlanOptions;
-  missing: Missing;
+  missing: UnusablePartitions;
 }
 
 /**
@@ -226,10 +229,10 @@ interface PartitionFacts {
  * replicas that were in sync. There is no leader until a node registers, as after stopping all brokers of Kafka.
  */
 function partitionPlan(topic: TopicImage, was: PartitionImage, facts: PartitionFacts): PartitionPlan {
-  const { here, newIds, options, missing } = facts;
+  const { foundReplicas, newIds, options, missing } = facts;
   const present = (kafkaId: NodeId): boolean => {
     const id = newIds.get(kafkaId);
-    return id !== undefined && here.has(id);
+    return id !== undefined && foundReplicas.has(id);
   };
   const isr = completeReplicas(was).filter(present);
   const stale = isr.length === 0 ? was.replicas.filter(present) : [];
@@ -257,7 +260,7 @@ function completeReplicas({ isr, elr, lastKnownElr }: PartitionImage): readonly 
 }
 
 /** Partitions without a replica that can be used. */
-class Missing {
+class UnusablePartitions {
   readonly #absent: string[] = [];
   readonly #stale: string[] = [];
   readonly #brokers = new Set<NodeId>();

@@ -14,9 +14,9 @@ import {
 } from "@moldau/metadata";
 import type { ImportPlan } from "./plan";
 
-/** The quorum determines its own version. */
+/** This feature is not imported, because it describes Kafka's own quorum. */
 const KRAFT_VERSION = "kraft.version";
-/** These refer to replicas by node id. */
+/** These topic keys list replicas by node id, so they are dropped if the nodes get new ids. */
 const THROTTLED_REPLICAS = new Set([
   "leader.replication.throttled.replicas",
   "follower.replication.throttled.replicas",
@@ -33,7 +33,7 @@ export function translate(
   const notes: string[] = [];
   const { image, nodes } = plan;
   const newIds = new Map(nodes.map(({ kafkaNodeId, nodeId }) => [String(kafkaNodeId), String(nodeId)]));
-  const renamed = nodes.some(({ kafkaNodeId, nodeId }) => kafkaNodeId !== nodeId);
+  const hasNewNodeIds = nodes.some(({ kafkaNodeId, nodeId }) => kafkaNodeId !== nodeId);
   const records: MetadataRecord[] = [record("ClusterIdRecord", { clusterId: plan.clusterId })];
   for (const [name, level] of image.features) {
     if (name === KRAFT_VERSION) continue;
@@ -70,7 +70,7 @@ export function translate(
             }),
           );
         }
-        if (isInternalTopic(name)) records.push(...owners(plan, topicId));
+        if (isInternalTopic(name)) records.push(...shardOwnerRecords(plan, topicId));
         break;
       }
       case "ConfigRecord": {
@@ -82,7 +82,7 @@ export function translate(
               `skipped dynamic configuration of broker ${resourceName}, whose directories were not given: ${each.value.name}`,
             );
           else records.push(record("ConfigRecord", { ...each.value, resourceName: node }));
-        } else if (renamed && THROTTLED_REPLICAS.has(each.value.name)) {
+        } else if (hasNewNodeIds && THROTTLED_REPLICAS.has(each.value.name)) {
           notes.push(`topic ${resourceName}: ${each.value.name} refers to old broker ids and is skipped`);
         } else records.push(each);
         break;
@@ -108,10 +108,11 @@ export function translate(
 }
 
 /**
- * Transaction markers carry their coordinator's epoch, and a partition rejects an epoch lower than the last one. In Kafka that is
- * the leader epoch of the coordinator's partition, so the owners' epochs continue from it.
+ * Sets the first owner epoch of each partition of a coordinator's internal topic. Transaction markers carry their coordinator's
+ * epoch, and a partition rejects an epoch lower than the last one. In Kafka that is the leader epoch of the coordinator's
+ * partition, so the owner epochs continue from it.
  */
-function owners(plan: ImportPlan, topicId: Uuid): MetadataRecord[] {
+function shardOwnerRecords(plan: ImportPlan, topicId: Uuid): MetadataRecord[] {
   return (plan.partitions.get(topicId) ?? []).map(({ partition, leaderEpoch }) =>
     record("ShardOwnerRecord", { topicId, partition, ownerId: NO_NODE, ownerEpoch: leaderEpoch }),
   );

@@ -1,3 +1,6 @@
+// Decides which ACLs of a mirror's source are copied to this cluster, and in which order. An ACL is copied if it can concern a
+// topic or group that the mirror's patterns select.
+
 import type { Uuid } from "@moldau/base";
 import type { MirrorOptions } from "@moldau/extensions";
 import { type AclEntry, matchesPattern, type MirrorAcl } from "@moldau/metadata";
@@ -60,10 +63,12 @@ function concernsTopics(acl: MirrorAcl, { options, mirroredTopics, localTopics }
 
 /** Whether the mirror may select a topic whose name has the prefix. */
 export function selectsPrefix(options: MirrorOptions, prefix: string): boolean {
-  const mayMatch = (pattern: string) =>
-    pattern.includes("*")
-      ? (pattern.startsWith("_") || !prefix.startsWith("_")) && overlaps(pattern, prefix, options.excludedTopics)
-      : pattern.startsWith(prefix) && selectsTopic(options, pattern);
+  const mayMatch = (pattern: string) => {
+    if (!pattern.includes("*")) return pattern.startsWith(prefix) && selectsTopic(options, pattern);
+    // Names that begin with an underscore are selected only by patterns that do so too.
+    if (prefix.startsWith("_") && !pattern.startsWith("_")) return false;
+    return overlaps(pattern, prefix, options.excludedTopics);
+  };
   return [...options.topics, ...(options.schemaTopic === null ? [] : [options.schemaTopic])].some(mayMatch);
 }
 
@@ -77,7 +82,10 @@ function concernsGroups(acl: MirrorAcl, options: MirrorOptions): boolean {
   );
 }
 
-/** Whether a pattern with a `*` can match a name that has the prefix, and that is not excluded. */
+/**
+ * Whether a pattern with a `*` can match a name that has the prefix, and that is not excluded. Only the text before the first
+ * `*` is compared.
+ */
 function overlaps(pattern: string, prefix: string, excluded: readonly string[]): boolean {
   const start = pattern.slice(0, pattern.indexOf("*"));
   if (!start.startsWith(prefix) && !prefix.startsWith(start)) return false;
@@ -114,6 +122,7 @@ export function planAcls({
     return mirrors === undefined || (mirrors.length > 0 && !mirrors.includes(name)) ? [acl] : [];
   });
   const removed = copied.filter((id) => !localById.has(id) || !wantedByKey.has(keyOf(localById.get(id)!)));
+  // DENY entries are added first and removed last.
   const denies = (acl: MirrorAcl | undefined) => Number(acl?.permissionType === AclPermission.DENY);
   return {
     added: added.sort((a, b) => denies(b) - denies(a)),

@@ -1,4 +1,7 @@
-// Recognizes a batch by its header, although a broker may have recompressed it, set its time, or compacted it.
+// A mirror must tell whether a batch in one log is the same as a batch elsewhere. The CRC alone cannot decide that, because a
+// broker may have recompressed the batch, set its timestamps, or compacted it. So the header fields that survive those changes
+// are compared, and the CRC only if the batch was not rewritten.
+
 import { type BatchHeader, isControl } from "@moldau/record-batch";
 
 function haveSameOrigin(a: BatchHeader, b: BatchHeader): boolean {

@@ -72,6 +72,10 @@ export interface Fetched {
   readonly divergingOffset: number;
 }
 
+/**
+ * Interprets a fetch from the source. It returns the next position with the pieces to append, each of about `pieceBytesMax` at
+ * most, or the reason why the copy must stop.
+ */
 export function afterFetch(position: FetchPosition, fetched: Fetched, pieceBytesMax: number): FetchOutcome {
   const { step, endOffset, lastBatch } = position;
   const { records, highWatermark, divergingOffset } = fetched;
@@ -91,8 +95,8 @@ export function afterFetch(position: FetchPosition, fetched: Fetched, pieceBytes
 }
 
 /**
- * `source` has the source's log start offset and high watermark, from after its OFFSET_OUT_OF_RANGE. `wasEmpty`: its log has
- * ended at offset 0 while it was mirrored, so this is not the beginning of a first copy.
+ * Handles OFFSET_OUT_OF_RANGE. `source` has the source's log start offset and high watermark, read after that error. `wasEmpty`
+ * means that its log ended at offset 0 at some time during the mirroring, so any records below `start` were missed.
  */
 export function afterOutOfRange(
   position: FetchPosition,
@@ -107,14 +111,17 @@ export function afterOutOfRange(
     const message = `The source has deleted offsets ${endOffset} to ${start - 1} before they were copied. Raise its retention, or the mirror's rate.`;
     return { kind: "expired", message };
   }
+  // The first copy begins at the source's log start. If the source has no records left, an empty batch moves the local end to
+  // the same offset.
   if (start < end) return unchanged({ ...position, firstOffset: start });
   const pieces = [{ expectedEndOffset: 0, records: emptyBatchAt(start - 1, 0), highestEpoch: 0 }];
   return { position: positionAt(start, undefined), pieces, hasGaps: false };
 }
 
 /**
- * Continues at `start`, below which an application has purged records that it has processed. The markers of the `open`
- * transactions may have been among them, so the gap gets new ones. Their records are purged, so the outcome is immaterial.
+ * Skips to `start`, because an application has deleted the records below it after processing them. The markers of the `open`
+ * transactions may have been deleted too, so abort markers are written into the gap. The records of those transactions are
+ * gone, so aborting loses nothing.
  */
 export function afterPurge(
   { endOffset }: FetchPosition,
@@ -177,6 +184,8 @@ function split(position: FetchPosition, records: Uint8Array, pieceBytesMax: numb
   };
   for (let header = headerAt(records, at, endOffset); header; header = headerAt(records, at, endOffset)) {
     const isFirst = endOffset === position.endOffset;
+    // This is an unreadable batch, or one that begins before the local end. Leading batches that were already copied are
+    // skipped.
     if ("kind" in header || header.baseOffset < endOffset) {
       if (!isFirst) break;
       if ("kind" in header) return header;

@@ -1,4 +1,5 @@
-// Which offsets of a group are written to the other cluster.
+// A mirror copies a group's offsets from its source cluster to this one. After the group has moved here during a cut-over, its
+// offsets are written back, so that it can return. These functions compare the two sides and select the offsets to write.
 
 /** A committed offset, or the start offset of a share group. */
 export interface GroupOffset {
@@ -63,8 +64,9 @@ export interface OffsetsOfBoth {
 }
 
 /**
- * Compares two observations of a group that has moved. One is not enough: an offset that is greater at the source may
- * have been committed there, or reset here.
+ * Compares two observations of a group that has moved. One is not enough: an offset that is greater at the source may have been
+ * committed there, or reset here. `hasSourceAdvanced` means that the group has committed at the source beyond its local
+ * offsets. `unwritten` has the local offsets that still have to be written to the source.
  */
 export function compareMovedOffsets(
   now: OffsetsOfBoth,

@@ -1,4 +1,6 @@
-// Which delivery states of a share-partition (KIP-932) are written to its copy.
+// A mirror copies the delivery states of a share group's records (KIP-932), which are called jobs here. This file decides which
+// states of the source's share-partition must be written to the local copy.
+
 import { assert } from "@moldau/base";
 
 /** A range of records after the start offset, as ReadShareGroupState returns it. */
@@ -14,6 +16,7 @@ export interface JobRange {
   readonly failure?: string;
 }
 
+/** These are Kafka's codes for `deliveryState`. */
 const ACKNOWLEDGED = 2;
 const ARCHIVING = 3;
 const ARCHIVED = 4;
@@ -71,6 +74,7 @@ function progressOf(range: JobRange): number {
   return isFinishedJob(range) ? Infinity : range.deliveryCount + (range.deliveryState === ARCHIVING ? 2 ** 15 : 0);
 }
 
+/** Whether any present job is further than the wanted state of its offset, or has none. Both lists are ordered by offset. */
 function isAhead({ present, wanted }: Record<"present" | "wanted", readonly JobRange[]>): boolean {
   let i = 0;
   for (const range of present) {

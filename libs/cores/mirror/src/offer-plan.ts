@@ -1,4 +1,7 @@
-// The changes that give this cluster the offers and aliases of a mirror's source.
+// One tenant (the owner) can offer a topic to another (the reader), which accepts it under an alias in its own namespace. This
+// file plans the changes that give this cluster the offers and aliases of a mirror's source. `copies` records which of them a
+// mirror has created, because only those may be removed again.
+
 import {
   aliasKeyOf,
   type OfferChange,
@@ -27,8 +30,10 @@ export function planOffers(
   mirror: MirrorScope,
   atSource: readonly TenantDescription[],
 ): { changes: OfferChange[]; conflicts: TopicAlias[] } {
-  const shared = atSource.filter(({ name, prefix, aliases }) => aliases && tenantNamed(image, name)?.prefix === prefix);
-  const readers = shared.filter(({ prefix }) => selectsPrefix(mirror.options, prefix));
+  const matchingTenants = atSource.filter(
+    ({ name, prefix, aliases }) => aliases && tenantNamed(image, name)?.prefix === prefix,
+  );
+  const readers = matchingTenants.filter(({ prefix }) => selectsPrefix(mirror.options, prefix));
   const readerNames = new Set(readers.map(({ name }) => name));
   // An owner with another prefix is a different tenant.
   const hasSameOwner = ({ owner }: TopicOffer) =>
@@ -38,6 +43,7 @@ export function planOffers(
     return topic !== undefined && mirroredTopicOf(image, topic.id)?.mirror === mirror.name;
   };
 
+  // Offers that the source has revoked are removed, and new ones are added.
   const offers = readers.flatMap(({ name, offers = [] }) => offers.filter(({ reader }) => reader === name));
   const offered = new Set(offers.map(offerText));
   const isCopiedOffer = (offer: TopicOffer) =>
@@ -46,6 +52,7 @@ export function planOffers(
   const revoked = allOffers(image).filter((offer) => !offered.has(offerText(offer)) && isCopiedOffer(offer));
   const added = offers.filter((offer) => !isOffered(image, offer) && hasCopiedTopic(offer) && hasSameOwner(offer));
 
+  // The same follows for aliases. An alias that this cluster has defined differently is a conflict, and stays.
   const aliases = readers.flatMap(({ aliases = [] }) => aliases.map(({ isOffered: _isOffered, ...alias }) => alias));
   const accepted = new Set(aliases.map(aliasText));
   const isCopiedAlias = (alias: TopicAlias) =>

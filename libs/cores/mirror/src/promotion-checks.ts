@@ -1,5 +1,8 @@
-// Decides whether a promotion may begin, which pauses the writes to the mirrored topics. Times are monotonic, and ages are in
-// milliseconds.
+// A promotion makes this cluster the owner of mirrored topics without losing records. It pauses writes while the last records
+// are copied, so it may begin only if each partition is nearly complete, and no producer still writes directly to the source. A
+// batch without a producer id is unclaimed until a local gateway reports that it has forwarded the batch. Times are monotonic,
+// and ages are in milliseconds.
+
 import { assert } from "@moldau/base";
 
 /** What the leader of a mirrored partition reports. */
@@ -37,6 +40,7 @@ export class PromotionChecks {
     private readonly quietMs: number | undefined,
   ) {}
 
+  /** Returns what keeps a partition from being promoted now, or undefined if nothing does. */
   obstacleIn(partition: string, report: LeaderReport, nowMs: number): Obstacle | undefined {
     const { errorCode, completeAgeMs, watchedMs, unclaimedAgeMs } = report;
     if (errorCode !== 0) return { kind: "no-leader" };

@@ -2,6 +2,7 @@ import { BoundedMap } from "@moldau/base";
 
 /** A report of an idle partition is at most this old while its fetcher works. */
 const FRESH_MS = 3_000;
+/** When there are this many samples, every second one is dropped, which only makes the lag less exact. */
 const SAMPLES_MAX = 256;
 const WRITERS_MAX = 8;
 /** A gateway that has forwarded a batch to the source reports it as its own (claims it) within this time. */
@@ -29,7 +30,7 @@ export class SourceWatch {
   sourceEndOffset = -1;
   /** Why the last fetch failed; empty if it did not. */
   problem = "";
-  /** When that offset was first reported. */
+  /** When the current `sourceEndOffset` was first reported. */
   changedMs = 0;
   readonly #beganMs: number;
   #reportedMs = -Infinity;
@@ -41,6 +42,7 @@ export class SourceWatch {
   readonly #unclaimed = new Map<number, number>();
   /** When a reader first asked for each offset beyond the source's end. */
   #doubted: BoundedMap<number, number> | undefined;
+  /** The bytes copied in the current window, and the rate of the previous window in bytes per second. */
   #window: { beganMs: number; bytes: number; rateBefore: number };
 
   constructor(nowMs: number) {
@@ -89,6 +91,7 @@ export class SourceWatch {
     this.#expireUnclaimed(nowMs);
   }
 
+  /** Notes that a gateway of this cluster has forwarded the batch, so it is not from a foreign writer. */
   claim(baseOffset: number): void {
     this.#unclaimed.delete(baseOffset);
   }
@@ -135,6 +138,7 @@ export class SourceWatch {
       this.#window = { beganMs: nowMs, bytes: 0, rateBefore: (1000 * window.bytes) / lengthMs };
   }
 
+  /** The rate of the last complete window, or that of the current window if the last one is outdated. */
   bytesPerSecond(nowMs: number): number {
     const { beganMs, bytes, rateBefore } = this.#window;
     const lengthMs = nowMs - beganMs;

@@ -1,4 +1,8 @@
-// The changes that give this cluster the tenants, members and topic policies of a mirror's source.
+// Plans the changes that give this cluster the tenants, members and topic policies of a mirror's source. A tenant is an
+// isolated part of a cluster: its members are users that are confined to names with its prefix. `copies` records what a mirror
+// has created. The mirror overwrites only that, except in a failback, where the source's state also replaces this cluster's
+// own.
+
 import {
   type Tenant,
   TENANT_LIMITS,
@@ -39,7 +43,7 @@ export function planTenants(
   )) {
     const local = tenantsOf(image).get(tenant.name);
     const follows = local === undefined || copied.has(tenant.name) || mirror.isFailback;
-    if (local && (local.prefix !== tenant.prefix || (!follows && !local.isDeleted !== !tenant.isDeleted))) {
+    if (local && isConflict(local, tenant, follows)) {
       conflicts.push(tenant.name);
       continue;
     }
@@ -47,6 +51,12 @@ export function planTenants(
     assignments.push(...memberChanges(image, tenant));
   }
   return { changes: [...changes, ...departures(image, mirror, atSource), ...assignments], conflicts };
+}
+
+/** A prefix can never change. A tenant that does not follow the source is also neither deleted nor recreated by the mirror. */
+function isConflict(local: Tenant, atSource: Tenant, follows: boolean): boolean {
+  if (local.prefix !== atSource.prefix) return true;
+  return !follows && Boolean(local.isDeleted) !== Boolean(atSource.isDeleted);
 }
 
 function tenantChanges(
@@ -70,7 +80,10 @@ function memberChanges(image: Image, { name, users }: TenantDescription): Tenant
   });
 }
 
-/** A member that has moved to another tenant is blocked, so that it can be assigned there without being released. */
+/**
+ * The changes for copied members that have left their tenant at the source. Releasing a member lifts its confinement. One that
+ * has moved to another tenant is therefore blocked instead, until it is assigned there.
+ */
 function departures(image: Image, mirror: MirrorScope, atSource: readonly TenantDescription[]): TenantChange[] {
   const assigned = assignmentsOf(atSource);
   const names = new Set(atSource.map(({ name }) => name));

@@ -1,4 +1,4 @@
-// Which settings of a source's topic its copy gets.
+// Decides which settings of a topic in a mirror's source cluster are set on its local copy.
 
 export interface SourceConfig {
   readonly name: string;
@@ -40,7 +40,7 @@ export interface ConfigTarget {
   accepts(name: string, value: string): boolean;
 }
 
-/** `skipped` has the settings that the copy should have, but cannot. */
+/** Returns the settings to set on the copy. `skipped` has those that it should have, but that this cluster cannot apply. */
 export function selectConfigs(
   configs: readonly SourceConfig[],
   target: ConfigTarget,
@@ -52,7 +52,8 @@ export function selectConfigs(
     const { name, value } = config;
     const isOfTiering = TIERING.test(name);
     // A tiering key is copied only if the topic is tiered, and the source has set the key.
-    if (isOfTiering ? !isTiered || config.configSource === KAFKA_DEFAULT : !isNeeded(config, target)) continue;
+    const isWanted = isOfTiering ? isTiered && config.configSource !== KAFKA_DEFAULT : isNeeded(config, target);
+    if (!isWanted) continue;
     const applies = isOfTiering ? target.hasTiering : !OF_CLUSTER.test(name);
     if (value !== null && applies && target.accepts(name, value)) copied[name] = value;
     else skipped.push(name);
@@ -63,13 +64,14 @@ export function selectConfigs(
 function isNeeded({ name, value, configSource }: SourceConfig, { defaults }: ConfigTarget): boolean {
   if (configSource === SET_FOR_TOPIC || PINNED.has(name)) return true;
   if (INHERITED.has(name) && configSource !== KAFKA_DEFAULT) return true;
-  const here = defaults.get(name);
-  if (!(INHERITED.has(name) || COMPARED.test(name)) || here === undefined || here === value) return false;
+  const localDefault = defaults.get(name);
+  if (!(INHERITED.has(name) || COMPARED.test(name)) || localDefault === undefined || localDefault === value)
+    return false;
   // A default of this cluster stays if it is the safer or the more permissive one.
-  if (name.startsWith("flush.")) return Number(value) < Number(here);
+  if (name.startsWith("flush.")) return Number(value) < Number(localDefault);
   if (name.startsWith("unclean.")) return value === "false";
   // A higher `min.insync.replicas` is safer, and a higher limit accepts more records.
-  return COMPARED.test(name) || name === "max.message.bytes" ? Number(value) > Number(here) : true;
+  return COMPARED.test(name) || name === "max.message.bytes" ? Number(value) > Number(localDefault) : true;
 }
 
 /** Before Kafka 4.0, one setting applies in both directions, unless the newer ones are set (KIP-937). */

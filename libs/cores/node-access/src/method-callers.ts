@@ -1,3 +1,6 @@
+// The authorization rules for the gRPC calls between the processes of a cluster. Each method lists the roles that may call it,
+// and may derive claims from a request, which the caller's certificate must confirm.
+
 import type { NodeId } from "@moldau/base";
 import type {
   BrokerDefinition,

@@ -1,4 +1,6 @@
-// What a new topic gets in place of a default that its policies would reject.
+// A topic policy restricts the size and the settings of topics. If a new topic leaves a value to the default, and a policy
+// would reject that default, the topic gets the nearest allowed value instead. This file computes those values.
+
 import type { PolicyConfigRule, TopicPolicy } from "@moldau/extensions";
 import type { MetadataImage } from "@moldau/metadata";
 import { breaksConfigRule, depthOf, effectiveValue, type EffectiveTopic, magnitudeOf } from "./rules";
@@ -32,7 +34,11 @@ export function boundedSize(policies: readonly TopicPolicy[], rule: keyof TopicS
   }, size);
 }
 
-/** Bounds the keys that the topic does not name, and the `adjustable` ones. A key that follows another comes after it. */
+/**
+ * Returns the replacements for disallowed values. Keys that the topic sets explicitly are left alone, unless they are
+ * `adjustable`. A key whose default comes from another key is handled after that one (`depthOf`), so that it sees the replaced
+ * value.
+ */
 export function boundedConfigs(
   policies: readonly TopicPolicy[],
   { configs: named, defaults }: Pick<EffectiveTopic, "configs" | "defaults">,

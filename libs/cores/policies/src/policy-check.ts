@@ -34,7 +34,11 @@ const NO_VALUES: Values = new Map();
 
 const compiled = new WeakMap<TopicPolicy, NamePattern | string>();
 
-/** Checks the changes of one request against the policies of an image, and collects the warnings. */
+/**
+ * Checks the changes of one request against the topic policies of an image, and collects the warnings. A policy restricts the
+ * names, sizes and settings of topics, and either rejects a violation or only warns. The generator methods yield between slow
+ * steps, so that the controller can do other work.
+ */
 export class PolicyCheck {
   /** The violations of policies that only warn, by the topic that has changed, or by "" for the cluster's defaults. */
   readonly warnings = new Map<string, PolicyViolation[]>();
@@ -125,12 +129,16 @@ export class PolicyCheck {
     return found;
   }
 
+  /** The violations that a change introduces or makes worse. */
   private worsened(topic: string, { before, after }: Record<"before" | "after", EffectiveTopic>): PolicyViolation[] {
     return policiesFor(this.image, this.policies, topic).flatMap(({ policy }) =>
       brokenRules(policy, after, before).map((each) => violationOf(topic, policy, each)),
     );
   }
 
+  /**
+   * Returns the message that rejects the change. If all violations only warn, it stores them as warnings and returns undefined.
+   */
   private judge(topic: string, violations: readonly PolicyViolation[]): string | undefined {
     const rejecting = violations.filter(({ warnOnly }) => !warnOnly).slice(0, RULES_NAMED_MAX);
     if (rejecting.length > 0) return rejecting.map(({ message }) => message).join(" ");
@@ -161,6 +169,7 @@ export class PolicyCheck {
     return { defaults: this.defaultsOf(), ...shape };
   }
 
+  /** The values of a topic without settings of its own, given the dynamic defaults of all brokers. */
   private defaultsOf(dynamicDefault = this.image.configs(ConfigResourceType.BROKER, "")): Values {
     let defaults = this.defaults.get(dynamicDefault);
     if (defaults === undefined) {

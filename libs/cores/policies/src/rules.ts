@@ -27,7 +27,7 @@ export interface BrokenRule {
 /** The keys for which -1 means no limit. */
 const UNLIMITED = /^(local\.)?retention\.(ms|bytes)$|^remote\.copy\.lag\./;
 
-/** The values that stand for that of another key. */
+/** For each of these keys, `value` is a special value that means "the same as `key`". */
 const FOLLOWS: Readonly<Record<string, { value: string; key: string }>> = {
   "local.retention.ms": { value: "-2", key: "retention.ms" },
   "local.retention.bytes": { value: "-2", key: "retention.bytes" },
@@ -40,12 +40,15 @@ export function depthOf(key: string): number {
   return FOLLOWS[key] === undefined ? 0 : 1 + depthOf(FOLLOWS[key].key);
 }
 
-/** The position of a value in the order of its key. */
+/** The value for comparisons: -1 becomes Infinity for the keys where it means no limit. */
 export function magnitudeOf(key: string, value: number): number {
   return value === -1 && UNLIMITED.test(key) ? Infinity : value;
 }
 
-/** Returns undefined for a key without a value, and for one of a later release. */
+/**
+ * The value that applies to a topic: its own, the default, or that of the key it follows. Undefined if it has none, or the key
+ * is unknown.
+ */
 export function effectiveValue(topic: Pick<EffectiveTopic, "configs" | "defaults">, key: string): string | undefined {
   const type = topicConfigDefinitions.get(key)?.type;
   const overriding = key === "segment.bytes" ? topic.configs.get("internal.segment.bytes") : undefined;
@@ -85,10 +88,15 @@ export function brokenRules(policy: TopicPolicy, after: EffectiveTopic, before?:
   return broken;
 }
 
+/**
+ * Whether the value is outside the range. The range is widened to include the values before the change, so an old violation may
+ * stay.
+ */
 function leavesRange({ min, max }: PolicyRange, value: number, former: readonly number[] = []): boolean {
   return value < Math.min(min ?? -Infinity, ...former) || value > Math.max(max ?? Infinity, ...former);
 }
 
+/** Whether `value` violates the rule. `former` is the value before the change: whatever it allowed stays allowed. */
 export function breaksConfigRule(
   key: string,
   { min, max, values }: PolicyConfigRule,

@@ -1,4 +1,6 @@
-// Which policies apply to a topic.
+// Finds the topic policies that apply to a topic. A policy covers all topics, those with a prefix, or those of one tenant,
+// apart from its exceptions. A tenant's users see their topics without the tenant's prefix.
+
 import { isServiceTopic, isUsedByService, type Tenant, type TopicPolicy } from "@moldau/extensions";
 import { isInternalTopic, matchesPattern, type MetadataImage, storedDocuments } from "@moldau/metadata";
 import { tenantOwning } from "@moldau/tenants";
@@ -22,7 +24,8 @@ export function policiesFor(
   if (policies.length === 0) return [];
   const tenant = tenantOwning(image, topic);
   const ownName = topic.slice(tenant?.prefix.length ?? 0);
-  // ACLs keep the cluster's users from the reserved names, but a tenant's administrator may create any name.
+  // The topics of services such as the schema registry are exempt. Outside tenants, all names reserved for them count, because
+  // ACLs protect those. A tenant's administrator may create any name, so there only the names that services really use count.
   const isExempt = tenant === undefined ? isServiceTopic : isUsedByService;
   if (isInternalTopic(topic) || isExempt(ownName)) return [];
   return policies

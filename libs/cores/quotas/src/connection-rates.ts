@@ -89,6 +89,7 @@ export class ConnectionRates {
     if (limit !== undefined) {
       // The wait for the listener comes first.
       const thenMs = nowMs + afterMs;
+      // `ExpiringClients` is keyed by user and client id, so the address takes the place of the client id.
       const { rate } = this.addresses.get({ user: "", clientId: address }, thenMs, () => newAddress(this.options));
       rate.record(1, thenMs);
       const closeAfterMs = this.takeFromShare(address, limit, thenMs) ?? this.throttle(rate, limit, thenMs);

@@ -22,7 +22,7 @@ export class ExpiringClients<T extends Expiring> {
   private known = 0;
   private nextSweepMs: number | undefined;
 
-  constructor(private readonly max = CLIENTS_MAX) {}
+  constructor(private readonly clientsMax = CLIENTS_MAX) {}
 
   get size(): number {
     return this.known;
@@ -39,7 +39,7 @@ export class ExpiringClients<T extends Expiring> {
     let found = ofUser?.get(clientId);
     if (found === undefined) {
       this.sweep(nowMs);
-      if (this.known >= this.max) this.dropOldest();
+      if (this.known >= this.clientsMax) this.dropOldest();
       ofUser = this.byNames.get(user);
       if (ofUser === undefined) {
         ofUser = new Map();
@@ -69,11 +69,13 @@ export class ExpiringClients<T extends Expiring> {
     }
   }
 
+  /** Removes a share of the clients: first those without a limit, and then those that were unused for longest. */
   private dropOldest(): void {
     const all = [...this.entries()].sort(
       ([, , a], [, , b]) => Number(a.limited) - Number(b.limited) || a.lastUsedMs - b.lastUsedMs,
     );
-    for (const [user, clientId] of all.slice(0, Math.ceil(this.max * SHARE_DROPPED))) this.forget(user, clientId);
+    for (const [user, clientId] of all.slice(0, Math.ceil(this.clientsMax * SHARE_DROPPED)))
+      this.forget(user, clientId);
   }
 
   private forget(user: string, clientId: string): void {

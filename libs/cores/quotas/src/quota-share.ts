@@ -1,3 +1,6 @@
+// A cluster-wide quota is divided among the gateways. Each gateway periodically reports how much of the quota a client wants
+// there (`demand`), and the controller responds with the fraction that this gateway may use (`grant`).
+
 import type { Expiring } from "./expiring";
 import type { Grant } from "./share-ledger";
 import { THROTTLE_MS_MAX } from "./throttle-time";
@@ -99,6 +102,7 @@ export class QuotaShare implements Expiring {
   demand({ nowMs, intervalMs }: { nowMs: number; intervalMs: number }): number | undefined {
     this.refill(nowMs);
     const used = (this.usedSinceReport * 1000) / (this.limit * intervalMs);
+    // This is a moving average, in which the latest interval has half the weight.
     this.usage = (this.usage + (used > 0 ? Math.min(1, used) : 0)) / 2;
     const wantsMore = this.wasThrottled || this.balance < 0;
     this.usedSinceReport = 0;
@@ -109,6 +113,7 @@ export class QuotaShare implements Expiring {
     return undefined;
   }
 
+  /** The highest balance that can be saved up. */
   private get burst(): number {
     return ((this.grant === undefined ? this.limit / this.cluster.gateways : this.assuredRate) * BURST_MS) / 1000;
   }

@@ -12,6 +12,7 @@ export interface AppliedQuota {
 
 /** Quotas of one user, or the defaults of users. */
 interface UserQuotas {
+  /** The quota of the user as a whole, without a client id. */
   own: number | undefined;
   readonly byClientId: Map<string, number>;
   anyClientId: number | undefined;
@@ -61,7 +62,8 @@ export class QuotaTable {
     if (anyUser.own !== undefined) return this.ofUser(user);
     // No user quota applies. If all quotas are at one level, Kafka counts the traffic at that level, and otherwise by client id.
     const { levels } = this;
-    if (!levels.clientId && levels.user !== levels.both) {
+    const hasOneUserLevel = !levels.clientId && levels.user !== levels.both;
+    if (hasOneUserLevel) {
       return levels.user ? this.ofUser(user) : this.ofBoth(user, clientId);
     }
     return this.ofClientId(clientId);

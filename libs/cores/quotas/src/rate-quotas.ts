@@ -8,7 +8,10 @@ import { throttleTimeMs } from "./throttle-time";
 
 interface RatedClient extends Expiring {
   limit: number | undefined;
-  /** Defined if the quota holds for the cluster. `rate` then serves only the metrics. */
+  /**
+   * This gateway's part of the quota, if the quota is divided among all gateways of the cluster. `rate` then serves only the
+   * metrics.
+   */
   share: QuotaShare | undefined;
   readonly rate: SampledSum;
   /** Recorded from the first throttling on. Unit: ms. */
@@ -68,8 +71,8 @@ export class RateQuotas {
   }
 
   /**
-   * Works like `record`, for a value that is withheld from a throttled client. Under a cluster-wide quota, the value itself does
-   * not throttle the client, since it may be more than this gateway's share can save up.
+   * Works like `record`, for data that a throttled client does not get, such as a fetch response. Under a cluster-wide quota,
+   * only earlier debt throttles the client, because one response may be larger than this gateway's share can ever save up.
    */
   recordWithholdable(client: QuotaConnection, value: number, nowMs: number): number {
     const { share } = this.stateOf(client, nowMs);

@@ -1,4 +1,9 @@
-// Compares the restored partitions with the last progress reports of the former brokers.
+// A restore rebuilds a lost cluster, the former cluster, from the bucket of tiered storage, which may lack its newest records.
+// The former brokers regularly uploaded reports of their partitions' end offsets. This file compares the restored partitions
+// with those reports. `exact` is the period in which the former cluster had exactly the restored contents. `completeMs` is the
+// time up to which all records are restored. Later checks use both to tell whether an application's offsets, state and output
+// agree.
+
 import { isRepartitionTopic } from "@moldau/extensions";
 import { ConfigResourceType, GROUP_METADATA_TOPIC, type MetadataImage, type TopicImage } from "@moldau/metadata";
 import type { PartitionProgress, ProgressReport } from "@moldau/tiering";

@@ -37,6 +37,7 @@ const THROTTLED_REPLICAS = /^(leader|follower)\.replication\.throttled\.replicas
 
 /** What the bucket has of a partition. */
 export interface FoundPartition extends RetainedPartition {
+  /** The bucket has a copy of the partition as a compacted log, instead of tiered segments. */
   readonly isCopied: boolean;
   readonly hasRecords: boolean;
   /** The highest values that its objects contain; -1 for none. */
@@ -46,7 +47,7 @@ export interface FoundPartition extends RetainedPartition {
 }
 
 export interface RestoredMetadataOptions extends RetentionTarget {
-  /** Empty: the replicas stay on brokers with the same ids. */
+  /** The brokers of the new cluster. If the list is empty, the replicas stay on brokers with the same ids. */
   readonly brokers: readonly NodeId[];
   readonly isReadOnly?: boolean;
   foundOf(this: void, topicId: Uuid, partition: number): FoundPartition;
@@ -109,6 +110,7 @@ export function restoredMetadata(
       }
       case "ConfigRecord": {
         const { resourceType, resourceName, name } = each.value;
+        // Such records, like those of workloads and mirrors, are not copied as they are. Their restored form is derived below.
         if (recordPolicyOf(each.value)?.inBucket === "source") break;
         const isOfOneBroker = resourceType === ConfigResourceType.BROKER && resourceName !== "";
         if (isOfOneBroker && !keepsPlacement) notes.add(`The dynamic settings of broker ${resourceName} were skipped.`);
@@ -119,8 +121,8 @@ export function restoredMetadata(
         records.push(each);
     }
   }
-  // A setting may have been a broker's default, or may have changed after the state was uploaded. Without it, the leader would
-  // discard the records.
+  // Each topic gets the retention, tiering and compaction settings that its data in the bucket needs, or its leader would discard
+  // that data. The saved metadata can lack them, if they were a broker's defaults or were changed after the upload.
   for (const { id, name: resourceName, partitions, internal } of former.topicsById.values()) {
     const configs = former.configs(ConfigResourceType.TOPIC, resourceName);
     const found = partitions.map(({ partition }) => foundOf(id, partition));

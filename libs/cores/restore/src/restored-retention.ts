@@ -1,7 +1,10 @@
-// Keeps the new cluster's defaults from deleting restored records, of which the bucket has the only copy. No I/O.
+// A restored topic may have inherited its retention from the configuration files of the lost (former) cluster, which the bucket
+// does not have. The new cluster's defaults could then delete restored records, of which the bucket has the only copy. This
+// file gives such a topic settings of its own that keep them.
+
 import { ConfigResourceType, type MetadataImage } from "@moldau/metadata";
 
-const BUILT_IN_MS = 7 * 24 * 3_600_000;
+const BUILT_IN_RETENTION_MS = 7 * 24 * 3_600_000;
 
 export interface RetainedPartition {
   readonly isTiered: boolean;
@@ -17,6 +20,7 @@ export interface RetentionTarget {
   readonly nowMs: number;
 }
 
+/** Turns a negative limit, which means none, into Infinity. */
 const limitOf = (value: string | number): number => (Number(value) < 0 ? Infinity : Number(value));
 
 /** The settings that a topic needs as its own, and the notes for the report. */
@@ -25,24 +29,27 @@ export function protectRetention(
   { name, partitions }: { name: string; partitions: readonly RetainedPartition[] },
   { topicDefaults, nowMs }: RetentionTarget,
 ): { configs: Map<string, string>; notes: string[] } {
-  const restored = (key: "cleanup.policy" | "retention.ms" | "retention.bytes") =>
+  const restoredSetting = (key: "cleanup.policy" | "retention.ms" | "retention.bytes") =>
     former.configs(ConfigResourceType.TOPIC, name).get(key) ??
     former.configs(ConfigResourceType.BROKER, "").get(`log.${key}`);
   const configs = new Map<string, string>();
   const notes: string[] = [];
-  if (restored("cleanup.policy") === "compact") return { configs, notes };
+  if (restoredSetting("cleanup.policy") === "compact") return { configs, notes };
 
-  const defaultMs = limitOf(topicDefaults.get("retention.ms") ?? BUILT_IN_MS);
+  const defaultMs = limitOf(topicDefaults.get("retention.ms") ?? BUILT_IN_RETENTION_MS);
   const formerMs = partitions.reduce((max, { retentionMs }) => Math.max(max, limitOf(retentionMs)), 0);
   // A separate broker may have the built-in default although the controller has a longer one.
-  if (restored("retention.ms") === undefined && formerMs > Math.min(defaultMs, BUILT_IN_MS)) {
+  if (restoredSetting("retention.ms") === undefined && formerMs > Math.min(defaultMs, BUILT_IN_RETENTION_MS)) {
     const value = String(formerMs === Infinity ? -1 : formerMs);
     configs.set("retention.ms", value);
     notes.push(`Topics that inherited retention.ms=${value} from their brokers now have it as their own setting.`);
   }
 
   const largestBytes = partitions.reduce((max, { sizeBytes }) => Math.max(max, sizeBytes), 0);
-  if (restored("retention.bytes") === undefined && largestBytes > limitOf(topicDefaults.get("retention.bytes") ?? -1)) {
+  if (
+    restoredSetting("retention.bytes") === undefined &&
+    largestBytes > limitOf(topicDefaults.get("retention.bytes") ?? -1)
+  ) {
     configs.set("retention.bytes", "-1");
     notes.push(`The topic ${name} gets retention.bytes=-1, because it is larger than this cluster's default allows.`);
   }
@@ -50,14 +57,14 @@ export function protectRetention(
   const isTiered = partitions.some((each) => each.isTiered);
   if (
     isTiered &&
-    restored("cleanup.policy") === undefined &&
+    restoredSetting("cleanup.policy") === undefined &&
     topicDefaults.get("cleanup.policy")?.includes("compact")
   ) {
     configs.set("cleanup.policy", "delete");
     notes.push(`The topic ${name} gets cleanup.policy=delete, because this cluster's default would compact it.`);
   }
 
-  const retentionMs = limitOf(configs.get("retention.ms") ?? restored("retention.ms") ?? defaultMs);
+  const retentionMs = limitOf(configs.get("retention.ms") ?? restoredSetting("retention.ms") ?? defaultMs);
   if (partitions.some(({ oldestMs }) => oldestMs >= 0 && nowMs - oldestMs > retentionMs)) {
     notes.push(
       `Records of ${name} are older than its retention.ms, so a restored cluster deletes them at once. To keep them, copy the bucket before the restore.`,

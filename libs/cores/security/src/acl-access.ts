@@ -33,6 +33,9 @@ const NAME_LENGTH_KEPT = 249;
  */
 type Decisions = Map<string, number>;
 const ALLOWED_SHIFT = 16;
+const wasDecided = (bits: number, operation: AclOperation): boolean => (bits & (1 << operation)) !== 0;
+const wasAllowed = (bits: number, operation: AclOperation): boolean =>
+  (bits & (1 << (operation + ALLOWED_SHIFT))) !== 0;
 
 /**
  * Decides as Kafka's StandardAuthorizer does. Decisions are remembered until an ACL changes, since clients ask for the same topics again
@@ -73,7 +76,7 @@ export class AclAccess implements Access {
     const decisions = this.decisionsOf(who, type);
     // The decision is cached under the empty name, which no resource has.
     const known = decisions.get("") ?? 0;
-    if ((known & (1 << operation)) !== 0) return (known & (1 << (operation + ALLOWED_SHIFT))) !== 0;
+    if (wasDecided(known, operation)) return wasAllowed(known, operation);
     return this.remember(decisions, "", operation, this.index.allowsAny(who, operation, type));
   }
 
@@ -88,13 +91,14 @@ export class AclAccess implements Access {
     if (name.length > NAME_LENGTH_KEPT) return this.decide(who, operation, type, name);
     const decisions = this.decisionsOf(who, type);
     const known = decisions.get(name) ?? 0;
-    if ((known & (1 << operation)) !== 0) return (known & (1 << (operation + ALLOWED_SHIFT))) !== 0;
+    if (wasDecided(known, operation)) return wasAllowed(known, operation);
     return this.remember(decisions, name, operation, this.decide(who, operation, type, name));
   }
 
   private decide(who: Requester, operation: AclOperation, type: AclResourceType, name: string): boolean {
     const verdict = this.index.decide(who, operation, type, name);
-    return verdict === "allowed" || (verdict === "uncovered" && this.rules.opensUncovered && who.tenant === undefined);
+    if (verdict === "uncovered") return this.rules.opensUncovered && who.tenant === undefined;
+    return verdict === "allowed";
   }
 
   /** Updates the index, and clears the cache, if the ACLs have changed. */
@@ -118,6 +122,7 @@ export class AclAccess implements Access {
       byHost = new Map();
       byPrincipal.set(principal, byHost);
     }
+    // All hosts that no ACL mentions share one cache entry.
     const key = this.index.names(host) ? host : WILDCARD;
     let byType = byHost.get(key);
     if (byType === undefined) {

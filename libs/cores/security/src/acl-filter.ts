@@ -36,13 +36,11 @@ export function filterProblem(filter: AclFilter): string | undefined {
 /** Source: ResourcePatternFilter, AccessControlEntryFilter. */
 export function matchesFilter(filter: AclFilter, acl: AclBinding): boolean {
   const { principal, host, operation, permissionType } = filter;
-  return (
-    (principal === null || principal === acl.principal) &&
-    (host === null || host === acl.host) &&
-    (operation === AclOperation.ANY || operation === acl.operation) &&
-    (permissionType === AclPermission.ANY || permissionType === acl.permissionType) &&
-    matchesPattern(filter, acl)
-  );
+  if (principal !== null && principal !== acl.principal) return false;
+  if (host !== null && host !== acl.host) return false;
+  if (operation !== AclOperation.ANY && operation !== acl.operation) return false;
+  if (permissionType !== AclPermission.ANY && permissionType !== acl.permissionType) return false;
+  return matchesPattern(filter, acl);
 }
 
 function matchesPattern({ resourceType, resourceName: name, patternType }: AclFilter, acl: AclBinding): boolean {

@@ -17,7 +17,7 @@ export type Verdict = "allowed" | "denied" | "uncovered";
 
 const { ALL, READ, WRITE, DELETE, ALTER, DESCRIBE, DESCRIBE_CONFIGS, ALTER_CONFIGS } = AclOperation;
 /** The permissions that imply another one. Only ALLOW implies it: a user who is denied Read may still describe. */
-const containing = new Map<AclOperation, ReadonlySet<number>>([
+const impliedBy = new Map<AclOperation, ReadonlySet<number>>([
   [DESCRIBE, new Set([READ, WRITE, DELETE, ALTER])],
   [DESCRIBE_CONFIGS, new Set([ALTER_CONFIGS])],
 ]);
@@ -31,6 +31,7 @@ const keyOf = (type: number, name: string): string => `${type}${name}`;
  */
 export class AclIndex {
   private acls: ReadonlyMap<string, AclEntry> = new Map();
+  /** The ACLs by principal, then by resource pattern (`keyOf`), then by their id. */
   private readonly byPrincipal = new Map<string, NamePatterns<Map<string, AclEntry>>>();
   /** How many ACLs there are for each pattern. Only needed where `uncovered` makes a difference. */
   private readonly counts: NamePatterns<number> | undefined;
@@ -113,6 +114,7 @@ export class AclIndex {
    * Source: Authorizer.authorizeByResourceType.
    */
   allowsAny(who: Requester, operation: AclOperation, type: AclResourceType): boolean {
+    // An ALLOW counts unless a DENY covers all of its names. The values in `denied` tell whether the DENY is for a prefix.
     const allowed: AclEntry[] = [];
     const denied = new NamePatterns<boolean>();
     for (const patterns of this.ofRequester(who)) {
@@ -188,10 +190,11 @@ function isForAllNames(acl: AclEntry): boolean {
 
 /** Whether an ACL applies to a client's address. A single host is compared as text. */
 function isForHost({ host }: AclEntry, requester: string): boolean {
-  return host === WILDCARD || host === requester || (isRange(host) && isInRange(requester, host));
+  if (host === WILDCARD || host === requester) return true;
+  return isRange(host) && isInRange(requester, host);
 }
 
 function concerns({ operation, permissionType }: AclEntry, asked: AclOperation): boolean {
   if (operation === asked || operation === ALL) return true;
-  return permissionType === AclPermission.ALLOW && containing.get(asked)?.has(operation) === true;
+  return permissionType === AclPermission.ALLOW && impliedBy.get(asked)?.has(operation) === true;
 }

@@ -24,17 +24,20 @@ export function isInRange(host: string, text: string): boolean {
   const bytes = bytesOf(host);
   if (range === undefined || bytes?.length !== range.bytes.length) return false;
   return bytes.every((byte, at) => {
-    const bits = Math.min(8, Math.max(0, range.prefixLength - at * 8));
-    return ((byte ^ range.bytes[at]!) & (0xff00 >> bits) & 0xff) === 0;
+    const prefixBits = Math.min(8, Math.max(0, range.prefixLength - at * 8));
+    const highBitsMask = (0xff00 >> prefixBits) & 0xff;
+    return ((byte ^ range.bytes[at]!) & highBitsMask) === 0;
   });
 }
 
+/** Parses an IPv4 or IPv6 address into 4 or 16 bytes. Returns undefined if it is invalid. */
 function bytesOf(address: string): number[] | undefined {
   if (!address.includes(":")) {
     const parts = address.split(".");
     const isValid = parts.length === 4 && parts.every((part) => /^\d{1,3}$/.test(part) && Number(part) <= 255);
     return isValid ? parts.map(Number) : undefined;
   }
+  // A zone such as `%eth0` is dropped. `::` may occur once, and stands for at least one group of zeros.
   const [start = "", end, ...more] = address.replace(/%.*$/s, "").split("::");
   const groupsOf = (text: string) => (text === "" ? [] : text.split(":"));
   const [before, after] = [groupsOf(start), groupsOf(end ?? "")];

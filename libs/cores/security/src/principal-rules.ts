@@ -35,9 +35,10 @@ export function readPrincipalRules(text: string): PrincipalRule[] {
   return rules;
 }
 
+/** Reads the rule at the start of the text, and returns how many characters it takes. There is no rule between two commas. */
 function readRule(text: string): [rule: PrincipalRule | undefined, length: number] {
   if (text.startsWith(",")) return [undefined, 0];
-  if (text.startsWith("DEFAULT")) return [DEFAULT_RULE, 7];
+  if (text.startsWith("DEFAULT")) return [DEFAULT_RULE, "DEFAULT".length];
   const parts = /^RULE:((?:\\.|[^\\/])*)\/((?:\\.|[^\\/])*)\/([LU]?)/s.exec(text);
   if (parts === null) {
     throw new PrincipalRulesError(

@@ -12,9 +12,12 @@ const READING: readonly AclOperation[] = [AclOperation.READ, AclOperation.DESCRI
 const PRINCIPALS_KEPT = 100_000;
 
 /**
- * Confines the users of tenants, whatever ACLs and `super.users` allow. Every role checks this with its own metadata, so a name
- * that a gateway has failed to map is denied. Within the tenant, its administrators may do everything that is not denied to them, and `acls` decides for
- * the other users. An offered topic can only be read, with the ACLs of its alias. All others are passed to `acls` unchanged.
+ * Confines the users of tenants, whatever ACLs and `super.users` allow. A tenant owns the names with its prefix, which gateways
+ * add to its users' requests. Every role checks this with its own metadata, so a name that a gateway has failed to map is
+ * denied.
+ * A tenant's administrators may do everything within it that no ACL denies to them, and `acls` decides for its other users. A
+ * topic that another tenant has offered can only be read, with the ACLs of the alias that this tenant has given it. The
+ * requests of users without a tenant are passed to `acls` unchanged.
  */
 export class TenantAccess implements Access {
   #image: MetadataImage | undefined;
@@ -79,6 +82,7 @@ export class TenantAccess implements Access {
     name: string,
   ): string | undefined {
     if (isBlocked) return undefined;
+    // `who.tenant` is set if the gateway has treated the request as this tenant's.
     const isConfined = who.tenant === tenant;
     switch (type) {
       case TOPIC:
@@ -127,6 +131,8 @@ export class TenantAccess implements Access {
   }
 
   #denies(who: Requester, member: Membership, operation: AclOperation, type: AclResourceType, name: string): boolean {
+    // Unless the tenant is strict, its administrators are bound only by DENY entries that name them, and not by those for all
+    // users.
     const isNamedOnly = member.admin && !member.isStrict;
     return this.#currentDenials()?.denies(asMember(who, member), operation, type, name, isNamedOnly) === true;
   }

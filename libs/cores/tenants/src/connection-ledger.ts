@@ -1,3 +1,6 @@
+// Enforces a tenant's limit on connections across all gateways. Each gateway reports its open and its waiting connections to
+// the active controller, which decides how many of the waiting ones are admitted.
+
 /** How often a gateway reports all of its counts. */
 export const COUNT_INTERVAL_MS = 1_000;
 /** A new ledger decides nothing for this long, because it does not know what the other gateways hold. */
@@ -36,7 +39,10 @@ export class ConnectionLedger {
     return totals;
   }
 
-  /** Returns for each count how many of its waiting connections are admitted, or nothing if the gateway has to decide. */
+  /**
+   * Stores a gateway's counts, and returns for each how many of its waiting connections are admitted. While the ledger is new,
+   * it returns an empty list, and the gateway decides with `admittedAlone`.
+   */
   report(
     { nodeId, counts, isComplete }: ConnectionReport,
     limitOf: (tenant: string) => number | undefined,
@@ -44,15 +50,15 @@ export class ConnectionLedger {
   ): number[] {
     const { gateways } = this;
     for (const [id, { atMs }] of gateways) if (nowMs - atMs >= EXPIRY_MS) gateways.delete(id);
-    const own = (isComplete ? undefined : gateways.get(nodeId)?.open) ?? new Map<string, number>();
-    gateways.set(nodeId, { atMs: nowMs, open: own });
+    const openByTenant = (isComplete ? undefined : gateways.get(nodeId)?.open) ?? new Map<string, number>();
+    gateways.set(nodeId, { atMs: nowMs, open: openByTenant });
     const admitted = counts.map(({ tenant, open, waiting }) => {
-      own.set(tenant, open);
+      openByTenant.set(tenant, open);
       if (waiting === 0) return 0;
       let room = limitOf(tenant) ?? Infinity;
       for (const gateway of gateways.values()) room -= gateway.open.get(tenant) ?? 0;
       const granted = Math.max(0, Math.min(waiting, room));
-      own.set(tenant, open + granted);
+      openByTenant.set(tenant, open + granted);
       return granted;
     });
     return nowMs - this.startedMs < LEARNING_MS ? [] : admitted;

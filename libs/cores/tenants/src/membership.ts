@@ -1,4 +1,7 @@
-// Which tenant a principal or a name belongs to. The lookups are cached until the tenants or their members change.
+// Finds the tenant that a principal or a name belongs to. A tenant is an isolated part of the cluster, which owns all topics,
+// groups and transactional ids that begin with its prefix. A full name includes that prefix. The lookups are cached until the
+// tenants change.
+
 import type { Tenant } from "@moldau/extensions";
 import { type MetadataImage, storedDocuments } from "@moldau/metadata";
 

@@ -1,4 +1,6 @@
-// The topics that tenants read from other owners. An alias decides what a name means, and an offer whether it may be read.
+// Lets a tenant read a topic of another owner. The owner makes an offer, which permits the reading. The reader accepts it under
+// an alias, which is the topic's name in the reader's own namespace. A full name includes its tenant's prefix.
+
 import { addTo, KafkaError } from "@moldau/base";
 import type { OwnedTopic, Tenant, TopicAlias, TopicAliasDescription, TopicOffer } from "@moldau/extensions";
 import { type MetadataImage, type MetadataRecord, QUEUE_FEATURE, storedDocuments } from "@moldau/metadata";
@@ -65,7 +67,10 @@ export function isOffered(image: Topics, offer: TopicOffer): boolean {
   return stored !== undefined && stored.parties === partiesOf(image, offer);
 }
 
-/** `assigned` is the incarnation of a tenant that has none yet. */
+/**
+ * Identifies the topic, the owner and the reader of an offer. A tenant's incarnation distinguishes it from a later tenant with
+ * the same name. It is assigned with the tenant's first offer, and `assigned` stands in for one that is not stored yet.
+ */
 function partiesOf(image: Topics, offer: TopicOffer, assigned?: number): string {
   const incarnationOf = (name: string | undefined) => {
     const tenant = name === undefined ? undefined : storedTenant.all(image).get(name);
@@ -108,7 +113,7 @@ export function allOffers(image: Topics): TopicOffer[] {
   return [undefined, ...tenantsOf(image).keys()].flatMap((owner) => offersBy(image, owner));
 }
 
-/** By tenant: the offers that it has made, and those that were made to it. */
+/** Returns for each tenant the offers that it has made, and those that were made to it. */
 export function offersByTenant(image: Topics): Map<string, TopicOffer[]> {
   const byTenant = new Map<string, TopicOffer[]>();
   for (const offer of allOffers(image)) {
@@ -128,7 +133,10 @@ export function isOutdatedName(image: Configs, reader: Pick<Tenant, "name" | "pr
   return topics.size > 0 && topics.has(fullName.slice(reader.prefix.length));
 }
 
-/** The topic and the tenants must exist. */
+/**
+ * Returns the records that store an offer, and that give its tenants an incarnation if they have none. The topic and the
+ * tenants must exist.
+ */
 export function offerRecords(image: MetadataImage, { owner, topic, reader }: TopicOffer): MetadataRecord[] {
   const offer = { owner, topic, reader };
   const tenants = (owner === undefined ? [reader] : [owner, reader]).map((name) => storedTenant.all(image).get(name)!);

@@ -1,4 +1,6 @@
-// Which names and prefixes a new tenant may have.
+// Checks the name and the prefix of a new tenant. Gateways put the prefix before all names of the tenant's topics, groups and
+// transactional ids, so it must not overlap with another tenant's or with the names of services.
+
 import type { Tenant } from "@moldau/extensions";
 import type { MetadataImage } from "@moldau/metadata";
 import { tenantOf, tenantsOf } from "./membership";
@@ -60,7 +62,8 @@ export function doubledPrefixProblem(
   const membership = tenantOf(image, principal);
   if (membership === undefined) return undefined;
   const { name, prefix } = membership;
-  const used = topic.slice(prefix.length);
-  if (!used.startsWith(prefix) || !(image.topicsByName.has(used) || membership.isStrict)) return undefined;
-  return `${principal} belongs to the tenant ${name}, so its clients must write ${used.slice(prefix.length)} instead of ${used}.`;
+  const requestedName = topic.slice(prefix.length);
+  if (!requestedName.startsWith(prefix) || !(image.topicsByName.has(requestedName) || membership.isStrict))
+    return undefined;
+  return `${principal} belongs to the tenant ${name}, so its clients must write ${requestedName.slice(prefix.length)} instead of ${requestedName}.`;
 }

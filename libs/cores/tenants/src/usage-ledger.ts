@@ -1,4 +1,6 @@
-// The amounts that are spread over many nodes. Each node reports its part to the active controller, and learns the rest.
+// Some limits of a tenant apply to an amount that is spread over many nodes, such as its stored bytes. Each node reports its
+// part to the active controller, and gets the sum of the other nodes' parts in return.
+
 import type { NodeId } from "@moldau/base";
 import { hasRole, isActive, type MetadataImage } from "@moldau/metadata";
 

@@ -1,9 +1,13 @@
 import { type BalancerGoal, type BalancerStatus, type HealthFinding, obstacleText } from "@moldau/extensions";
 import { finding } from "@moldau/problems";
 
+/** The health check under which the findings about a goal appear. All other goals belong to `replication`. */
 const CHECKS: Partial<Record<BalancerGoal, HealthFinding["check"]>> = { drain: "brokers", disk: "disks" };
 
-/** These are warnings that explain other findings. A missing replica or a full disk decides the status by itself. */
+/**
+ * Reports what the controller's balancer is doing: brokers that it drains, moves that it runs or advises, and obstacles to its
+ * moves. These are warnings that explain other findings. A missing replica or a full disk decides the status by itself.
+ */
 export function* balancerFindings(status: BalancerStatus | undefined): Generator<HealthFinding> {
   if (status === undefined) return;
   const { mode, brokers, running, advised, obstacles } = status;
@@ -25,7 +29,10 @@ export function* balancerFindings(status: BalancerStatus | undefined): Generator
   const repairs = mode === "repair" || mode === "full";
   for (const obstacle of obstacles) {
     const { goal, needsOperator } = obstacle;
-    if (goal !== "drain" && !(repairs && (needsOperator || goal === "repair"))) continue;
+    // An obstacle to a drain is always reported. Others are reported only if the balancer may move replicas by itself.
+    const isSerious = needsOperator || goal === "repair";
+    const isReported = goal === "drain" || (repairs && isSerious);
+    if (!isReported) continue;
     const found = finding("balancer-obstacle", {
       check: checkOf(goal),
       needsOperator,

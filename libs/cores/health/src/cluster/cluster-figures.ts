@@ -2,7 +2,7 @@ import type { BrokerLogDirs, HealthFacts } from "./health-facts";
 import { partitionName } from "./partition-name";
 import { partitionStorageOf, type StorageFigures, totalStorageOf } from "./tiered-storage";
 
-/** The nodes, and the partitions that the caller may describe. */
+/** The counts and lists that a health report shows: the nodes, and the partitions that the caller may describe. */
 export interface ClusterFigures {
   /** The running nodes of all roles. */
   nodes: number[];
@@ -12,6 +12,10 @@ export interface ClusterFigures {
   nodeNames?: { nodeId: number; name: string }[];
   /** The active controller; -1 if there is none. */
   controllerId: number;
+  /**
+   * The controllers. `behind` counts the entries that a voter lacks, or is -1 if unknown. `silentMs` is the time since its last
+   * fetch.
+   */
   quorum: { leaderId: number; voters: { id: number; behind: number; silentMs: number }[] } | null;
   topics: number;
   partitions: number;
@@ -34,6 +38,7 @@ interface FullLogDir {
   path: string;
 }
 
+/** Summarizes the responses that a health check has collected from the cluster. */
 export function figuresOf(facts: HealthFacts): ClusterFigures {
   const running = facts.nodes.filter(({ state }) => state === "up").sort((a, b) => a.nodeId - b.nodeId);
   const roles: ClusterFigures["roles"] = {};
@@ -65,7 +70,7 @@ export function figuresOf(facts: HealthFacts): ClusterFigures {
     })),
   };
   const nodeNames = running.flatMap(({ nodeId, name }) => (name === undefined ? [] : { nodeId, name }));
-  const stored = partitionStorageOf(facts.logDirs ?? []);
+  const tieredPartitions = partitionStorageOf(facts.logDirs ?? []);
   return {
     nodes: running.map(({ nodeId }) => nodeId),
     roles,
@@ -79,7 +84,7 @@ export function figuresOf(facts: HealthFacts): ClusterFigures {
     underReplicatedPartitions: underReplicated,
     reassigningPartitions: [...adding.keys()],
     fullLogDirs: (facts.logDirs ?? []).flatMap(fullLogDirsOf),
-    ...(stored.length > 0 && { tieredStorage: totalStorageOf(stored) }),
+    ...(tieredPartitions.length > 0 && { tieredStorage: totalStorageOf(tieredPartitions) }),
   };
 }
 

@@ -50,8 +50,8 @@ export function* weaknesses(facts: HealthFacts, figures: ClusterFigures): Genera
   if (missing.length > 0) yield finding("brokers-down", { ids: missing });
   if (lacking.length > 0) yield finding("partitions-under-replicated", { names: lacking });
   if (facts.pipeline?.hiddenPartitions === "under-replicated") yield finding("hidden-partitions-under-replicated", {});
-  const relieved = figures.fullLogDirs.filter((dir) => !rejectsWrites(facts, figures, dir));
-  if (relieved.length > 0) yield finding("disk-full-without-leaders", { dirs: relieved });
+  const fullWithoutLeaders = figures.fullLogDirs.filter((dir) => !rejectsWrites(facts, figures, dir));
+  if (fullWithoutLeaders.length > 0) yield finding("disk-full-without-leaders", { dirs: fullWithoutLeaders });
   yield* storageFindings(facts.logDirs ?? []);
   const silent =
     quorum?.voters.filter(({ behind, silentMs }) => behind < 0 || silentMs > SILENT_MS).map(({ id }) => id) ?? [];
@@ -61,21 +61,26 @@ export function* weaknesses(facts: HealthFacts, figures: ClusterFigures): Genera
   yield* restoreFindings(facts.topics.map(({ name }) => name));
 }
 
+/** Reports log directories that are offline or almost full, or whose size is unknown. Tenants are not told the sizes. */
 export function* diskFindings({ logDirs = [], isTenant }: HealthFacts): Generator<HealthFinding> {
   if (isTenant) yield finding("disk-space-unknown", {});
   for (const { brokerId, dirs } of logDirs) {
     for (const { path, error, totalBytes, usableBytes } of dirs) {
       const dir = { path, brokerId, subject: String(brokerId) };
-      const share = usableBytes / totalBytes;
+      const freeShare = usableBytes / totalBytes;
       if (error !== null) yield finding("disk-offline", { error: error.message, ...dir });
       else if (isTenant) continue;
       else if (totalBytes <= 0) yield finding("disk-space-unknown", { dir, subject: dir.subject });
-      else if (share > 0 && share < FREE_SHARE_MIN) yield finding("disk-almost-full", { share, ...dir });
+      else if (freeShare > 0 && freeShare < FREE_SHARE_MIN)
+        yield finding("disk-almost-full", { share: freeShare, ...dir });
     }
   }
 }
 
-/** A cluster that does not judge hidden partitions itself still reveals them in its log directories. */
+/**
+ * Warns if there are topics that the caller may not describe, whose health is therefore unknown. Their replicas still appear in
+ * the log directories. This is skipped if the cluster sends `pipeline`, which has its own verdict on those partitions.
+ */
 export function* hiddenTopicFindings({ pipeline, logDirs = [], topics, nodes }: HealthFacts): Generator<HealthFinding> {
   if (pipeline !== undefined) return;
   const visible = new Set(topics.map(({ name }) => name));

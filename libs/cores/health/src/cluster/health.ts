@@ -26,9 +26,15 @@ export interface Health extends ClusterFigures {
 export interface HealthOptions {
   /** With `cluster`, the status depends only on what a rolling restart must wait for. */
   scope?: "all" | "cluster" | undefined;
-  /** Findings about the pipeline and about processes are only warnings, as in release 0.3. */
+  /**
+   * Findings about the pipeline and about processes are only warnings. This is for scripts that expect the status of release
+   * 0.3.
+   */
   toleratesWorkloads?: boolean | undefined;
-  /** Open incidents are only warnings, as in release 0.4. */
+  /**
+   * Open incidents (stored reports of lost or incorrect data) are only warnings, for scripts that expect the status of release
+   * 0.4.
+   */
   toleratesIncidents?: boolean | undefined;
   /** Includes advice on settings, as the doctor does. */
   advises?: boolean | undefined;
@@ -37,6 +43,7 @@ export interface HealthOptions {
   services?: readonly ServiceKind[] | undefined;
 }
 
+/** The status that a finding of each level causes. Findings of other levels do not affect the status. */
 const VERDICTS: Partial<Record<HealthFinding["level"], Health["status"]>> = {
   unhealthy: "unhealthy",
   degraded: "degraded",
@@ -44,6 +51,10 @@ const VERDICTS: Partial<Record<HealthFinding["level"], Health["status"]>> = {
   denied: "unknown",
 };
 
+/**
+ * Runs all checks on the collected facts. A finding is one problem that a check sees, and the worst finding in scope decides
+ * the status. The pipeline is the graph of services, queries, connectors and consumers, whose findings a gateway has computed.
+ */
 export function assessHealth(facts: HealthFacts, options: HealthOptions = {}): Health {
   const figures = figuresOf(facts);
   const ofCluster = [
@@ -94,6 +105,7 @@ function findingsOfMirrors({ mirrors = [] }: HealthFacts): HealthFinding[] {
   return findingsFor(["mirrors"], "check-failed", { what: "the mirrors", error: mirrors.message });
 }
 
+/** Reports the nodes and services that the caller requires, but that are not running properly. */
 function* unmetExpectations(
   { pipeline }: HealthFacts,
   figures: ClusterFigures,

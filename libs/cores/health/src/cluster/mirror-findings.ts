@@ -1,3 +1,7 @@
+// The health findings about mirrors, which copy the topics of another cluster (the source). A takeover, by promotion or
+// failover, makes this cluster the owner of the topics. A late write is one that reaches the source after that, and so is
+// missing here. The mirror reports its problems as notes.
+
 import type { HealthFinding, MirrorNote, MirrorStatus } from "@moldau/extensions";
 import { finding } from "@moldau/problems";
 import { hasEnded, isBehind, retriedFailuresOf, stoppedPartitionsOf } from "./mirror-state";
@@ -24,7 +28,10 @@ function* afterTakeover(mirror: MirrorStatus): Generator<HealthFinding> {
   if (writes.length > 0) yield finding("mirror-late-writes", { subject: mirror.name, notes: writes });
 }
 
-/** A note without a topic reports that the source could not be checked. */
+/**
+ * The notes about late writes to a topic. A note without a topic is left out: it only says that the source could not be
+ * checked.
+ */
 function lateWritesOf({ notes }: MirrorStatus): MirrorNote[] {
   return notes.filter(({ kind, subject }) => kind === "write" && subject !== "");
 }

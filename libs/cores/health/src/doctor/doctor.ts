@@ -1,3 +1,6 @@
+// The checks of `moldau doctor`. It repeats the health checks, and adds those of the setup: listeners, clocks, replication
+// settings, placement, open files and the limits of tenants. The command collects the facts, and this file only judges them.
+
 import { groupBy } from "@moldau/base";
 import { type HealthCheckName, type HealthFinding, type Tenant, TENANT_LIMIT_OPTIONS } from "@moldau/extensions";
 import { type Diagnosis, diagnosis, finding } from "@moldau/problems";
@@ -59,10 +62,10 @@ const TOLERABLE: readonly HealthCheckName[] = [
   "bucket",
   "restore",
 ];
-const DISK_ERROR = 0.05;
+const FREE_DISK_SHARE_ERROR = 0.05;
 /** Each segment needs up to three open files, each client a socket. */
 const OPEN_FILES_MIN = 10_000;
-const OPEN_FILES_USED = 0.8;
+const OPEN_FILES_USED_SHARE_MAX = 0.8;
 /** The limits on what a tenant stores permanently, and thereby takes from other tenants. */
 const NEEDED_LIMITS = ["partitions", "storedBytes", "groups", "transactionalIds", "users", "acls"] as const;
 
@@ -104,8 +107,8 @@ function clocks({ controllerAheadMs, processes }: DoctorFacts): Diagnosis[] {
   if (known.length === 0) {
     return [{ check, level: "skipped", message: "the cluster does not report its time; use --admin for each process" }];
   }
-  const apart = known.filter(({ aheadMs }) => Math.abs(aheadMs) > CLOCK_WARNING_MS);
-  if (apart.length === 0) {
+  const skewed = known.filter(({ aheadMs }) => Math.abs(aheadMs) > CLOCK_WARNING_MS);
+  if (skewed.length === 0) {
     return [
       {
         check,
@@ -114,7 +117,7 @@ function clocks({ controllerAheadMs, processes }: DoctorFacts): Diagnosis[] {
       },
     ];
   }
-  return apart.map((each) => diagnosis("clock-skew", { isMild: Math.abs(each.aheadMs) <= CLOCK_ERROR_MS, ...each }));
+  return skewed.map((each) => diagnosis("clock-skew", { isMild: Math.abs(each.aheadMs) <= CLOCK_ERROR_MS, ...each }));
 }
 
 /** The checks of `moldau cluster health`. A problem that affects several checks is listed once. */
@@ -145,11 +148,14 @@ function sharedChecks(facts: DoctorFacts): Diagnosis[] {
   });
 }
 
+/** Translates the level of a health finding into the doctor's. A warning about disks becomes an error if a disk is nearly full. */
 function levelOf({ check, level, subject }: HealthFinding, { logDirs = [] }: DoctorFacts): Diagnosis["level"] {
   if (level === "denied" || level === "unsupported") return "skipped";
   if (level === "unhealthy" || (level === "degraded" && !TOLERABLE.includes(check))) return "error";
   const dirs = check === "disks" ? logDirs.find(({ brokerId }) => String(brokerId) === subject)?.dirs : [];
-  return dirs?.some(({ usableBytes, totalBytes }) => usableBytes / totalBytes < DISK_ERROR) ? "error" : "warning";
+  return dirs?.some(({ usableBytes, totalBytes }) => usableBytes / totalBytes < FREE_DISK_SHARE_ERROR)
+    ? "error"
+    : "warning";
 }
 
 /** Accepts single replicas where all brokers share one machine: further ones would fail together with them. */
@@ -169,7 +175,7 @@ function placement({ placementProblem: message, logDirs }: DoctorFacts): Diagnos
   return message === undefined ? [] : [diagnosis("unsafe-placement", { message })];
 }
 
-/** Says nothing where all voters share one machine: there is no other. */
+/** Warns about voters that share a machine, unless all voters are on one machine, where they could not be placed better. */
 function quorum({ voters }: DoctorFacts): Diagnosis[] {
   const hosts = [...new Set(voters.map(({ host }) => host))];
   if (hosts.length < 2) return [];
@@ -190,7 +196,7 @@ function openFiles(processes: readonly ProcessFacts[]): Diagnosis[] {
     if (open === undefined || max === undefined) {
       return [{ check, level: "skipped", message: `${address} does not report its open files` }];
     }
-    if (open > max * OPEN_FILES_USED) return [diagnosis("open-files-exhausted", { address, open, max })];
+    if (open > max * OPEN_FILES_USED_SHARE_MAX) return [diagnosis("open-files-exhausted", { address, open, max })];
     if (max < OPEN_FILES_MIN) return [diagnosis("open-files-limit-low", { address, max })];
     return [];
   });

@@ -1,4 +1,7 @@
-// Attributes the traffic that gateways have seen to the known stages. The remaining clients become stages of their own.
+// A stage is a node in the graph of a cluster's pipeline, such as a group, a query or a connector. A flow is the traffic of one
+// client id with one topic, as gateways count it. This file attributes each flow to a known stage by its client id. The
+// remaining clients become producer or consumer stages of their own.
+
 import { groupBy, kafkaErrorName } from "@moldau/base";
 import type { ClientFlow } from "./pipeline-facts";
 import { mark, newStage, type Stage } from "./stage";
@@ -12,6 +15,7 @@ const SINK_TASK = /^(connector-consumer-.+)-\d+$/;
 /** The console's client id. Its fetches are ignored, because it reads whatever its visitors look at. */
 const CONSOLE = "moldau-console";
 
+/** Adds the topics of flows to the `known` stages that they belong to, and returns new stages for all other flows. */
 export function clientStages(flows: readonly ClientFlow[], known: readonly Stage[]): Stage[] {
   const claims = known.flatMap((stage) => {
     const topics = { fetch: new Set(stage.view.reads), produce: new Set(stage.view.writes) };
@@ -39,10 +43,12 @@ export function clientStages(flows: readonly ClientFlow[], known: readonly Stage
   return [...clients.values()];
 }
 
+/** Removes the suffixes that distinguish the threads or tasks of one program from a client id. */
 function programOf(clientId: string): string {
   return clientId.replace(STREAMS_SUFFIX, "").replace(SINK_TASK, "$1");
 }
 
+/** Chooses among the stages that use the flow's client id: a service, or else the only candidate. */
 function ownerOf({ clientId, direction, topic }: ClientFlow, candidates: readonly Stage[]): Stage | undefined {
   if (DEFAULT_ID.test(clientId)) return undefined;
   const service = candidates.find(({ view }) => view.kind === "service");
@@ -62,7 +68,8 @@ function addFlow(stage: Stage, { direction, topic, rate, errors, errorCode }: Cl
   const { view } = stage;
   const isWrite = direction === "produce";
   (isWrite ? view.writes : view.reads).push(topic);
-  // The other stages have figures of their own.
+  // Only services and plain clients have this guard. Groups, queries and connectors get their rates and errors from other
+  // sources.
   if (stage.guard.type !== "cluster") return;
   if (isWrite || view.kind === "consumer") view.rate = (view.rate ?? 0) + rate;
   view.errors = (view.errors ?? 0) + errors;

@@ -1,4 +1,8 @@
-// Combines the facts of all processes with the metadata into the stages of the pipeline and the findings about it.
+// Builds the pipeline: the graph of a cluster's producers, topics, services, queries, connectors and groups, each of which is a
+// stage. The inputs are the facts that a gateway has gathered from all processes, and the metadata. The metadata has a stored
+// record for each workload (a service, query, connector, streams application or queue), with its desired state and its
+// incidents.
+
 import { countText, groupBy, withNodeNames } from "@moldau/base";
 import {
   GROUP_CHECKS,
@@ -51,7 +55,10 @@ export interface Pipeline extends Pick<PipelineDescription, "counts" | "omitsCli
   troubled: WorkloadRecord[];
 }
 
-/** `uptimeMs` is how long this gateway has been receiving reports, and `nowMs` is the time since 1970. */
+/**
+ * Creates the stages of services, then those of the remaining groups, then those of other clients and of topics, and collects
+ * the findings. `uptimeMs` is how long this gateway has been receiving reports, and `nowMs` is the time since 1970.
+ */
 export function examinePipeline(
   facts: GatheredFacts,
   image: MetadataImage,
@@ -70,8 +77,8 @@ export function examinePipeline(
   for (const id of absent.flatMap((record) => record.groups)) if (groups.get(id)?.members === 0) groups.delete(id);
   const services = serviceStages(sightings, groups, lacksGateway);
   for (const stage of services) checkInputs(stage, image);
-  const owned = new Set(services.flatMap(({ view }) => view.internalGroups));
-  const around = {
+  const groupsOfServices = new Set(services.flatMap(({ view }) => view.internalGroups));
+  const surroundings = {
     topicRates,
     knowsConnectors: services.some((stage) => stage.check === "connect" && stage.finding === undefined),
     failedJobs: sums(facts.failedJobs),
@@ -80,8 +87,9 @@ export function examinePipeline(
     recordOf: (workload: WorkloadId) => workloadOf(image, workload),
   };
   const readers = [...groups.values()]
-    .filter(({ groupId, topics, kind }) => !owned.has(groupId) && (topics.length > 0 || kind === "queue"))
-    .map((group) => groupStage(withRuntimeMembers(group, groups, image), around));
+    .filter(({ groupId, topics, kind }) => !groupsOfServices.has(groupId) && (topics.length > 0 || kind === "queue"))
+    .map((group) => groupStage(withRuntimeMembers(group, groups, image), surroundings));
+  // These stages can own internal topics and groups, which are then not shown separately.
   const owners = [...services, ...readers];
   for (const stage of [...services.filter(({ view }) => view.kind === "query"), ...readers]) {
     const groupId = stage.view.kind === "query" ? stage.view.internalGroups[0] : stage.view.name;
@@ -106,16 +114,7 @@ export function examinePipeline(
   for (const same of groupBy([...owners, ...clients], ({ view }) => view.id).values())
     for (const [i, { view }] of same.entries()) if (i > 0) view.id = `${i}:${view.id}`;
 
-  const certificates = sightings
-    .filter(isReporting)
-    .flatMap(({ report: { kind, instance, groupId, certificateDays = [] } }) =>
-      certificateDays.map((days) => ({
-        days,
-        groupId,
-        holder: `the ${SERVICE_TITLES[kind]} ${instance}`,
-        subject: kind,
-      })),
-    );
+  const certificates = certificatesOfServices(sightings);
   const counts: Pipeline["counts"] = {
     certificates: facts.certificateDays.length + certificates.length,
     incidents: records.length,
@@ -136,6 +135,7 @@ export function examinePipeline(
     ...restoreFindings(image.topicsByName.keys()),
     ...facts.missing.flatMap(missingFindings).map(named),
   ];
+  // If a Connect cluster cannot be examined, neither can its connectors.
   for (const { finding: found } of services)
     if (found?.check === "connect" && found.level === "unsupported")
       findings.push({ ...found, check: "connectors", subject: "" });
@@ -159,8 +159,9 @@ function awaitsTakeover(image: MetadataImage, groupId: string): boolean {
 }
 
 /**
- * Gives the group of a topology the member count of its runtime. The group of a topology in a `StreamsRuntime` has only
- * offsets. The instances are members of its second group.
+ * A `StreamsRuntime` runs several topologies with one shared group. Each topology commits offsets under a group of its own,
+ * which has no members. Such a group gets the member count of the shared group, which is the second group in its workload
+ * record.
  */
 function withRuntimeMembers(
   group: GroupFacts,
@@ -172,7 +173,7 @@ function withRuntimeMembers(
   return runtime ? Object.assign({}, group, { members: runtime.members }) : group;
 }
 
-/** A sink waits for a topic that does not exist, and reports no error. */
+/** Marks a stage as stuck if an input topic does not exist. A sink would wait for that topic without reporting an error. */
 function checkInputs(stage: Stage, { topicsByName }: MetadataImage): void {
   const { kind, name, state, reads } = stage.view;
   const absent = reads.filter((topic) => !topicsByName.has(topic));
@@ -219,6 +220,18 @@ function foldTopics(
   return topics;
 }
 
+/** The days until each certificate of a running service expires. */
+function certificatesOfServices(sightings: GatheredFacts["services"]) {
+  return sightings.filter(isReporting).flatMap(({ report: { kind, instance, groupId, certificateDays = [] } }) =>
+    certificateDays.map((days) => ({
+      days,
+      groupId,
+      holder: `the ${SERVICE_TITLES[kind]} ${instance}`,
+      subject: kind,
+    })),
+  );
+}
+
 function topicStage({ name, partitions }: TopicImage, rates: ReadonlyMap<string, number>): Stage {
   const stage = newStage("topic", name, { type: "topics", names: [name] });
   stage.view.detail = countText(partitions.length, "partition");
@@ -228,7 +241,10 @@ function topicStage({ name, partitions }: TopicImage, rates: ReadonlyMap<string,
   return stage;
 }
 
-/** A node that has shut down cleanly was stopped on purpose. Of ephemeral nodes, only the remaining capacity matters. */
+/**
+ * Reports registered nodes that have failed. A node that has shut down cleanly was stopped on purpose. Ephemeral gateways come
+ * and go, so they are reported only if their pool has no gateway left.
+ */
 function* nodeFindings({ brokers, topicsByName }: MetadataImage): Generator<HealthFinding> {
   const nodes = [...brokers.values()];
   for (const pool of new Set(
@@ -255,6 +271,7 @@ function unevenFinding(
   return finding("gateways-uneven", { subject: pool, busiest: shown(busiest), lightest: shown(lightest) });
 }
 
+/** Reports a node that has sent no facts, under every check that lacks them. */
 function missingFindings({ nodeId, roles, reason }: GatheredFacts["missing"][number]): HealthFinding[] {
   const checks: HealthCheckName[] = ["processes", "certificates"];
   if (reason === "no response") checks.push(...checksOfRoles(roles));

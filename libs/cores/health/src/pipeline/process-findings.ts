@@ -37,8 +37,8 @@ export function certificateFindings(certificate: { holder: string; subject: stri
 }
 
 /**
- * Finds the settings whose values differ between nodes. These are only warnings, because values differ during every rolling
- * change.
+ * Finds the settings whose values differ between nodes. Each digest is a tuple of a node id, a key and a hash of the value.
+ * These are only warnings, because values differ during every rolling change.
  */
 export function differingSettings(digests: readonly SettingDigest[]): HealthFinding[] {
   return [...new Set(digests.map(([, key]) => key))].flatMap((key) => {

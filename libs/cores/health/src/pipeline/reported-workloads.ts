@@ -1,5 +1,7 @@
-// A service declares itself, and its queries or connectors, with its periodic report. A record that is missing or
+// Each HTTP service reports itself periodically, with its queries or connectors. This file turns a report into changes of the
+// workload records, in which the metadata stores the groups, topics and desired state of each. A record that is missing or
 // outdated, for example after a rollback, is therefore corrected within seconds.
+
 import {
   damagedTopicsOf,
   isRunBy,
@@ -45,10 +47,12 @@ export function changesOfReport(report: ServiceReport, image: MetadataImage): Wo
     { action: "declare", workload: service, declaration: declarationOfService(report), target, ifAbsent: !isLeader },
   ];
   // Only the leader is certain to know all workloads.
-  if (isLeader && !isStopped && (kind === "sql" || kind === "connect")) {
+  const runsWorkloads = kind === "sql" || kind === "connect";
+  if (isLeader && !isStopped && runsWorkloads) {
     const names = new Set(report.workloads.map(({ name }) => name));
     for (const workload of workloadsOf(image)) {
       if (!isRunBy(workload, { service }) || names.has(workload.name)) continue;
+      // The workload is no longer reported, so it has ended. Its incidents about deleted topics end with it.
       const deletedTopics = damagedTopicsOf(workload).filter((name) => !image.topicsByName.has(name));
       changes.push({ action: "end", workload: idOfWorkload(report, workload.name), deletedTopics });
     }

@@ -1,4 +1,7 @@
-// The HTTP services, with their queries and connectors, as stages.
+// Turns the HTTP services (SQL, Connect, the schema registry, the REST proxy) and their queries and connectors into stages:
+// nodes in the graph of the cluster's pipeline. Each process of a service reports periodically. A sighting is the last report
+// of one process, with its age. A workload is a query or a connector.
+
 import { countText, groupBy } from "@moldau/base";
 import type { ServiceKind, ServiceReport, WorkloadReport } from "@moldau/extensions";
 import { finding } from "@moldau/problems";
@@ -28,6 +31,7 @@ export function serviceStages(sightings: readonly ServiceSighting[], groups: Gro
   return [...stages, ...unreportedStages(stages, groups)];
 }
 
+/** Returns the stage of one service, followed by those of its workloads. `instances` has its sightings, the newest first. */
 function stagesOf(instances: readonly ServiceSighting[], groups: Groups, mayMissReports: boolean): Stage[] {
   const running = instances.filter(isReporting);
   const { report, ageMs, isCopy } = running[0] ?? instances[0]!;
@@ -42,7 +46,7 @@ function stagesOf(instances: readonly ServiceSighting[], groups: Groups, mayMiss
     state: report.problem === undefined ? "up" : "failed",
   }));
 
-  const lost = running.length === 0 ? instances[0] : unreplaced(instances, running);
+  const lost = running.length === 0 ? instances[0] : findUnreplacedProcess(instances, running);
   if (lost)
     service.view.processes.push({
       instance: lost.report.instance,
@@ -75,7 +79,7 @@ function stagesOf(instances: readonly ServiceSighting[], groups: Groups, mayMiss
  * Finds a lost process that was not replaced. A process that appeared after its last report, such as a new pod with another name,
  * counts as its replacement.
  */
-function unreplaced(instances: readonly ServiceSighting[], running: readonly ServiceSighting[]) {
+function findUnreplacedProcess(instances: readonly ServiceSighting[], running: readonly ServiceSighting[]) {
   return instances.find(
     ({ report, ageMs }) =>
       !report.isStopped && ageMs > SILENT_MS && ageMs < MISSED_MS && running.every(({ knownMs }) => knownMs > ageMs),
@@ -161,7 +165,8 @@ function unreportedStages(reported: readonly Stage[], groups: Groups): Stage[] {
       return server ? [] : unreportedQuery(queryId, group, groups.get(`${prefix}tasks`)?.members ?? 0);
     }
     const kind = groupId === `${prefix}servers` ? "sql" : group.kind;
-    if (group.members === 0 || (kind !== "sql" && kind !== "connect" && kind !== "registry")) return [];
+    if (group.members === 0) return [];
+    if (kind !== "sql" && kind !== "connect" && kind !== "registry") return [];
     if (kind === "registry" && isServedForTenant(group, reported)) return [];
     const stage = newService(kind, undeclaredGroupsOf(kind, groupId));
     stage.serviceGroup = groupId;

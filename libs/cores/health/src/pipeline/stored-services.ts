@@ -1,5 +1,8 @@
-// Reports are kept only in memory. If a service no longer reports, its stored record replaces the report, and decides whether the
-// service counts as missing.
+// The processes of an HTTP service report periodically, and a sighting is the last report of one process. Sightings are kept
+// only in memory, so a restarted gateway would not notice a missing service. The metadata therefore has a record of each
+// service and of its workloads (queries or connectors). If a service does not report, these records decide whether it counts as
+// missing.
+
 import {
   isRunBy,
   SERVICE_REPORT_INTERVAL_MS,
@@ -50,7 +53,8 @@ export function withStoredServices(
     const isAboutToStart = isCopy && !isStandalone && nowMs - changedMs < START_MS;
     const isMissed =
       target === "running" ? (hasWork || isStandalone) && uptimeMs >= START_MS : hasWork && !isAboutToStart;
-    if (target === "retired" || isDeleted || (own.length === 0 && !isMissed)) {
+    const isGone = target === "retired" || isDeleted;
+    if (isGone || (own.length === 0 && !isMissed)) {
       for (const each of own) sightings.delete(each);
       absent.push(service, ...workloads);
     } else if (own.length === 0) {
@@ -60,6 +64,7 @@ export function withStoredServices(
   return { sightings: [...sightings], absent };
 }
 
+/** Builds a stand-in for the report of a silent service from the stored records. */
 function reportOf(service: WorkloadRecord, workloads: readonly WorkloadRecord[]): ServiceReport {
   return {
     kind: service.kind as ServiceKind,

@@ -1,4 +1,6 @@
-// The findings that follow from the record of a workload alone.
+// The findings that follow from the stored record of a workload (a service, query, connector, streams application or queue):
+// its open incidents, which are reports of lost or incorrect data, and state topics with too few replicas.
+
 import { groupBy } from "@moldau/base";
 import {
   guardingGroupOf,
@@ -33,7 +35,10 @@ export function workloadFindings(record: WorkloadRecord, image: MetadataImage): 
   );
 }
 
-/** The state topics with too few replicas. A topic that was created while the cluster had fewer brokers never gains replicas. */
+/**
+ * The state topics with too few replicas. A topic that was created while the cluster had fewer brokers never gains replicas.
+ * The wanted number is the declared replication factor, or else the lowest among the inputs, but at most the number of brokers.
+ */
 function lackingReplicas(record: WorkloadRecord, { topicsByName, brokers }: MetadataImage) {
   if (record.target === "retired" || record.stateTopics.length === 0) return [];
   const replicasOf = (topic: string) =>

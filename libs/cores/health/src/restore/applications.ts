@@ -1,4 +1,7 @@
-// Streams applications, and the check that they share with SQL queries.
+// After a restore or a failover, the offsets, state and output of a streams application may come from different moments. It
+// would then skip records or count them twice. This file finds such applications, and stops each by requesting a marker topic,
+// whose deletion lets it run again. SQL queries share the check `disagreementOf`.
+
 import { shellWord } from "@moldau/base";
 import {
   hasStateTopicName,
@@ -22,6 +25,8 @@ export function disagreementOf(
   const lost = group.offsets.filter(({ topic, isAhead }) => isAhead && !isRepartitionTopic(topic));
   if (lost.length > 0)
     return `it has processed records of ${listed(lost.map(({ topic }) => topic))} that are not restored`;
+  // `exact` is the period in which the original had exactly the restored contents. A moment that is in all periods proves
+  // agreement.
   const { fromMs, toMs } = overlapOf([group, ...written].map(({ exact }) => exact));
   if (fromMs <= toMs) return undefined;
   const missing = written.filter(({ name, isCopied }) => !isCopied && !isRepartitionTopic(name));
@@ -51,11 +56,13 @@ export function reviewApplications(
   const restored = (names: readonly string[] = []) => names.flatMap((name) => topics.get(name) ?? []);
   const declared = new Map(records.filter(({ kind }) => kind === "streams").map((each) => [each.name, each]));
   for (const [name, group] of groups) {
-    const own = restored(state.get(name));
+    const stateTopics = restored(state.get(name));
     const record = declared.get(name);
     const marker = name + STOPPED_BY_RESTORE;
     const isApplication =
-      record !== undefined || own.length > 0 || group.offsets.some(({ metadata }) => isStreamsMetadata(metadata));
+      record !== undefined ||
+      stateTopics.length > 0 ||
+      group.offsets.some(({ metadata }) => isStreamsMetadata(metadata));
     // An application id is part of topic names.
     if (reviewed.has(name) || !isApplication || !/^[\w.-]{1,249}$/.test(marker)) continue;
     const inputs = [...new Set([...group.offsets.map(({ topic }) => topic), ...omittedInputsOf(group)])].filter(
@@ -67,7 +74,7 @@ export function reviewApplications(
         : dataTopics.filter((topic) => !inputs.includes(topic.name));
     // An application without state only repeats its work, as any consumer does.
     const problem =
-      (own.length > 0 ? disagreementOf(group, own) : undefined) ??
+      (stateTopics.length > 0 ? disagreementOf(group, stateTopics) : undefined) ??
       missingOutputOf(group, outputs) ??
       (cluster.topics.has(marker) ? "an earlier restore has stopped it" : undefined);
     if (problem === undefined) {
@@ -95,6 +102,7 @@ export function reviewApplications(
   );
 }
 
+/** Describes the outputs whose copies end before the group's last commit, and so may lack results that it will not write again. */
 function missingOutputOf({ committedMs }: RestoredGroup, outputs: readonly RestoredTopic[]): string | undefined {
   const behind = outputs
     .filter(({ isCopied, completeMs }) => isCopied && completeMs < committedMs)

@@ -1,4 +1,8 @@
-// A restore stops all connectors, because they change systems outside the cluster. A failover stops the damaged ones.
+// Reviews the connectors in Connect's restored topics. A restore stops all of them, because they change systems outside the
+// cluster. A failover (`isTakeover`) stops only the damaged ones. A source is damaged if its stored offsets are ahead of its
+// restored topics, and a sink if its target identifies records by offsets that may be used again. The generators yield their
+// reads of topics to the caller.
+
 import { shellWord } from "@moldau/base";
 import {
   ConnectConfigKey,
@@ -25,6 +29,10 @@ interface Source {
   readonly offsets: Map<string, { last: TextRecord; safe?: TextRecord }>;
 }
 
+/**
+ * Adds a verdict for each connector to `findings`, and the records that stop connectors, which the caller appends to the config
+ * topic.
+ */
 export function* reviewConnectors(
   cluster: RestoredContents,
   { services, dataTopics }: { services: ServiceTopics; dataTopics: readonly RestoredTopic[] },
@@ -37,6 +45,7 @@ export function* reviewConnectors(
       service && cluster.records.find((each) => each.name === name && isRunBy(each, { service }));
     const sources = new Map<string, Source>();
     for (const [name, config] of connectors) {
+      // These connectors are sinks, which have no source offsets.
       if (config.get("topics") || config.get("topics.regex") || isViewCopy(config.get("connector.class"))) continue;
       const topics = outputsOf(config, recordOf(name), dataTopics);
       const completeMs = topics.reduce(
@@ -101,21 +110,22 @@ function outputsOf(
   record: WorkloadRecord | undefined,
   topics: readonly RestoredTopic[],
 ): readonly RestoredTopic[] {
-  const only = config.get("topic") ?? config.get("kafka.topic");
+  const singleTopic = config.get("topic") ?? config.get("kafka.topic");
   const prefix = config.get("topic.prefix");
-  if (config.get("transforms") || !/^[\w.-]+$/.test(only ?? prefix ?? "")) {
+  if (config.get("transforms") || !/^[\w.-]+$/.test(singleTopic ?? prefix ?? "")) {
     const declared = record?.isPartial
       ? []
       : (record?.outputs ?? []).filter((name) => name !== config.get("errors.deadletterqueue.topic.name"));
     return declared.length === 0 ? topics : topics.filter(({ name }) => declared.includes(name));
   }
-  return topics.filter(({ name }) => (only === undefined ? name.startsWith(prefix!) : name === only));
+  return topics.filter(({ name }) => (singleTopic === undefined ? name.startsWith(prefix!) : name === singleTopic));
 }
 
 /** Reads the offsets of source connectors. They are kept as text, because they may contain 64-bit numbers. */
 function* readOffsets(topic: string, sources: ReadonlyMap<string, Source>): Reading {
   const later = (a: TextRecord | undefined, b: TextRecord) => (a && a.timestampMs! > b.timestampMs! ? a : b);
   yield* scan(topic, (record) => {
+    // A key is `["connector name",{source partition}]`. The pattern extracts the JSON of the source partition.
     const source = sources.get(fieldsOf(record.key)[0] as string);
     const partition = source && /^\["(?:[^"\\]|\\.)*",(.*)\]$/s.exec(record.key)?.[1];
     if (!partition) return;
@@ -162,7 +172,10 @@ function damageOfSink(
   };
 }
 
-/** Guesses where a sink stores its offsets, because the sinks in Kafka's workers and in earlier releases have no records. */
+/**
+ * Guesses what in a sink's target is named after offsets. This is for sinks without a workload record that says so: those of
+ * Kafka's workers and of earlier releases.
+ */
 function guessOffsetsTarget(config: Config): string | undefined {
   const type = config.get("connector.class") ?? "";
   if (/(S3|Hdfs3?|Directory)Sink/i.test(type)) return "topics.dir";

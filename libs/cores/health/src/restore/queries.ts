@@ -1,5 +1,7 @@
-// Pauses the persistent queries that may disagree with their topics. The restored command topic decides which queries
-// exist, because their workload records may have been saved at another time.
+// After a restore or a failover, the offsets, state and output of a persistent SQL query may come from different moments. This
+// file pauses such queries and those that depend on them, and provides a script that rebuilds them. The restored command topic
+// decides which queries exist, because their workload records may have been saved at another time.
+
 import { shellWord } from "@moldau/base";
 import { stateTopicsByApplication } from "@moldau/extensions";
 import { disagreementOf } from "./applications";
@@ -9,7 +11,10 @@ import type { RestoredContents, TextRecord } from "./restored-cluster";
 import type { Problems, RestoredQueries } from "./restored-queries";
 import { COMMAND_TOPIC } from "./service-topics";
 
-/** Returns the groups that it has reviewed. Those of an unreadable topic are left to the review of applications. */
+/**
+ * Reviews the queries in one command topic, adds the results to `findings`, and returns the ids of the reviewed groups. If the
+ * topic is unreadable, it returns none, so that the groups are reviewed as streams applications.
+ */
 export function* reviewQueries(
   cluster: RestoredContents,
   topic: string,
@@ -17,6 +22,8 @@ export function* reviewQueries(
 ): Reading<readonly string[]> {
   const records: TextRecord[] = [];
   yield* scan(topic, (record) => void records.push(record));
+  // The caller of this generator parses the commands, because a core cannot load the SQL engine. It passes the queries to
+  // `receive`, or else a text that says why it could not.
   let service = "was not read" as RestoredQueries | string;
   yield { kind: "queries", records, receive: (result) => (service = result) };
   if (typeof service === "string") {

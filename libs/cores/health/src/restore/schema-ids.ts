@@ -1,15 +1,25 @@
-// Records and running producers may have ids that the restored registry does not know. It must never assign them again.
+// A restored schema registry may lack its latest schemas, while records and running producers still use their ids. It must
+// never assign those ids again. So a restore appends a record to the registry's topic that raises the highest id by a safe
+// margin.
+
 import type { Findings } from "./findings";
 import { type Reading, scan } from "./reading";
 import { fieldsOf, type TextRecord } from "./restored-cluster";
 
 /** More schemas than are registered between two backups. Ids have 31 bits, which allows 20,000 restores. */
 const ID_MARGIN = 100_000;
+/** The key of the record with `highestIds`. Registries that do not know that field ignore a NOOP record. */
 const NOTE_KEY = '{"keytype":"NOOP","magic":0}';
-/** This value repeats the one in registered-schemas.ts of the package `schemas`. */
+/**
+ * The entry of `highestIds` that applies to every schema context. It must equal the constant in `registered-schemas.ts` of the
+ * package `schemas`.
+ */
 const ALL_CONTEXTS = "*";
 
-/** The schema that a record of the registry's topic defines, if any. */
+/**
+ * The schema that a record of the registry's topic defines, if any. A subject `:.name:subject` is in the context `.name`, and
+ * others are in ".".
+ */
 export function schemaOf({ key, value }: TextRecord): { context: string; id: number; text: string } | undefined {
   const { keytype, subject } = fieldsOf(key);
   const { id, schema } = fieldsOf(value);
@@ -18,6 +28,7 @@ export function schemaOf({ key, value }: TextRecord): { context: string; id: num
   return { context: /^:(\.[^:]*):/.exec(subject)?.[1] ?? ".", id: id as number, text: schema };
 }
 
+/** Finds the highest id of each context in the topic, and adds the record that raises them to `findings.appends`. */
 export function* skipSchemaIds(topic: string, findings: Findings): Reading {
   const highest = new Map([
     [".", 0],

@@ -2,12 +2,20 @@ import { ConnectConfigKey, hasStateTopicName } from "@moldau/extensions";
 import { type Reading, scan } from "./reading";
 import { fieldsOf, type RestoredContents, type RestoredTopic, type TextRecord } from "./restored-cluster";
 
+/**
+ * The names of the topics in which services keep their state: the registry's schemas, SQL's commands, and the three topics of
+ * Connect.
+ */
 export type ServiceTopics = Record<"schemas" | "commands" | "configs" | "offsets" | "statuses", string[]>;
 
 /** How many records are read to identify a topic. A service's topic has a characteristic record among its first ones. */
 const RECORDS_MAX = 1000;
 export const COMMAND_TOPIC = /^_moldau-sql-(.*)-commands$/;
 
+/**
+ * Finds these topics in a restored cluster, where they may have any name. The stored records of the services name most of them,
+ * and the others are recognized by their contents. The generator yields its reads of topics to the caller.
+ */
 export function* findServiceTopics(cluster: RestoredContents): Reading<ServiceTopics> {
   const found: ServiceTopics = { schemas: [], commands: [], configs: [], offsets: [], statuses: [] };
   const declared = new Map(
@@ -34,10 +42,12 @@ function* guessContents(topic: RestoredTopic): Reading<keyof ServiceTopics | und
   let kind = undefined as keyof ServiceTopics | undefined;
   yield* scan(name, (record) => {
     kind = kindOfRecord(record);
-    // Deleted connectors leave such records.
+    // The records that deleted connectors leave do not identify the topic, but there may be many, so they do not count towards
+    // the limit.
     const isOfConnect = Object.values(ConnectConfigKey).some((prefix) => record.key.startsWith(prefix));
     return kind || (!isOfConnect && ++count === RECORDS_MAX) ? "stop" : undefined;
   });
+  // The topics of schemas and of connector configurations always have one partition.
   return partitions === 1 || kind === "offsets" || kind === "statuses" ? kind : undefined;
 }
 

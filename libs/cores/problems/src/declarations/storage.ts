@@ -1,4 +1,7 @@
-// The problems of replicas, disks, the bucket and restores.
+// Declares the health problems of replicas, disks, the bucket of tiered storage and restores, by id. `checks` names the health
+// checks that can report a problem, and `text` builds its message from the facts. `cause` and `remedy` are shown by `moldau
+// explain`. A problem is `isSelfContained` if its message needs no further advice.
+
 import { countText, durationText } from "@moldau/base";
 import type { HealthProblem } from "../kinds";
 import { listed } from "../problem";

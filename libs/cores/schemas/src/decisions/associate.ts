@@ -1,4 +1,7 @@
-// Source: AbstractSchemaRegistry.createOrUpdateAssociation.
+// An association links a resource (a topic) to the subject that has the schemas of its keys or values. A STRONG association
+// owns its subject, which can be deleted with it, while WEAK ones may share a subject. A frozen association has a subject of
+// its own, named after the resource. Source: AbstractSchemaRegistry.createOrUpdateAssociation.
+
 import type { Association, AssociationRequest, AssociationEntry } from "../model/association";
 import type { RegisteredSchema } from "../model/schema";
 import { checkSubject, qualify } from "../model/subjects";
@@ -59,10 +62,10 @@ export function plannedAssociation(
 }
 
 /** Creates or changes one association, and registers the schema that comes with it. */
-export function associate(schemas: RegisteredSchemas, order: AssociationChange): Decision<Associated> {
-  const { next, existing } = plannedAssociation(schemas, order);
+export function associate(schemas: RegisteredSchemas, change: AssociationChange): Decision<Associated> {
+  const { next, existing } = plannedAssociation(schemas, change);
   const { subject } = next;
-  const { schema, normalize } = order.entry;
+  const { schema, normalize } = change.entry;
   schemas.settings.requireWritable(subject);
   const isImport = schemas.settings.modeFor(subject) === "IMPORT";
   const registered = schema && !isImport ? register(schemas, { subject, normalize, ...schema }) : undefined;
@@ -70,14 +73,12 @@ export function associate(schemas: RegisteredSchemas, order: AssociationChange):
   const isSame =
     existing?.subject === subject && existing.lifecycle === next.lifecycle && existing.frozen === next.frozen;
   if (existing === undefined) {
-    if (
-      next.frozen &&
-      !isImport &&
-      (!registered || schemas.versionsOf(subject).some((each) => each !== registered.result))
-    ) {
-      throw invalid("a frozen one needs a schema, and a subject without other versions");
+    if (next.frozen && !isImport) {
+      const isOnlyVersion =
+        registered !== undefined && schemas.versionsOf(subject).every((each) => each === registered.result);
+      if (!isOnlyVersion) throw invalid("a frozen one needs a schema, and a subject without other versions");
     }
-  } else if (order.isCreate && (!isSame || writes.length > 0)) {
+  } else if (change.isCreate && (!isSame || writes.length > 0)) {
     throw new RegistryError(
       Code.resourceAssociated,
       `${next.resourceName} has an association for its ${next.associationType}s already`,

@@ -33,6 +33,7 @@ function firstViolations(schemas: RegisteredSchemas, next: Candidate, versions: 
   const { compatibilityLevel: level, compatibilityGroup: group, validateFields = false } = config;
   // LENIENT lets a JSON Schema with an open content model gain and lose optional properties.
   const policy = config.compatibilityPolicy?.toUpperCase() === "LENIENT" ? "LENIENT" : "STRICT";
+  // `compatibilityGroup` names a metadata property. A schema is compared only with versions that have the same value for it.
   const groupOf = ({ metadata }: SchemaContent) => group && metadata?.properties?.[group];
   const sameGroup = level === "NONE" ? [] : versions.filter((known) => groupOf(known) === groupOf(next));
   const checksBackward = !level.startsWith("FORWARD");
@@ -40,12 +41,12 @@ function firstViolations(schemas: RegisteredSchemas, next: Candidate, versions: 
   let found = validateFields ? reservationsBroken(next, versions.at(-1)) : [];
   for (const known of level.endsWith("_TRANSITIVE") ? sameGroup.toReversed() : sameGroup.slice(-1)) {
     const old = parseStored(schemas, known);
-    const wrong = [
+    const incompatibilities = [
       ...(checksBackward ? problems(next.parsed, old, { policy, readerIs: "new" }) : []),
       ...(checksForward ? problems(old, next.parsed, { policy, readerIs: "old" }) : []),
     ];
-    if (wrong.length === 0) continue;
-    found = [...found, ...wrong, `{oldSchemaVersion: ${known.version}}`];
+    if (incompatibilities.length === 0) continue;
+    found = [...found, ...incompatibilities, `{oldSchemaVersion: ${known.version}}`];
     break;
   }
   // The entries in braces have the format of Confluent's registry.
@@ -61,6 +62,7 @@ function parseStored(schemas: RegisteredSchemas, known: RegisteredSchema) {
   }
 }
 
+/** A reserved name must stay reserved in the next version, and no field may use it. */
 function reservationsBroken(next: Candidate, latest: SchemaContent | undefined): string[] {
   const namesIn = (content: SchemaContent | undefined): string[] =>
     (content?.metadata?.properties?.[RESERVED] ?? "").split(",").flatMap((name) => name.trim() || []);

@@ -1,4 +1,6 @@
-// A soft deletion hides versions, and their ids still work. Only what is soft-deleted can be deleted permanently.
+// Decides deletions in the schema registry, and returns the records for its topic. A soft deletion hides versions, and their
+// ids still work. Only what is soft-deleted can be deleted permanently.
+
 import type { RegisteredSchema } from "../model/schema";
 import { contextOf, scopeOf } from "../model/subjects";
 import { Code, RegistryError, subjectNotFound } from "../registry-error";
@@ -37,14 +39,14 @@ export function deleteVersion(
 
 export function deleteSubject(schemas: RegisteredSchemas, subject: string, permanent: boolean): Decision<number[]> {
   if (!schemas.has(subject, { deleted: true })) throw subjectNotFound(subject);
-  const going = schemas.versionsOf(subject, { deleted: permanent });
-  if (going.length === 0) {
+  const removed = schemas.versionsOf(subject, { deleted: permanent });
+  if (removed.length === 0) {
     throw new RegistryError(Code.subjectSoftDeleted, `Subject '${subject}' was soft deleted.${NOW_PERMANENTLY}`);
   }
   schemas.settings.requireWritable(subject);
   requireUnassociated(schemas, subject);
-  requireUnused(schemas, going, permanent);
-  const result = going.map(({ version }) => version);
+  requireUnused(schemas, removed, permanent);
+  const result = removed.map(({ version }) => version);
   if (!permanent) {
     // Compaction keeps only the subject's last deletion, which must therefore cover the earlier ones.
     const { version } = schemas.versionsOf(subject, { deleted: true }).at(-1)!;
@@ -74,10 +76,10 @@ export function eraseSubject(schemas: RegisteredSchemas, subject: string): Topic
 }
 
 /** Removes versions of one context, the newest first, because a version may refer to older ones. */
-export function erase(schemas: RegisteredSchemas, going: readonly RegisteredSchema[]): TopicRecord[] {
-  requireUnused(schemas, going, true);
-  const tombstones = going.toReversed().map((each) => schemaRecord(each, null));
-  const highest = going.find(({ subject, id }) => id === schemas.highestId(contextOf(subject)));
+export function erase(schemas: RegisteredSchemas, removed: readonly RegisteredSchema[]): TopicRecord[] {
+  requireUnused(schemas, removed, true);
+  const tombstones = removed.toReversed().map((each) => schemaRecord(each, null));
+  const highest = removed.find(({ subject, id }) => id === schemas.highestId(contextOf(subject)));
   if (highest === undefined) return tombstones;
   // After compaction, nothing else would show that this id was assigned, and old records would be read with a new
   // schema.
@@ -85,9 +87,10 @@ export function erase(schemas: RegisteredSchemas, going: readonly RegisteredSche
   return [noteRecord({ ...schemas.note, highestIds }), ...tombstones];
 }
 
-function requireUnused(schemas: RegisteredSchemas, going: readonly RegisteredSchema[], deleted: boolean): void {
-  const together = new Set(going);
-  for (const each of going) {
+/** Rejects the deletion if a schema that stays refers to one of these versions. With `deleted`, soft-deleted schemas count too. */
+function requireUnused(schemas: RegisteredSchemas, removed: readonly RegisteredSchema[], deleted: boolean): void {
+  const together = new Set(removed);
+  for (const each of removed) {
     if (schemas.usersOf(each, { deleted }).every((user) => together.has(user))) continue;
     const key = `{magic=1,keytype=SCHEMA,subject=${each.subject},version=${each.version}}`;
     throw new RegistryError(Code.stillReferenced, `One or more references exist to the schema ${key}.`);

@@ -6,9 +6,12 @@ import { RegistryError, schemaNotFound, subjectNotFound } from "../registry-erro
 import type { RegisteredSchemas } from "../state/registered-schemas";
 import { type Candidate, candidateOf, withInherited } from "./candidate";
 
-/** Digests of the texts under which a stored schema is found, so that it is parsed only once. */
+/**
+ * A client may send a stored schema in another textual form. These are the digests of the forms that count as the same schema.
+ * They are cached, so that each stored schema is parsed only once. False means that the form does not apply.
+ */
 interface Spellings {
-  /** An older registry may have printed it differently. */
+  /** The text as this registry prints it. An older registry may have stored it differently. */
   readonly canonical?: string;
   /** Avro's generated classes send their schema with the referenced types inside. */
   readonly inlined?: string | false;
@@ -26,7 +29,9 @@ export function lookUp(
   request: SchemaRequest,
   { deleted = false, subjects = [request.subject] } = {},
 ): RegisteredSchema {
-  for (const subject of request.schema?.trim() ? subjects : []) {
+  // An empty schema matches nothing.
+  const searched = request.schema?.trim() ? subjects : [];
+  for (const subject of searched) {
     const versions = schemas.versionsOf(subject, { deleted });
     if (versions.length === 0) continue;
     const candidate = candidateOf(schemas, { ...request, subject }, { isNew: false });
@@ -54,10 +59,13 @@ export function matchAmong(
     normalizedDigest ??= digestOf(parse(candidate, candidate.parsed.references, { normalize: true }).text);
     return normalizedDigest === normalized;
   };
+  // A request without references may have the referenced types inlined.
+  const hasSameReferences = (known: RegisteredSchema): boolean =>
+    candidate.references.length === 0 || isEqual(candidate.references, known.references);
   const isEquivalent = (known: RegisteredSchema): boolean =>
     known.schemaType === candidate.schemaType &&
     hasSameText(spellingsOf(schemas, known)) &&
-    (candidate.references.length === 0 || isEqual(candidate.references, known.references)) &&
+    hasSameReferences(known) &&
     isEqual(candidate.ruleSet, known.ruleSet) &&
     hasEquivalentMetadata(candidate, known);
   return versions.findLast((known) => hasSameContent(candidate, known)) ?? versions.findLast(isEquivalent);

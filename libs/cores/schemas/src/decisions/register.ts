@@ -77,6 +77,7 @@ export function retag(
   return register(schemas, { subject, version, schemaType, references, metadata, ruleSet, schema });
 }
 
+/** Registers a schema in the mode READWRITE: returns an equal version, or checks compatibility and adds the next version. */
 function evolve(schemas: RegisteredSchemas, request: SchemaRequest): Decision<RegisteredSchema> {
   // An edit of tags must show in the latest version, even if an older version has the resulting tags.
   const { subject, version: wanted = editsTags(request) ? LATEST : ANY_VERSION } = request;
@@ -90,23 +91,24 @@ function evolve(schemas: RegisteredSchemas, request: SchemaRequest): Decision<Re
   if (wanted !== ANY_VERSION || next.metadata?.properties?.[VERSION_PROPERTY] !== undefined) {
     next = { ...next, metadata: withVersion(next.metadata, version) };
   }
-  const wrong = violations(schemas, next, live);
-  if (wrong.length > 0) {
+  const incompatibilities = violations(schemas, next, live);
+  if (incompatibilities.length > 0) {
     throw new RegistryError(
       Code.incompatible,
-      `Schema being registered is incompatible with an earlier schema for subject "${subject}", details: [${wrong.join(", ")}]`,
+      `Schema being registered is incompatible with an earlier schema for subject "${subject}", details: [${incompatibilities.join(", ")}]`,
     );
   }
   if (wanted > 0 && wanted !== version) {
     throw new RegistryError(Code.invalidSchema, `the next version of ${subject} is ${version}, not ${wanted}`);
   }
   const context = contextOf(subject);
-  const twin = schemas
+  const sameContent = schemas
     .withGuid(guidOf(next))
     .findLast((each) => contextOf(each.subject) === context && hasSameContent(each, next));
-  return store(schemas, next, { version, id: twin?.id ?? schemas.nextId(context) });
+  return store(schemas, next, { version, id: sameContent?.id ?? schemas.nextId(context) });
 }
 
+/** Registers a schema in the mode IMPORT, under the id that the request gives. */
 function importSchema(schemas: RegisteredSchemas, request: SchemaRequest, id: number): Decision<RegisteredSchema> {
   const { subject, version: wanted = ANY_VERSION } = request;
   const next = candidateOf(schemas, request, { isNew: false });

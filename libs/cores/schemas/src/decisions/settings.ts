@@ -1,3 +1,7 @@
+// Reads and changes the configuration and the mode of a scope in the schema registry. A scope is a subject, a context (a
+// namespace of subjects), or the global scope. The empty string is the default context. Changes are returned as records for the
+// registry's topic.
+
 import { checkRuleSet } from "../model/data-contracts";
 import { type Config, type Mode, configJson } from "../model/settings";
 import { oneOf, read } from "../model/json";
@@ -43,7 +47,10 @@ export function deleteConfig(schemas: RegisteredSchemas, scope: string): Decisio
   return { result, writes: schemas.settings.configs.has(scope) ? [scopeRecord("CONFIG", scope, null)] : [] };
 }
 
-/** Without `force`, an import begins only where no live version is, and removes the soft-deleted ones. */
+/**
+ * Sets a scope's mode, or removes it if `mode` is undefined. Without `force`, IMPORT is allowed only if the scope has no live
+ * version, and it permanently deletes the soft-deleted ones.
+ */
 export function setMode(
   schemas: RegisteredSchemas,
   scope: string,
@@ -73,8 +80,8 @@ export function setMode(
 export function deleteMode(schemas: RegisteredSchemas, scope: string, recursive: boolean): Decision<{ mode?: Mode }> {
   const mode = ownMode(schemas, scope);
   if (mode === undefined && !recursive) throw subjectNotFound(scope);
-  const going = [...schemas.settings.modes.keys()].filter((each) =>
+  const scopes = [...schemas.settings.modes.keys()].filter((each) =>
     recursive ? isInScope(each, scope) : each === scope,
   );
-  return { result: { mode }, writes: going.map((each) => scopeRecord("MODE", each, null)) };
+  return { result: { mode }, writes: scopes.map((each) => scopeRecord("MODE", each, null)) };
 }

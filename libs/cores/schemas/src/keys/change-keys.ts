@@ -1,3 +1,8 @@
+// Decides changes to the keys of client-side field encryption, and returns the records to write. A key encryption key (KEK)
+// names a key in a key management service (KMS). A data encryption key (DEK) is stored as a client has encrypted it with its
+// KEK. This registry never calls a KMS, so it rejects what would need one. A key must be soft-deleted before it can be deleted
+// permanently.
+
 import { isEqual } from "../model/schema";
 import { checkSubject } from "../model/subjects";
 import { Code, RegistryError } from "../registry-error";
@@ -27,6 +32,7 @@ export function updateKek(keys: RegisteredKeys, name: string, update: Record<str
 /** `rewrap`: the client has encrypted an existing key again, after its KEK was rotated. */
 export function createDek(keys: RegisteredKeys, dek: Dek, rewrap: boolean): Decision<undefined> {
   checkSubject(dek.subject);
+  // This throws if the KEK does not exist, as `findDeks` below does for the key to rewrap.
   keys.kek(dek.kekName, dek);
   if (dek.version < 1) throw new RegistryError(Code.invalidVersion, "the versions of a key begin at 1");
   if (dek.encryptedKeyMaterial === undefined) throw needsKms("a key without encryptedKeyMaterial");
@@ -45,12 +51,12 @@ export function deleteDeks(keys: RegisteredKeys, filter: DekFilter, permanent: b
 }
 
 export function undeleteKek(keys: RegisteredKeys, name: string): Decision<undefined> {
-  return mark([keys.kek(name, { deleted: true })], false);
+  return setDeleted([keys.kek(name, { deleted: true })], false);
 }
 
 export function undeleteDeks(keys: RegisteredKeys, filter: DekFilter): Decision<undefined> {
   const deks = keys.findDeks({ ...filter, deleted: true });
-  if (!keys.kek(filter.kekName, { deleted: true }).deleted) return mark(deks, false);
+  if (!keys.kek(filter.kekName, { deleted: true }).deleted) return setDeleted(deks, false);
   throw new RegistryError(Code.keySoftDeleted, `${filter.kekName} is deleted; undelete it first`);
 }
 
@@ -68,14 +74,14 @@ function create<Key extends Kek | Dek>(key: Key, old: Key | undefined): Decision
   throw new RegistryError(Code.keyExists, "this key already exists");
 }
 
-function remove(going: readonly (Kek | Dek)[], permanent: boolean): Decision<undefined> {
-  if (!permanent) return mark(going, true);
-  if (going.every(({ deleted }) => deleted))
-    return { result: undefined, writes: going.map((key) => keyRecord(key, false)) };
+function remove(keys: readonly (Kek | Dek)[], permanent: boolean): Decision<undefined> {
+  if (!permanent) return setDeleted(keys, true);
+  if (keys.every(({ deleted }) => deleted))
+    return { result: undefined, writes: keys.map((key) => keyRecord(key, false)) };
   throw new RegistryError(Code.keyNotSoftDeleted, "the key must be deleted without permanent=true first");
 }
 
-function mark(keys: readonly (Kek | Dek)[], deleted: boolean): Decision<undefined> {
+function setDeleted(keys: readonly (Kek | Dek)[], deleted: boolean): Decision<undefined> {
   return put(keys.filter((key) => key.deleted !== deleted).map((key) => ({ ...key, deleted })));
 }
 

@@ -49,6 +49,7 @@ export type Kek = ReturnType<typeof readKek> & { ts?: number };
 export type Dek = ReturnType<typeof readDek> & { ts?: number };
 export type DekFilter = Pick<Dek, "kekName" | "subject"> & Partial<Pick<Dek, "algorithm" | "version" | "deleted">>;
 
+/** The record that stores a key, or its tombstone if `exists` is false. */
 export function keyRecord(key: Kek | Dek, exists = true): TopicRecord {
   const isKek = "name" in key;
   const type = isKek ? "KEK" : "DEK";
@@ -58,11 +59,15 @@ export function keyRecord(key: Kek | Dek, exists = true): TopicRecord {
   return recordOf({ tenant: TENANT, ...id, type }, exists ? { ...key, ts: undefined, type } : null);
 }
 
+/** The keys that the topic's records have built so far. The option `deleted` makes a lookup include soft-deleted keys. */
 export class RegisteredKeys {
   readonly keks = new Map<string, Kek>();
   private readonly deks = new Map<string, Dek>();
 
-  /** @throws Error for a damaged record */
+  /**
+   * Applies one record of the topic.
+   * @throws Error for a damaged record
+   */
   apply({ key, value, timestampMs: ts }: TopicRecord): void {
     const id = read(anyObject, JSON.parse(key), "key");
     if (id["type"] === "KEK") {

@@ -1,5 +1,6 @@
-// Metadata and rules. The registry stores, merges and checks them; serializers run the rules. Source: Metadata.java,
-// RuleSet.java.
+// A data contract is the metadata and the rules that accompany a schema. The registry stores, merges and checks them, and
+// serializers run the rules. In the merge functions, `over` takes precedence over `base`. Source: Metadata.java, RuleSet.java.
+
 import { decoded, type StaticDecode } from "@moldau/validation";
 import { Code, RegistryError } from "../registry-error";
 import { flag, list, object, oneOf, sortedMap, sortedSet, text, read } from "./json";
@@ -11,6 +12,7 @@ export const metadataJson = object({
 });
 export type Metadata = StaticDecode<typeof metadataJson>;
 
+/** The last mode of each list combines both directions. Only such a rule may have two actions, one for each direction. */
 const migrationModes = ["UPGRADE", "DOWNGRADE", "UPDOWN"];
 const recordModes = ["WRITE", "READ", "WRITEREAD"];
 const ruleJson = object({

@@ -8,10 +8,12 @@ import { sortedEntries } from "./json";
 declare const TextEncoder: new () => { encodeInto(text: string, into: Uint8Array): { written: number } };
 declare const atob: (base64: string) => string;
 
+/** This byte marks an optional part that exists, or a flag that is true. */
 const PRESENT = "\x01";
 const encoder = new TextEncoder();
 const scratch = new Uint8Array(16 * 1024);
 
+/** Hashes the same bytes as Confluent's registry: strings as UTF-8 and numbers as big-endian int32, without separators. */
 export function guidOf({ schema, references, metadata, ruleSet }: SchemaContent): string {
   const parts = [schema, ...references.flatMap(({ name, subject, version }) => [name, subject, version])];
   if (metadata !== undefined) {
@@ -29,9 +31,11 @@ export function guidOf({ schema, references, metadata, ruleSet }: SchemaContent)
   }
   const digest = new Int32Array(4);
   md5Into(digest, bytes, 0, length);
+  // The digest consists of four little-endian words.
   return uuidOf((i) => (digest[i >> 2]! >> (8 * (i & 3))) & 0xff);
 }
 
+/** Converts the base64 `md5` field of a stored record to a GUID. Returns undefined if it is absent or malformed. */
 export function guidOfMd5(base64: string | undefined): string | undefined {
   if (base64 === undefined || !/^[A-Za-z\d+/]{22}==$/.test(base64)) return undefined;
   const bytes = atob(base64);

@@ -83,7 +83,10 @@ type Fields<Properties extends TProperties, Needed extends keyof Properties> = {
   [Name in Exclude<keyof Properties, Needed>]?: StaticDecode<Properties[Name]>;
 } & { [Name in Needed]: NonNullable<StaticDecode<Properties[Name]>> };
 
-/** `code` is the error code for a required field that is absent. An empty string counts as absent. */
+/**
+ * The schema of an object whose fields are optional, except for those in `required`. `code` is the error code for a required
+ * field that is absent. An empty string counts as absent.
+ */
 export function object<Properties extends TProperties, Needed extends keyof Properties & string = never>(
   properties: Properties,
   required: readonly Needed[] = [],

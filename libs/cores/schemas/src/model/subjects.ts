@@ -21,6 +21,7 @@ export const scopeOf = (context: string): string => (context === DEFAULT_CONTEXT
 /** The canonical form of a subject. A subject without a context is in the context of `parent`. */
 export function qualify(subject: string, parent = ""): string {
   if (!subject.startsWith(":.")) return scopeOf(contextOf(parent)) + subject;
+  // The pattern removes explicit prefixes of the default context (`:.:`).
   const { context, name } = splitSubject(subject.replace(/^(?::\.(?::|$))+/, ""));
   return scopeOf(context) + name;
 }

@@ -11,11 +11,15 @@ import type { Change, Note } from "./topic-records";
 /** Limits for everything that one schema uses, directly or through others. */
 const REFERENCES_MAX = 1_000;
 const REFERENCED_LENGTH_MAX = 4_000_000;
-/** A restore notes a highest id under this name, because it may have lost whole contexts. */
+/**
+ * The highest id under this name applies to every context. A restore from a backup writes it, because whole contexts may have
+ * been lost.
+ */
 const ALL_CONTEXTS = "*";
 /** Ids above this one are in a range that was chosen at random. */
 export const SEQUENTIAL_IDS_MAX = 1_000_000;
 
+/** Lists of schemas by a key, each in ascending version order. */
 class Index {
   readonly groups = new Map<string, RegisteredSchema[]>();
 
@@ -36,9 +40,14 @@ class Index {
   }
 }
 
-/** The state that the records of the topic have built so far. Lists of schemas are in ascending version order. */
+/**
+ * The state that the records of the registry's topic have built so far. A context is a namespace of subjects with its own
+ * schema ids. Lists of schemas are in ascending version order. The option `deleted` makes a lookup include soft-deleted
+ * versions.
+ */
 export class RegisteredSchemas {
   readonly settings: ScopedSettings;
+  /** The value of the latest NOOP record, in which this registry stores its leader and the highest ids that it has assigned. */
   note: Note = {};
   private readonly byVersion = new Map<string, RegisteredSchema>();
   private readonly bySubject = new Index();
@@ -218,6 +227,7 @@ export class RegisteredSchemas {
     return parse(known, this.resolve(known.references, known.subject), { normalize });
   }
 
+  /** Whether the schema may have its id: the id is unused in its context, or belongs to the same schema. */
   private admits(schema: RegisteredSchema): boolean {
     const [first] = this.holdersOf(schema.id, schema.subject);
     if (first === undefined || first.schema === schema.schema) return true;

@@ -3,8 +3,9 @@ import { contextOf, GLOBAL_SCOPE, isContext, qualify, scopeOf } from "../model/s
 import { Code, RegistryError } from "../registry-error";
 
 /**
- * Configurations and modes. A subject inherits from its context, a context from the global scope, and that from the
- * node's defaults.
+ * The configurations and modes of the schema registry, by scope. A scope is a subject, a context (a namespace of subjects), or
+ * the global scope. A subject inherits from its context, a context from the global scope, and that from the node's defaults.
+ * Aliases are not inherited.
  */
 export class ScopedSettings {
   readonly configs = new Map<string, Config>();
@@ -23,7 +24,10 @@ export class ScopedSettings {
     return modes.includes("READONLY_OVERRIDE") ? "READONLY_OVERRIDE" : (modes[0] ?? "READWRITE");
   }
 
-  /** The subject that a request for this one means. The alias of an alias is not followed. */
+  /**
+   * Resolves a subject's alias, or returns the subject itself. `forDeks` prefers its alias for data encryption keys. An alias
+   * of an alias is not followed.
+   */
   targetOf(subject: string, { forDeks = false } = {}): string {
     const config = isContext(subject) ? undefined : this.configs.get(subject);
     const alias = (forDeks ? config?.aliasForDeks : undefined) ?? config?.alias;
