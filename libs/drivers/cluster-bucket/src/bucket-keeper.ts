@@ -70,6 +70,10 @@ export interface BucketKeeperOptions {
 
 const RETRY_MS = 2000;
 
+/**
+ * Ties the active controller to the bucket of tiered storage: restores from it, claims it, and keeps the metadata in it up to
+ * date.
+ */
 export class BucketKeeper {
   /** While this is set, the controller must make no decision, so that no broker registers and accepts records. */
   isHeld = false;
@@ -130,6 +134,7 @@ export class BucketKeeper {
     return image.clusterId === "" || isRestoring(image);
   }
 
+  /** Takes one term through the states above, retrying after temporary failures, until the uploads have started. */
   private async runTerm(signal: AbortSignal): Promise<void> {
     const { settings, controller, random } = this.options;
     const claimId = randomUuid(random);
@@ -210,7 +215,10 @@ export class BucketKeeper {
     signal.throwIfAborted();
   }
 
-  /** @throws BucketError unless the operator has chosen another bucket since, or accepts the older metadata */
+  /**
+   * Ends the hold if the operator has since chosen another bucket, or accepts the older metadata.
+   * @throws BucketError otherwise
+   */
   private async resolveHold(signal: AbortSignal): Promise<void> {
     const { store, settings, controller, log } = this.options;
     await this.noteOutdated(signal);
@@ -284,7 +292,9 @@ export class BucketKeeper {
     const { owner, version } = await findOwner(store, { signal });
     // The owner object may be unreadable or lost. A new cluster would then delete the bucket's topics.
     let isUsed = owner !== undefined || version !== null;
-    for await (const _ of isUsed ? [] : store.list(MANIFESTS_PREFIX, { signal })) isUsed = true;
+    if (!isUsed) {
+      for await (const _ of store.list(MANIFESTS_PREFIX, { signal })) isUsed = true;
+    }
     if (!isUsed) return;
     throw new BucketError(
       `${store.location} contains ${owner ? `cluster ${owner.clusterId}` : "a cluster"}. To restore that cluster on empty disks, ` +

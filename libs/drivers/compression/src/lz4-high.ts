@@ -11,6 +11,7 @@
 const BLOCK_BYTES = 65_536;
 /** Magic, version 1 with independent blocks, 64 KB, and the checksum of these two bytes. */
 const HEADER = Uint8Array.of(0x04, 0x22, 0x4d, 0x18, 0x60, 0x40, 0x82);
+/** This bit in a block's size marks the block as uncompressed. */
 const STORED = 0x80000000;
 const MATCH_MIN = 4;
 /** A block ends with at least this many literals. */
@@ -25,7 +26,7 @@ const HASH_BITS = 15;
  * hash.
  */
 const heads = new Uint32Array(1 << HASH_BITS);
-const before = new Uint32Array(BLOCK_BYTES);
+const previousInChain = new Uint32Array(BLOCK_BYTES);
 
 /** Compresses `bytes` into one LZ4 frame; a higher `level` (1–17) searches longer. */
 export function lz4CompressHigh(bytes: Uint8Array, level: number): Uint8Array {
@@ -51,7 +52,7 @@ function compressBlock(block: Uint8Array, target: Uint8Array, attempts: number):
   heads.fill(0);
   const matchesEnd = block.length - LAST_LITERALS;
   const searchEnd = block.length - LAST_MATCH_DISTANCE;
-  let literals = 0;
+  let literalsStart = 0;
   let at = 0;
   let written: number | undefined = 0;
   let found = { length: 0, from: 0 };
@@ -69,13 +70,13 @@ function compressBlock(block: Uint8Array, target: Uint8Array, attempts: number):
       [found, next] = [next, found];
       at++;
     }
-    written = writeSequence(block, literals, at, target, written, found);
+    written = writeSequence(block, literalsStart, at, target, written, found);
     if (written === undefined) return undefined;
     for (let inside = at + 2; inside < at + found.length && inside <= searchEnd; inside++) remember(block, inside);
     at += found.length;
-    literals = at;
+    literalsStart = at;
   }
-  const size = writeSequence(block, literals, block.length, target, written);
+  const size = writeSequence(block, literalsStart, block.length, target, written);
   return size !== undefined && size < block.length ? size : undefined;
 }
 
@@ -102,7 +103,7 @@ function search(
         if (at + same >= end) return;
       }
     }
-    candidate = before[from]!;
+    candidate = previousInChain[from]!;
   }
 }
 
@@ -112,7 +113,7 @@ function remember(block: Uint8Array, at: number): number {
   const hash = Math.imul(word, 0x9e3779b1) >>> (32 - HASH_BITS);
   const previous = heads[hash]!;
   heads[hash] = at + 1;
-  before[at] = previous;
+  previousInChain[at] = previous;
   return previous;
 }
 
@@ -128,19 +129,20 @@ function writeSequence(
   at: number,
   match?: { length: number; from: number },
 ): number | undefined {
-  const literals = end - start;
-  const more = match ? match.length - MATCH_MIN : 0;
-  const room = 1 + lengthBytes(literals) + literals + (match ? 2 + lengthBytes(more) : 0);
+  const literalCount = end - start;
+  const extraMatchLength = match ? match.length - MATCH_MIN : 0;
+  const room = 1 + lengthBytes(literalCount) + literalCount + (match ? 2 + lengthBytes(extraMatchLength) : 0);
   if (at + room > target.length) return undefined;
-  target[at++] = (Math.min(literals, 15) << 4) | Math.min(more, 15);
-  at = writeLength(target, at, literals);
+  // The token has four bits for each length. The value 15 means that further bytes follow.
+  target[at++] = (Math.min(literalCount, 15) << 4) | Math.min(extraMatchLength, 15);
+  at = writeLength(target, at, literalCount);
   target.set(block.subarray(start, end), at);
-  at += literals;
+  at += literalCount;
   if (!match) return at;
   const distance = end - match.from;
   target[at++] = distance & 0xff;
   target[at++] = distance >> 8;
-  return writeLength(target, at, more);
+  return writeLength(target, at, extraMatchLength);
 }
 
 /** How many bytes encode a length in addition to the four bits in the token. */

@@ -57,7 +57,10 @@ function outputSize(input: Buffer, blockSize: BlockSize, storedSize = sizeOfStor
   if (sizeCode < 4) throw new CompressionError(`lz4: block size code ${sizeCode}`);
   const blockMax = 1 << (8 + 2 * sizeCode);
   const blockChecksumBytes = flags & 0x10 ? 4 : 0;
-  let at = 7 + (flags & 0x08 ? 8 : 0) + (flags & 0x01 ? 4 : 0);
+  const contentSizeBytes = flags & 0x08 ? 8 : 0;
+  const dictionaryIdBytes = flags & 0x01 ? 4 : 0;
+  // The fixed part of the header has 7 bytes: the magic, the flags, the block size code and a checksum.
+  let at = 7 + contentSizeBytes + dictionaryIdBytes;
   let total = 0;
   for (;;) {
     if (input.length - at < 4) throw new CompressionError("lz4: the frame ends without an end mark");
@@ -70,7 +73,8 @@ function outputSize(input: Buffer, blockSize: BlockSize, storedSize = sizeOfStor
         `lz4: a block of ${size} bytes, ${input.length - at} are left and ${blockMax} allowed`,
       );
     }
-    total += (word >>> 31 ? storedSize : blockSize)(input, at, at + size, blockMax);
+    const isUncompressed = word >>> 31 === 1;
+    total += (isUncompressed ? storedSize : blockSize)(input, at, at + size, blockMax);
     at += size + blockChecksumBytes;
   }
 }
@@ -79,7 +83,11 @@ function boundOfBlock(_input: Buffer, start: number, end: number, blockMax: numb
   return Math.min((end - start) * RATIO_MAX, blockMax);
 }
 
-/** The exact size of one block, from the lengths of its sequences. Never too small, even if the block is corrupt. */
+/**
+ * The exact size of one block, from the lengths of its sequences. It is never too small, even if the block is corrupt. A
+ * sequence is a token, literals, and the 2-byte distance of a match. The token has four bits for the number of literals, and
+ * four for the match length minus 4. The value 15 is continued by further bytes, up to the first that is below 255.
+ */
 function sizeOfBlock(input: Buffer, start: number, end: number): number {
   let size = 0;
   let at = start;
@@ -102,7 +110,7 @@ function sizeOfBlock(input: Buffer, start: number, end: number): number {
   return size;
 }
 
-/** Ignores the frame's optional checksums, because the batch has one. */
+/** Decompresses a frame without the native module. It ignores the frame's optional checksums, because the batch has one. */
 function decompressInJavaScript(input: Buffer): Uint8Array {
   const output = Buffer.allocUnsafe(outputSize(input, sizeOfBlock));
   let to = 0;
@@ -128,6 +136,7 @@ function decompressInJavaScript(input: Buffer): Uint8Array {
     }
     return 0;
   };
+  // This call only walks through the blocks. Its callbacks write the output, and the sum is not used.
   outputSize(input, expand, (_input, start, end) => copy(start, end));
   return output;
 }

@@ -82,6 +82,7 @@ function startsWithMagic(input: Buffer): boolean {
   return input.length >= MAGIC.length && input.compare(MAGIC, 0, MAGIC.length, 0, MAGIC.length) === 0;
 }
 
+/** Decompresses one raw block into at most `room` bytes. `maxBytes` is the limit that the error names. */
 function block(input: Buffer, room: number, maxBytes: number): Uint8Array {
   // The native module allocates the size that the block claims before it reads on, so the claim is checked first.
   const claimed = claimedLength(input);
@@ -97,6 +98,7 @@ function block(input: Buffer, room: number, maxBytes: number): Uint8Array {
   }
 }
 
+/** Reads the decompressed size, a varint at the start of a block. */
 function claimedLength(input: Buffer): number {
   let value = 0;
   for (let i = 0, scale = 1; i < 5 && i < input.length; i++, scale *= 128) {

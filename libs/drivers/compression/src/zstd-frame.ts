@@ -3,6 +3,9 @@ import { CompressionError } from "./compression-error";
 const FRAME_MAGIC = 0xfd2fb528;
 const SKIPPABLE_MAGIC = 0x184d2a50;
 const BLOCK_MAX = 128 * 1024;
+/** An RLE block has one byte, which is repeated `size` times. */
+const BlockType = { raw: 0, rle: 1, compressed: 2, reserved: 3 } as const;
+const HAS_CHECKSUM = 0x04;
 
 export interface ZstdFraming {
   /** The largest possible size of the decompressed data. */
@@ -37,6 +40,8 @@ export function zstdFraming(bytes: Uint8Array): ZstdFraming {
       continue;
     }
     if (magic !== FRAME_MAGIC) throw new CompressionError(`zstd: no frame at byte ${at}`);
+    // The descriptor gives the sizes of the header's optional fields. A frame that is not a single segment also has a window
+    // byte.
     const descriptor = bytes[at + 4]!;
     const singleSegment = (descriptor & 0x20) !== 0;
     const dictionaryBytes = [0, 1, 2, 4][descriptor & 3]!;
@@ -49,18 +54,20 @@ export function zstdFraming(bytes: Uint8Array): ZstdFraming {
     let bound = 0;
     for (let last = false; !last;) {
       need(at, 3);
+      // A block header has 24 bits: one marks the last block, two give the type, and the rest the size.
       const header = bytes[at]! | (bytes[at + 1]! << 8) | (bytes[at + 2]! << 16);
       at += 3;
       last = (header & 1) === 1;
       const type = (header >> 1) & 3;
       const size = header >> 3;
-      if (type === 3 || size > BLOCK_MAX) throw new CompressionError("zstd: a block of a reserved type or size");
-      const inFrame = type === 1 ? 1 : size;
+      if (type === BlockType.reserved || size > BLOCK_MAX)
+        throw new CompressionError("zstd: a block of a reserved type or size");
+      const inFrame = type === BlockType.rle ? 1 : size;
       need(at, inFrame);
       at += inFrame;
-      bound += type === 2 ? BLOCK_MAX : size;
+      bound += type === BlockType.compressed ? BLOCK_MAX : size;
     }
-    if (descriptor & 4) {
+    if (descriptor & HAS_CHECKSUM) {
       need(at, 4);
       at += 4;
     }

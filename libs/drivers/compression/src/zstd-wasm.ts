@@ -69,6 +69,10 @@ function decompress(bytes: Uint8Array, capacity: number, maxBytes: number): Uint
   return call(zstd, bytes, capacity, (target, room, source) => zstd.r(target, room, source, bytes.length), maxBytes);
 }
 
+/**
+ * Copies the input into the module's memory, calls `run` with pointers to it and to `capacity` bytes of output, and copies the
+ * result out.
+ */
 function call(
   zstd: ZstdExports,
   input: Uint8Array,

@@ -75,11 +75,12 @@ export class DynamicConfig implements Config {
     this.#layers = { own, clusterDefault };
     this.#current = this.#with(this.#layers);
     const hasOwnLayerChanged = own !== layers.own;
-    const changed = (key: string) =>
-      before.text(key) !== this.#current.text(key) ||
+    const changed = (key: string): boolean => {
+      if (before.text(key) !== this.#current.text(key)) return true;
       // An empty value of a listener hides the one that all listeners share.
-      (key.startsWith("listener.name.") && before.isSet(key) !== this.#current.isSet(key)) ||
-      (hasOwnLayerChanged && namesFile.test(key) && own.has(key));
+      if (key.startsWith("listener.name.") && before.isSet(key) !== this.#current.isSet(key)) return true;
+      return hasOwnLayerChanged && namesFile.test(key) && own.has(key);
+    };
     for (const listener of [...this.#listeners]) if (listener.keys.some(changed)) listener.call();
   }
 
@@ -161,6 +162,10 @@ export class DynamicConfig implements Config {
     return set.size === 0 ? this.#static : configOf(new Map([...this.#static.given(), ...set]));
   }
 
+  /**
+   * Merges this node's dynamic values over those for all brokers, without the invalid ones and those that the node is set to
+   * ignore.
+   */
   #usable({ own, clusterDefault }: DynamicLayers): ReadonlyMap<string, string> {
     const set = new Map([...acceptable(clusterDefault, "cluster-wide"), ...acceptable(own)]);
     for (const key of this.#static.list(IGNORE)) set.delete(key);

@@ -113,6 +113,7 @@ export function loadConfig(sources: ConfigSources = {}): LoadedConfig {
   applyImageVariables(new ImageSetup(env, given, found), shell);
   for (const [key, { value, where }] of given) {
     if (brokerDefinitionOf(key) === undefined) given.delete(key);
+    // A mistake in an override prevents the start, because the user has just typed it.
     examine(key, value, where, sources.overrides?.has(key) ? { ...found, mistakes: found.problems } : found);
   }
   if (newClusterId !== undefined && takesClusterId(newClusterId, given) && !hasCluster(given, sources.directories)) {
@@ -204,8 +205,8 @@ function deriveNodeId(given: Map<string, ExplicitValue>, found: Findings, hostNa
 const CLUSTER_ID = "moldau.cluster.id";
 
 /**
- * Earlier releases ignored an id that is no UUID, and their clusters have a random one. A node without a controller therefore takes the id of
- * the cluster that it joins.
+ * Whether the cluster id from an image's variable applies. An id that is not a UUID applies only on a controller. Earlier
+ * releases ignored such an id and chose a random one, so other nodes must take the id of the cluster that they join.
  */
 function takesClusterId(id: string, given: ReadonlyMap<string, ExplicitValue>): boolean {
   if (given.has(CLUSTER_ID)) return false;
@@ -233,6 +234,7 @@ function readFile(file: string, given: Map<string, ExplicitValue>, { mistakes }:
   }
 }
 
+/** Validates one setting, and adds what is wrong with it to the findings. `where` names its source for the message. */
 function examine(key: string, value: string, where: string, { problems, mistakes, notes }: Findings): void {
   const definition = brokerDefinitionOf(key);
   if (definition) {
@@ -310,6 +312,7 @@ const paths: ReadonlySet<string> = new Set([
   "ssl.truststore.location",
 ]);
 
+/** Expands `~` in the values that are paths. */
 function withHome(key: string, value: string): string {
   if (!value.includes("~")) return value;
   if (directoryLists.has(key) && directoriesProblem(value) === undefined) {
@@ -342,8 +345,11 @@ export function configOf(given: ReadonlyMap<string, string>): LoadedConfig {
     if (own !== undefined) return own;
     if (definition.default !== null) return definition.default;
     for (const synonym of definition.synonyms) {
-      const stand = brokerConfigDefinitions.get(synonym.key)!;
-      const text = given.get(synonym.key) ?? (stand.default === "-1" && key === "node.id" ? null : stand.default);
+      const synonymDefinition = brokerConfigDefinitions.get(synonym.key)!;
+      // The default of `broker.id` is -1, which means that it is not set.
+      const text =
+        given.get(synonym.key) ??
+        (synonymDefinition.default === "-1" && key === "node.id" ? null : synonymDefinition.default);
       if (text !== null) return scaled(text, synonym.scale);
     }
     return undefined;

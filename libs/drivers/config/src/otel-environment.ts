@@ -14,6 +14,7 @@ const SAMPLER = "OTEL_TRACES_SAMPLER";
 const SAMPLER_ARG = "OTEL_TRACES_SAMPLER_ARG";
 const DEFAULT_ENDPOINTS = { http: "http://localhost:4318", grpc: "http://localhost:4317" };
 
+/** Derives the OTLP endpoint and the sampling settings from the variables, for the keys that `isSet` does not report. */
 export function otelFallbacks(
   env: Readonly<Record<string, string | undefined>>,
   isSet: (key: string) => boolean,
@@ -60,6 +61,7 @@ export function otelFallbacks(
     else ignore(SAMPLER_ARG, "it must be a number from 0 to 1");
   }
   supply("moldau.trace.sample.ratio", String(ratio), SAMPLER);
+  // A sampler without `parentbased_` ignores the sampling decisions of callers.
   if (root === sampler) supply("moldau.trace.parent.max.per.second", "0", SAMPLER);
   return found;
 }

@@ -11,6 +11,7 @@ const knownBlocks = new BoundedMap<string, { fileSystem: string; blockBytes: num
 /** The size of the file system at `path`, and how much this user may still write there. */
 export async function spaceOf(path: string): Promise<DiskSpace> {
   const [stats, { dev: device }] = await Promise.all([statfsOf(path), stat(path)]);
+  // This text identifies the mounted file system, so that the cached block size is dropped if another one is mounted.
   const fileSystem = `${device} ${stats.type} ${stats.bsize} ${stats.blocks}`;
   let known = knownBlocks.get(path);
   if (known?.fileSystem !== fileSystem) {

@@ -15,7 +15,10 @@ const WITHOUT_LOCKS = /^(fuse(\..*)?|virtiofs|9p|vboxsf|prl_fs|vmhgfs)$/;
 /** Mount options of nfs(5) and mount.cifs(8). */
 const LOCKS_OFF = /(^|,)(nolock|local_lock=(all|posix)|nobrl)(,|$)/;
 
-/** Linux without /proc counts as "this machine". */
+/**
+ * Finds out who else can access a directory, from the type and the options of its file system. Linux without /proc counts as
+ * "this machine".
+ */
 export async function sharingOf(directory: string): Promise<FileSharing> {
   if (process.platform !== "linux") return (await isLocal(directory)) ? "this machine" : "unlocked";
   const mounts = await fs.readFile("/proc/self/mountinfo", "utf8").catch(() => "");
@@ -35,7 +38,8 @@ async function isLocal(directory: string): Promise<boolean> {
 export function sharingIn(mounts: string, device: number): FileSharing {
   const { major, minor } = deviceOf(device);
   const line = mounts.split("\n").find((text) => text.split(" ")[2] === `${major}:${minor}`);
-  // After the dash: type, source, options of the file system. Btrfs is not found, since its subvolumes have devices of their own.
+  // The fields after the dash are the type, the source and the options. A device without a line is taken for Btrfs, whose
+  // subvolumes have device numbers that mountinfo does not list.
   const [type = "btrfs", , options = ""] = line?.split(" - ")[1]?.split(" ") ?? [];
   if (OF_ONE_MACHINE.test(type)) return "this machine";
   return WITHOUT_LOCKS.test(type) || LOCKS_OFF.test(options) ? "unlocked" : "locked";

@@ -25,7 +25,10 @@ export interface Kernel {
 /** Undefined until the first call, and null if the calls are not available. */
 let known: Kernel | null | undefined;
 
-/** Undefined on systems where these calls are not known to work: not Linux, 32 bits, or no prebuilt koffi. */
+/**
+ * Loads the calls through koffi, a foreign function interface. Undefined where they are not known to work: not Linux, 32 bits,
+ * or no prebuilt koffi.
+ */
 export function kernel(): Kernel | undefined {
   known ??= load() ?? null;
   return known ?? undefined;
@@ -82,7 +85,7 @@ function load(): Kernel | undefined {
         const out = new BigUint64Array(32);
         return new Promise((resolve, reject) => {
           statvfs.async(path, out, (error: Error | null, result: number) => {
-            if (error ?? result !== 0) reject(error ?? new Error(`${path}: statvfs failed`));
+            if (error || result !== 0) reject(error ?? new Error(`${path}: statvfs failed`));
             else resolve(Number(out[1]));
           });
         });

@@ -62,6 +62,10 @@ function operatingSystem(): "windows" | "macos" | "linux" {
   return process.platform === "darwin" ? "macos" : "linux";
 }
 
+/**
+ * These decide whether a write or read is cheap enough to run synchronously (`writeNow`, `readNow`), which saves the trip
+ * through the thread pool.
+ */
 const inlineWrites = new InlineWritePolicy();
 const inlineReads = new InlineReadPolicy();
 
@@ -75,6 +79,7 @@ let semaphores: { names: Semaphore; syncs: Semaphore } | undefined;
 
 function semaphoreOf(kind: "names" | "syncs"): Semaphore {
   if (semaphores === undefined) {
+    // Each kind may use three eighths of the threads, which leaves a quarter for reads and writes.
     const atOnce = Math.max(1, Math.floor((fileThreads() * 3) / 8));
     semaphores = { names: new Semaphore(atOnce), syncs: new Semaphore(atOnce) };
   }
@@ -84,6 +89,7 @@ function semaphoreOf(kind: "names" | "syncs"): Semaphore {
 const nameChange = (start: (done: (error?: NodeJS.ErrnoException | null) => void) => void): Promise<void> =>
   semaphoreOf("names").run(() => callVoid(start));
 
+/** Lets many concurrent syncs share one write-back of the file system. */
 const syncGroups = new SyncGroups({
   dirtyPages: async () =>
     readDirtyPages(await call<string>((done) => fs.readFile("/proc/vmstat", "utf8", done)))?.dirty,

@@ -39,6 +39,11 @@ export function createAccess(parts: AccessParts, image: () => MetadataImage): Ac
   return new TenantAccess(aclAccess(parts, image, denials), image, (denial) => denials.add(denial));
 }
 
+/**
+ * A node with an authorizer uses its own settings. Any other node follows the cluster's policy in the metadata, which can
+ * change at run time, and allows everything while there is none. A policy consists of `super.users` and
+ * `allow.everyone.if.no.acl.found`.
+ */
 function aclAccess({ config, telemetry }: AccessParts, image: () => MetadataImage, denials: DenialLog): Access {
   const accessBy = ({ superUsers, opensUncovered }: AclPolicy) =>
     new AclAccess({

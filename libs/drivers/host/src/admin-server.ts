@@ -59,8 +59,8 @@ export async function startAdminServer(options: {
   const access = adminAccess(isGuarded, options.tls);
   const metrics = oneAtATime(async () => Buffer.from(await options.source.metrics()));
   const server = createServer({ connectionsCheckingInterval: 1_000 }, (request, response) => {
-    const late = setTimeout(() => request.socket.destroy(), RESPONSE_MS).unref();
-    response.once("close", () => clearTimeout(late)).on(PROLONG_EVENT, () => late.refresh());
+    const responseDeadline = setTimeout(() => request.socket.destroy(), RESPONSE_MS).unref();
+    response.once("close", () => clearTimeout(responseDeadline)).on(PROLONG_EVENT, () => responseDeadline.refresh());
     const [path, query] = (request.url ?? "/").split("?");
     const answer = (status: number, body: string | Buffer, type = "text/plain; charset=utf-8") => {
       response.writeHead(status, { "content-type": type, "content-length": Buffer.byteLength(body) });

@@ -49,6 +49,7 @@ export class DenialLog {
     this.audit?.write({ event: "denied", ...fields });
   }
 
+  /** Drops expired entries if the map is full, and returns whether there is room for another. */
   private makeRoom(nowMs: number): boolean {
     for (const [key, { untilMs }] of this.recent) {
       if (this.recent.size < LINES_MAX || nowMs < untilMs) break;

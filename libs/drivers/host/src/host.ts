@@ -188,6 +188,10 @@ class Host implements RunningHost {
     });
   }
 
+  /**
+   * Starts the roles. It returns early if one of them has waited `startWaitMs` for other nodes, and the start then continues in
+   * the background.
+   */
   async startOrWait(): Promise<void> {
     const { startWaitMs } = this.options;
     const longWait = new Promise<void>((resolve) => {
@@ -229,6 +233,7 @@ class Host implements RunningHost {
     for (const name of startOrder.slice(1)) await this.startRoles(name, nodes, observer);
     if (hasRealDisk) for (const security of this.securities) security.started();
     this.unfinishedStart = undefined;
+    // Sampling and depositing use real timers, so they do not run with a simulated clock.
     if (this.environment.clock !== systemEnvironment.clock) return;
     this.view.startSampling();
     this.view.facts.startDepositing();

@@ -48,7 +48,9 @@ export function nodeOfKafka(config: LoadedConfig): LoadedConfig {
   // A missing node.id is reported later, as it is for any other configuration.
   const nodeId = config.isSet("node.id") ? config.number("node.id") : -1;
   const voter = parseVoters(config.list("controller.quorum.voters")).find(({ id }) => id === nodeId);
-  const reached = (advertised !== "" && address) || (isController && voter) || undefined;
+  // Other nodes reach this one at the shared listener's advertised address, or else at its address in the list of voters.
+  const advertisedAddress = advertised === "" ? undefined : address;
+  const reached = advertisedAddress ?? (isController ? voter : undefined);
   if (reached !== undefined) {
     const own = textOf({ ...reached, name: "RPC" });
     settings.set("advertised.listeners", advertised === "" ? own : `${advertised},${own}`);
@@ -73,7 +75,10 @@ function isNewDynamicQuorum(config: LoadedConfig): boolean {
   return !hasMetadataLog(config.list("metadata.log.dir")[0] ?? "");
 }
 
-/** A directory that Kafka's tool has formatted has no log yet, but a file with the first records of a cluster. */
+/**
+ * Whether the directory has metadata of a running cluster. Formatting with Kafka's tool leaves only an initial checkpoint,
+ * which does not count.
+ */
 function hasMetadataLog(directory: string): boolean {
   try {
     return readdirSync(join(directory, "__cluster_metadata-0")).some((name) => !/^0+-0+\.checkpoint$/.test(name));

@@ -4,7 +4,10 @@ import { LoopTurn } from "./loop-turn";
 /** Sorting this many names takes a few milliseconds. */
 const sortedAtOnce = 4_096;
 
-/** Removes duplicates and sorts by code units, in several turns of the event loop. */
+/**
+ * Removes duplicates and sorts by code units. It is a merge sort that pauses regularly, so that a long list does not block the
+ * event loop.
+ */
 export async function sortInTurns(clock: Pick<Clock, "monotonicMs">, names: Iterable<string>): Promise<string[]> {
   const turn = new LoopTurn(clock);
   const known = new Set<string>();
@@ -32,7 +35,8 @@ async function merge(a: readonly string[], b: readonly string[], turn: LoopTurn)
   let i = 0;
   let j = 0;
   while (i < a.length || j < b.length) {
-    merged.push(j === b.length || (i < a.length && a[i]! < b[j]!) ? a[i++]! : b[j++]!);
+    const takesFromA = j === b.length || (i < a.length && a[i]! < b[j]!);
+    merged.push(takesFromA ? a[i++]! : b[j++]!);
     if (merged.length % sortedAtOnce === 0 && turn.isOver()) await turn.next();
   }
   return merged;

@@ -22,6 +22,7 @@ type Context = Pick<
  * up to two reports old. Without an active controller, their last known parts apply. Nothing runs while there are no tenants.
  */
 export class TenantMeter {
+  /** Each tenant's amount on this node, and the sum on all other nodes as the controller last returned it. */
   #own = new Map<string, number>();
   #elsewhere: Amounts = new Map();
   /** The time of each tenant's last rejection. */
@@ -49,7 +50,10 @@ export class TenantMeter {
     context.facts?.provide(() => ({ findings: this.#findings() }));
   }
 
-  /** Counts an amount for the tenant that owns a full name. If that tenant is at its limit, it returns the message instead. */
+  /**
+   * Counts an amount for the tenant whose prefix begins `fullName`. If that tenant is at its limit, it counts nothing, and
+   * returns the error message.
+   */
   take(fullName: string, amount: number): string | undefined {
     const tenant = tenantOwning(this.context.observer.image, fullName);
     if (tenant?.limits[this.limit] === undefined) return undefined;

@@ -11,6 +11,10 @@ export interface ClusterShape {
   dataDir: string;
   /** Bootstrap port; 0 lets the system choose. */
   port: number;
+  /**
+   * With `self`, each broker is also a gateway. With `ports`, separate gateways serve the clients, with one port for each
+   * broker.
+   */
   advertise: "self" | "ports";
   /** Name of the listeners for clients, also their security protocol. Default: PLAINTEXT. */
   clientListener?: string;
@@ -142,7 +146,8 @@ export function planTopology(options: ClusterShape): NodePlan[] {
 
 function check(options: ClusterShape): void {
   const ownGateways = options.advertise === "self" ? options.brokers : 1;
-  if (ownGateways > 1 && /:0*[1-9]\d*\s*(,|$)/.test(options.overrides.get("listeners") ?? "")) {
+  const hasFixedPort = /:0*[1-9]\d*\s*(,|$)/.test(options.overrides.get("listeners") ?? "");
+  if (ownGateways > 1 && hasFixedPort) {
     throw new TopologyError(
       `listeners: ${ownGateways} brokers cannot share ports; ` +
         "omit the key, and each broker gets a port counted from --port",

@@ -44,6 +44,7 @@ export async function fetchText(request: TextRequest): Promise<{ status: number;
 function redirected(request: TextRequest, status: number, url: URL): TextRequest {
   const headers = { ...request.headers };
   if (url.origin !== request.url.origin) delete headers.authorization;
+  // As in browsers, 303 always continues with GET, and 301 and 302 do so after a POST.
   const becomesGet = status === 303 || (status < 303 && request.method === "POST");
   if (!becomesGet) return { ...request, url, headers };
   delete headers["content-type"];

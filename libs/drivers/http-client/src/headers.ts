@@ -21,7 +21,8 @@ export async function authorizationHeader(
 }
 
 /**
- * Reads the keys of Confluent's clients. Source: SchemaRegistryClientConfig.
+ * Reads the credentials for a schema registry from the configuration keys of Confluent's clients. Source:
+ * SchemaRegistryClientConfig.
  * @param sasl the credentials for the cluster, for `SASL_INHERIT`
  */
 export function registryCredentials(

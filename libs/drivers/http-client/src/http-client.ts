@@ -147,9 +147,12 @@ export class HttpClient {
     }).finally(() => clearTimeout(deadline));
   }
 
+  /** Chooses the agent and the options of a request, and returns a function that begins it. */
   private async prepare(request: AnyRequest, proxy: URL | undefined): Promise<() => ClientRequest> {
     const { method, url, path = url.pathname + url.search, body, lookup, stallMs } = request;
-    const [tunnel, relay] = url.protocol === "https:" ? [proxy] : [undefined, proxy];
+    // HTTPS goes through a proxy in a CONNECT tunnel. Plain HTTP is sent to the proxy itself, which relays it.
+    const tunnel = url.protocol === "https:" ? proxy : undefined;
+    const relay = url.protocol === "https:" ? undefined : proxy;
     const server = relay ?? url;
     const isSecure = server.protocol === "https:";
     const transport = await (isSecure ? import("node:https") : import("node:http"));

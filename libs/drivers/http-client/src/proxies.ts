@@ -47,6 +47,10 @@ export function userHeader(name: string, { username, password }: URL): Record<st
   return username || password ? { [name]: basicAuthorization(unescape(username), unescape(password)) } : {};
 }
 
+/**
+ * Whether an entry of NO_PROXY covers the URL. An entry is `*`, a domain with its subdomains, or an address or subnet,
+ * optionally with a port.
+ */
 function matches(entry: string, url: URL): boolean {
   if (entry === "*") return true;
   const [, bracketed, plain, port] = /^(?:\[(.+)\]|([^:]+))(?::(\d+))?$/.exec(entry) ?? [];

@@ -33,8 +33,9 @@ export interface MetadataObserverOptions {
 const SILENCE_PARTS = [0.8, 0.2];
 
 /**
- * Whether a stream has sent an update. It is "unverified" if it would continue a snapshot of an earlier stream. A snapshot has no
- * checksum, so the controller cannot tell whether it belongs to its own log, or to one that was replaced by other disks.
+ * How a stream has ended: `silent` before any update, or `heard` after one. `unverified` means that it was abandoned because it
+ * would continue from a snapshot of an earlier stream. A snapshot has no checksum, so the controller cannot tell whether it
+ * belongs to its own log, and the next stream must start over.
  */
 type StreamEnd = "silent" | "heard" | "unverified";
 
@@ -131,7 +132,10 @@ class Observer implements RunningMetadataObserver {
   /** Whether the last failure occurred while applying an update, not while receiving one. */
   private applying = false;
 
-  /** Follows one stream until it ends. */
+  /**
+   * Follows one stream of metadata updates until it ends. With `startOver`, it requests everything instead of continuing after
+   * the image.
+   */
   private async watch(startOver: boolean): Promise<StreamEnd> {
     const { peers, nodeId, silenceMs = 1_500 } = this.options;
     this.applying = false;
@@ -214,6 +218,7 @@ class Observer implements RunningMetadataObserver {
     });
   }
 
+  /** Applies one update, pausing between steps if it is large, and notifies the listeners and waiters. */
   private async take(reader: UpdateReader, update: MetadataUpdate): Promise<void> {
     const mine = this.image.clusterId;
     if (mine !== "" && update.clusterId !== "" && update.clusterId !== mine) {

@@ -65,7 +65,7 @@ export function createMetrics(): MetricsRegistry {
       const parts: string[] = [];
       let out: string[] = [];
       let startMs = performance.now();
-      const rest = async () => {
+      const yieldToEventLoop = async () => {
         parts.push(out.join(""));
         out = [];
         await new Promise((resolve) => setImmediate(resolve));
@@ -74,9 +74,10 @@ export function createMetrics(): MetricsRegistry {
       for (const known of families.values()) {
         let lines = 0;
         for (const _ of known.write((line) => void out.push(line, "\n"))) {
-          if (++lines % LINES_PER_CLOCK_CHECK === 0 && performance.now() - startMs > STRETCH_MS) await rest();
+          if (++lines % LINES_PER_CLOCK_CHECK === 0 && performance.now() - startMs > STRETCH_MS)
+            await yieldToEventLoop();
         }
-        if (performance.now() - startMs > STRETCH_MS) await rest();
+        if (performance.now() - startMs > STRETCH_MS) await yieldToEventLoop();
       }
       parts.push(out.join(""));
       return parts.join("");

@@ -164,6 +164,10 @@ class Histogram {
   }
 }
 
+/**
+ * Finds or creates the series with these label values. Once the limit of series is reached, all new ones share the series
+ * `(other)`.
+ */
 function seriesOf<T>(
   family: { labels: readonly string[] },
   name: string,

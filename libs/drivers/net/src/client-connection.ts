@@ -58,6 +58,10 @@ export interface ConnectionOptions<D> {
   closed(connection: ClientConnection<D>, reason: string, endedBy: EndedBy): void;
 }
 
+/**
+ * Multiples of this number, modulo 1, are spread evenly, so consecutive connection ids get different maximum ages without a
+ * random number.
+ */
 const GOLDEN_RATIO = (Math.sqrt(5) - 1) / 2;
 const STALL_KEY = "moldau.connection.stall.ms";
 /** A connection that holds more than this while its request is answered counts as a holder of memory. */
@@ -362,6 +366,7 @@ export class ClientConnection<D> implements Connection<D>, MemoryHolder {
     this.options.budget.hold(this, held);
   }
 
+  /** Whether the request may start now. If none is in flight, it also notes the request's pipeline. */
   private mayTake(frame: Uint8Array): boolean {
     if (this.closed || this.muting.isMuted || this.waitsForDrain) return false;
     const pipeline = this.options.pipeline?.(frame);
@@ -383,6 +388,7 @@ export class ClientConnection<D> implements Connection<D>, MemoryHolder {
     else this.start(slot, heldSinceMs);
   }
 
+  /** Lets a request wait briefly, so that it starts together with those of other connections. */
   private gather(slot: Slot, heldSinceMs: number): void {
     this.options.gathered.add(slot.frame.length, () => this.start(slot, heldSinceMs));
   }
@@ -509,15 +515,12 @@ export class ClientConnection<D> implements Connection<D>, MemoryHolder {
     if (this.closed || this.ending.lingers) return;
     const { limits, budget } = this.options;
     const { frameLength } = this.reader;
-    const wants =
-      !this.ending.isEnding &&
-      this.ready === undefined &&
-      !this.muting.isMuted &&
-      !this.waitsForDrain &&
-      // After a request that must run alone, only a small one is read ahead. A disconnect is noticed only while reading.
-      (this.slots.length === 0 || this.pipeline !== undefined || frameLength <= SMALL_REQUEST_BYTES) &&
-      this.slots.length < limits.maxInFlight &&
-      (this.inFlightBytes < limits.maxInFlightBytes || frameLength > 0);
+    const isHeldUp = this.ending.isEnding || this.ready !== undefined || this.muting.isMuted || this.waitsForDrain;
+    // After a request that must run alone, only a small one is read ahead. A disconnect is noticed only while reading.
+    const mayReadAhead = this.slots.length === 0 || this.pipeline !== undefined || frameLength <= SMALL_REQUEST_BYTES;
+    // A request that has begun to arrive may exceed the limit of bytes.
+    const hasRoomForBytes = this.inFlightBytes < limits.maxInFlightBytes || frameLength > 0;
+    const wants = !isHeldUp && mayReadAhead && this.slots.length < limits.maxInFlight && hasRoomForBytes;
     if (wants && !this.waitsForBudget) this.waitsForBudget = !budget.mayRead(this, frameLength);
     const reading = wants && !this.waitsForBudget;
     if (reading === this.reading) return;

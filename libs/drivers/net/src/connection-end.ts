@@ -86,6 +86,7 @@ export class ConnectionEnd {
     this.resolve?.();
   }
 
+  /** Ends the connection at the next moment without a request, so that the client loses none when it reconnects. */
   leave(reason: string, endedBy: EndedBy): void {
     if (this.state.at !== "serving" || this.connection.closed) return;
     this.state = { at: "leaving", why: { reason, endedBy }, untilMs: this.nowMs() + LEAVE_MS };
@@ -125,8 +126,9 @@ export class ConnectionEnd {
   }
 
   /**
-   * Ends a leaving connection whose client sends without a pause. If the oldest request is from before `leave`, the connection waits:
-   * that response will bring a moment without a request, and reading on until then shows whether the client is still there.
+   * Ends a leaving connection whose client has not paused within `LEAVE_MS`. It keeps waiting if the oldest request is from
+   * before `leave`, such as a long poll: its response will bring a pause, and reading until then shows whether the client is
+   * still there.
    */
   sweep(nowMs: number): void {
     const { state } = this;

@@ -118,14 +118,15 @@ export class MemoryBudget {
    */
   wake(): void {
     let given = 0;
-    this.queues.forEach((queue, index) => {
+    const [betweenRequests, , inLargeRequest] = this.queues;
+    this.queues.forEach((queue) => {
       for (const holder of queue) {
-        if (this.roomFor(index === 2 ? SMALL_REQUEST_BYTES + 1 : 0) <= given) {
+        if (this.roomFor(queue === inLargeRequest ? SMALL_REQUEST_BYTES + 1 : 0) <= given) {
           // A connection between two requests holds nothing that completing it would free.
-          if (index === 0 || this.overBudget !== undefined) return;
+          if (queue === betweenRequests || this.overBudget !== undefined) return;
           this.overBudget = holder;
         }
-        given += index === 0 ? NEXT_REQUEST_BYTES : SMALL_REQUEST_BYTES;
+        given += queue === betweenRequests ? NEXT_REQUEST_BYTES : SMALL_REQUEST_BYTES;
         queue.delete(holder);
         holder.onRoom();
       }

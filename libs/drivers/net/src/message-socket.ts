@@ -104,6 +104,7 @@ export class MessageSocket {
     return !this.#isClosed;
   }
 
+  /** Copies what follows the first `skipped` bytes of the pieces, and queues that copy in the socket. */
   #writeCopy(pieces: readonly Uint8Array[], skipped: number, length: number): void {
     const { memory } = this.#options;
     const restBytes = length - skipped;

@@ -1,10 +1,12 @@
+// Protects local HTTP ports against DNS rebinding, by rejecting requests whose `Host` is a name that an attacker could control.
+
 import { readFileSync } from "node:fs";
 import type { IncomingHttpHeaders } from "node:http";
 import { hostname } from "node:os";
 import { join } from "node:path";
 
 /** Addresses, names without a dot, and endings that nobody can register. `svc` is for services of Kubernetes. */
-const own = /^(?:[^.:]*|[\d.]+|\[[^\]]+\]|.+\.(?:localhost|internal|local|lan|test|svc|home\.arpa))$/;
+const SAFE_HOST = /^(?:[^.:]*|[\d.]+|\[[^\]]+\]|.+\.(?:localhost|internal|local|lan|test|svc|home\.arpa))$/;
 
 let machineNames: readonly string[] | undefined;
 
@@ -36,7 +38,7 @@ export function isForeignHost({ headers, socket }: HostedRequest, { names, isCom
  */
 export function isOwnHost(host: string, names: readonly string[] = []): boolean {
   const name = host.toLowerCase().replace(/\.?(?::\d+)?$/, "");
-  if (own.test(name) || names.some((each) => each.toLowerCase() === name)) return true;
+  if (SAFE_HOST.test(name) || names.some((each) => each.toLowerCase() === name)) return true;
   machineNames ??= [hostname().toLowerCase(), ...namesInHostsFile(readHostsFile())];
   return machineNames.includes(name);
 }

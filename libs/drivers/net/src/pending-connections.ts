@@ -51,6 +51,7 @@ export class PendingConnections {
   /** Refused connections that are held open before they are closed. */
   private readonly held = new Set<Socket>();
   private readonly timers = new Set<NodeJS.Timeout>();
+  /** Whether the first connection is waiting out the delay of its admission. */
   private delayed = false;
   private closed = false;
 

@@ -169,6 +169,7 @@ export class SendQueue {
     return this.copy(range.descriptor, position, length, took === "full" ? PROBE_BYTES : COPY_BYTES);
   }
 
+  /** Reads up to `mostBytes` of a file or pipe, and writes them to the socket. Returns their number; undefined after a failure. */
   private copy(descriptor: number, position: number | null, length: number, mostBytes: number): number | undefined {
     const { socket, memory } = this.options;
     const wanted = Math.min(length, mostBytes);

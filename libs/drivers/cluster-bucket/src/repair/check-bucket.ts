@@ -1,4 +1,7 @@
-// `moldau bucket verify` and `moldau bucket repair`.
+// Implements `moldau bucket verify` and `moldau bucket repair`. It checks the owner (the object that names the bucket's
+// cluster), the state (that cluster's uploaded metadata, stored twice), and then each partition. The action `verify` only
+// reports, `repair` rebuilds what can be derived from other objects, and `accept-loss` also gives up what cannot.
+
 import { ConfigResourceType, imageOf, isInternalTopic, type MetadataImage, retainedTopicsOf } from "@moldau/metadata";
 import { BucketError, lostEndFinder } from "@moldau/restore";
 import { bucketPartitionOf, remoteSizeOf } from "@moldau/tiering";
@@ -36,7 +39,10 @@ interface CheckedCluster {
 
 const PARTITIONS_AT_ONCE = 8;
 
-/** @throws BucketError if the bucket has no cluster, or no topic with one of the given names */
+/**
+ * Checks the whole bucket, or only the given topics, and returns the findings.
+ * @throws BucketError if the bucket has no cluster, or no topic with one of the given names
+ */
 export async function checkBucket(check: BucketCheck): Promise<CheckReport> {
   let cluster: CheckedCluster | undefined;
   while (!cluster) cluster = await checkCluster(check);
@@ -58,6 +64,7 @@ export async function checkBucket(check: BucketCheck): Promise<CheckReport> {
       partition: bucketPartitionOf({ topicId, partition }),
     })),
   );
+  // Brokers also upload reports of how far they have uploaded, which reveal a manifest that has lost its last segments.
   const lostEndOf = lostEndFinder(await readProgress(check.store, { generation, signal: check.signal }));
   let done = 0;
   let partitions = 0;
@@ -126,6 +133,7 @@ async function checkCluster(check: BucketCheck): Promise<CheckedCluster | undefi
   };
 }
 
+/** Continues without a readable state, with the topics that the manifests name. `accept-loss` stores that as the new state. */
 async function checkWithoutState(
   { store, action, nowMs, signal }: BucketCheck,
   former: { owner: Owner | undefined; version: string | null },

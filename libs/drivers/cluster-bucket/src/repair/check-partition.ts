@@ -1,4 +1,7 @@
-// Verifies and repairs one partition with nothing but the bucket. The cluster may be running.
+// Verifies and repairs one partition with nothing but the bucket. Its manifest lists its segments, each of which has a log and
+// an index object. Older entries are moved to page objects. A tail holds the records after the last stable offset at a clean
+// stop. The cluster may be running, so the manifest is only replaced by a conditional write.
+
 import type { ObjectStoreError } from "@moldau/object-store";
 import type { LostEndFinder } from "@moldau/restore";
 import {
@@ -45,6 +48,7 @@ export interface CheckedPartition {
 /** A leader may change the manifest, and delete objects, during a check. */
 const ATTEMPTS = 3;
 
+/** Checks the partition. If it finds problems while the manifest changes, they may be false, so it checks again. */
 export async function checkPartition(check: PartitionCheck): Promise<CheckedPartition> {
   const done: Finding[] = [];
   for (let attempt = 1; ; attempt++) {
@@ -58,6 +62,7 @@ export async function checkPartition(check: PartitionCheck): Promise<CheckedPart
   }
 }
 
+/** Rebuilds or extends the manifest if needed, checks its segments, writes the repaired manifest, and checks the tail. */
 async function checkOnce(check: PartitionCheck): Promise<CheckedPartition> {
   const key = manifestKey(check.partition);
   const reader = new PartitionReader({ ...check, writes: check.action !== "verify" });
@@ -114,6 +119,8 @@ async function checkSegments(
     if (!loss) continue;
     const place = { manifest, segments, at };
     const logKey = reader.keyOf(segment.name, "log");
+    // A damaged index can be rebuilt from the log. The result is `undecided` if only that index had the outcome of a
+    // transaction.
     const index = loss.key === logKey ? undefined : await rebuildIndex(reader, place);
     if (index === "corrupt" && loss.defect !== ARCHIVED)
       loss = { segment, key: logKey, defect: "is corrupt, and has no index" };
@@ -154,6 +161,7 @@ async function readManifest({ store, partition, signal }: PartitionCheck): Promi
   }
 }
 
+/** An empty manifest as the basis for a rebuild. Its zeros stand for values that are unknown. */
 function blankOf({ topic, partition: { partition }, isCompacted, generation }: PartitionCheck): Manifest {
   const claim = { generation, leaderEpoch: -1, metadataOffset: 0, logStartOffset: 0, nowMs: 0 };
   return claimed(undefined, { topic, partition, mode: isCompacted ? "copy" : "tiered", ...claim });

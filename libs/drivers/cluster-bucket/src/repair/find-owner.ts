@@ -1,4 +1,7 @@
-// Determines the bucket's owner from what remains if `cluster/owner` is missing, corrupt or outdated.
+// The object `cluster/owner` names the cluster that writes to the bucket, and points at its state, which is its uploaded
+// metadata. Each state has a spare copy, and its key contains the generation (raised by each restore) and the metadata offset.
+// If the owner object is missing, corrupt or outdated, this file derives the owner from the newest state.
+
 import type { CallOptions, ObjectEntry, ObjectStore } from "@moldau/object-store";
 import {
   type BucketPartition,
@@ -23,6 +26,7 @@ export interface FoundOwner {
   readonly hasState: boolean;
 }
 
+/** Reads the owner, or derives it from the states. It writes nothing. */
 export async function findOwner(store: ObjectStore, { signal }: CallOptions): Promise<FoundOwner> {
   const stored = await store.getVersioned(OWNER_KEY, { signal });
   const version = stored?.version ?? null;
@@ -36,6 +40,7 @@ export async function findOwner(store: ObjectStore, { signal }: CallOptions): Pr
   for await (const entry of store.list("cluster/", { signal })) listed.set(entry.key, entry);
   const pointer = owner?.state;
   const copies = pointer ? [pointer.key, spareKeyOf(pointer.key)].flatMap((key) => listed.get(key) ?? []) : [];
+  // These are the states that would supersede the stored owner, the newest first. Normally there are none.
   const candidates = [...listed.keys()]
     .flatMap((key) => parseStateKey(key.replace(SPARE_PREFIX, STATE_PREFIX)) ?? [])
     .sort((a, b) => b.generation - a.generation || b.offset - a.offset)

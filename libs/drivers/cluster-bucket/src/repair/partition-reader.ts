@@ -34,7 +34,10 @@ export interface ReaderOptions extends CallOptions {
 
 const READ_BYTES = 4 * 1024 * 1024;
 
-/** The segments, indexes and pages of a partition that may be damaged. Damage is a result; only the store's failures throw. */
+/**
+ * Reads the objects of one partition in the bucket, any of which may be damaged: its segments, their indexes, and the pages
+ * that list older segments. Damage is returned as a result. The store's failures and objects of a later format throw.
+ */
 export class PartitionReader {
   /** The objects that `list` has found. */
   readonly listing = new Map<string, ObjectEntry>();
@@ -84,7 +87,8 @@ export class PartitionReader {
     const index = await this.index(segment.name);
     if (!index.ok) return { segment, key: this.keyOf(segment.name, "index"), defect: index.defect };
     const key = this.keyOf(segment.name, "log");
-    for (const chunk of depth === "records" ? index.value.chunks : []) {
+    if (depth === "index") return undefined;
+    for (const chunk of index.value.chunks) {
       const { position: offset, sizeBytes: length } = chunk;
       const read = await this.get(key, { offset, length });
       if (!read.ok) return { segment, key, defect: read.defect };

@@ -70,7 +70,10 @@ export async function scanSegment(
   return indexer.finish({ endOffset, aborted: indexer.aborted });
 }
 
-/** Follows the transactions that are open at the segment's end to their markers, or to an index that has their outcomes. */
+/**
+ * Returns the transactions that are open at the segment's end and were aborted later; undefined if an outcome is unknown. It
+ * follows them through the next segments, to their markers or to an intact index that has their outcomes.
+ */
 async function abortedLater(
   reader: PartitionReader,
   { segments, at, outcomesAt }: IndexPlace,

@@ -1,4 +1,7 @@
-// Rebuilds manifests and pages from the segments and indexes of a partition. The reader must have listed all objects.
+// Rebuilds the manifest of a partition, which lists its segments in the bucket, and the pages that hold its older entries. The
+// sources are the segments and their indexes. A claim is a leader's takeover of the manifest, and its number is part of each
+// object's name. The reader must have listed all objects.
+
 import { batchesOf, crc32c } from "@moldau/record-batch";
 import {
   type Chunk,
@@ -26,9 +29,10 @@ export async function rebuildManifest(reader: PartitionReader, blank: Manifest):
 }
 
 /**
- * Adds the segments that were uploaded after `known` was written, which then is an earlier version of the manifest, or
- * was about to be replaced. Returns undefined if there are none. Unlisted segments of earlier claims are failed uploads.
- * `isOutdated`: a broker has reported a later end, so a segment without an index is not an unfinished upload.
+ * Adds the segments that were uploaded after `known` was written. Such segments exist if the manifest was reverted to an
+ * earlier version, or if its next write did not happen. Returns undefined if there are none. Unlisted segments of earlier
+ * claims are failed uploads. `isOutdated` means that a broker has reported a later end, so a segment without an index is not
+ * just an unfinished upload.
  */
 export async function extendManifest(
   reader: PartitionReader,
@@ -56,6 +60,7 @@ export async function extendManifest(
     previous: segments[at - 1]?.name ?? null,
     isLost: !reader.listing.has(reader.keyOf(segment.name, "log")),
   }));
+  // The copy of a compacted log is replaced as a whole, so missing segments may mean that a newer copy exists.
   const isSuperseded = known.mode === "copy" && listed.some(({ isLost }) => isLost);
   if (!later.some(({ segment }) => segment.endOffset > known.endOffset || isSuperseded)) return undefined;
   const extended = manifestOf(reader, { base: known, found: [...listed, ...later], known });
@@ -126,6 +131,10 @@ async function describeAll(
   return found;
 }
 
+/**
+ * Finds a segment's offsets and epochs in the best source that is left: the origin in its index, the chunks of its index, or
+ * its batches.
+ */
 async function describe(
   reader: PartitionReader,
   { name, baseOffset }: { name: string; baseOffset: number },

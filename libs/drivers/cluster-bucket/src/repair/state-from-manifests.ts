@@ -16,8 +16,9 @@ import type { Owner } from "../owner";
 import { manifestsIn } from "./find-owner";
 
 /**
- * The last resort if every copy of the cluster's state is lost: the topics that the manifests name, each with one replica
- * on broker 1. Their retention is unlimited, because a manifest may have an outdated one.
+ * Builds minimal metadata if every copy of the cluster's uploaded metadata (its state) is lost. It has the topics that the
+ * partitions' manifests name, each with one replica on broker 1. Their retention is unlimited, because a manifest may have an
+ * outdated one.
  */
 export async function stateFromManifests(
   store: ObjectStore,

@@ -1,5 +1,7 @@
-// A tail is an object with the records that follow an open transaction. A clean stop uploads it, but cannot add it to the
-// manifest. See `latestTail`.
+// The manifest lists a partition's segments in the bucket, and never passes the last stable offset. At a clean stop, a leader
+// uploads the records beyond that offset as a tail, which no manifest lists. This file reads a tail, so that a restore can add
+// it as a segment.
+
 import { batchesOf, lastOffset } from "@moldau/record-batch";
 import {
   asAborted,
@@ -32,7 +34,10 @@ export interface TailPlace {
 
 const CHUNK_BYTES = 2 * 1024 * 1024;
 
-/** Returns undefined unless the reader has listed a tail that continues the manifest. */
+/**
+ * Verifies and indexes the part of the latest tail that follows the manifest. Returns undefined if there is no tail that
+ * continues it.
+ */
 export async function readTail(
   reader: PartitionReader,
   { manifest, before, name, nowMs }: TailPlace,

@@ -50,6 +50,7 @@ export interface ClosingOptions extends CallOptions {
   readonly store: ObjectStore;
   /** The generation of the new cluster. Without one, the bucket is only read. */
   readonly generation: number | undefined;
+  /** Set for a read-only restore, whose writes go to a separate location, while the bucket's owner may still be running. */
   readonly hasOverlay: boolean;
   readonly nowMs: number;
 }
@@ -134,13 +135,16 @@ export async function closePartitions(
           }))
         : [],
     );
+  // The coordinators' partitions come last, because their corrections need the ends of all other partitions.
   await forEachLimited(placesOf(false), PARTITIONS_AT_ONCE, close);
   await forEachLimited(placesOf(true), SHARDS_AT_ONCE, close);
-  // Brokers delete only the topics of their own generation when a grace period ends.
+  // Deleted topics that can still be brought back are fenced too, except in a preview. Brokers remove their objects after the
+  // grace period only if they belong to the brokers' own generation.
   const deleted = retainedTopicsOf(image).flatMap((topic) =>
     topic.leaders.map((_, partition) => ({ store, topic, partition, signal })),
   );
-  await forEachLimited(options.generation === undefined ? [] : deleted, PARTITIONS_AT_ONCE, async (place) => {
+  const deletedToFence = options.generation === undefined ? [] : deleted;
+  await forEachLimited(deletedToFence, PARTITIONS_AT_ONCE, async (place) => {
     await open(place, options).catch((error: unknown) => {
       if (!(error instanceof DamagedPartition)) throw error;
     });
@@ -214,6 +218,7 @@ function findLoss(
   return loss ?? stored?.tailLoss() ?? (lostEnd && `${nameOf(store, lostEnd.key)} ${lostEnd.defect}`);
 }
 
+/** Fences the partition in a restore, and only reads it in a preview. */
 async function open(
   place: PartitionPlace,
   { generation, hasOverlay, nowMs }: ClosingOptions,

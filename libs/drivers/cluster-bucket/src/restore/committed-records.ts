@@ -8,8 +8,9 @@ export interface LoggedRecord extends EncodedRecord {
 }
 
 /**
- * Copies of the records in a compacted log, without those of aborted and open transactions. The records of a transaction
- * come at its commit marker, so a caller that needs the order of the log compares offsets. Each chunk has whole batches.
+ * Yields copies of the records in a compacted log, without those of aborted and open transactions. The log is the concatenation
+ * of `sources`, whose chunks must consist of whole batches. The records of a transaction come at its commit marker, so a caller
+ * that needs the order of the log compares offsets.
  */
 export async function* committedRecords(
   ...sources: (AsyncIterable<Uint8Array> | Iterable<Uint8Array>)[]
@@ -18,6 +19,7 @@ export async function* committedRecords(
   for (const source of sources) for await (const chunk of source) yield* committedIn(chunk, pending);
 }
 
+/** `pending` holds the batches of each producer's open transaction, by producer id, across chunks. */
 function* committedIn(chunk: Uint8Array, pending: Map<number, LoggedRecord[][]>): Generator<LoggedRecord[]> {
   for (const { header, position } of batchesOf(chunk)) {
     const { attributes, producerId } = header;

@@ -21,6 +21,9 @@ export interface Corrections {
   readonly groups: ReadonlySet<string>;
 }
 
+/** The version of OffsetCommitValue and of GroupMetadataValue that Kafka 4.0 writes. */
+const VALUE_VERSION = 3;
+
 /** Returns undefined for a partition that the restored cluster does not have. */
 type EndOffsetOf = (topic: string, partition: number) => number | undefined;
 
@@ -52,15 +55,21 @@ export async function groupCorrections(
       if (end === undefined) records.push({ key, value: null });
       else if (offset > end) {
         // The new record omits the leader epoch, which would make the consumer detect a truncation.
-        records.push(groupRecords.write("OffsetCommit", decoded.key, { offset: end, metadata, commitTimestamp }, 3));
+        records.push(
+          groupRecords.write("OffsetCommit", decoded.key, { offset: end, metadata, commitTimestamp }, VALUE_VERSION),
+        );
         cutOffsets.push({ ...decoded.key, from: Number(offset), to: end });
       }
     } else if (decoded.name === "GroupMetadata" && decoded.value.members.length > 0) {
       const { protocolType, generation } = decoded.value;
       const empty = { protocolType, generation: generation + 1, protocol: null, leader: null, members: [] };
-      records.push(groupRecords.write("GroupMetadata", decoded.key, { ...empty, currentStateTimestamp: nowMs }, 3));
+      records.push(
+        groupRecords.write("GroupMetadata", decoded.key, { ...empty, currentStateTimestamp: nowMs }, VALUE_VERSION),
+      );
     } else {
-      members[MEMBER_RECORDS.findIndex((pattern) => pattern.test(decoded.name))]?.push({ key, value: null });
+      // Records that belong to no member stay as they are.
+      const kind = MEMBER_RECORDS.findIndex((pattern) => pattern.test(decoded.name));
+      members[kind]?.push({ key, value: null });
     }
   }
   return { records: records.concat(...members), cutOffsets, groups, commits };

@@ -1,4 +1,6 @@
-// Keeps a restore from taking the bucket of a running cluster. The restore watches for writes, so the clocks need not agree.
+// Keeps a restore from taking over the bucket of a cluster that is still running. That cluster, the owner, regularly writes a
+// heartbeat object. The restore watches whether the bucket changes, so the clocks need not agree.
+
 import type { BucketClaim } from "@moldau/metadata";
 import type { CallOptions, ObjectStore } from "@moldau/object-store";
 import { BucketError } from "@moldau/restore";
@@ -73,15 +75,19 @@ async function isWritten(
   for (let silentPolls = 0, changes = 0; changes < 2;) {
     await sleep(intervalMs / 2, { signal });
     const now = await fingerprintOf(store, { signal });
-    if (now !== before) [before, silentPolls, changes] = [now, 0, changes + 1];
-    else if (++silentPolls === SILENT_POLLS) return false;
+    if (now !== before) {
+      before = now;
+      silentPolls = 0;
+      changes++;
+    } else if (++silentPolls === SILENT_POLLS) return false;
   }
   return true;
 }
 
 /**
- * Makes the state look one offset older than it is, so that an idle controller uploads it again. The pointer keeps its key
- * and its hash, so an interrupted probe does no harm.
+ * Detects a running controller of release 0.3, which sends no heartbeats. The probe lowers the offset in the owner's pointer to
+ * the uploaded metadata by one, so that such a controller uploads it again. The pointer keeps its key and its hash, so an
+ * interrupted probe does no harm.
  */
 async function respondsToProbe(store: ObjectStore, { signal }: CallOptions): Promise<boolean> {
   const read = () =>

@@ -45,7 +45,10 @@ const REHEARSAL_NOTE =
   "Before you run these commands, set MOLDAU_BOOTSTRAP, MOLDAU_SQL_SERVER and MOLDAU_CONNECT to this cluster's addresses. " +
   "A resumed connector uses the same external systems as in the former cluster.";
 
-/** @throws BucketError if it cannot succeed, and ObjectStoreError if the store fails */
+/**
+ * Performs all steps of the restore, and returns its report.
+ * @throws BucketError if it cannot succeed, and ObjectStoreError if the store fails
+ */
 export async function restore(cluster: NewCluster, options: RestoreOptions): Promise<RestoreReport> {
   const { store, signal } = options;
   // Each of the many concurrent requests adds a listener to the signal.
@@ -55,7 +58,7 @@ export async function restore(cluster: NewCluster, options: RestoreOptions): Pro
   const { former, claim } = await takeOver(cluster, options);
   const { generation } = claim;
   const plan = await planRestore(former, { ...options, generation });
-  const replaced = new Set(
+  const replacedUsers = new Set(
     cluster.initialUsers.flatMap(({ name, value }) =>
       name === "UserScramCredentialRecord" && former.image.scramCredentials.has(value.name) ? value.name : [],
     ),
@@ -66,13 +69,13 @@ export async function restore(cluster: NewCluster, options: RestoreOptions): Pro
     notes: [
       ...plan.report.notes,
       ...(isReadOnly && plan.report.workloads!.length > 0 ? [REHEARSAL_NOTE] : []),
-      ...[...replaced].map((name) => `The user ${name} has the password of the new cluster.`),
+      ...[...replacedUsers].map((name) => `The user ${name} has the password of the new cluster.`),
     ],
   };
   await saveReport(store, report, { generation, signal });
   // Otherwise the former password would still work with a mechanism that the new configuration does not set.
   const records = plan.records.filter(
-    ({ name, value }) => name !== "UserScramCredentialRecord" || !replaced.has(value.name),
+    ({ name, value }) => name !== "UserScramCredentialRecord" || !replacedUsers.has(value.name),
   );
   await writeMetadata(cluster, { clusterId, claim, isReadOnly, records: records.concat(cluster.initialUsers) });
   return report;
@@ -84,6 +87,10 @@ export async function previewRestore(options: RestoreOptions): Promise<RestoreRe
   return (await planRestore(former, { ...options, generation: undefined })).report;
 }
 
+/**
+ * Makes the new cluster the bucket's owner (steps 1 and 2), or continues a takeover that it has begun before. It starts over if
+ * the owner object changes meanwhile.
+ */
 async function takeOver(
   cluster: NewCluster,
   options: RestoreOptions,
@@ -103,6 +110,7 @@ async function takeOver(
   }
 }
 
+/** Throws if the former cluster is still running, or if the overlay of a read-only restore was used before. */
 async function requireAvailable(owner: Owner, { store, settings, signal }: RestoreOptions): Promise<void> {
   const { generation, state } = owner;
   // An owner without a state of its own is an interrupted restore, which has passed these checks.
@@ -113,7 +121,10 @@ async function requireAvailable(owner: Owner, { store, settings, signal }: Resto
   }
 }
 
-/** Without a generation, the bucket is only read. */
+/**
+ * Performs steps 3 to 5, and returns the new metadata and the report. Without a generation it only reads the bucket, for a
+ * preview.
+ */
 async function planRestore(
   former: FormerCluster,
   options: RestoreOptions & { generation: number | undefined },

@@ -17,7 +17,11 @@ import type { ClosedPartitions, ClosingOptions } from "./close-partitions";
 import { committedRecords } from "./committed-records";
 import { StoredPartition } from "./stored-partition";
 
-/** Call this after `closePartitions`. A repeated call stops at least the same workloads, and skips further schema ids. */
+/**
+ * Finds the workloads whose restored state may be inconsistent, and stops them. In a preview, which has no `generation`, it
+ * only returns the findings. Call it after `closePartitions`. A repeated call stops at least the same workloads, and skips
+ * further schema ids.
+ */
 export async function settleWorkloads(
   image: MetadataImage,
   former: Pick<ClosedPartitions, "byTopic"> & { reports: readonly ProgressReport[] },
@@ -53,7 +57,8 @@ export async function settleWorkloads(
 
   const cluster = { read, records: workloadsOf(image), ...compareWithProgress(image, former) };
   const findings = await reviewWorkloads(cluster, loadSql);
-  // The review has covered the state of workloads.
+  // A restore may have only a part of a transaction that wrote to several partitions, so the report warns about topics with
+  // transactions. State topics are left out, because the review above has covered them.
   const stateTopics = new Set(cluster.records.flatMap((each) => each.stateTopics));
   const transactional = [...cluster.topics.values()].filter(
     ({ name }) =>
@@ -76,8 +81,8 @@ export async function settleWorkloads(
 }
 
 /**
- * The metadata records of an empty topic that serves as a marker. Its id is a hash, so that a controller that continues the
- * restore chooses the same one.
+ * The metadata records of an empty topic whose existence keeps a streams application from starting. Its id is a hash, so that a
+ * controller that continues the restore chooses the same one.
  */
 export function markerRecords(
   name: string,

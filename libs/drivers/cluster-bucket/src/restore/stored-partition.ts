@@ -61,7 +61,10 @@ const CHUNK_BYTES = 2 * 1024 * 1024;
 
 /** The methods throw DamagedPartition. */
 export class StoredPartition {
-  /** The last segment of `manifest`, if it exists only as a tail. */
+  /**
+   * The last segment of `manifest`, if it exists only as a tail: the object with the records that a clean stop has uploaded
+   * beyond the last stable offset. This is set only in a preview.
+   */
   private unwritten: Tail | undefined;
   private lostTail: { key: string; defect: string } | undefined;
 
@@ -154,7 +157,10 @@ export class StoredPartition {
       name: this.nextName(),
       nowMs,
     });
-    if (!tail?.ok) return void (this.lostTail = tail);
+    if (!tail?.ok) {
+      this.lostTail = tail;
+      return;
+    }
     const { key, position: offset } = tail.value;
     if (writes) return this.extend(manifest, tail.value, store.read(key, { range: { offset }, signal }));
     [this.manifest, this.unwritten] = [withSegment(manifest, tail.value), tail.value];

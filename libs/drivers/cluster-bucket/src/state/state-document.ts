@@ -1,4 +1,6 @@
-// The cluster's metadata as one object of the bucket. Credentials are encrypted, or omitted if there is no key.
+// Writes and reads the state: the cluster's metadata as one object of the bucket, with a spare copy. The owner object points at
+// the current state. Credentials are encrypted, or omitted if there is no key.
+
 import { createHash } from "node:crypto";
 import { isSecretKey, seal, type Sealed, unseal } from "@moldau/config";
 import {
@@ -37,6 +39,7 @@ export interface ClusterState {
   readonly missingCredentials: number;
 }
 
+/** Encoding and decoding yield to the event loop after this many records. */
 const RECORDS_PER_ITERATION = 2000;
 
 export const STATE_PREFIX = "cluster/state/";
@@ -54,6 +57,7 @@ export function spareKeyOf(stateKey: string): string {
   return stateKey.replace(STATE_PREFIX, SPARE_PREFIX);
 }
 
+/** Parses a key of the form `cluster/state/GENERATION-OFFSET-HASH.json`, or that of a spare copy. */
 export function parseStateKey(
   key: string,
 ): { key: string; generation: number; offset: number; hash: string } | undefined {

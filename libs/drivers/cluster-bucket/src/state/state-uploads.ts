@@ -103,6 +103,7 @@ export class StateUploads {
     }));
   }
 
+  /** Makes one attempt, and sets the pause before the next. Failures are logged, and never thrown. */
   private async upload(): Promise<void> {
     const { store, claim, encryptionKey, acceptsEmpty, clock, log } = this.options;
     const { signal } = this.stopping;
@@ -115,7 +116,8 @@ export class StateUploads {
       const outcome = await uploadState(store, upload);
       if (outcome.kind === "fenced") return this.reportFenced(outcome.generation);
       if (outcome.kind === "behind") {
-        // Brokers write later offsets into manifests while the upload runs.
+        // The disks count as outdated only if the metadata has not changed during the upload. Otherwise the later offset may
+        // come from this cluster's own brokers, which write their metadata offsets into manifests.
         if (this.uploadedAtMs === undefined && this.options.image() === image) await this.options.onBehind();
         throw new Error(
           `another controller, or a copy of this cluster, has written newer metadata to ${store.location}`,

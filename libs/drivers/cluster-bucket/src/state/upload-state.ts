@@ -1,3 +1,6 @@
+// Uploads the cluster's metadata, its state, to the bucket. The owner object names the cluster that may write there, by its
+// claim (an id and a generation), and points at the current state.
+
 import { ZERO_UUID } from "@moldau/base";
 import { bucketLocationOf, isBucketAhead, type MetadataImage } from "@moldau/metadata";
 import type { CallOptions, ObjectStore } from "@moldau/object-store";
@@ -41,6 +44,8 @@ export async function uploadState(store: ObjectStore, upload: StateUpload): Prom
     const next = { ...claim, clusterId: image.clusterId, state: uploaded.state };
     if (!(await swapOwner(store, { former, next, signal }))) continue;
     await deleteEarlierStates(store, { current: uploaded.state, replaced: stored, signal });
+    // The upload has repaired something if it replaced a damaged owner, or a state that lacked one of its two copies. A first
+    // upload and a state of an earlier release, which has no term and no spare copy, do not count.
     const lostState = !former.hasState && stored?.term !== undefined ? stored.key : undefined;
     const repaired = former.defect !== undefined && bucketLocationOf(image) !== undefined ? OWNER_KEY : lostState;
     return { kind: "uploaded", omittedCredentials: uploaded.omittedCredentials, repaired };

@@ -38,21 +38,27 @@ export type PreparedBatch =
 
 /** Validates a batch, and compresses it again if the topic has a codec of its own. Decompresses it at most once. */
 export function prepareBatch({ bytes, rules, codec, level }: AppendWork): PreparedBatch {
-  let inside: Uint8Array | undefined;
-  const unpack = (from: number, body: Uint8Array, maxBytes: number) => (inside ??= decompress(from, body, maxBytes));
+  let decompressed: Uint8Array | undefined;
+  const unpack = (sourceCodec: number, body: Uint8Array, maxBytes: number) =>
+    (decompressed ??= decompress(sourceCodec, body, maxBytes));
   const verdict = validateForAppend(bytes, rules, unpack);
   if (!verdict.ok) return verdict;
   const { header, maxTimestamp } = verdict;
-  const from = compressionCodec(header.attributes);
-  if (codec === undefined || from === codec || isControl(header.attributes)) {
+  const sourceCodec = compressionCodec(header.attributes);
+  if (codec === undefined || sourceCodec === codec || isControl(header.attributes)) {
     return { ok: true, header, maxTimestamp, bytes };
   }
   try {
     let maxBytes = rules.maxDecompressedBytes ?? DEFAULT_MAX_DECOMPRESSED_BYTES;
     // A batch that is stored uncompressed must not exceed the topic's limit; coordinators' batches have none.
     if (codec === Codec.none && !rules.allowControl) maxBytes = Math.min(maxBytes, rules.maxMessageBytes);
-    inside ??= unpack(from, bytes.subarray(HEADER_BYTES, header.sizeBytes), maxBytes);
-    return { ok: true, header, maxTimestamp, bytes: withBody(bytes, header, codec, compress(codec, inside, level)) };
+    decompressed ??= unpack(sourceCodec, bytes.subarray(HEADER_BYTES, header.sizeBytes), maxBytes);
+    return {
+      ok: true,
+      header,
+      maxTimestamp,
+      bytes: withBody(bytes, header, codec, compress(codec, decompressed, level)),
+    };
   } catch (error) {
     return { ok: false, ...refusalOf(error), recordErrors: [] };
   }
@@ -64,7 +70,8 @@ function withBody(bytes: Uint8Array, header: BatchHeader, codec: number, packed:
   batch.set(bytes.subarray(0, HEADER_BYTES));
   batch.set(packed, HEADER_BYTES);
   const view = new DataView(batch.buffer);
-  header.attributes = (header.attributes & ~0x07) | codec;
+  const codecBits = 0x07;
+  header.attributes = (header.attributes & ~codecBits) | codec;
   header.batchLength = batch.length - LOG_OVERHEAD_BYTES;
   header.sizeBytes = batch.length;
   view.setInt32(Layout.batchLength, header.batchLength);

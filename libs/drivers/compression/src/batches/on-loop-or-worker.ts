@@ -32,6 +32,7 @@ export function prepareForAppend(work: AppendWork): PreparedBatch | Promise<Prep
   const { bytes, rules, codec, level } = work;
   // A batch that exceeds the topic's limit, or is too short to be one, is rejected without decompressing it.
   if (bytes.length > rules.maxMessageBytes || bytes.length < HEADER_BYTES) return prepareBatch(work);
+  // The codec is in the low byte of the int16 attributes.
   const from = compressionCodec(bytes[Layout.attributes + 1]!);
   const repacks = codec !== undefined && codec !== from;
   const looksInside = repacks || rules.compacted || rules.maxRecordBytes !== undefined;
@@ -43,6 +44,8 @@ export function prepareForAppend(work: AppendWork): PreparedBatch | Promise<Prep
   }
   const maxBytes = rules.maxDecompressedBytes ?? DEFAULT_MAX_DECOMPRESSED_BYTES;
   if (bytes.length > loopBytes) return prepareInWorker(work);
+  // The decompressed size is unknown, so the loop tries with a low limit. If only that limit was exceeded, the worker repeats
+  // the work.
   const prepared = prepareBatch({ ...work, rules: { ...rules, maxDecompressedBytes: Math.min(loopBytes, maxBytes) } });
   const isLarge = !prepared.ok && prepared.error === KafkaError.MESSAGE_TOO_LARGE && maxBytes > loopBytes;
   return isLarge ? prepareInWorker(work) : prepared;
@@ -63,7 +66,7 @@ export function findInBatch(work: RecordSearch): FoundRecord | undefined | Promi
   const find = () => inWorker({ ...work, kind: "find" }) as Promise<FoundRecord | undefined>;
   if (recordCount(bytes) > LOOP_RECORDS) return find();
   if (compressionCodec(bytes[Layout.attributes + 1]!) === Codec.none) return findRecord(work, decompress);
-  return smallFirst(bytes, maxBytes, (most) => findRecord({ ...work, maxBytes: most }, decompress), find);
+  return smallFirst(bytes, maxBytes, (limit) => findRecord({ ...work, maxBytes: limit }, decompress), find);
 }
 
 /** Runs `decompress`: synchronously if the result is small, and otherwise in the worker. */
@@ -71,12 +74,15 @@ export function unpack(codec: number, bytes: Uint8Array, maxBytes: number): Uint
   return smallFirst(
     bytes,
     maxBytes,
-    (most) => decompress(codec, bytes, most),
+    (limit) => decompress(codec, bytes, limit),
     () => inWorker({ kind: "unpack", codec, bytes, maxBytes }) as Promise<Uint8Array>,
   );
 }
 
-/** Runs `rewriteBatch`: synchronously for a small batch, and otherwise in the worker. The cursor must not be used afterwards. */
+/**
+ * Runs `rewriteBatch`, which keeps the records that `stays` marks, for compaction. It runs synchronously for a small batch, and
+ * otherwise in the worker. The cursor must not be used afterwards.
+ */
 export function rewrite(
   records: RecordCursor,
   stays: Uint8Array,

@@ -51,7 +51,10 @@ function configureTls(setup: ImageSetup): void {
   if (mode) setup.setDefault("ssl.client.auth", mode, "KAFKA_TLS_CLIENT_AUTH");
 }
 
-/** Returns whether the key store is one of those that the image expects in its `certs` directories. */
+/**
+ * Sets the trust store and the key store from the files in the image's `certs` directories, unless they are configured
+ * explicitly. Returns whether the key store comes from there.
+ */
 function configureStores(setup: ImageSetup): boolean {
   const { problems } = setup.findings;
   const type = valueOf(setup, "KAFKA_TLS_TYPE")?.toUpperCase() ?? "JKS";
@@ -72,7 +75,8 @@ function configureStores(setup: ImageSetup): boolean {
   const location = setup.value("ssl.keystore.location");
   const files = type === "PEM" ? ["kafka.keystore.pem", "kafka.keystore.key"] : ["kafka.keystore.jks"];
   const [store, key] = files.map(find);
-  if (store === undefined || (type === "PEM" && key === undefined) || location !== undefined) {
+  const lacksPemKey = type === "PEM" && key === undefined;
+  if (store === undefined || lacksPemKey || location !== undefined) {
     const isNeeded = setup
       .listeners()
       .some(({ name, protocol }) => protocol.endsWith("SSL") && !hasKeyStore(setup, name));
@@ -141,6 +145,7 @@ function configureSasl(setup: ImageSetup): void {
   }
 }
 
+/** Pairs the names in the variable `users` with the passwords in the variable `passwords`. */
 function accountsOf(setup: ImageSetup, users: string, passwords: string, split = (text: string) => [text]): Account[] {
   const [names, secrets] = [users, passwords].map((variable) => {
     const text = valueOf(setup, variable);

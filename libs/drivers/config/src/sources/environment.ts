@@ -91,6 +91,7 @@ export function settingsOfEnvironment(env: Environment, hasMountedFile = false):
 
   const isImage = settings.length > 0 || hasMountedFile;
   const id = variables.find(([variable, value]) => isImage && clusterIds.includes(variable) && value.trim() !== "");
+  // A UUID in base64 may come with padding, which is removed.
   const newClusterId = id?.[1].trim().replace(/(?<=^[\w-]{22})==$/, "");
 
   for (const [variable, value] of variables) {
@@ -122,21 +123,22 @@ function isOfKubernetes(variable: string, value: string): boolean {
 
 /** `_` is a dot, `__` an underscore, `___` a hyphen. Source: KafkaDockerWrapper, and Confluent's `ub`. */
 function keyOfImage(variable: string): string {
-  return withSigns(variable.slice(KAFKA.length));
+  return keyFromUnderscores(variable.slice(KAFKA.length));
 }
 
-function withSigns(name: string): string {
+function keyFromUnderscores(name: string): string {
   const signs = ["", ".", "_", "-"];
   return name.toLowerCase().replace(/_{1,3}/g, (run) => signs[run.length]!);
 }
 
 function keyOfBitnami(variable: string): string {
   const key = variable.slice(BITNAMI.length).toLowerCase().replaceAll("_", ".");
+  // Bitnami turns every underscore into a dot, so the listener names SASL_SSL and SASL_PLAINTEXT get their underscore back.
   return key.replace(/^listener\.name\.sasl\.(ssl|plaintext)\.(?=.*\b(?:ssl|sasl)\.)/, "listener.name.sasl_$1.");
 }
 
 function keyOfOwn(variable: string): string {
-  const key = withSigns(variable.slice(OWN.length));
+  const key = keyFromUnderscores(variable.slice(OWN.length));
   return !brokerConfigDefinitions.has(key) && brokerConfigDefinitions.has(`moldau.${key}`) ? `moldau.${key}` : key;
 }
 

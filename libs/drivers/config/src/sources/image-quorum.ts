@@ -1,4 +1,7 @@
-// What the images of Kafka derive for their controllers. Source: libkafka.sh in bitnami/containers, docker/examples in apache/kafka.
+// Derives the quorum settings of a controller from the variables of the Docker images bitnami/kafka and apache/kafka, as their
+// start scripts do. Explicit settings take precedence. Source: libkafka.sh in bitnami/containers, docker/examples in
+// apache/kafka.
+
 import { brokerConfigDefinitions, splitList } from "@moldau/config-keys";
 import type { ImageSetup } from "./image-setup";
 
@@ -27,6 +30,7 @@ function applyInitialControllers(setup: ImageSetup): void {
   } else if (setup.value("controller.quorum.voters")) {
     findings.notes.push(`${variable}: no effect, controller.quorum.voters is set`);
   } else {
+    // An item is `ID@HOST:PORT:DIRECTORY_ID`.
     const voters = splitList(list).map((item) => item.replace(/(?<=:\d+):[\w+/=-]{22,24}$/, ""));
     setup.setDefault("moldau.controller.initial.voters", voters.join(), variable);
     setup.setDefault(BOOTSTRAP, voters.map((voter) => voter.slice(voter.indexOf("@") + 1)).join(), variable);

@@ -37,11 +37,13 @@ function hintsAbout(text: string): ConfigFile["hints"] {
   return text.split(/\r\n|\r|\n/).flatMap((content, i) => {
     const line = i + 1;
     if (/^\s*[#!]/.test(content)) return [];
-    if (/(^|[^\\])(\\\\)*\\[ \t]+$/.test(content)) {
+    const hasSpaceAfterFinalBackslash = /(^|[^\\])(\\\\)*\\[ \t]+$/.test(content);
+    if (hasSpaceAfterFinalBackslash) {
       return [
         { line, text: "a space follows the backslash, so the next line does not continue this one: remove the space" },
       ];
     }
+    // This finds a Windows path such as `C:\data` whose backslash is not doubled.
     const path = /[=:\s,]([A-Za-z]:\\(?!\\)[^,]*)/.exec(content)?.[1];
     if (path === undefined) return [];
     return [{ line, text: `a backslash is an escape character in this file: write ${path.replaceAll("\\", "/")}` }];

@@ -53,7 +53,10 @@ export async function lockDirectory(directory: string, user = "logs"): Promise<H
   };
 }
 
-/** Exported for tests, which omit the kernel. */
+/**
+ * Takes the kernel's lock if possible, and otherwise locks by creating the file. It is exported for tests, which pass no
+ * kernel.
+ */
 export async function take(directory: string, path: string, calls: Kernel | undefined): Promise<Release> {
   return (calls && (await takeByKernel(directory, path, calls))) ?? takeByName(directory, path);
 }
@@ -173,7 +176,10 @@ async function refuseUnlessEnded(found: Holder, me: Holder, directory: string): 
   const sharing = () => sharingOf(directory);
   // The kernel has granted the lock to this process, so the holder has ended, unless it is on another machine whose locks this
   // kernel does not see.
-  if (me.inKernel && found.inKernel && (found.bootId === me.bootId || (await sharing()) !== "unlocked")) return;
+  if (me.inKernel && found.inKernel) {
+    const seesItsLocks = found.bootId === me.bootId || (await sharing()) !== "unlocked";
+    if (seesItsLocks) return;
+  }
   const state = await stateOf(found, me, sharing);
   if (state === "ended") return;
   throw new DirectoryInUseError(

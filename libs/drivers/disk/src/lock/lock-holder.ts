@@ -4,7 +4,10 @@ import { hostname } from "node:os";
 import type { FileSharing } from "../file-system";
 import { isProcessAlive } from "./process-alive";
 
-/** The process that wrote a lock file. Earlier releases wrote only the first three fields. */
+/**
+ * The process that wrote a lock file. Files of earlier releases have only the first three fields, and the others are then read
+ * as empty or false.
+ */
 export interface Holder {
   pid: number;
   /** When the process started, in the system's notation, since pids are reused. Null if the system does not tell. */
@@ -54,7 +57,11 @@ export function parseHolder(text: string): Holder | undefined {
   }
 }
 
-/** The state of the process that wrote a lock file, if the kernel has no lock on it or was not asked. */
+/**
+ * Decides whether the process that wrote a lock file still runs, without the help of a kernel lock. `me` is this process. A pid
+ * can be checked only under the same kernel and in the same pid namespace. After a reboot the holder has ended, unless other
+ * machines share the directory.
+ */
 export async function stateOf(holder: Holder, me: Holder, sharing: () => Promise<FileSharing>): Promise<ProcessState> {
   if (holder.bootId !== "" && me.bootId !== "" && holder.bootId !== me.bootId) {
     return (await sharing()) === "this machine" ? "ended" : "unknown";

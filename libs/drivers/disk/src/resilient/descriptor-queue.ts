@@ -7,9 +7,9 @@ const STALL_MS = 20;
 const queues = new WeakMap<Disk, DescriptorQueue>();
 
 /**
- * Shares the file descriptors of a process among its brokers and controllers. Together they open twice `Disk.idleFilesMax` files,
- * which leaves the rest of the process's limit to connections. Beyond that, or if the system has no descriptor left, idle files are
- * closed and calls wait in order.
+ * Shares the file descriptors of a process among its brokers and controllers. Together they may open at most twice
+ * `Disk.idleFilesMax` files, which leaves the rest of the process's limit to connections. Beyond that, or if the system has no
+ * descriptor left, idle files are closed and calls wait in order.
  */
 export class DescriptorQueue {
   /** One function for each file cache, which closes some of its idle files. */

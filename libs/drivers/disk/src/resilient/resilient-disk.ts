@@ -124,7 +124,10 @@ export class ResilientDisk implements Disk {
     return this.#disk.sync(descriptor);
   }
 
-  /** NTFS has one journal for the names and sizes of all files, so syncing a change of one file syncs all earlier changes. */
+  /**
+   * Where directories cannot be synced, it changes and syncs a helper file instead. NTFS has one journal for the names and
+   * sizes of all files, so that syncs all earlier changes too.
+   */
   async syncDirectory(path: string): Promise<void> {
     await this.#withDescriptor(() => this.#disk.syncDirectory(path));
     const reserve = this.#disk.rules?.syncsDirectories === false ? this.reserveOf(path) : undefined;
@@ -190,6 +193,10 @@ export class ResilientDisk implements Disk {
     return result;
   }
 
+  /**
+   * Runs a call, and retries it while the file system is full. It first deletes the reserve file, which exists to free space in
+   * this case.
+   */
   #withSpace<T>(path: string, call: () => Promise<T>): Promise<T> {
     return call().catch((error: unknown) => {
       const reserve = isOutOfSpace(error) ? this.reserveOf(path) : undefined;
@@ -209,6 +216,10 @@ export class ResilientDisk implements Disk {
     });
   }
 
+  /**
+   * Runs a rename or a deletion, and retries it while one of the files is open, in this process (`own`) or in another program
+   * (`other`).
+   */
   async #whenClosed(paths: readonly string[], call: () => Promise<void>): Promise<void> {
     const waitedMs = { own: 0, other: 0 };
     for (let retries = 0; ; retries++) {
@@ -228,7 +239,8 @@ export class ResilientDisk implements Disk {
 
   #mayBeLocked(error: unknown): boolean {
     const errno = errnoOf(error);
-    return errno === "EPERM" || errno === "EBUSY" || (errno === "EACCES" && this.rules.locksOpenFiles);
+    if (errno === "EACCES") return this.rules.locksOpenFiles;
+    return errno === "EPERM" || errno === "EBUSY";
   }
 }
 

@@ -3,13 +3,19 @@ import { StallBackoff } from "./stall-backoff";
 
 /** Above this size the thread pool costs little compared with the copy, and the copy would block the event loop for too long. */
 const LARGEST_BYTES = 2 * 1024 * 1024;
-/** The cost of the thread pool, and a copy at a quarter of memory's speed: a read that takes longer waits for a disk. */
+/**
+ * The longest time for which a synchronous read pays off: the cost of the thread pool, plus a copy at a quarter of memory's
+ * speed.
+ */
 const worthMs = (sizeBytes: number): number => 0.15 + sizeBytes / (2 * 1024 * 1024);
 /** Bytes that were written or read within this time are probably in the page cache. */
 const FRESH_MS = 60_000;
 const GRANULE_BYTES = 4 * 1024 * 1024;
 
-/** The recently used parts of an open file, by pieces of `GRANULE_BYTES`. */
+/**
+ * Tracks which parts of an open file were used recently. The file is divided into pieces of `GRANULE_BYTES`, and each piece
+ * remembers only a used prefix. That can miss cached bytes, but needs little memory.
+ */
 class FreshParts {
   /** How much of a piece was used, without a gap from its beginning. Unit: bytes. */
   readonly #lengths: number[] = [];
@@ -23,6 +29,7 @@ class FreshParts {
       const from = Math.max(0, position - i * GRANULE_BYTES);
       const to = Math.min(GRANULE_BYTES, end - i * GRANULE_BYTES);
       const known = this.#lengthOf(i, nowMs);
+      // A use of the whole known prefix renews its time. A use that only extends the prefix keeps the time of its oldest bytes.
       if (from === 0 && to >= known) {
         this.#lengths[i] = to;
         this.#touchedAtMs[i] = nowMs;

@@ -1,7 +1,8 @@
-// Collects the facts of all processes: the inputs of the health checks and of the pipeline graph. A deposit is a copy of a process's
-// facts that another node, its keeper, holds.
-// Gateways also deposit theirs with two other nodes, for two reasons: a gateway needs no RPC listener at which it could be asked,
-// and a lost service must still be reported after a gateway's restart.
+// Collects the facts of all processes, which are the inputs of the health checks and of the pipeline graph. Normally the
+// collecting process asks each node. A gateway also sends its facts to two other nodes: such a copy is a deposit, and those
+// nodes are its keepers. Deposits are needed because a gateway may have no RPC listener at which it could be asked, and because
+// a lost service must still be reported after the gateway that knew it has restarted.
+
 import { randomUUID } from "node:crypto";
 import { BoundedMap, type Clock, type NodeId } from "@moldau/base";
 import { SERVICE_REPORT_INTERVAL_MS } from "@moldau/extensions";
@@ -51,12 +52,17 @@ export class ClusterFacts implements FactExchange {
   private timer: Repetition | undefined;
   private services: (() => PipelineFacts["services"]) | undefined;
 
-  constructor(private readonly around: Surroundings) {}
+  constructor(private readonly surroundings: Surroundings) {}
 
+  /** Adds a function that supplies some of this process's facts. */
   provide(source: FactSource): void {
     this.sources.push(source);
   }
 
+  /**
+   * Adds a function that supplies the last reports of HTTP services. These are always deposited, so that they outlive this
+   * process.
+   */
   preserve(services: () => PipelineFacts["services"]): void {
     const earlier = this.services;
     this.services = () => [...(earlier?.() ?? []), ...services()];
@@ -75,21 +81,28 @@ export class ClusterFacts implements FactExchange {
     this.timer?.stop();
   }
 
+  /** Stores another process's deposit. It may have only some facts, so it is merged with the earlier one. */
   keep(deposit: string): void {
     const { id, nodeIds, facts, report } = JSON.parse(deposit) as Deposit;
     if (report !== undefined) this.reports.set(report.nodeIds.join(), report);
     const earlier = nodeIds.length > 0 ? this.deposits.get(id)?.facts : undefined;
-    this.deposits.set(id, { nodeIds, facts: Object.assign({}, earlier, facts), atMs: this.around.clock.monotonicMs() });
+    this.deposits.set(id, {
+      nodeIds,
+      facts: Object.assign({}, earlier, facts),
+      atMs: this.surroundings.clock.monotonicMs(),
+    });
   }
 
   /** The deposited load reports of the gateways that are still running. */
   keptReports(): ProcessReport[] {
-    return [...this.reports.values()].filter(({ nodeIds }) => isActive(this.around.image()?.brokers.get(nodeIds[0]!)));
+    return [...this.reports.values()].filter(({ nodeIds }) =>
+      isActive(this.surroundings.image()?.brokers.get(nodeIds[0]!)),
+    );
   }
 
   /** This process's own facts, followed by those that it keeps for others. */
   async parts(): Promise<ProcessPart[]> {
-    const nowMs = this.around.clock.monotonicMs();
+    const nowMs = this.surroundings.clock.monotonicMs();
     const kept = Array.from(this.deposits.values(), ({ nodeIds, facts, atMs }): ProcessPart => {
       const keptMs = nowMs - atMs;
       const services = facts.services?.map(({ report, ageMs, knownMs }) => ({
@@ -97,6 +110,7 @@ export class ClusterFacts implements FactExchange {
         ageMs: ageMs + keptMs,
         knownMs: knownMs + keptMs,
       }));
+      // An outdated deposit no longer stands for its process. Only its reports of services remain useful.
       return keptMs > FRESH_MS
         ? { nodeIds: [], facts: { services } }
         : { nodeIds, facts: Object.assign({}, facts, { services }) };
@@ -104,9 +118,10 @@ export class ClusterFacts implements FactExchange {
     return [await this.ownPart(), ...kept.reverse()];
   }
 
+  /** Asks all running nodes, and merges their facts. `missing` lists the nodes that neither a response nor a deposit covers. */
   async gather(): Promise<GatheredFacts> {
-    const { ownIds } = this.around;
-    const others = (await this.around.nodes()).filter(
+    const { ownIds } = this.surroundings;
+    const others = (await this.surroundings.nodes()).filter(
       ({ nodeId, state }) => state === "up" && !ownIds.includes(nodeId),
     );
     const [own, responses] = await Promise.all([
@@ -132,11 +147,11 @@ export class ClusterFacts implements FactExchange {
 
   private async ownPart(): Promise<ProcessPart> {
     const provided = await Promise.all(this.sources.map(async (source) => source()));
-    return { nodeIds: this.around.ownIds, facts: mergeFacts([...provided, { services: this.services?.() }]) };
+    return { nodeIds: this.surroundings.ownIds, facts: mergeFacts([...provided, { services: this.services?.() }]) };
   }
 
   private async ask(nodeId: NodeId): Promise<ProcessPart[] | GatheredFacts["missing"][number]["reason"]> {
-    const { peers, image } = this.around;
+    const { peers, image } = this.surroundings;
     if (image()?.brokers.get(nodeId)?.endpoints.has("RPC") === false) return "no listener";
     try {
       const { report } = await peers.node(nodeId).report({ part: "pipeline" }, withDeadline(RESPONSE_MS));
@@ -148,15 +163,19 @@ export class ClusterFacts implements FactExchange {
   }
 
   private async newLoadReport(): Promise<ProcessReport | undefined> {
-    const report = await this.around.loadReport?.();
+    const report = await this.surroundings.loadReport?.();
     const stepMs = report?.load.at(-1)?.atMs;
     if (stepMs === this.reportedStepMs) return undefined;
     this.reportedStepMs = stepMs;
     return report;
   }
 
+  /**
+   * Sends the reports of services to the keepers. A process that cannot be asked also sends its load, and its other facts if
+   * another gateway may need them.
+   */
   private async deposit(id: string): Promise<void> {
-    const { ownIds, peers, image, clock } = this.around;
+    const { ownIds, peers, image, clock } = this.surroundings;
     const nodes = [...(image()?.brokers.values() ?? [])].filter(isActive).sort((a, b) => a.nodeId - b.nodeId);
     const others = nodes.filter(({ nodeId }) => !ownIds.includes(nodeId));
     const keepers = others.filter(({ endpoints }) => endpoints.has("RPC")).slice(0, KEEPERS);

@@ -32,7 +32,10 @@ export interface ClusterViewParts {
   observer(): MetadataObserver | undefined;
 }
 
-/** `kept`: the reports that other processes have deposited. */
+/**
+ * A process's response. `kept` has the load reports that gateways without an RPC listener have left with this process
+ * (`cluster-facts.ts`).
+ */
 type OwnReport = ProcessReport & { pipeline?: ProcessPart[]; kept?: ProcessReport[] };
 
 const RESPONSE_MS = 2_000;
@@ -96,6 +99,7 @@ export class ClusterView {
     this.timer = setTimeout(endStep, timerMs(leftMs < STEP_MS_MIN ? leftMs + STEP_MS : leftMs)).unref();
   }
 
+  /** Builds one part of this process's report. `deposit` has the facts that the calling process wants this one to keep. */
   async ownReport(part: string, deposit?: string): Promise<OwnReport> {
     if (deposit) this.facts.keep(deposit);
     const { metrics } = this.parts.telemetry;
@@ -148,7 +152,7 @@ export class ClusterView {
       }
     };
     const responses = (await Promise.all([this.ownReport(part), ...others.map(ask)])).flat();
-    // A former keeper has an outdated report, so the newest one comes last, and replaces it.
+    // Several processes may keep a report of the same gateway. The newest comes last, so that it wins in the map below.
     const lastStepMs = ({ load }: ProcessReport) => load.at(-1)?.atMs ?? 0;
     const kept = responses.flatMap((each) => each.kept ?? []).sort((a, b) => lastStepMs(a) - lastStepMs(b));
     const reports = [...kept, ...responses];

@@ -18,6 +18,7 @@ const READERS: Readonly<Record<string, readonly string[]>> = {
 };
 /** The keys that a listener can override, with their SASL mechanisms. */
 const OF_LISTENER = [["ssl.principal.mapping.rules"], ["sasl.oauthbearer.sub.claim.name", "OAUTHBEARER"]] as const;
+/** The keys of the ACL policy, each with its field in `AclPolicy`. */
 const OF_POLICY = [
   ["super.users", "superUsers"],
   ["allow.everyone.if.no.acl.found", "opensUncovered"],
@@ -25,6 +26,10 @@ const OF_POLICY = [
 /** The hexadecimal digits of a digest: enough to notice a difference, and too few to confirm a guessed secret. */
 const DIGEST_DIGITS = 4;
 
+/**
+ * Returns a short hash of each such setting of a node. The health check compares the hashes of all nodes, so that no secret is
+ * sent.
+ */
 export function settingDigests(
   { nodeId, config }: { nodeId: NodeId; config: Config },
   image: MetadataImage | undefined,

@@ -95,6 +95,7 @@ export class LoadHistory {
     return this.storeRequests.byKey.get(labels.join(" ")) ?? 0;
   }
 
+  /** The connections, traffic and cache figures of a gateway. The result is empty in a process without listeners for clients. */
   private clients(): Pick<LoadSample, "clients"> {
     const listeners = [...this.metrics.read("kafka_server_socket_server_metrics_connection_count")];
     if (listeners.length === 0) return {};
@@ -113,6 +114,7 @@ export class LoadHistory {
 
   /** The 99th percentile of the Produce latency. Other requests are left out, because fetches and joins wait on purpose. */
   private produceP99Ms(): number | null {
+    // The keys of this histogram are `REQUEST UPPER_BOUND_MS`, in ascending order of the bounds.
     const buckets = [...this.requests.byKey].filter(([key]) => key.startsWith("Produce "));
     let left = 0.99 * buckets.reduce((sum, [, rate]) => sum + rate, 0);
     const found = buckets.find(([, rate]) => (left -= rate) <= 0);

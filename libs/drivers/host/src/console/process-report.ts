@@ -5,6 +5,7 @@ import type { Metrics } from "@moldau/telemetry";
 import type { LoadHistory } from "./load-history";
 import { tieringReport } from "./tiering-report";
 
+/** The number of metric readings after which other work may run on the event loop. */
 const READINGS_A_TURN = 5_000;
 
 /** Builds the requested part of a process's report for the console. A part that this release does not know is left empty. */

@@ -25,6 +25,7 @@ export async function mergeMetrics(
         if (comment[1] === "HELP") current.help = line;
         else current.type = line;
       } else if (line !== "" && !line.startsWith("#")) {
+        // `name{a="b"} 1` becomes `name{role="…",node="…",a="b"} 1`, and `name 1` becomes `name{role="…",node="…"} 1`.
         const brace = line.indexOf("{");
         const space = line.indexOf(" ");
         current.samples.push(

@@ -22,6 +22,7 @@ export interface ResourceLimits {
 export function resourceLimits(read: (path: string) => string = readIfPresent): ResourceLimits {
   const cores = groupsOf("cpu", read).map((group) => {
     const v1 = () => `${read(`${group}/cpu.cfs_quota_us`).trim()} ${read(`${group}/cpu.cfs_period_us`)}`;
+    // Version 2 has "QUOTA PERIOD" in one file, and version 1 has a file for each.
     const [quota, period] = (read(`${group}/cpu.max`) || v1()).split(" ");
     return Number(quota) / Number(period);
   });

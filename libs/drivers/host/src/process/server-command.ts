@@ -70,8 +70,8 @@ export async function serverCommand(args: string[], options: ServerCommandOption
   if (values.roles) overrides.set("process.roles", values.roles);
   const loaded = loadConfig({ file, readsMountedFile: true, env: process.env, overrides, strict: values.strict });
   // Only the program with all four roles translates a Kafka configuration. The others run just the role that they are named after.
-  const given = options.roles.length === 4 && isOfKafka(loaded) ? nodeOfKafka(loaded) : loaded;
-  const names = given.isSet("process.roles") ? given.list("process.roles") : [...options.defaultRoles];
+  const translated = options.roles.length === 4 && isOfKafka(loaded) ? nodeOfKafka(loaded) : loaded;
+  const names = translated.isSet("process.roles") ? translated.list("process.roles") : [...options.defaultRoles];
   const roles = names.map((name) => {
     const role = options.roles.find((candidate) => candidate.name === name);
     if (!role) {
@@ -83,12 +83,12 @@ export async function serverCommand(args: string[], options: ServerCommandOption
   });
   if (roles.length === 0) {
     // A configuration for Kafka 3 with ZooKeeper has no roles. The messages about its other keys explain that.
-    const hints = given.mistakes().map((mistake) => `\n${mistake}`);
+    const hints = translated.mistakes().map((mistake) => `\n${mistake}`);
     throw new UsageError(
       `no role to run: give --roles or process.roles; see ${options.program} --help${hints.join("")}`,
     );
   }
-  const config = withBalancingDefault(withNodeId(given, names), names);
+  const config = withBalancingDefault(withNodeId(translated, names), names);
 
   refuseDataOfKafka(config);
   const nodeId = config.number("node.id");
@@ -97,7 +97,7 @@ export async function serverCommand(args: string[], options: ServerCommandOption
   if (!values["shared-config"]) {
     for (const warning of settingsForOtherRoles(config.given(), names)) telemetry.log.warn(warning);
   }
-  if (given === loaded && isOfKafka(loaded)) {
+  if (translated === loaded && isOfKafka(loaded)) {
     telemetry.log.warn(
       "no other role can reach this node: listeners has no RPC://host:port; " +
         "to run an Apache Kafka configuration file, use moldau server",

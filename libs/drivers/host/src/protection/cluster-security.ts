@@ -44,11 +44,12 @@ const CHECK_MS = 2_000;
  */
 export async function openClusterSecurity(options: ClusterSecurityOptions): Promise<ClusterSecurity> {
   const { config, log } = options;
-  const isEarlier = hasEarlierData(config);
-  const protection = decideProtection(config, { hasEarlierData: () => isEarlier });
+  // A node whose data predates node certificates may run without them, until it has once started with them (`earlier-data.ts`).
+  const predatesCertificates = hasEarlierData(config);
+  const protection = decideProtection(config, { hasEarlierData: () => predatesCertificates });
   const starting = () => markIfNew(config);
   const started = (): void => {
-    if (!isEarlier || protection.kind === "certificates") markProtected(config);
+    if (!predatesCertificates || protection.kind === "certificates") markProtected(config);
   };
   const onRefused = refusalLog(log, () => performance.now());
   if (protection.kind === "open") {
@@ -104,11 +105,11 @@ async function followedCertificate(
   const connections = new TrustedConnections();
   connections.trust(now.credentials.trusted);
   const expiresAtMs = (): number => now.credentials.certificate!.expiresAtMs;
-  const note = (what: string): void => {
+  const logCertificate = (what: string): void => {
     const { subject, issuer } = now.credentials.certificate!;
     log.info({ subject, issuer, expires: new Date(expiresAtMs()).toISOString() }, what);
   };
-  note("the connections to other roles use certificates");
+  logCertificate("the connections to other roles use certificates");
   metrics.gauge(
     "moldau_cluster_certificate_expires_seconds",
     "Expiry time of the node certificate, in seconds since 1970",
@@ -126,12 +127,12 @@ async function followedCertificate(
       now = changed;
       stamp = latest;
       complaint = "";
-      note("new connections to other roles use the new certificate");
+      logCertificate("new connections to other roles use the new certificate");
       const closed = connections.trust(now.credentials.trusted);
       if (closed > 0) log.info({ closed }, "a CA is no longer trusted, so the other nodes must authenticate again");
     } catch (error) {
       // Files that are replaced one after the other mismatch for a moment. So an error is logged only if it recurs at the next
-      // check, and only once.
+      // check. `complaint` remembers the last error, and gets the suffix "(logged)" so that it is logged only once.
       const { message } = error as Error;
       if (complaint === message) log.warn(`the previous certificate stays in use: ${message}`);
       complaint = complaint === message || complaint === `${message} (logged)` ? `${message} (logged)` : message;

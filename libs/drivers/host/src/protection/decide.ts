@@ -4,7 +4,7 @@ import { type Config, ConfigError, listenerSecurity, protocolsOf } from "@moldau
 import { controllersOf, isForControllers, parseListeners } from "../parse-listeners";
 import { storesProblem } from "./listener-stores";
 
-/** How the connections between this node and other processes are protected. */
+/** How the connections between this node and other processes are protected. A node certificate names a node's id and roles. */
 export type Protection =
   /** Everything is on this machine. */
   | { readonly kind: "loopback" }
@@ -77,9 +77,9 @@ function protectSecuredListener(
   // A combined node also serves the calls between brokers at its controller listener.
   const interBroker = roles.includes("broker") ? config.string("inter.broker.listener.name").toUpperCase() : "";
   const isSecured = listenerSecurity(config, interBroker).protocol !== "PLAINTEXT";
-  const used = [...new Set([...names, ...(isSecured ? [interBroker] : [])])];
-  const problem = names.length === 0 ? "the node has no such listener" : storesProblem(config, used);
-  if (problem === undefined) return { kind: "stores", listener: used[0]!, hasPlaintextControllers };
+  const listenersBetweenNodes = [...new Set([...names, ...(isSecured ? [interBroker] : [])])];
+  const problem = names.length === 0 ? "the node has no such listener" : storesProblem(config, listenersBetweenNodes);
+  if (problem === undefined) return { kind: "stores", listener: listenersBetweenNodes[0]!, hasPlaintextControllers };
   const admin = adminAddress(config);
   if (isSingleNode(config) && (admin === undefined || isLoopback(admin.host))) {
     return { kind: "single-node", listener: secure.name };

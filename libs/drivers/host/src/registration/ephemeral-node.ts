@@ -1,3 +1,5 @@
+// An ephemeral node is a gateway or coordinator without a fixed identity, which the cluster forgets soon after it has stopped.
+
 import { randomInt } from "node:crypto";
 import { GENERATED_NODE_IDS } from "@moldau/base";
 import { type LoadedConfig, withSettings } from "@moldau/config";
@@ -25,8 +27,9 @@ export function withNodeId(config: LoadedConfig, roles: readonly string[]): Load
 }
 
 /**
- * Enables gateway balancing by default for ephemeral and pooled gateways, which release 0.4 could not run. Other gateways keep it
- * off, because moving a client that does not retry fails one of its requests.
+ * Enables the balancing of clients among gateways by default, if the gateway is ephemeral or in a named pool. Other gateways
+ * keep it off, because their deployments may have clients that do not retry, and moving such a client fails one of its
+ * requests.
  */
 export function withBalancingDefault(config: LoadedConfig, roles: readonly string[]): LoadedConfig {
   const key = "moldau.gateway.balance.enable";

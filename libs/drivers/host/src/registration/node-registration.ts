@@ -154,7 +154,10 @@ export function advertisedAddress(config: Pick<Config, "given">, listener: Liste
   return { name, host: isEveryAddress(host) ? ownHostName() : host, port };
 }
 
-/** The node's fixed markers (see `node-markers.ts`). Each repeats a real address, because earlier consoles show it as a listener. */
+/**
+ * The node's fixed markers: extra endpoints whose names state facts about the node, such as its pool. Each repeats a real
+ * address, because the consoles of earlier releases show it as a listener.
+ */
 function markersOf(
   config: Pick<Config, "number" | "string" | "boolean">,
   roles: readonly string[],
@@ -258,6 +261,7 @@ class Registration implements NodeRegistration {
     this.heartbeatNow();
   }
 
+  /** Registers or sends a heartbeat in a loop until `stop`, with a backoff after failures. */
   async #run(): Promise<void> {
     let failures = 0;
     while (!this.#stopped) {
@@ -388,6 +392,7 @@ class Registration implements NodeRegistration {
     return { traceparent: "", deadlineMs: CALL_TIMEOUT_MS, callerNodeId: this.#context.nodeId };
   }
 
+  /** Waits, unless `heartbeatNow` is called meanwhile or has been called since the last wait. */
   #sleep(ms: number): Promise<void> {
     if (this.#woken || this.#stopped) {
       this.#woken = false;

@@ -1,4 +1,7 @@
-// A parcel is a length-prefixed run of bytes on a bulk lane; `parcel.ts` has the format. A pipe here is a kernel pipe, pipe(7).
+// Reads parcels from a bulk lane, which is a connection between two processes that carries large record batches outside gRPC. A
+// parcel is a length-prefixed run of bytes; `parcel.ts` has the format. If the receiver only passes a parcel on to another
+// socket, its bytes go into a kernel pipe, pipe(7), and never enter this process's memory.
+
 import type { BufferPool } from "@moldau/base";
 import type { StreamReader } from "../frame-reader";
 import { type KernelPipe, systemCalls } from "../system-calls";
@@ -134,6 +137,10 @@ export class ParcelReader implements StreamReader {
     if (state.missing === 0) this.leavePipe(state);
   }
 
+  /**
+   * Ends the use of a pipe. The rest of the parcel goes into a new pipe, or into memory if this one took no more than the
+   * single byte.
+   */
   private leavePipe({ parcel, pipe, filled, missing }: InPipe): void {
     if (filled > 0) parcel.pieces.push(new PipeRange(pipe, filled));
     if (missing === 0) this.complete(parcel);

@@ -15,13 +15,17 @@ export interface ParcelSocketOptions extends ParcelReaderOptions {
   closed(reason: string): void;
 }
 
-/** A connection that carries parcels in both directions, in order, with as few copies as the system allows. */
+/**
+ * A connection between two processes that carries parcels in both directions, in order, with as few copies as the system
+ * allows. A parcel is a length-prefixed run of bytes, usually record batches; `parcel.ts` has the format.
+ */
 export class ParcelSocket {
   /** Whether the kernel sends ranges of files. Otherwise they are read first. */
   readonly sendsFiles: boolean;
   private readonly socket: Socket;
   private readonly reader: ParcelReader;
   private readonly queue: SendQueue;
+  /** The callbacks of the `send` calls whose bytes have not left yet. */
   private readonly unsent = new InFlightSet<() => void>();
   private state: "open" | "ending" | "closed" = "open";
   private flushes = false;
@@ -67,11 +71,11 @@ export class ParcelSocket {
       pieces.push(writeHeader(parcel));
       for (const piece of parcel.pieces) pieces.push(piece);
     }
-    const left = (): void => {
-      if (this.unsent.delete(left)) done?.();
+    const onLeft = (): void => {
+      if (this.unsent.delete(onLeft)) done?.();
     };
-    this.unsent.add(left);
-    this.queue.push(pieces, left);
+    this.unsent.add(onLeft);
+    this.queue.push(pieces, onLeft);
     if (this.flushes) return;
     this.flushes = true;
     writeAtEndOfTurn(this.flush);
@@ -95,7 +99,7 @@ export class ParcelSocket {
     this.socket.destroy();
     this.queue.close();
     this.reader.close();
-    for (const left of this.unsent.values()) left();
+    for (const onLeft of this.unsent.values()) onLeft();
     this.options.closed(reason);
   }
 

@@ -91,7 +91,10 @@ export class ProxiedConnections {
   }
 }
 
-/** Takes exactly `count` bytes, and leaves the client's own for TLS or the frame reader. Returns false if the connection has failed. */
+/**
+ * Removes exactly `count` bytes from the connection, and leaves the client's own for TLS or the frame reader. `areRead` is
+ * false if the bytes were only peeked at, and are still in the kernel. Returns false if the connection has failed.
+ */
 function consume(socket: Socket, { bytes, areRead }: FirstBytes, count: number): boolean {
   try {
     if (!areRead) readSync(descriptorOf(socket)!, bytes, 0, count, null);

@@ -1,4 +1,7 @@
-// Source: HAProxy's "The PROXY protocol, Versions 1 & 2".
+// Parses the header with which a load balancer names its client at the start of a connection. Version 1 is a line such as
+// `PROXY TCP4 SOURCE DESTINATION SOURCE_PORT DESTINATION_PORT`, and version 2 is binary. Source: HAProxy's "The PROXY protocol,
+// Versions 1 & 2".
+
 import { isIP, SocketAddress } from "node:net";
 import { type ClientAddress, remoteAddressOf } from "../remote-address";
 
@@ -56,6 +59,10 @@ function parseText(bytes: Buffer): ProxyHeader {
   return { kind: "complete", length, client: clientAt(source, Number(ports[0])) };
 }
 
+/**
+ * After the signature of 12 bytes come the version and command (1 byte), the family and transport (1), and the length of the
+ * rest (2). The rest begins with the source address, the destination address, and their two ports.
+ */
 function parseBinary(bytes: Buffer): ProxyHeader {
   if (bytes.length < V2_FIXED_BYTES) return incomplete;
   const command = bytes[12];

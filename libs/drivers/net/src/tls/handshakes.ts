@@ -53,6 +53,7 @@ export class Handshakes {
     return this.underWay;
   }
 
+  /** Waits for the client's first bytes, rejects what is not TLS, runs the handshake, and checks the client's certificate. */
   begin(accepted: Socket, localPort: number, port: TlsPort, { done, failed }: HandshakeOutcome): void {
     let socket: Socket = accepted;
     const settle = (): boolean => this.underWay.delete(handshake);

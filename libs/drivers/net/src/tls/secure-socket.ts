@@ -75,6 +75,7 @@ export class SecureSocket extends AcceptedTlsSocket {
     this.writeAll(joined(chunks), done);
   }
 
+  /** Writes the pieces in slices, each after the system has taken the one before, and then calls `done`. */
   private writeAll(pieces: readonly Uint8Array[], done: Done): void {
     let next = 0;
     let position = 0;
