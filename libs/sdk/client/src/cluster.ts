@@ -70,8 +70,9 @@ export class Cluster {
   private readonly topics = new Map<string, TopicInfo>();
   private readonly coordinators = new Map<string, NodeInfo>();
   private readonly pool: ConnectionPool;
+  /** The Metadata requests in flight, by their topics. Concurrent callers share one request. */
   private readonly refreshes = new Map<string, Promise<MetadataResponse>>();
-  private readonly ended = new AbortController();
+  private readonly closing = new AbortController();
   private readonly nodeRefresh = new NodeRefresh(() => this.metadata([]));
 
   constructor(
@@ -84,7 +85,7 @@ export class Cluster {
     this.traceparent = options.traceparent ?? (() => undefined);
     this.events = new Events(options.onEvent);
     // Every waiting call adds a listener.
-    setMaxListeners(0, this.ended.signal);
+    setMaxListeners(0, this.closing.signal);
     const { clientId, traffic, events, signal } = this;
     const onLost = () => {
       if (this.nodesById.size > 0) this.nodeRefresh.connectionLost();
@@ -102,10 +103,10 @@ export class Cluster {
 
   /** Aborted when the client is closed. */
   get signal(): AbortSignal {
-    return this.ended.signal;
+    return this.closing.signal;
   }
 
-  /** Whether a node has reported that share groups follow the delay header of a record. */
+  /** Whether a node has reported that its share groups withhold a record until the time in the record's delay header. */
   get delaysJobs(): boolean {
     return this.pool.delaysJobs;
   }
@@ -161,7 +162,7 @@ export class Cluster {
     return withRetries(
       {
         deadlineMs: options.deadlineMs ?? startedMs + this.timeoutMs,
-        signal: options.signal ?? this.ended.signal,
+        signal: options.signal ?? this.closing.signal,
         again: (error, number) => again(error, number) && mayRetry(number),
         pauseMs: options.pauseMs,
         onRetry: (error, number, pauseMs) => this.events.emit({ type: "retry", error, attempt: number + 1, pauseMs }),
@@ -199,7 +200,7 @@ export class Cluster {
     return this.topics.get(name)!;
   }
 
-  /** Sends a request to a node, connecting first where need be. One attempt. */
+  /** Sends a request to a node, and connects first if necessary. It makes one attempt. */
   async call<Q, S>(
     nodeId: number,
     call: Call<Q, S>,
@@ -247,7 +248,7 @@ export class Cluster {
     return this.pool.askAny((connection) => connection.request(call, request, this.timeoutMs, traceparent));
   }
 
-  /** Sends a request to any node. Each address is tried once. */
+  /** Sends a request to the first node that accepts a connection. Unlike `askAny`, it never sends the request twice. */
   async callAny<Q, S>(call: Call<Q, S>, request: RequestFor<Q>): Promise<S> {
     return (await this.anyConnection()).request(call, request, this.timeoutMs, this.traceparent());
   }
@@ -327,7 +328,7 @@ export class Cluster {
 
   /** Closes all connections; pending calls reject. */
   close(): Promise<void> {
-    this.ended.abort();
+    this.closing.abort();
     this.nodeRefresh.stop();
     this.pool.close();
     return Promise.resolve();

@@ -47,6 +47,7 @@ interface Opening {
 export class ConnectionPool {
   /** Whether any connection has ever opened. */
   hasReachedNode = false;
+  /** Whether a node has reported that its share groups withhold a record until the time in the record's delay header. */
   delaysJobs = false;
   private features: { epoch: number; levels: ReadonlyMap<string, number> } = { epoch: -1, levels: new Map() };
   private readonly tls: TlsConnector | undefined;
@@ -54,9 +55,10 @@ export class ConnectionPool {
   /** The connections, by `laneKey`. */
   private readonly connections = new Map<string, Opening>();
   private readonly backoff: ReconnectBackoff;
-  /** The time since which each address has owed the response to a simple request. */
+  /** The start of the unanswered `askAny` request of each address, by `laneKey`. */
   private readonly silentSinceMs = new Map<string, number>();
   private lastResponderKey: string | undefined;
+  /** The cached results of `whyClosed`. */
   private readonly examined = new Map<string, Promise<Error | undefined>>();
 
   constructor(
@@ -127,6 +129,7 @@ export class ConnectionPool {
     for (const { connection } of [...this.connections.values()]) connection?.close();
   }
 
+  /** Tries the `candidates` in order, and returns the first success. The next one starts when an attempt fails or is slow. */
   private oneOf<T>(ask: (key: string, address: Address) => Promise<T>): Promise<T> {
     const attempts = this.candidates().map(
       ([key, address]) =>

@@ -67,6 +67,7 @@ interface PendingRequest {
   version: number;
   timer: NodeJS.Timeout;
   memoryFor: Call<unknown, unknown>["memoryFor"];
+  /** Decodes the response body, and resolves the request. */
   take(reader: Reader): void;
   fail(error: Error): void;
 }
@@ -79,7 +80,12 @@ export class Connection {
   /** With TLS, undefined until the certificates are loaded. */
   private socket: Socket | undefined;
   private readonly login: SaslSession | undefined;
+  /**
+   * How far the connection has come. If the node closes it in an `EarlyStage`, the likely cause is a missing or superfluous
+   * TLS or SASL setting, which `whyClosed` examines. "lost" means that the other side has ended the connection.
+   */
   private stage: "connecting" | EarlyStage | "in use" | "lost" = "connecting";
+  /** The node's versions of each API, by API key. */
   private readonly ranges = new Map<number, { min: number; max: number }>();
   private readonly waiting: PendingRequest[] = [];
   private failHandshake: ((reason: Error) => void) | undefined;
@@ -265,7 +271,7 @@ export class Connection {
     this.onClosed(reason);
   }
 
-  /** Sends a request as soon as the node accepts requests of this client. */
+  /** Sends a request as soon as the client is neither throttled nor reauthenticating. */
   private dispatch(request: Parameters<ThrottleQueue["add"]>[0]): void {
     const { login } = this;
     const send = login === undefined ? request.send : () => login.pass(request, this.waiting.length);

@@ -91,7 +91,7 @@ class Holder implements GroupHolder {
       const cluster = new Cluster(this.client);
       this.joinCount++;
       const done = this.join(cluster, groupId, hold)
-        .catch((error: Error) => this.forget(groupId, hold) && this.options.onError(groupId, error))
+        .catch((error: Error) => (this.forget(groupId, hold) ? this.options.onError(groupId, error) : undefined))
         .then(() => cluster.close())
         .finally(() => {
           this.joinCount--;
@@ -102,6 +102,7 @@ class Holder implements GroupHolder {
     }
   }
 
+  /** Joins the group as its leader, and assigns no partitions. The subscription alone protects the offsets of its topics. */
   private async join(cluster: Cluster, groupId: string, hold: Hold): Promise<void> {
     const { groupInstanceId, sessionTimeoutMs } = this.options;
     const protocols = [
@@ -151,6 +152,7 @@ class Holder implements GroupHolder {
     this.isBeating = false;
   }
 
+  /** Removes a hold unless it has been replaced or released, and returns whether it did. */
   private forget(groupId: string, hold: Hold): boolean {
     return this.holds.get(groupId) === hold && this.holds.delete(groupId);
   }

@@ -1,4 +1,7 @@
 // A member of a classic group with a protocol of its own: join → sync → heartbeats → join …. Needs Kafka 2.4 or later.
+// The caller supplies the protocol: the member's metadata, the leader's assignment, and callbacks. Each generation ends with
+// `onRevoked`, and then the member joins again. The member also tracks when the coordinator last confirmed it, so that a
+// caller can stop working before its session may have expired.
 import { KafkaError } from "@moldau/base";
 import { within } from "@moldau/timers";
 import type {
@@ -21,11 +24,17 @@ import { pause } from "./retry";
 const LEAVE_MS = 3_000;
 const SESSIONS_PER_REBALANCE = 6;
 const { MEMBER_ID_REQUIRED, UNKNOWN_MEMBER_ID, REBALANCE_IN_PROGRESS, ILLEGAL_GENERATION } = KafkaError;
-const joinAgain: readonly number[] = [MEMBER_ID_REQUIRED, UNKNOWN_MEMBER_ID, REBALANCE_IN_PROGRESS, ILLEGAL_GENERATION];
+const rejoinErrors: readonly number[] = [
+  MEMBER_ID_REQUIRED,
+  UNKNOWN_MEMBER_ID,
+  REBALANCE_IN_PROGRESS,
+  ILLEGAL_GENERATION,
+];
 
 export const joinGroup: JoinGroup = (client, protocol) =>
   new Member(new Cluster(readOptions(client)), onlyOffer(protocol));
 
+/** Adapts a single protocol to `GroupProtocols`, which can offer several in one JoinGroup. */
 function onlyOffer(protocol: GroupProtocol): GroupProtocols {
   const { groupId, groupInstanceId, type, heartbeatIntervalMs, otherProtocolWaitMs } = protocol;
   return {
@@ -54,12 +63,14 @@ export class Member implements GroupMember {
   readonly ended: Promise<void>;
   private readonly leaving = new AbortController();
   private memberId = "";
+  /** When the last request was sent that proves that this member still holds its assignment. */
   private confirmedMs = -Infinity;
   private isRevoked = true;
   /** The identity with which the last assignment was received. */
   private assigned = { memberId: "", generationId: -1 };
   /** Whether `assigned` is the identity of the last join. */
   private isSynced = false;
+  /** Whether the group has continued without this member, so that others may already have its assignment. */
   private isLost = false;
   private wantsRejoin = false;
   private readonly heartbeat = new Waker();
@@ -129,6 +140,7 @@ export class Member implements GroupMember {
     }
   }
 
+  /** Joins, syncs and then sends heartbeats. It returns when the member has to join again. */
   private async takePartInGeneration(): Promise<void> {
     const { protocol } = this;
     const { type: protocolType, sessionTimeoutMs, heartbeatIntervalMs, rebalanceTimeoutMs } = protocol;
@@ -175,7 +187,7 @@ export class Member implements GroupMember {
       const response = await ask(call, () => request, { timeoutMs });
       if (response.errorCode === UNKNOWN_MEMBER_ID) this.memberId = "";
       if (response.errorCode === UNKNOWN_MEMBER_ID || response.errorCode === ILLEGAL_GENERATION) this.isLost = true;
-      if (!joinAgain.includes(response.errorCode)) check(`${call.name} of group ${groupId}`, response.errorCode);
+      if (!rejoinErrors.includes(response.errorCode)) check(`${call.name} of group ${groupId}`, response.errorCode);
       return response;
     });
   }
@@ -186,9 +198,11 @@ export class Member implements GroupMember {
     const heartbeats = this.isSynced && !this.isLost ? this.keepSession(revoked.signal) : undefined;
     await this.revoke().finally(() => revoked.abort());
     await heartbeats;
+    // A heartbeat has found the membership lost while `onRevoked` ran, so the caller is told that too.
     if (this.isLost) await this.revoke();
   }
 
+  /** Sends heartbeats until `signal` is aborted, while `onRevoked` runs. */
   private async keepSession(signal: AbortSignal): Promise<void> {
     const { heartbeatIntervalMs, sessionTimeoutMs, rebalanceTimeoutMs } = this.protocol;
     const member = { generationId: this.assigned.generationId, ...this.identity() };

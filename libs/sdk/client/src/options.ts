@@ -1,3 +1,8 @@
+/**
+ * Validates and converts the options of producers, consumers and the admin client. Each option has a `Rule`. The names that
+ * Kafka's properties and other Node clients use are accepted as aliases, and options that have no effect here cause a
+ * warning.
+ */
 import { fieldsOf, KafkaError, namesOf } from "@moldau/base";
 import { KafkaClientError } from "./client-error";
 import { checkProtocol } from "./parse-address";
@@ -99,7 +104,7 @@ const rules: Readonly<Record<string, Rule>> = {
   },
   traceparent: {
     ...callback,
-    read: (given) => (typeof given === "function" ? harmless(given as () => unknown) : undefined),
+    read: (given) => (typeof given === "function" ? withoutThrowing(given as () => unknown) : undefined),
   },
   acks,
   compression: word("none", "gzip", "snappy", "lz4", "zstd"),
@@ -137,7 +142,7 @@ const rules: Readonly<Record<string, Rule>> = {
 };
 
 /** What other clients, and Kafka's own configuration, call an option. */
-const otherNames: Readonly<Record<string, string>> = {
+const aliases: Readonly<Record<string, string>> = {
   brokers: "bootstrap",
   bootstrapServers: "bootstrap",
   "bootstrap.servers": "bootstrap",
@@ -178,7 +183,7 @@ const otherNames: Readonly<Record<string, string>> = {
 };
 
 /** Flags of kafkajs, and what they mean if they are true and if they are false. */
-const otherFlags: Readonly<Record<string, readonly [name: string, ifTrue: string, ifFalse: string]>> = {
+const flagAliases: Readonly<Record<string, readonly [name: string, ifTrue: string, ifFalse: string]>> = {
   fromBeginning: ["offsetReset", "earliest", "latest"],
   readUncommitted: ["isolation", "read_uncommitted", "read_committed"],
 };
@@ -196,7 +201,7 @@ const unsupportedOptions: Readonly<Record<string, string>> = {
 /** Settings of a share group. The two exceptions are settings of Java's share consumer. */
 const shareGroupKey = /^((moldau\.)?share\.(?!acknowledgement\.|acquire\.)|errors\.deadletterqueue\.)/;
 
-const knownNames = [rules, otherNames, otherFlags, unsupportedOptions].flatMap((table) => Object.keys(table));
+const knownNames = [rules, aliases, flagAliases, unsupportedOptions].flatMap((table) => Object.keys(table));
 
 /**
  * Reads the options of a client, which may come from plain JavaScript or from a configuration file. Kafka's own spellings and
@@ -210,10 +215,10 @@ export function readOptions<O extends object>(options: O): O {
   for (const [name, given] of Object.entries(fieldsOf(options, names))) {
     if (given !== undefined) read[name] = readOption(name, given);
   }
-  for (const [other, name] of Object.entries(otherNames)) {
+  for (const [other, name] of Object.entries(aliases)) {
     if (read[other] !== undefined && read[name] === undefined) read[name] = readOption(name, read[other]);
   }
-  for (const [other, [name, ifTrue, ifFalse]] of Object.entries(otherFlags)) {
+  for (const [other, [name, ifTrue, ifFalse]] of Object.entries(flagAliases)) {
     if (read[other] !== undefined) read[name] ??= readOption(other, read[other], flag) ? ifTrue : ifFalse;
   }
   reportUnknown(read);
@@ -235,7 +240,7 @@ function reportUnknown(read: Readonly<Record<string, unknown>>): void {
     else if (/^(ssl|sasl)\./.test(name)) {
       const what = `${name}: this client has no such option; optionsFromProperties converts it to tls and sasl`;
       throw new KafkaClientError(what, KafkaError.INVALID_REQUEST);
-    } else if (Object.hasOwn(unsupportedOptions, name) || (name.includes(".") && otherNames[name] === undefined)) {
+    } else if (Object.hasOwn(unsupportedOptions, name) || (name.includes(".") && aliases[name] === undefined)) {
       const remedy =
         unsupportedOptions[name] ?? (shareGroupKey.test(name) ? "set it with moldau config set group" : "remove it");
       warnOnce(`${name}: this client has no such option, so it has no effect; ${remedy}`);
@@ -266,7 +271,7 @@ export function readOption(
 }
 
 /** Wraps the `traceparent` function, so that its errors cause one warning and never keep a record from being sent. */
-function harmless(traceparent: () => unknown): () => string | undefined {
+function withoutThrowing(traceparent: () => unknown): () => string | undefined {
   let isWarned = false;
   return () => {
     try {

@@ -61,8 +61,8 @@ export class ReconnectBackoff {
   private failed(address: string, state: FailedAddress | undefined, error: unknown): void {
     const authenticationError = isAuthenticationError(error) ? error : undefined;
     // The count restarts at the first authentication failure.
-    const failures =
-      (authenticationError === undefined || state?.authenticationError !== undefined ? (state?.failures ?? 0) : 0) + 1;
+    const isFirstAuthenticationFailure = authenticationError !== undefined && state?.authenticationError === undefined;
+    const failures = isFirstAuthenticationFailure ? 1 : (state?.failures ?? 0) + 1;
     const pauseMs =
       authenticationError === undefined
         ? retryPauseMs(failures - 1)

@@ -46,12 +46,12 @@ export function typed<K = Uint8Array | null, V = Uint8Array | null>(
   handle: (record: TypedRecord<K, V>, context: HandlerContext) => void | Promise<void>,
   options: { readonly waitsDuringOutages?: boolean | undefined } = {},
 ): Handler {
-  const { key, value } = complete(serdes);
+  const { key, value } = withDefaults(serdes);
   return async (record, context) => {
-    const waitsUntil = options.waitsDuringOutages ? context.signal : undefined;
+    const outageWaitSignal = options.waitsDuringOutages ? context.signal : undefined;
     const read = await Promise.all([
-      readPart(record, key, true, waitsUntil),
-      readPart(record, value, false, waitsUntil),
+      readPart(record, key, true, outageWaitSignal),
+      readPart(record, value, false, outageWaitSignal),
     ]);
     await handle({ ...record, key: read[0], value: read[1] }, context);
   };
@@ -62,10 +62,10 @@ export function typedProducer<K = Uint8Array | string | null, V = Uint8Array | s
   producer: RecordSink,
   serdes: Serdes<K, V> & { topic?: string },
 ): TypedProducer<K, V> {
-  const { topic: always } = serdes;
-  const { key, value } = complete(serdes);
+  const { topic: defaultTopic } = serdes;
+  const { key, value } = withDefaults(serdes);
   const serialize = async (record: Parameters<TypedProducer<K, V>["send"]>[0]): Promise<OutgoingRecord> => {
-    const topic = record.topic ?? always ?? "";
+    const topic = record.topic ?? defaultTopic ?? "";
     // A serializer may write it as null, which deletes the key.
     if (record.value === undefined) {
       const what = "record rejected: value: undefined; to delete the key in a compacted topic, send null";
@@ -107,7 +107,7 @@ function copyOf(data: ReturnType<Serde<unknown>["serialize"]>): typeof data {
   return view === undefined ? data : Buffer.from(view);
 }
 
-function complete<K, V>({ key, value }: Serdes<K, V>): Required<Serdes<K, V>> {
+function withDefaults<K, V>({ key, value }: Serdes<K, V>): Required<Serdes<K, V>> {
   return { key: key ?? (bytes as Serde<unknown> as Serde<K>), value: value ?? (bytes as Serde<unknown> as Serde<V>) };
 }
 
@@ -115,7 +115,7 @@ async function readPart<T>(
   record: IncomingRecord,
   serde: Serde<T>,
   isKey: boolean,
-  waitsUntil: AbortSignal | undefined,
+  outageWaitSignal: AbortSignal | undefined,
 ): Promise<T> {
   for (let retries = 0; ; retries++) {
     try {
@@ -125,10 +125,10 @@ async function readPart<T>(
         headers: record.headers,
       });
     } catch (cause) {
-      if (waitsUntil === undefined || !isOutage(cause)) throw unreadable(record, isKey, cause);
+      if (outageWaitSignal === undefined || !isOutage(cause)) throw unreadable(record, isKey, cause);
       if (retries % RETRIES_PER_WARNING === 0)
         process.emitWarning(`${partitionName(record)} waits until its records can be deserialized: ${cause.message}`);
-      await delay(OUTAGE_RETRY_MS, undefined, { signal: waitsUntil });
+      await delay(OUTAGE_RETRY_MS, undefined, { signal: outageWaitSignal });
     }
   }
 }

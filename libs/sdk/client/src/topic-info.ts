@@ -41,10 +41,10 @@ export function withLeader(topic: TopicInfo, partition: number, { leaderId, lead
  * metadata and are ignored; a topic with another id replaces the old one. Source: KIP-320.
  */
 export function mergeTopic(known: TopicInfo | undefined, topic: MetadataResponseTopic): TopicInfo {
-  const same = known !== undefined && (known.topicId === topic.topicId || topic.topicId === ZERO_UUID);
+  const isSameTopic = known !== undefined && (known.topicId === topic.topicId || topic.topicId === ZERO_UUID);
   const partitions = topic.partitions
     .map((partition): PartitionInfo => {
-      const before = same ? known.partitions[partition.partitionIndex] : undefined;
+      const before = isSameTopic ? known.partitions[partition.partitionIndex] : undefined;
       if (before !== undefined && before.leaderEpoch > partition.leaderEpoch && partition.leaderEpoch >= 0)
         return before;
       return {

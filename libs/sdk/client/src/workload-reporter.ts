@@ -1,3 +1,9 @@
+/**
+ * Reports a *workload*, such as a queue or a Streams application, to a Moldau cluster, which stores it in its metadata for
+ * health checks. The *declaration* describes the workload, and an *incident* is a problem, such as lost data, that stays
+ * open until it is resolved. Changes are queued and sent in the background, one at a time. A timer retries those that fail,
+ * and repeats the declaration.
+ */
 import { WORKLOAD_LIMITS, type WorkloadChange, type WorkloadDeclaration } from "@moldau/extensions";
 import { within } from "@moldau/timers";
 import { changeWorkload } from "./admin/pipeline";
@@ -25,7 +31,10 @@ export function createWorkloadReporter(options: WorkloadReporterOptions): Worklo
 }
 
 class Reporter implements WorkloadReporter {
-  /** The latest change of the declaration, and of each incident by its key. With `ifChanged`, each message counts. */
+  /**
+   * The changes that wait to be sent. A later change with the same map key replaces an earlier one. The key is
+   * `DECLARATION`, an incident's key, or, with `ifChanged`, its key and message.
+   */
   private readonly unsent = new Map<string | symbol, WorkloadChange>();
   private declaration: WorkloadDeclaration | undefined;
   private cluster: Cluster | undefined;
@@ -57,12 +66,13 @@ class Reporter implements WorkloadReporter {
     const repair = truncate(given.repair);
     const slot = options?.ifChanged ? JSON.stringify([key, message]) : key;
     if (this.unsent.get(key)?.action === "resolve") this.unsent.delete(key);
-    const waiting = [...this.unsent.values()].flatMap((each) =>
+    const waitingKeys = [...this.unsent.values()].flatMap((each) =>
       each.action === "open-incident" ? each.incident.key : [],
     );
-    const ownCount = waiting.filter((each) => each === key).length;
+    const ownCount = waitingKeys.filter((each) => each === key).length;
+    // The queue keeps no more incidents, and no more messages of one incident, than the cluster would store.
     const isFull =
-      ownCount > 0 ? ownCount >= WORKLOAD_LIMITS.causes : new Set(waiting).size > WORKLOAD_LIMITS.incidents;
+      ownCount > 0 ? ownCount >= WORKLOAD_LIMITS.causes : new Set(waitingKeys).size > WORKLOAD_LIMITS.incidents;
     if (isFull || this.unsent.has(slot)) return;
     const incident = { key, message, repair, topics: given.topics, atMs: Date.now() };
     this.add(slot, {
@@ -92,7 +102,8 @@ class Reporter implements WorkloadReporter {
   }
 
   private get hasUnsentIncidents(): boolean {
-    return this.unsent.size > Number(this.unsent.has(DECLARATION));
+    const declarations = this.unsent.has(DECLARATION) ? 1 : 0;
+    return this.unsent.size > declarations;
   }
 
   private async stop(isClean: boolean): Promise<void> {
@@ -134,7 +145,7 @@ class Reporter implements WorkloadReporter {
       this.isBackingOff = !(await this.store(change));
       if (this.unsent.get(key) !== change) continue;
       this.unsent.delete(key);
-      // A change that is rejected must not hold up the others for good.
+      // A failed change moves to the end of the queue, so that it does not hold up the others forever.
       if (this.isBackingOff) this.unsent.set(key, change);
     } while (this.unsent.size > 0 && !this.isBackingOff);
     this.sending = undefined;

@@ -27,50 +27,52 @@ export async function atLeaders<T extends TopicPartition, R extends object>(
     what: string;
     /** The result's other fields where the partition has an error. */
     failed: R;
-    ask(nodeId: number, mine: readonly T[]): Promise<(Refusal & R)[]>;
+    /** Sends the request for the partitions that this node leads, and returns their results. */
+    ask(nodeId: number, ofLeader: readonly T[]): Promise<(Refusal & R)[]>;
   },
 ): Promise<(PartitionOutcome & R)[]> {
   const outcomes = new Map<string, PartitionOutcome & R>();
   const fail = ({ topic, partition }: TopicPartition, error: KafkaClientError): void => {
     outcomes.set(partitionName({ topic, partition }), { topic, partition, error, ...work.failed });
   };
-  let left = [...items];
-  const attempt = async (number: number): Promise<void> => {
+  let remaining = [...items];
+  const attempt = async (attemptIndex: number): Promise<void> => {
     let retriableError: KafkaClientError | undefined;
-    const topics = [...new Set(left.map(({ topic }) => topic))];
-    if (number > 0 || topics.some((topic) => cluster.topic(topic) === undefined)) await cluster.metadata(topics);
-    const settle = (at: TopicPartition, error: KafkaClientError): void => {
+    const topics = [...new Set(remaining.map(({ topic }) => topic))];
+    if (attemptIndex > 0 || topics.some((topic) => cluster.topic(topic) === undefined)) await cluster.metadata(topics);
+    const recordError = (at: TopicPartition, error: KafkaClientError): void => {
       fail(at, error);
-      if (isRetriable(error, number)) retriableError = error;
+      if (isRetriable(error, attemptIndex)) retriableError = error;
     };
-    const led = left.filter((at) => {
+    const withLeader = remaining.filter((at) => {
       const info = cluster.topic(at.topic)?.partitions[at.partition];
       const code = info === undefined ? KafkaError.UNKNOWN_TOPIC_OR_PARTITION : KafkaError.LEADER_NOT_AVAILABLE;
       if (info !== undefined && info.leader >= 0) return true;
-      settle(at, refused(`${work.what} ${partitionName(at)}`, code));
+      recordError(at, refused(`${work.what} ${partitionName(at)}`, code));
       return false;
     });
-    const byNode = groupBy(led, ({ topic, partition }) => cluster.topic(topic)!.partitions[partition]!.leader);
+    const byNode = groupBy(withLeader, ({ topic, partition }) => cluster.topic(topic)!.partitions[partition]!.leader);
     await Promise.all(
-      [...byNode].map(async ([nodeId, mine]) => {
+      [...byNode].map(async ([nodeId, ofLeader]) => {
         try {
-          for (const { errorCode, ...answer } of await work.ask(nodeId, mine)) {
+          for (const { errorCode, ...answer } of await work.ask(nodeId, ofLeader)) {
             const error = errorCode === 0 ? null : refused(`${work.what} ${partitionName(answer)}`, errorCode);
             const result: Refusal & R = { errorCode, ...(answer as unknown as TopicPartition & R) };
             outcomes.set(partitionName(answer), { ...withoutCode(result), error });
-            if (error !== null) settle(answer, error);
+            if (error !== null) recordError(answer, error);
           }
         } catch (error) {
           if (!isClientError(error)) throw error;
-          for (const at of mine) settle(at, error);
+          for (const at of ofLeader) recordError(at, error);
         }
       }),
     );
-    left = left.filter((at) => {
+    remaining = remaining.filter((at) => {
       const error = outcomes.get(partitionName(at))?.error;
-      return error && isRetriable(error as KafkaClientError, number);
+      return error && isRetriable(error as KafkaClientError, attemptIndex);
     });
-    if (retriableError !== undefined && left.length > 0) throw retriableError;
+    // Throwing makes `cluster.retry` pause, and then run another attempt for the remaining partitions.
+    if (retriableError !== undefined && remaining.length > 0) throw retriableError;
   };
   if (items.length > 0) {
     await cluster.retry(attempt).catch((error: unknown) => {
@@ -81,9 +83,9 @@ export async function atLeaders<T extends TopicPartition, R extends object>(
   return items.map((at) => outcomes.get(partitionName(at))!);
 }
 
-function isRetriable(error: KafkaClientError, number: number): boolean {
-  if (error.code === KafkaError.UNKNOWN_TOPIC_OR_PARTITION) return number + 1 < UNKNOWN_TOPIC_ATTEMPTS;
-  if (error.code === KafkaError.LEADER_NOT_AVAILABLE) return number + 1 < NO_LEADER_ATTEMPTS;
+function isRetriable(error: KafkaClientError, attemptIndex: number): boolean {
+  if (error.code === KafkaError.UNKNOWN_TOPIC_OR_PARTITION) return attemptIndex + 1 < UNKNOWN_TOPIC_ATTEMPTS;
+  if (error.code === KafkaError.LEADER_NOT_AVAILABLE) return attemptIndex + 1 < NO_LEADER_ATTEMPTS;
   return error.retriable;
 }
 

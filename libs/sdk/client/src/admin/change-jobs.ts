@@ -1,4 +1,5 @@
-// Cancels jobs, or ends their delays. However the jobs are named, they are changed by their offsets.
+// Cancels jobs, or ends their delays. A job is a record that a share group delivers. Callers select jobs by position, by job id or
+// by state. The cluster changes jobs only by offset, so each selection is first resolved to offsets.
 import { groupBy } from "@moldau/base";
 import { CHANGED_JOBS_MAX, type JobAction, type JobOutcome, type JobState } from "@moldau/extensions";
 import type { ChangeJobsOptions, JobChange, JobChanges, JobPosition, JobReference, JobSelection } from "../api";
@@ -25,6 +26,10 @@ export async function changeJob(cluster: Cluster, change: Change, job: JobRefere
   return done > 0 ? "done" : "finished";
 }
 
+/**
+ * Changes the selected jobs, and counts the outcomes: `done` jobs were changed, `running` jobs are held by a worker, and
+ * `finished` jobs had already ended or were not found.
+ */
 export async function changeJobs(
   cluster: Cluster,
   change: Change,
@@ -67,6 +72,7 @@ async function* changeInStates(cluster: Cluster, change: Change, states: JobStat
   const ends = await listOffsets(cluster, partitions, "latest");
   for (const at of partitions) {
     const endOffset = ends.get(partitionName(at))!;
+    // The listing is paged, and `nextOffset` is -1 after the last page.
     for (let offset = 0; offset >= 0 && offset < endOffset;) {
       const query = { states, rangesMax: CHANGED_JOBS_MAX };
       const { ranges, nextOffset } = await listRanges(cluster, change.groupId, { ...at, offset }, query);
@@ -83,22 +89,27 @@ async function* changeInStates(cluster: Cluster, change: Change, states: JobStat
   }
 }
 
+/** Resolves job references to positions. `missingIds` is the number of job ids that no unfinished job has. */
 async function positionsOf(cluster: Cluster, groupId: string, jobs: readonly JobReference[]) {
   const places: (Omit<JobPosition, "topic"> & { topic?: string | undefined })[] = [];
-  const named: unknown[] = [];
+  const jobIds: unknown[] = [];
   for (const job of jobs) {
     if (typeof job !== "object" || job === null) throw malformed();
     if ("offset" in job) {
       const isWhole = [job.partition, job.offset].every((each) => Number.isSafeInteger(each) && each >= 0);
       if (!isWhole || typeof (job.topic ?? "") !== "string") throw malformed();
       places.push(job);
-    } else if ("jobId" in job) named.push(job.jobId);
+    } else if ("jobId" in job) jobIds.push(job.jobId);
     else throw malformed();
   }
-  const missing = new Set(readJobIds(named));
+  const missing = new Set(readJobIds(jobIds));
   await ensureGroup(cluster, groupId);
-  const only = places.some(({ topic }) => topic === undefined) ? await onlyTopicOf(cluster, groupId) : "";
-  const positions: JobPosition[] = places.map(({ topic = only, partition, offset }) => ({ topic, partition, offset }));
+  const defaultTopic = places.some(({ topic }) => topic === undefined) ? await onlyTopicOf(cluster, groupId) : "";
+  const positions: JobPosition[] = places.map(({ topic = defaultTopic, partition, offset }) => ({
+    topic,
+    partition,
+    offset,
+  }));
   for await (const { topic, partition, offset, jobId } of findJobs(cluster, groupId, { jobIds: [...missing] })) {
     positions.push({ topic, partition, offset });
     missing.delete(jobId!);

@@ -12,6 +12,10 @@ const SILENT_MS = 5_000;
 
 type Quorum = NonNullable<Awaited<ReturnType<Admin["describeQuorum"]>>>;
 
+/**
+ * Lists the nodes of all roles. It combines three sources: Kafka's list of brokers, the nodes that have registered with a
+ * Moldau controller, and the members of the controller quorum.
+ */
 export async function describeNodes(cluster: Cluster): ReturnType<Admin["describeNodes"]> {
   const [described, registered, quorum] = await Promise.all([
     describeCluster(cluster),
@@ -30,7 +34,10 @@ export async function describeNodes(cluster: Cluster): ReturnType<Admin["describ
   };
 }
 
-/** Returns undefined for Apache Kafka, for earlier releases, and for a client without Describe on the cluster. */
+/**
+ * Requests Moldau's brokers, coordinators and gateways with a tagged field of DescribeCluster. Returns undefined if the
+ * cluster ignores that field, as Apache Kafka does, or if the client lacks Describe on the cluster.
+ */
 export async function registeredNodes(cluster: Cluster): Promise<RegisteredNode[] | undefined> {
   try {
     return await cluster.retry(async () => {

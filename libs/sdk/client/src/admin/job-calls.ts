@@ -1,4 +1,6 @@
-// The requests for the jobs of one partition. The group's coordinator passes them to the partition's leader.
+// The requests that list and change single jobs, which are the records of a share group. Kafka has no API for this, so they travel as
+// tagged fields of otherwise empty DescribeShareGroupOffsets and AlterShareGroupOffsets requests. Each request concerns one partition,
+// and the group's coordinator passes it to the partition's leader.
 import { KafkaError } from "@moldau/base";
 import { CHANGED_JOBS_MAX, type JobAction, type JobList, type JobOutcome, type JobQuery } from "@moldau/extensions";
 import { callTag, readResponseTag, type TaggedField } from "@moldau/protocol";
@@ -10,6 +12,7 @@ import { shareCalls } from "../share/share-calls";
 import { partitionName, type TopicPartition } from "../topic-partition";
 import { describeShareGroups } from "./share-groups";
 
+/** Returns one page of the unfinished jobs that match `query`, from `at.offset` on, as ranges of offsets. */
 export function listRanges(
   cluster: Cluster,
   groupId: string,
@@ -60,6 +63,7 @@ export async function changeOffsets(
         const several = readResponseTag("changeJobs", await send(callTag("changeJobs", { furtherOffsets, ...job })));
         if (several?.length) return several;
       }
+      // This is also the fallback for a cluster that ignores "changeJobs". The loop then changes one job with each request.
       const outcome = readResponseTag("changeJob", await send(callTag("changeJob", job)));
       if (outcome === undefined) throw unsupported();
       return [outcome];

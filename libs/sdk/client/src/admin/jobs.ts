@@ -1,4 +1,6 @@
-// The single jobs of a share group. The partition's leader knows their states, and the records come from the log.
+// Lists the unfinished jobs (records) of a share group. The partition's leader reports ranges of offsets with their states, in pages,
+// and `nextOffset` is -1 after the last page. The records of those ranges are then fetched from the log. A search by job id sends
+// hashes of the ids, which can collide, so the fetched records are filtered by id again.
 import { KafkaError, murmur2 } from "@moldau/base";
 import { JOB_ID_BYTES_MAX, JOB_STATES, type JobRange, QUERY_ID_HASHES_MAX } from "@moldau/extensions";
 import type { JobPosition, ListJobsOptions, QueuedJob } from "../api";
@@ -73,14 +75,19 @@ export async function unfinishedPartitions(
 ): Promise<TopicPartition[]> {
   return (await describeShareGroupOffsets(cluster, groupId)).flatMap(
     ({ topic, partition, startOffset, lag, error }) => {
-      if (after && (topic === after.topic ? partition < after.partition : topic < after.topic)) return [];
+      const isBeforeCursor = after && (topic === after.topic ? partition < after.partition : topic < after.topic);
+      if (isBeforeCursor) return [];
       if (error !== null) throw error as Error;
-      return startOffset < 0 || lag === 0 ? [] : { topic, partition };
+      const hasUnfinishedJobs = startOffset >= 0 && lag !== 0;
+      return hasUnfinishedJobs ? { topic, partition } : [];
     },
   );
 }
 
-/** Joins the lists of as many queries as the hashes need, up to the offset that all of them have reached. */
+/**
+ * Lists one page of the jobs with these id hashes. A query takes a limited number of hashes, so several may be needed. Their
+ * pages can end at different offsets, and the merged page ends at the lowest one, so that the next page skips nothing.
+ */
 async function listWithHashes(
   hashes: readonly number[],
   query: (idHashes: number[]) => ReturnType<typeof listRanges>,
@@ -122,6 +129,7 @@ async function* jobsOf(
       const jobId = jobIdOf(record.headers);
       yield jobId === undefined ? job : { ...job, jobId };
     }
+    // If the read made no progress, the rest of the current range is gone from the log, and is skipped.
     offset = read && read.nextOffset > offset ? read.nextOffset : ranges[index]!.lastOffset + 1;
     while (index < ranges.length && ranges[index]!.lastOffset < offset) index++;
   }

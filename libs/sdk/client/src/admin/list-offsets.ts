@@ -28,6 +28,10 @@ export async function listOffsets(
   return new Map([...found].map(([name, { offset }]) => [name, offset]));
 }
 
+/**
+ * Works like `listOffsets`, and also returns leader epochs. `isolationLevel` is 0 for read_uncommitted and 1 for
+ * read_committed.
+ */
 export async function findOffsets(
   cluster: Cluster,
   partitions: readonly TopicPartition[],
@@ -58,9 +62,7 @@ export async function findOffsets(
       );
       for (const outcome of outcomes) if (outcome.status === "rejected") throw outcome.reason;
     },
-    {
-      again: (error, number) => error.retriable && (error.code !== KafkaError.UNKNOWN_TOPIC_OR_PARTITION || number < 3),
-    },
+    { again: isWorthRetrying },
   );
   return found;
 }
@@ -96,4 +98,12 @@ function requestFor(
 function wireTimestampOf(timestamp: number | "latest" | "earliest"): number {
   if (timestamp === "latest") return LATEST;
   return timestamp === "earliest" ? EARLIEST : timestamp;
+}
+
+/** A node may not have heard of a new topic yet, so an unknown topic is retried this many times. */
+const UNKNOWN_TOPIC_RETRIES = 3;
+
+/** Whether a request to partition leaders is sent again after this error. */
+export function isWorthRetrying(error: { retriable: boolean; code: number }, retries: number): boolean {
+  return error.retriable && (error.code !== KafkaError.UNKNOWN_TOPIC_OR_PARTITION || retries < UNKNOWN_TOPIC_RETRIES);
 }

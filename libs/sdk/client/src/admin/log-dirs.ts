@@ -1,4 +1,5 @@
 import { groupBy, KafkaError } from "@moldau/base";
+import type { DescribeLogDirsResponse } from "@moldau/protocol";
 import type { Admin, BrokerLogDirs, RemoteLog } from "../api";
 import { calls } from "../calls";
 import { check, isClientError, refused } from "../client-error";
@@ -21,9 +22,9 @@ export function describeLogDirs(
     const asked = brokerIds ?? cluster.nodes().map(({ nodeId }) => nodeId);
     return Promise.all(
       asked.map(async (brokerId): Promise<BrokerLogDirs> => {
-        let asVersion = 0;
+        let requestVersion = 0;
         const answer = await cluster.call(brokerId, calls.describeLogDirs, (version) => {
-          asVersion = version;
+          requestVersion = version;
           return { topics: null, uploadId: upload?.id ?? null, verifiesUploads: upload?.verify ?? false };
         });
         check(`log directories of broker ${brokerId}`, answer.errorCode);
@@ -33,34 +34,10 @@ export function describeLogDirs(
             ({ logDir, errorCode, totalBytes, usableBytes, topics, tieredGrowthBytesPerSecond }) => ({
               path: logDir,
               error: errorCode === 0 ? null : refused(`log directory ${logDir} of broker ${brokerId}`, errorCode),
-              totalBytes: asVersion >= VOLUME_SINCE_VERSION ? totalBytes : UNKNOWN_BYTES,
-              usableBytes: asVersion >= VOLUME_SINCE_VERSION ? usableBytes : UNKNOWN_BYTES,
+              totalBytes: requestVersion >= VOLUME_SINCE_VERSION ? totalBytes : UNKNOWN_BYTES,
+              usableBytes: requestVersion >= VOLUME_SINCE_VERSION ? usableBytes : UNKNOWN_BYTES,
               ...(tieredGrowthBytesPerSecond > 0 && { tieredGrowthBytesPerSecond }),
-              replicas: topics.flatMap(({ name, partitions }) =>
-                partitions.map(
-                  ({
-                    partitionIndex,
-                    partitionSize,
-                    offsetLag,
-                    isFutureKey,
-                    isUploading,
-                    missingOffsets,
-                    damageState,
-                    damagedFrom,
-                    damagedTo,
-                    ...tiering
-                  }) => ({
-                    topic: name,
-                    partition: partitionIndex,
-                    bytes: partitionSize,
-                    offsetLag,
-                    isFuture: isFutureKey,
-                    ...remoteLogOf(tiering),
-                    ...(damageState !== null && { damage: { state: damageState, from: damagedFrom, to: damagedTo } }),
-                    ...(missingOffsets >= 0 && { upload: { isRunning: isUploading, missingOffsets } }),
-                  }),
-                ),
-              ),
+              replicas: topics.flatMap(({ name, partitions }) => partitions.map((each) => replicaOf(name, each))),
             }),
           ),
         };
@@ -69,6 +46,24 @@ export function describeLogDirs(
   });
 }
 
+type ReplicaFields = DescribeLogDirsResponse["results"][number]["topics"][number]["partitions"][number];
+
+/** Converts one replica of a response. Only Moldau reports tiered storage, damaged offsets and the progress of an upload. */
+function replicaOf(topic: string, fields: ReplicaFields): BrokerLogDirs["dirs"][number]["replicas"][number] {
+  const { damageState, damagedFrom, damagedTo, isUploading, missingOffsets } = fields;
+  return {
+    topic,
+    partition: fields.partitionIndex,
+    bytes: fields.partitionSize,
+    offsetLag: fields.offsetLag,
+    isFuture: fields.isFutureKey,
+    ...remoteLogOf(fields),
+    ...(damageState !== null && { damage: { state: damageState, from: damagedFrom, to: damagedTo } }),
+    ...(missingOffsets >= 0 && { upload: { isRunning: isUploading, missingOffsets } }),
+  };
+}
+
+/** Returns the state of a replica in tiered storage, or no property if the broker reports none. */
 function remoteLogOf(fields: {
   remoteSizeBytes: number;
   uploadLagBytes: number;
@@ -88,13 +83,13 @@ export async function alterReplicaLogDirs(
   moves: Parameters<Admin["alterReplicaLogDirs"]>[0],
 ): ReturnType<Admin["alterReplicaLogDirs"]> {
   const resultsByBroker = await Promise.all(
-    [...groupBy(moves, ({ brokerId }) => brokerId)].map(async ([brokerId, mine]) => {
+    [...groupBy(moves, ({ brokerId }) => brokerId)].map(async ([brokerId, brokerMoves]) => {
       const what = (topic: string, partition: number): string =>
         `move ${partitionName({ topic, partition })} on broker ${brokerId}`;
       try {
         const { results } = await cluster.retry(() =>
           cluster.call(brokerId, calls.alterReplicaLogDirs, {
-            dirs: [...groupBy(mine, ({ path }) => path)].map(([path, list]) => ({
+            dirs: [...groupBy(brokerMoves, ({ path }) => path)].map(([path, list]) => ({
               path,
               topics: [...groupBy(list, ({ topic }) => topic)].map(([name, of]) => ({
                 name,
@@ -108,13 +103,13 @@ export async function alterReplicaLogDirs(
             partitions.map(({ partitionIndex, errorCode }) => [`${topicName}-${partitionIndex}`, errorCode]),
           ),
         );
-        return mine.map(({ topic, partition }) => {
+        return brokerMoves.map(({ topic, partition }) => {
           const code = codes.get(partitionName({ topic, partition })) ?? KafkaError.UNKNOWN_SERVER_ERROR;
           return { topic, partition, brokerId, error: code === 0 ? null : refused(what(topic, partition), code) };
         });
       } catch (error) {
         if (!isClientError(error)) throw error;
-        return mine.map(({ topic, partition }) => ({ topic, partition, brokerId, error }));
+        return brokerMoves.map(({ topic, partition }) => ({ topic, partition, brokerId, error }));
       }
     }),
   );

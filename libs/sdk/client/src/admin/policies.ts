@@ -9,6 +9,10 @@ import { onController } from "./on-controller";
 /** The first version of each API that has tagged fields (KIP-482). */
 const TAGGED_SINCE = { createTopics: 5, createPartitions: 2, incrementalAlterConfigs: 1, reassignments: 0 };
 
+/**
+ * Reads or changes the topic policies, which are Moldau's rules for new and changed topics. Kafka has no API for them, so
+ * the request travels as a tagged field of a CreatePartitions request without topics.
+ */
 export function policies(cluster: Cluster, request: PolicyRequest): Promise<PolicyResponse> {
   return onController(cluster, async (ask) => {
     const { results, unknownTags } = await ask(calls.createPartitions, (version) => ({

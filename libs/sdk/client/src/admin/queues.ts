@@ -38,6 +38,7 @@ const remedies: Readonly<Settings> = {
   [DEAD_LETTER_KEY]: "dead letters require Moldau, or Apache Kafka 4.4",
 };
 
+/** The validation rule of each option of `createQueue`. */
 const rules = {
   partitions: count(1),
   replicationFactor: count(1),
@@ -51,6 +52,11 @@ const rules = {
   },
 };
 
+/**
+ * Creates a queue, or updates an existing one. The topic and the share group both have the queue's name. The group's
+ * settings are validated first, so that a cluster which rejects them is left unchanged. Then the topic and the dead-letter
+ * topic are created, the settings are applied, and the group gets its start offsets.
+ */
 export async function createQueue(cluster: Cluster, given: QueueOptions): Promise<Queue> {
   const options = readQueueOptions(given);
   const { name, partitions, replicationFactor, retentionMs } = options;
@@ -71,26 +77,31 @@ export async function createQueue(cluster: Cluster, given: QueueOptions): Promis
   ).catch(explainDeduplication);
   if (options.deduplicationMs === 0 && topic.has(DEDUPLICATION_KEY))
     await alterConfigs(cluster, { type: "topic", name }, { [DEDUPLICATION_KEY]: null });
-  const keptMs = retentionMs ?? Number(topic.get("retention.ms"));
-  if (keptMs >= 0 && keptMs < (options.deduplicationMs ?? 0))
+  const effectiveRetentionMs = retentionMs ?? Number(topic.get("retention.ms"));
+  if (effectiveRetentionMs >= 0 && effectiveRetentionMs < (options.deduplicationMs ?? 0))
     warnOnce(`queue ${name}: a new leader forgets the ids of deleted jobs; raise retentionMs to deduplicationMs`);
-  const letterBytes = Math.min(INT32_MAX, Number(topic.get("max.message.bytes")) + LETTER_HEADER_BYTES);
+  const deadLetterBytesMax = Math.min(INT32_MAX, Number(topic.get("max.message.bytes")) + LETTER_HEADER_BYTES);
   const required = { "errors.deadletterqueue.group.enable": "true" };
-  const ofLetters = {
+  const deadLetterConfigs = {
     ...configs,
     ...required,
     "retention.ms": `${30 * DAY_MS}`,
-    "max.message.bytes": `${letterBytes}`,
+    "max.message.bytes": `${deadLetterBytesMax}`,
   };
-  const letters = settings[DEAD_LETTER_KEY] ?? entries.find((entry) => entry.name === DEAD_LETTER_KEY)?.value;
-  if (letters)
-    await ensureTopic(cluster, { name: letters, partitions: 1, replicationFactor, configs: ofLetters }, required);
+  const deadLetterTopic = settings[DEAD_LETTER_KEY] ?? entries.find((entry) => entry.name === DEAD_LETTER_KEY)?.value;
+  if (deadLetterTopic)
+    await ensureTopic(
+      cluster,
+      { name: deadLetterTopic, partitions: 1, replicationFactor, configs: deadLetterConfigs },
+      required,
+    );
 
   if (hasChanges) await changeGroup(cluster, name, settings);
   await startGroup(cluster, name);
   const queue = { groupId: name, topics: [name] };
   const declaration = declarationOfQueue(queue);
-  // A failure is ignored, because the queue works without a workload record, and its first worker declares one again.
+  // The workload record lists the queue in the cluster's metadata. A failure is ignored, because the queue works without the
+  // record, and its first worker declares one again.
   await changeWorkload(cluster, {
     action: "declare",
     workload: { kind: "queue", name },
@@ -104,6 +115,7 @@ export async function setQueuePaused(cluster: Cluster, groupId: string, isPaused
   const settings = { [PAUSED_KEY]: String(isPaused) };
   const entries = await describeConfigs(cluster, { type: "group", name: groupId });
   checkSupported(groupId, settings, entries);
+  // The cluster accepts settings for any group name, so a name with neither settings nor a group is rejected here.
   if (!entries.some(({ source }) => source === GROUP_SOURCE) && !(await exists(cluster, groupId))) {
     throw new KafkaClientError(`there is no share group ${groupId}`, KafkaError.GROUP_ID_NOT_FOUND);
   }
@@ -139,7 +151,7 @@ type Entries = Awaited<ReturnType<typeof describeConfigs>>;
 /** The given options, and the safe defaults for the keys that the group has not set itself. */
 function groupChanges({ name, attempts, backoffMs, orderByKey }: QueueOptions, entries: Entries): Settings {
   const known = new Map(entries.map((entry) => [entry.name, entry.value]));
-  const own = new Set(entries.filter(({ source }) => source === GROUP_SOURCE).map((entry) => entry.name));
+  const setByGroup = new Set(entries.filter(({ source }) => source === GROUP_SOURCE).map((entry) => entry.name));
   const defaults = {
     "share.auto.offset.reset": "earliest",
     "share.isolation.level": "read_committed",
@@ -147,11 +159,11 @@ function groupChanges({ name, attempts, backoffMs, orderByKey }: QueueOptions, e
     "errors.deadletterqueue.copy.record.enable": "true",
     [BACKOFF_KEY]: "1000",
   };
-  const changes = new Map(Object.entries(defaults).filter(([key]) => !own.has(key)));
+  const changes = new Map(Object.entries(defaults).filter(([key]) => !setByGroup.has(key)));
   const chosen = {
     "share.delivery.count.limit": attempts === 1 ? undefined : attempts,
     // True for one attempt. A larger number turns off a setting that the group has, and otherwise the key stays unset.
-    [SINGLE_KEY]: attempts === 1 || (attempts !== undefined && own.has(SINGLE_KEY) ? false : undefined),
+    [SINGLE_KEY]: attempts === 1 || (attempts !== undefined && setByGroup.has(SINGLE_KEY) ? false : undefined),
     [BACKOFF_KEY]: backoffMs,
     [BACKOFF_MAX_KEY]: (backoffMs ?? 0) > Number(known.get(BACKOFF_MAX_KEY)) ? backoffMs : undefined,
     [ORDER_KEY]: orderByKey,
@@ -159,7 +171,7 @@ function groupChanges({ name, attempts, backoffMs, orderByKey }: QueueOptions, e
   for (const [key, value] of Object.entries(chosen)) {
     if (value === undefined) continue;
     // A feature that the cluster lacks is off already.
-    const isInEffect = known.has(key) ? own.has(key) && known.get(key) === String(value) : !value;
+    const isInEffect = known.has(key) ? setByGroup.has(key) && known.get(key) === String(value) : !value;
     if (isInEffect) changes.delete(key);
     else changes.set(key, String(value));
   }

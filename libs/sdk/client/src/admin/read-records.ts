@@ -16,6 +16,10 @@ const NO_SESSION_EPOCH = -1;
 /** A broker responds without records if their download from remote storage takes more than half a second. */
 const DOWNLOAD_ATTEMPTS = 20;
 
+/**
+ * Reads the records of one partition from an offset on, without a consumer group. An empty response below the end of the log
+ * is fetched again, because the broker may still be downloading the records from tiered storage.
+ */
 export function readRecords(
   cluster: Cluster,
   at: Position,
@@ -24,12 +28,13 @@ export function readRecords(
   return cluster.retry(async (number) => {
     if (number > 0 || cluster.topic(at.topic) === undefined) await cluster.metadata([at.topic]);
     const [leader] = byLeader(cluster, [at]).keys();
-    const isolationLevel = isolation === "read_committed" ? 1 : 0;
+    const isReadCommitted = isolation === "read_committed";
+    const isolationLevel = isReadCommitted ? 1 : 0;
     const fetch = async () =>
       (await fetchOnce(cluster, leader!, [at], bytesMax, isolationLevel)).responses[0]?.partitions[0];
     let data = await fetch();
     for (let attempt = 1; attempt < DOWNLOAD_ATTEMPTS && data?.errorCode === KafkaError.NONE; attempt++) {
-      const endOffset = isolationLevel === 1 ? data.lastStableOffset : data.highWatermark;
+      const endOffset = isReadCommitted ? data.lastStableOffset : data.highWatermark;
       if (data.records?.length || at.offset >= endOffset) break;
       data = await fetch();
     }
@@ -41,7 +46,7 @@ export function readRecords(
       partition: at.partition,
       bytes,
       fromOffset: at.offset,
-      aborted: isolationLevel === 1 ? data?.abortedTransactions : null,
+      aborted: isReadCommitted ? data?.abortedTransactions : null,
       decompressedBytesMax,
     });
     return { records: each(fetched), nextOffset: fetched.endOffset, hasGaps: hasOffsetGaps(bytes, at.offset) };

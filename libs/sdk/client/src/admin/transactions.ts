@@ -4,7 +4,7 @@ import { calls } from "../calls";
 import { check, isClientError, refused } from "../client-error";
 import type { Cluster } from "../cluster";
 import { partitionName, type TopicPartition } from "../topic-partition";
-import { byLeader } from "./list-offsets";
+import { byLeader, isWorthRetrying } from "./list-offsets";
 
 type ListedTransaction = Awaited<ReturnType<Admin["listTransactions"]>>[number];
 
@@ -12,9 +12,9 @@ type ListedTransaction = Awaited<ReturnType<Admin["listTransactions"]>>[number];
 const DURATION_SINCE_VERSION = 1;
 /** KIP-1152. */
 const PATTERN_SINCE_VERSION = 2;
-/** The timeout of the transaction that InitProducerId would allow; none is ever begun. */
+/** The transaction timeout that InitProducerId requires. A fencing transaction is aborted at once, if one is begun at all. */
 const FENCING_TIMEOUT_MS = 60_000;
-/** Later versions end transactions whose partitions the leaders have added (KIP-890). */
+/** The last version of EndTxn for transactions whose partitions the client adds itself. Later versions belong to KIP-890. */
 const END_TXN_V1_MAX = 4;
 
 /** Each coordinator knows only its own transactions, so every node is asked. Source: KIP-664. */
@@ -137,14 +137,16 @@ export async function describeProducers(
       );
       for (const outcome of outcomes) if (outcome.status === "rejected") throw outcome.reason;
     },
-    {
-      again: (error, number) => error.retriable && (error.code !== KafkaError.UNKNOWN_TOPIC_OR_PARTITION || number < 3),
-    },
+    { again: isWorthRetrying },
   );
   return partitions.flatMap((at) => found.get(partitionName(at)) ?? []);
 }
 
-/** Sends the InitProducerId that a successor of the producer would send, and retries while the old transaction is being aborted. */
+/**
+ * Fences a producer with the InitProducerId that its successor would send, and retries while its transaction is being
+ * aborted. If `partitions` are given, an empty transaction is then aborted in them. Its markers carry the new epoch, so that
+ * their leaders also reject the fenced producer.
+ */
 export function fenceProducer(
   cluster: Cluster,
   transactionalId: string,
@@ -217,8 +219,6 @@ export async function abortTransaction(
         );
       }
     },
-    {
-      again: (error, number) => error.retriable && (error.code !== KafkaError.UNKNOWN_TOPIC_OR_PARTITION || number < 3),
-    },
+    { again: isWorthRetrying },
   );
 }

@@ -126,7 +126,7 @@ export class ConsumerMember {
     );
   }
 
-  /** Whether heartbeats are sent at all. A fenced member gives up its partitions first. */
+  /** Whether the member sends heartbeats in its current state. A fenced member gives up its partitions first. */
   get speaks(): boolean {
     return this.#state === "joining" || this.#state === "member";
   }

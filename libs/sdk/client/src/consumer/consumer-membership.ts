@@ -19,7 +19,7 @@ const RETRY_MS = 1_000;
 /** The first version with regular expressions. */
 const PATTERN_VERSION = 1;
 
-const outdated: readonly number[] = [
+const staleEpochErrors: readonly number[] = [
   KafkaError.STALE_MEMBER_EPOCH,
   KafkaError.UNKNOWN_MEMBER_ID,
   KafkaError.FENCED_MEMBER_EPOCH,
@@ -27,13 +27,14 @@ const outdated: readonly number[] = [
 
 export class ConsumerMembership implements GroupMembership {
   private readonly member: ConsumerMember;
-  private beating: Promise<void> | undefined;
-  private stepping: Promise<void> | undefined;
+  private heartbeatInFlight: Promise<void> | undefined;
+  private runningStep: Promise<void> | undefined;
   private timer: NodeJS.Timeout | undefined;
   private usesPattern = false;
   /** The names, by id, of the topics whose partitions this member owns or has owned. A recreated topic has a new id. */
   private readonly names = new Map<Uuid, string>();
   private hasLeft = false;
+  /** Until this time, heartbeats are sent more often, because `hurry` has announced that a new assignment is likely. */
   private hurriedUntilMs = 0;
 
   constructor(
@@ -68,7 +69,7 @@ export class ConsumerMembership implements GroupMembership {
 
   notice(errorCode: number): void {
     // The group has moved on: the next response has the new epoch, or says that this member is fenced.
-    if (outdated.includes(errorCode)) this.beat();
+    if (staleEpochErrors.includes(errorCode)) this.beat();
   }
 
   hurry(): void {
@@ -92,16 +93,16 @@ export class ConsumerMembership implements GroupMembership {
 
   /** Sends a heartbeat unless one is in flight. */
   private beat(): void {
-    if (this.hasLeft || this.beating !== undefined || !this.member.speaks) return;
+    if (this.hasLeft || this.heartbeatInFlight !== undefined || !this.member.speaks) return;
     clearTimeout(this.timer);
     let pauseMs = 0;
-    this.beating = this.sendHeartbeat()
+    this.heartbeatInFlight = this.sendHeartbeat()
       .catch((error: unknown) => {
         pauseMs = RETRY_MS;
         if (!this.hasLeft) this.events.onError(error instanceof Error ? error : new Error(String(error)));
       })
       .finally(() => {
-        this.beating = undefined;
+        this.heartbeatInFlight = undefined;
         this.step(false);
         this.beatLater(pauseMs);
         this.events.onNews();
@@ -143,7 +144,8 @@ export class ConsumerMembership implements GroupMembership {
         const wasJoining = member.state === "joining";
         const verdict = member.answered(response);
         // If the member was fenced while joining, an immediate new join could loop forever.
-        if (verdict === "again" || verdict === "failed" || (verdict === "fenced" && wasJoining)) {
+        const isJoinRejected = verdict === "fenced" && wasJoining;
+        if (verdict === "again" || verdict === "failed" || isJoinRejected) {
           throw refused(`group ${groupId}`, errorCode, errorMessage);
         }
       },
@@ -154,11 +156,11 @@ export class ConsumerMembership implements GroupMembership {
     if (unknown.length > 0) await this.cluster.metadataById(unknown).catch(() => undefined);
   }
 
-  /** Carries out pending steps in order; revokes partitions only if `polled`. */
-  private step(polled: boolean): void {
-    if (this.hasLeft || this.stepping !== undefined) return;
+  /** Carries out pending steps in order; revokes partitions only if `isInPoll`. */
+  private step(isInPoll: boolean): void {
+    if (this.hasLeft || this.runningStep !== undefined) return;
     const step = this.member.next((id) => this.nameOf(id) !== undefined);
-    if (step === undefined || (step.kind !== "assign" && !polled)) return;
+    if (step === undefined || (step.kind !== "assign" && !isInPoll)) return;
     if (step.kind === "assign") {
       this.member.stepDone(step);
       this.events.onAssigned(this.named(step), this.member.epoch);
@@ -167,11 +169,11 @@ export class ConsumerMembership implements GroupMembership {
     }
     const done =
       step.kind === "revoke" ? this.events.onRevoked(this.named(step)) : this.events.onLost(this.named(step));
-    this.stepping = done
+    this.runningStep = done
       // If the callback fails, uncommitted records are delivered again. The partitions are still given up.
       .catch((error: unknown) => this.events.onError(error instanceof Error ? error : new Error(String(error))))
       .finally(() => {
-        this.stepping = undefined;
+        this.runningStep = undefined;
         this.member.stepDone(step);
         this.afterStep();
       });
@@ -179,7 +181,7 @@ export class ConsumerMembership implements GroupMembership {
 
   private afterStep(): void {
     this.step(false);
-    if (this.stepping === undefined && this.member.isUrgent) this.beat();
+    if (this.runningStep === undefined && this.member.isUrgent) this.beat();
     this.events.onNews();
   }
 

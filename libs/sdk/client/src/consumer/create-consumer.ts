@@ -52,6 +52,7 @@ import { Waker } from "./waker";
 import type { OffsetAt, Work } from "../handling/work-order";
 
 const LAG_EVERY_MS = 10_000;
+const QUEUED_ERRORS_MAX = 8;
 
 /** Creates a consumer. Only one `poll` may run at a time. */
 export const createConsumer: CreateConsumer = (options): Consumer => new PollingConsumer(readOptions(options));
@@ -64,13 +65,15 @@ class PollingConsumer implements Consumer {
   private subscription: GroupSubscription | undefined;
   private watch: TopicWatch | undefined;
   private partitions: AssignedPartition[] = [];
-  private readonly known: KnownPartitions;
+  private readonly knownPartitions: KnownPartitions;
   private positionLookup: Promise<void> | undefined;
   private readonly errors: Error[] = [];
   private readonly waker = new Waker();
   private polling = false;
   private consumed = 0;
+  /** The result of `close`, from its first call on. A loop may still finish its records and commit. */
   private closed: Promise<void> | undefined;
+  /** Whether `close` has come past the last commit, so that no more records are returned. */
   private isClosed = false;
   private lagReportedMs = performance.now();
   /** Whether a loop is ending, so that `take` must not wait for records. */
@@ -96,7 +99,7 @@ class PollingConsumer implements Consumer {
     }
     const readCommitted = options.isolation === "read_committed";
     this.cluster = new Cluster(options);
-    this.known = new KnownPartitions(this.cluster, (error) => this.report(error));
+    this.knownPartitions = new KnownPartitions(this.cluster, (error) => this.report(error));
     this.rules = {
       groupId: options.groupId,
       offsetReset: options.offsetReset ?? "latest",
@@ -142,8 +145,8 @@ class PollingConsumer implements Consumer {
     } catch (error) {
       return Promise.reject(error as Error);
     }
-    if (subscription.pattern === undefined) this.known.remember(subscription.topics);
-    else this.known.rememberAll();
+    if (subscription.pattern === undefined) this.knownPartitions.remember(subscription.topics);
+    else this.knownPartitions.rememberAll();
     this.subscription = subscription;
     this.watch ??= new TopicWatch(
       this.cluster,
@@ -165,7 +168,7 @@ class PollingConsumer implements Consumer {
     for (const each of this.partitions) this.delivery?.moved(each);
     this.partitions = partitions.map(({ topic, partition }, i) => assignedPartition(topic, partition, starts[i]!));
     this.fetcher.assign(this.partitions);
-    await this.find();
+    await this.lookUpPositions();
   }
 
   async poll(timeoutMs: number, maxRecords?: number): Promise<IncomingRecord[]> {
@@ -178,6 +181,10 @@ class PollingConsumer implements Consumer {
     return records;
   }
 
+  /**
+   * Waits for fetched records, for `poll` and for loops. Meanwhile it advances the group membership, and throws background
+   * errors.
+   */
   private async take(timeoutMs: number, demand: () => Demand): Promise<IncomingRecord[]> {
     if (this.polling) return refusal("another poll is running; call one at a time");
     this.polling = true;
@@ -187,7 +194,7 @@ class PollingConsumer implements Consumer {
       for (;;) {
         if (this.isClosed) throw closedError();
         this.membership?.advance();
-        this.findInBackground();
+        this.lookUpPositionsInBackground();
         const records = this.revoking > 0 ? [] : this.fetcher.take(demand());
         this.consumed += records.length;
         if (records.length > 0) return records;
@@ -248,7 +255,7 @@ class PollingConsumer implements Consumer {
     this.delivery?.moved(at!);
     if (typeof start === "number") seek(at!, start);
     else at!.start = start;
-    this.findInBackground();
+    this.lookUpPositionsInBackground();
     this.fetcher.pump();
     this.wake();
   }
@@ -421,7 +428,7 @@ class PollingConsumer implements Consumer {
       onAssigned: (added, generation) => {
         const more = added.map(({ topic, partition }) => ({
           ...assignedPartition(topic, partition, "committed"),
-          isNew: this.known.isNew(topic, partition),
+          isNew: this.knownPartitions.isNew(topic, partition),
         }));
         this.setPartitions([...this.partitions, ...more]);
         this.cluster.events.emit({ type: "assigned", partitions: added });
@@ -469,14 +476,14 @@ class PollingConsumer implements Consumer {
   private setPartitions(partitions: AssignedPartition[]): void {
     this.partitions = partitions;
     this.fetcher.assign(partitions);
-    this.findInBackground();
+    this.lookUpPositionsInBackground();
   }
 
   /** Commits every position that has changed, except for partitions that a rebalance has taken away. */
   private async commitPositions(): Promise<void> {
     const changed = this.partitions.filter(({ position, committed }) => position >= 0 && position !== committed);
-    const held = this.membership === undefined || this.membership.active;
-    if (this.options.groupId !== undefined && (!held || changed.length === 0)) return;
+    const mayCommit = this.membership === undefined || this.membership.active;
+    if (this.options.groupId !== undefined && (!mayCommit || changed.length === 0)) return;
     await this.commitOffsets(changed.map(({ topic, partition, position }) => ({ topic, partition, offset: position })));
   }
 
@@ -498,7 +505,7 @@ class PollingConsumer implements Consumer {
   }
 
   /** Looks up unknown positions; partitions added meanwhile are part of the next lookup. */
-  private find(): Promise<void> {
+  private lookUpPositions(): Promise<void> {
     const open = this.partitions.filter(({ start }) => start !== undefined);
     const search = findPositions(this.cluster, open, this.rules).finally(() => {
       this.positionLookup = undefined;
@@ -509,16 +516,16 @@ class PollingConsumer implements Consumer {
     return search;
   }
 
-  private findInBackground(): void {
+  private lookUpPositionsInBackground(): void {
     if (this.positionLookup !== undefined || this.closed !== undefined) return;
     if (this.partitions.every(({ start }) => start === undefined)) return;
-    this.find().catch((error: Error) => this.report(error));
+    this.lookUpPositions().catch((error: Error) => this.report(error));
   }
 
   private report(error: Error): void {
     if (this.closed !== undefined) return;
     // The list is limited, because the application may never poll.
-    if (this.errors.length < 8) this.errors.push(error);
+    if (this.errors.length < QUEUED_ERRORS_MAX) this.errors.push(error);
     this.wake();
   }
 

@@ -59,7 +59,7 @@ function tagsOf({ groupId, isInspection }: FetcherOptions): TaggedField[] {
 /** Shorter wait at the broker while partitions are left out because their buffer is full. */
 const SHORT_WAIT_MS = 20;
 /** For how long a replica in the same rack is read before the leader is asked again, as Java's client does. */
-const NEAR_MS = 5 * 60_000;
+const PREFERRED_REPLICA_MS = 5 * 60_000;
 /** No session: every request lists all partitions (KIP-227). */
 const NO_SESSION_EPOCH = -1;
 
@@ -124,7 +124,10 @@ export class Fetcher {
     return records;
   }
 
-  /** Sends a fetch to every leader without one in flight. */
+  /**
+   * Sends a fetch to every node that has none in flight. It omits partitions that are paused, backing off or have a full
+   * buffer, and those whose position is still being looked up (`start` is set).
+   */
   pump(): void {
     clearTimeout(this.timer);
     if (this.cluster.signal.aborted) return;
@@ -169,7 +172,7 @@ export class Fetcher {
     const failed = this.partitions.filter(
       (each) => each.topic === topic && each.start === undefined && !each.isPaused && this.sourceOf(each) < 0,
     );
-    for (const partition of failed) this.pauseAfter(partition, error.code);
+    for (const partition of failed) this.backOff(partition, error.code);
     if (failed.length > 0) this.events.onError(error, failed);
   }
 
@@ -215,7 +218,7 @@ export class Fetcher {
       if (!this.cluster.signal.aborted) {
         const failure = error instanceof Error ? error : new Error(String(error));
         const code = isClientError(failure) ? failure.code : undefined;
-        for (const partition of partitions) this.pauseAfter(partition, code);
+        for (const partition of partitions) this.backOff(partition, code);
         if (isClientError(failure) && failure.retriable) this.retry(partitions, failure);
         else this.events.onError(failure, partitions);
       }
@@ -264,7 +267,7 @@ export class Fetcher {
       { lane: "fetch", timeoutMs: waitMs + 2 * ANSWER_SLACK_MS, asLeader: { partitions, waitMs } },
     );
     check(`fetch from node ${nodeId}`, response.errorCode);
-    for (const one of asked) this.settle(one, response);
+    for (const one of asked) this.handleResponse(one, response);
     onFetched?.();
   }
 
@@ -297,12 +300,16 @@ export class Fetcher {
       const { partition } = one;
       if (this.isOutdated(one) || this.epochToValidate(partition) !== wanted[i]!.leaderEpoch) return;
       const errorCode = ends[i]!.errorCode || logEnds[i]!.errorCode;
-      if (errorCode !== 0) this.settleError(partition, errorCode, false);
-      else this.settleEpochEnd(one, ends[i]!, logEnds[i]!.endOffset);
+      if (errorCode !== 0) this.handleError(partition, errorCode, false);
+      else this.handleEpochEnd(one, ends[i]!, logEnds[i]!.endOffset);
     });
   }
 
-  private settleEpochEnd(asked: RequestedPartition, end: FoundEpochEnd, logEndOffset: number): void {
+  /**
+   * Applies the leader's response to OffsetForLeaderEpoch. If the log has lost records that the program has already
+   * received, the truncation is reported, and the position goes back to the first offset that differs.
+   */
+  private handleEpochEnd(asked: RequestedPartition, end: FoundEpochEnd, logEndOffset: number): void {
     const { partition, leaderEpoch } = asked;
     const { topic, partition: index, position: offset, from, epochs } = partition;
     const divergingOffset = epochs.divergingOffset(end);
@@ -334,7 +341,7 @@ export class Fetcher {
       if (onTruncated === undefined) process.emitWarning(describeTruncation(truncation), "MoldauWarning");
       else onTruncated(truncation);
     } catch (error) {
-      this.pauseAfter(partition);
+      this.backOff(partition);
       this.events.onError(error instanceof Error ? error : new Error(String(error)), [partition]);
       return false;
     }
@@ -351,7 +358,7 @@ export class Fetcher {
     return !this.partitions.includes(partition) || partition.start !== undefined || partition.fetchOffset !== offset;
   }
 
-  private settle(asked: RequestedPartition, { responses, nodeEndpoints }: FetchResponse): void {
+  private handleResponse(asked: RequestedPartition, { responses, nodeEndpoints }: FetchResponse): void {
     if (this.isOutdated(asked)) return;
     const { partition, leaderEpoch } = asked;
     const topicId = this.cluster.topic(partition.topic)?.topicId;
@@ -359,24 +366,24 @@ export class Fetcher {
       name === "" ? id === topicId : name === partition.topic,
     );
     const data = topic?.partitions.find(({ partitionIndex }) => partitionIndex === partition.partition);
-    if (data === undefined) return this.pauseAfter(partition);
+    if (data === undefined) return this.backOff(partition);
     if (data.errorCode !== 0) {
       this.cluster.followHint(partition, data.currentLeader, nodeEndpoints);
-      return this.settleError(partition, data.errorCode, this.leaderEpochOf(partition) > leaderEpoch);
+      return this.handleError(partition, data.errorCode, this.leaderEpochOf(partition) > leaderEpoch);
     }
     try {
-      this.keep(partition, data);
+      this.bufferRecords(partition, data);
     } catch (error) {
-      this.pauseAfter(partition);
+      this.backOff(partition);
       this.events.onError(unreadable(partition, partition.fetchOffset, error), [partition]);
     }
   }
 
-  private keep(partition: AssignedPartition, data: FetchResponsePartitionData): void {
+  private bufferRecords(partition: AssignedPartition, data: FetchResponsePartitionData): void {
     partition.failures = 0;
     if (data.preferredReadReplica >= 0) {
       partition.nearReplica = data.preferredReadReplica;
-      partition.nearUntilMs = performance.now() + NEAR_MS;
+      partition.nearUntilMs = performance.now() + PREFERRED_REPLICA_MS;
     }
     const { readCommitted, decompressedBytesMax } = this.options;
     partition.highWatermark = readCommitted && data.lastStableOffset >= 0 ? data.lastStableOffset : data.highWatermark;
@@ -407,28 +414,28 @@ export class Fetcher {
     fetched.addEpochsTo(partition.epochs);
   }
 
-  private settleError(partition: AssignedPartition, errorCode: number, hasNewLeader: boolean): void {
-    const wasNear = partition.nearReplica >= 0;
-    this.pauseAfter(partition, errorCode);
+  private handleError(partition: AssignedPartition, errorCode: number, hasNewLeader: boolean): void {
+    const wasFromFollower = partition.nearReplica >= 0;
+    this.backOff(partition, errorCode);
     // A new leader is tried without a backoff (KIP-951).
     if (hasNewLeader) partition.notBeforeMs = 0;
     const isDamage = errorCode === KafkaError.CORRUPT_MESSAGE;
     const detail = isDamage ? "the stored records are missing or corrupt; the broker's log names the file" : undefined;
     const error = refused(`fetch ${partitionName(partition)} at ${partition.fetchOffset}`, errorCode, detail);
-    if (errorCode === KafkaError.OFFSET_OUT_OF_RANGE && !wasNear) {
+    if (errorCode === KafkaError.OFFSET_OUT_OF_RANGE && !wasFromFollower) {
       // Buffered records are returned first; then the next fetch fails again.
       if (partition.buffered.length === 0) this.events.onOutOfRange(partition);
-    } else if (isDamage && !wasNear) {
+    } else if (isDamage && !wasFromFollower) {
       // The code is retriable for producers only. Java's consumer throws it too.
       if (partition.buffered.length === 0) this.events.onError(error, [partition]);
-    } else if (error.retriable || wasNear) {
+    } else if (error.retriable || wasFromFollower) {
       this.retry([partition], error);
     } else {
       this.events.onError(error, [partition]);
     }
   }
 
-  private pauseAfter(partition: AssignedPartition, errorCode: number = KafkaError.UNKNOWN_SERVER_ERROR): void {
+  private backOff(partition: AssignedPartition, errorCode: number = KafkaError.UNKNOWN_SERVER_ERROR): void {
     // The follower may be lagging or offline, so the next fetch goes to the leader.
     partition.nearReplica = -1;
     partition.notBeforeMs = performance.now() + backoffAfter(errorCode, partition.failures++);

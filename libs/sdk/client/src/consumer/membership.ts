@@ -1,8 +1,8 @@
-// A member of a classic consumer group (member ids by KIP-394).
-// States: out → joining → member → (told to rejoin) → joining …; left. With the assignor "range" all partitions are revoked before each
-// rebalance; with "cooperative-sticky" only those that move, after it, and then the member joins again (KIP-429). Joining begins only during
-// `poll`, and then continues in the background. Partitions are revoked only during `poll`, too, so never while the application works on their
-// records; heartbeats continue meanwhile, since that may take long.
+// A member of a classic consumer group (member ids by KIP-394). States: out → joining → member → (told to rejoin) → joining …;
+// left. With the assignor "range" all partitions are revoked before each rebalance; with "cooperative-sticky" only those that move,
+// after it, and then the member joins again (KIP-429). Joining begins only during `poll`, and then continues in the background.
+// Partitions are revoked only during `poll`, too, so never while the application works on their records; heartbeats continue
+// meanwhile, since that may take long.
 import { KafkaError, timerMs } from "@moldau/base";
 import type { JoinGroupResponse } from "@moldau/protocol";
 import { within } from "@moldau/timers";
@@ -50,20 +50,21 @@ export class Membership implements GroupMembership {
   private owned: readonly TopicPartition[] = [];
   /** Whether the group has continued without this member, so that its partitions may have other owners. */
   private isExpelled = false;
-  private rejoin = false;
+  private needsRejoin = false;
   /** This promise lasts from the revocation before the rebalance to the one after it. */
   private joining: Promise<void> | undefined;
   /** Whether JoinGroup or SyncGroup is in progress. The coordinator expects no heartbeats meanwhile. */
   private isJoinInFlight = false;
   /** Called with the next `poll`. */
-  private polled: () => void = () => undefined;
+  private onNextPoll: () => void = () => undefined;
   private hasAssignment = false;
-  private left = false;
+  private hasLeft = false;
   private timer: NodeJS.Timeout | undefined;
   /** If this member is the leader: the number of partitions it has assigned, by topic. */
   private assignedCounts: ReadonlyMap<string, number> | undefined;
   private topicsCheckedMs = 0;
   private isChecking = false;
+  /** Until this time, heartbeats are sent more often, because `hurry` has announced that a rebalance is likely. */
   private hurriedUntilMs = 0;
 
   constructor(
@@ -75,7 +76,7 @@ export class Membership implements GroupMembership {
   subscribe({ topics, pattern }: GroupSubscription): void {
     this.topics = [...topics];
     this.pattern = pattern === undefined ? undefined : new TopicPattern(this.cluster, pattern);
-    this.rejoin = true;
+    this.needsRejoin = true;
     this.joinAgain();
   }
 
@@ -84,19 +85,19 @@ export class Membership implements GroupMembership {
   }
 
   advance(): void {
-    this.polled();
+    this.onNextPoll();
     this.joinAgain();
   }
 
   private joinAgain(): void {
-    if (!this.rejoin || this.joining !== undefined || this.left) return;
-    this.rejoin = false;
-    this.joining = (this.isCooperative ? Promise.resolve() : this.giveBack())
+    if (!this.needsRejoin || this.joining !== undefined || this.hasLeft) return;
+    this.needsRejoin = false;
+    this.joining = (this.isCooperative ? Promise.resolve() : this.releaseAll())
       .then(() => this.join())
       .catch((error: Error) => {
-        this.rejoin = true;
-        if (!this.left) this.events.onError(error);
-        if (isClientError(error, KafkaError.FENCED_INSTANCE_ID)) this.expel();
+        this.needsRejoin = true;
+        if (!this.hasLeft) this.events.onError(error);
+        if (isClientError(error, KafkaError.FENCED_INSTANCE_ID)) this.stopAsFenced();
       })
       .finally(() => {
         this.joining = undefined;
@@ -108,21 +109,21 @@ export class Membership implements GroupMembership {
   notice(errorCode: number, generationId = this.generationId): void {
     // An error from an earlier generation is obsolete, because this member has joined again since.
     if (generationId !== this.generationId) return;
-    if (errorCode === KafkaError.FENCED_INSTANCE_ID) this.expel();
-    this.forgetIf(errorCode);
+    if (errorCode === KafkaError.FENCED_INSTANCE_ID) this.stopAsFenced();
+    this.noteLostMembership(errorCode);
     if (!unknownMemberErrors.includes(errorCode) && !rebalanceErrors.includes(errorCode)) return;
-    this.rejoin = true;
+    this.needsRejoin = true;
     this.events.onNews();
   }
 
   hurry(): void {
     this.hurriedUntilMs = performance.now() + FAST_HEARTBEAT_PERIOD_MS;
     this.topicsCheckedMs = -Infinity;
-    if (this.active && !this.left && !this.isJoinInFlight) this.beatLater(0);
+    if (this.active && !this.hasLeft && !this.isJoinInFlight) this.beatLater(0);
   }
 
   async leave(): Promise<void> {
-    this.left = true;
+    this.hasLeft = true;
     clearTimeout(this.timer);
     const { memberId } = this;
     // A static member returns, and keeps its partitions unless its session expires before that.
@@ -147,9 +148,9 @@ export class Membership implements GroupMembership {
   }
 
   /** Ends the membership when another member has taken this static member's name. Joining again would fence that member. */
-  private expel(): void {
-    if (this.left) return;
-    this.left = true;
+  private stopAsFenced(): void {
+    if (this.hasLeft) return;
+    this.hasLeft = true;
     this.hasAssignment = false;
     clearTimeout(this.timer);
     this.events.onLost("all").catch((error: Error) => this.events.onError(error));
@@ -159,17 +160,17 @@ export class Membership implements GroupMembership {
     return this.options.assignor.isCooperative === true;
   }
 
-  private forgetIf(errorCode: number): void {
+  private noteLostMembership(errorCode: number): void {
     if (unknownMemberErrors.includes(errorCode)) this.memberId = "";
     if (unknownMemberErrors.includes(errorCode) || errorCode === KafkaError.ILLEGAL_GENERATION) this.isExpelled = true;
   }
 
-  private instanceIn(isKnown: boolean): { groupInstanceId?: string } {
+  private instanceIdField(isInVersion: boolean): { groupInstanceId?: string } {
     const { groupInstanceId } = this.options;
-    return isKnown && groupInstanceId !== undefined ? { groupInstanceId } : {};
+    return isInVersion && groupInstanceId !== undefined ? { groupInstanceId } : {};
   }
 
-  private async giveBack(): Promise<void> {
+  private async releaseAll(): Promise<void> {
     if (!this.hasAssignment) return;
     await this.release("all");
     this.hasAssignment = false;
@@ -198,28 +199,28 @@ export class Membership implements GroupMembership {
 
   private async join(): Promise<void> {
     // A heartbeat during the revocation may have set the flag again, for this same rebalance.
-    this.rejoin = false;
+    this.needsRejoin = false;
     this.isJoinInFlight = true;
     clearTimeout(this.timer);
-    while (!this.left) {
+    while (!this.hasLeft) {
       if (this.isExpelled) await this.lose();
       this.topics = (await this.pattern?.topics()) ?? this.topics;
       const joined = await this.joinGroup();
       if (joined === undefined) continue;
       const assignment = await this.syncGroup(joined);
       if (assignment === undefined) continue;
-      if (this.left) return;
+      if (this.hasLeft) return;
       this.hasAssignment = true;
       this.isJoinInFlight = false;
       this.beatLater(this.options.heartbeatIntervalMs);
       this.options.assignor.onAssignment?.(assignment, this.generationId);
-      await this.take(assignment.partitions);
+      await this.applyAssignment(assignment.partitions);
       return;
     }
   }
 
   /** Changes from what this member owns to what it was assigned. */
-  private async take(assigned: readonly TopicPartition[]): Promise<void> {
+  private async applyAssignment(assigned: readonly TopicPartition[]): Promise<void> {
     const without = (all: readonly TopicPartition[], others: readonly TopicPartition[]): TopicPartition[] => {
       const names = new Set(others.map(partitionName));
       return all.filter((each) => !names.has(partitionName(each)));
@@ -229,11 +230,11 @@ export class Membership implements GroupMembership {
     const gone = without(owned, assigned);
     if (gone.length > 0) {
       // A second rebalance assigns the revoked partitions to other members.
-      this.rejoin = true;
+      this.needsRejoin = true;
       await new Promise<void>((resolve) => {
         // The revocation starts synchronously, so that this `poll` returns no more records of these partitions.
-        this.polled = () => {
-          this.polled = () => undefined;
+        this.onNextPoll = () => {
+          this.onNextPoll = () => undefined;
           resolve(this.release(gone));
         };
         this.events.onNews();
@@ -259,14 +260,14 @@ export class Membership implements GroupMembership {
           sessionTimeoutMs,
           rebalanceTimeoutMs: version >= 1 ? rebalanceTimeoutMs : undefined,
           memberId: this.memberId,
-          ...this.instanceIn(version >= STATIC_JOIN_VERSION),
+          ...this.instanceIdField(version >= STATIC_JOIN_VERSION),
           protocolType: PROTOCOL_TYPE,
           protocols: [{ name: this.options.assignor.name, metadata: this.subscription() }],
         }),
         { timeoutMs: rebalanceTimeoutMs + ANSWER_SLACK_MS },
       );
       const { errorCode, memberId, generationId } = response;
-      this.forgetIf(errorCode);
+      this.noteLostMembership(errorCode);
       if (errorCode === KafkaError.MEMBER_ID_REQUIRED) this.memberId = memberId;
       else if (!unknownMemberErrors.includes(errorCode) && !rebalanceErrors.includes(errorCode)) {
         check(`join group ${groupId}`, errorCode);
@@ -292,14 +293,14 @@ export class Membership implements GroupMembership {
           groupId,
           generationId,
           memberId,
-          ...this.instanceIn(version >= STATIC_VERSION),
+          ...this.instanceIdField(version >= STATIC_VERSION),
           ...(version >= 5 ? { protocolType: PROTOCOL_TYPE, protocolName: joined.protocolName } : {}),
           assignments,
         }),
         { timeoutMs: rebalanceTimeoutMs + ANSWER_SLACK_MS },
       );
       const { errorCode } = response;
-      this.forgetIf(errorCode);
+      this.noteLostMembership(errorCode);
       if (unknownMemberErrors.includes(errorCode) || rebalanceErrors.includes(errorCode)) return undefined;
       check(`sync group ${groupId}`, errorCode);
       return consumerProtocol.readAssignment(response.assignment);
@@ -343,7 +344,7 @@ export class Membership implements GroupMembership {
         async (ask) => {
           const response = await ask(
             calls.heartbeat,
-            (version) => ({ groupId, generationId, memberId, ...this.instanceIn(version >= STATIC_VERSION) }),
+            (version) => ({ groupId, generationId, memberId, ...this.instanceIdField(version >= STATIC_VERSION) }),
             { timeoutMs: sessionTimeoutMs },
           );
           const expected =
@@ -353,18 +354,18 @@ export class Membership implements GroupMembership {
         },
         { deadlineMs: performance.now() + sessionTimeoutMs },
       );
-      if (this.left || this.isJoinInFlight || generationId !== this.generationId) return;
+      if (this.hasLeft || this.isJoinInFlight || generationId !== this.generationId) return;
       this.notice(errorCode);
       void this.checkTopics();
     } catch (error) {
-      if (this.left) return;
+      if (this.hasLeft) return;
       if (!isClientError(error) || !error.retriable) {
         this.events.onError(error instanceof Error ? error : refused(`heartbeat of group ${groupId}`, -1));
       }
-      if (isClientError(error, KafkaError.FENCED_INSTANCE_ID)) this.expel();
+      if (isClientError(error, KafkaError.FENCED_INSTANCE_ID)) this.stopAsFenced();
     }
     // Continues after REBALANCE_IN_PROGRESS: the session must not expire before the next `poll`.
-    if (!this.left && !this.isJoinInFlight && !this.isExpelled) this.beatLater(heartbeatIntervalMs);
+    if (!this.hasLeft && !this.isJoinInFlight && !this.isExpelled) this.beatLater(heartbeatIntervalMs);
   }
 
   /** Requests a rebalance if the topics have changed. It never rejects, and heartbeats do not wait for it. */
@@ -374,7 +375,7 @@ export class Membership implements GroupMembership {
     try {
       await this.compareTopics();
     } catch (error) {
-      if (!this.left && (!isClientError(error) || !error.retriable)) this.events.onError(error as Error);
+      if (!this.hasLeft && (!isClientError(error) || !error.retriable)) this.events.onError(error as Error);
     } finally {
       this.isChecking = false;
     }

@@ -1,4 +1,5 @@
-// Synchronous access to the fetcher's buffers, partition by partition.
+// Readers of single partitions, for programs that manage their own offsets. All readers share one `Fetcher`, which fills a buffer of
+// responses for each partition in the background. `read` takes records from that buffer without waiting, and `onReadable` reports new ones.
 import { KafkaError } from "@moldau/base";
 import type {
   BatchReader,
@@ -63,6 +64,10 @@ export class SharedFetcher implements BatchReaders {
     return new Reader(partition, this);
   }
 
+  /**
+   * Takes buffered records, except those of the last `keptResponses` responses. Throws the error of a partition that has
+   * failed.
+   */
   read(partition: AssignedPartition, recordsMax: number, keptResponses = 0): IncomingRecord[] {
     const records: IncomingRecord[] = [];
     if (partition.start !== undefined) throw this.errors.get(partition)!;
@@ -117,6 +122,7 @@ export class SharedFetcher implements BatchReaders {
 }
 
 class Reader implements BatchReader {
+  /** The end of the current batch of `readBatch`. A batch here is a run of buffered responses, not a Kafka record batch. */
   private batchEndOffset = -1;
 
   constructor(
@@ -154,6 +160,10 @@ class Reader implements BatchReader {
     return (this.partition.buffered[0]?.endOffset ?? Infinity) <= this.batchEndOffset;
   }
 
+  /**
+   * Reads from the current batch. When that is used up, the next batch consists of the buffered responses that fit into
+   * `partitionBytesMax`, and at least one.
+   */
   readBatch(recordsMax: number): IncomingRecord[] {
     const { buffered } = this.partition;
     if (!this.isWithinBatch) {

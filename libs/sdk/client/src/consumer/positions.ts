@@ -1,3 +1,7 @@
+/**
+ * Finds the offsets at which a consumer starts. While the position of a partition is unknown, its `start` names where to
+ * look: "committed", "reset" (apply the reset policy), "earliest" or "latest". `seek` sets the position and clears `start`.
+ */
 import { groupBy, KafkaError } from "@moldau/base";
 import { findOffsets } from "../admin/list-offsets";
 import { fetchCommitted } from "../admin/groups";
@@ -70,6 +74,7 @@ async function findCommitted(
     if (partition.start !== "committed") continue;
     const at = offsets.get(partitionName(partition));
     if (at === undefined || at.offset < 0) {
+      // `from` is where this consumer began to read the partition. Returning there skips nothing, whereas a reset might.
       if (partition.from >= 0) seek(partition, partition.from);
       else partition.start = "reset";
     } else {

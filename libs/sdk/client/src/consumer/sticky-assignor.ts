@@ -14,7 +14,7 @@ export interface StickyMember {
 }
 
 /** A member with the partitions that are planned for it. */
-interface Share {
+interface MemberPlan {
   readonly member: StickyMember;
   readonly topics: ReadonlySet<string>;
   /** Partitions by name. */
@@ -30,10 +30,10 @@ export function assignCooperatively(
   members: readonly StickyMember[],
   partitionCounts: ReadonlyMap<string, number>,
 ): Map<string, TopicPartitions[]> {
-  const shares = [...members]
+  const plans = [...members]
     .sort((a, b) => (a.memberId < b.memberId ? -1 : 1))
-    .map((member): Share => ({ member, topics: new Set(member.topics), partitions: new Map() }));
-  const owners = ownersOf(shares, partitionCounts);
+    .map((member): MemberPlan => ({ member, topics: new Set(member.topics), partitions: new Map() }));
+  const owners = ownersOf(plans, partitionCounts);
   const free: TopicPartition[] = [];
   for (const [topic, count] of partitionCounts) {
     for (let partition = 0; partition < count; partition++) {
@@ -45,12 +45,13 @@ export function assignCooperatively(
   }
   // Unowned partitions are placed last, so that they even out the counts and fewer owned partitions have to move.
   for (const at of free) {
-    const wanting = shares.filter(({ topics }) => topics.has(at.topic));
-    if (wanting.length > 0) leastOf(wanting).partitions.set(partitionName(at), at);
+    const subscribers = plans.filter(({ topics }) => topics.has(at.topic));
+    if (subscribers.length > 0) leastLoaded(subscribers).partitions.set(partitionName(at), at);
   }
-  level(shares);
+  balance(plans);
   return new Map(
-    shares.map(({ member, partitions }) => {
+    plans.map(({ member, partitions }) => {
+      // A partition that another member still owns is withheld until that member has revoked it.
       const given = [...partitions].filter(([name]) => (owners.get(name)?.member ?? member) === member);
       return [member.memberId, byTopic(given.map(([, at]) => at))];
     }),
@@ -58,31 +59,31 @@ export function assignCooperatively(
 }
 
 /** Returns the owner of each partition that still exists. If two members claim one, the member with the newer generation wins. */
-function ownersOf(shares: readonly Share[], partitionCounts: ReadonlyMap<string, number>): Map<string, Share> {
-  const owners = new Map<string, Share>();
-  for (const share of shares) {
-    for (const at of share.member.owned) {
-      if (!share.topics.has(at.topic) || at.partition >= (partitionCounts.get(at.topic) ?? 0)) continue;
+function ownersOf(plans: readonly MemberPlan[], partitionCounts: ReadonlyMap<string, number>): Map<string, MemberPlan> {
+  const owners = new Map<string, MemberPlan>();
+  for (const plan of plans) {
+    for (const at of plan.member.owned) {
+      if (!plan.topics.has(at.topic) || at.partition >= (partitionCounts.get(at.topic) ?? 0)) continue;
       const name = partitionName(at);
       const other = owners.get(name);
-      if (other === undefined || other.member.generationId < share.member.generationId) owners.set(name, share);
+      if (other === undefined || other.member.generationId < plan.member.generationId) owners.set(name, plan);
     }
   }
   return owners;
 }
 
-function leastOf(shares: readonly Share[]): Share {
-  return shares.reduce((least, each) => (each.partitions.size < least.partitions.size ? each : least));
+function leastLoaded(plans: readonly MemberPlan[]): MemberPlan {
+  return plans.reduce((least, each) => (each.partitions.size < least.partitions.size ? each : least));
 }
 
 /** Moves partitions from members that have more to members that have at least two fewer, until no such move is possible. */
-function level(shares: readonly Share[]): void {
+function balance(plans: readonly MemberPlan[]): void {
   for (let hasMoved = true; hasMoved;) {
     hasMoved = false;
-    for (const giver of [...shares].sort((a, b) => b.partitions.size - a.partitions.size)) {
+    for (const giver of [...plans].sort((a, b) => b.partitions.size - a.partitions.size)) {
       for (const [name, at] of giver.partitions) {
-        const wanting = shares.filter(({ topics }) => topics.has(at.topic));
-        const taker = leastOf(wanting);
+        const subscribers = plans.filter(({ topics }) => topics.has(at.topic));
+        const taker = leastLoaded(subscribers);
         if (taker.partitions.size + 1 >= giver.partitions.size) continue;
         giver.partitions.delete(name);
         taker.partitions.set(name, at);

@@ -47,15 +47,15 @@ export class Delivery {
   private readonly committed = new Map<string, number>();
   private waitingBytes = 0;
   /** Records that one partition may have waiting, as of the last poll. */
-  private share = Infinity;
+  private partitionLimit = Infinity;
   private failure: { error: unknown } | undefined;
   private readonly ending = new AbortController();
-  private ended: Promise<void> | undefined;
+  private endResult: Promise<void> | undefined;
   private readonly polling: Promise<void>;
   private readonly timer: NodeJS.Timeout;
   private committing: Promise<void> = Promise.resolve();
   private earlyCommit: Promise<void> | undefined;
-  /** Callbacks that wait for the next record to be finished or dropped; see `change`. */
+  /** Callbacks that wait for the next record to be finished or dropped; see `nextChange`. */
   private watchers: (() => void)[] = [];
 
   constructor(
@@ -94,14 +94,15 @@ export class Delivery {
     this.waitingBytes -= bytesOf(work.record);
     this.work.done(work, isHandled);
     this.handOut();
-    if (work.progress.left <= this.share / 2) this.source.demandChanged();
+    // Prefetching resumes when the partition has at most half of its limit left to handle.
+    if (work.progress.left <= this.partitionLimit / 2) this.source.demandChanged();
     for (const notify of this.watchers.splice(0)) notify();
   }
 
   /** Prepares the revocation of these partitions: waits for their started records, and commits them. */
   async giveUp(partitions: readonly TopicPartition[]): Promise<void> {
-    this.free(this.work.trim(partitions));
-    while (this.work.isBusy(partitions)) await this.change();
+    this.releaseDropped(this.work.trim(partitions));
+    while (this.work.isBusy(partitions)) await this.nextChange();
     // Records that could not be committed are delivered again.
     await this.commit().catch(() => undefined);
     this.forget(partitions);
@@ -109,14 +110,14 @@ export class Delivery {
 
   /** Drops partitions that may already have another owner, without committing their offsets. */
   lose(partitions: readonly TopicPartition[]): void {
-    this.free(this.work.drop(partitions));
+    this.releaseDropped(this.work.drop(partitions));
     this.forget(partitions);
   }
 
   /** Drops the prefetched records of paused partitions, and rewinds the consumer to the first of them. */
   pause(partitions: readonly TopicPartition[]): void {
     const dropped = this.work.putBack(partitions);
-    this.free(dropped);
+    this.releaseDropped(dropped);
     const first = new Map<string, IncomingRecord>();
     for (const record of dropped) {
       const name = partitionName(record);
@@ -127,13 +128,13 @@ export class Delivery {
 
   /** Restarts the work of a partition in which the program has chosen another position. */
   moved(at: TopicPartition): void {
-    this.free(this.work.restart(at));
+    this.releaseDropped(this.work.restart(at));
     this.committed.delete(partitionName(at));
   }
 
   /** Handles a log that has lost its records from this offset on. The consumer continues there. */
   truncated(at: HandledOffset): void {
-    this.free(this.work.truncate(at));
+    this.releaseDropped(this.work.truncate(at));
     this.committed.delete(partitionName(at));
   }
 
@@ -143,10 +144,10 @@ export class Delivery {
    * has failed.
    */
   end({ isFailed = false } = {}): Promise<void> {
-    if (isFailed) this.free(this.work.drop());
-    this.ended ??= (async () => {
+    if (isFailed) this.releaseDropped(this.work.drop());
+    this.endResult ??= (async () => {
       this.stop();
-      while (this.work.size > 0) await this.change();
+      while (this.work.size > 0) await this.nextChange();
       await this.polling;
       clearInterval(this.timer);
       try {
@@ -156,18 +157,18 @@ export class Delivery {
       }
       if (this.failure !== undefined) throw this.failure.error;
     })();
-    return this.ended;
+    return this.endResult;
   }
 
   private stop(): void {
     this.ending.abort();
     this.source.endPoll();
-    this.free(this.work.trim());
+    this.releaseDropped(this.work.trim());
     this.handOut();
     for (const notify of this.watchers.splice(0)) notify();
   }
 
-  private change(): Promise<void> {
+  private nextChange(): Promise<void> {
     return new Promise((resolve) => this.watchers.push(resolve));
   }
 
@@ -192,8 +193,8 @@ export class Delivery {
     return {
       total: most,
       of: (at, among) => {
-        this.share = Math.ceil(most / among);
-        return this.share - this.work.sizeOf(at);
+        this.partitionLimit = Math.ceil(most / among);
+        return this.partitionLimit - this.work.sizeOf(at);
       },
     };
   }
@@ -204,7 +205,7 @@ export class Delivery {
         const records = this.withoutDelayed(await this.source.poll(POLL_MS, () => this.demand()));
         for (const record of records) this.waitingBytes += bytesOf(record);
         this.work.add(records);
-        if (this.isEnding) this.free(this.work.trim());
+        if (this.isEnding) this.releaseDropped(this.work.trim());
         this.handOut();
       }
     } catch (error) {
@@ -229,7 +230,7 @@ export class Delivery {
     });
   }
 
-  private free(dropped: readonly IncomingRecord[]): void {
+  private releaseDropped(dropped: readonly IncomingRecord[]): void {
     for (const record of dropped) this.waitingBytes -= bytesOf(record);
     for (const notify of this.watchers.splice(0)) notify();
   }

@@ -9,7 +9,7 @@ export type Order = "partition" | "key";
 export interface Work {
   readonly record: IncomingRecord;
   readonly lane: Lane | undefined;
-  readonly place: Place;
+  readonly entry: OffsetEntry;
   /** The progress of its partition when it was added; a partition that is lost and comes back has another one. */
   readonly progress: Progress;
 }
@@ -21,7 +21,7 @@ interface Lane {
 }
 
 /** A record's entry in the progress of its partition. */
-interface Place {
+interface OffsetEntry {
   readonly offset: number;
   readonly leaderEpoch: number;
   isHandled: boolean;
@@ -29,7 +29,7 @@ interface Place {
 
 interface Progress extends TopicPartition {
   /** The records, in the order of offsets; those at the front that are handled are removed. */
-  readonly open: Place[];
+  readonly open: OffsetEntry[];
   /** Records that were added and are neither done nor dropped. */
   left: number;
   /** The highest offset that was given out; -1 before the first. */
@@ -64,24 +64,24 @@ export class WorkOrder {
 
   add(records: readonly IncomingRecord[]): void {
     for (const record of records) {
-      const place = { offset: record.offset, leaderEpoch: record.leaderEpoch ?? -1, isHandled: false };
+      const entry = { offset: record.offset, leaderEpoch: record.leaderEpoch ?? -1, isHandled: false };
       const progress = this.progressOf(record);
-      progress.open.push(place);
+      progress.open.push(entry);
       progress.left++;
       this.size++;
       const id = this.laneOf(record);
       if (id === undefined) {
-        this.ready.push({ record, lane: undefined, place, progress });
+        this.ready.push({ record, lane: undefined, entry, progress });
         continue;
       }
       const lane = this.lanes.get(id);
       if (lane !== undefined) {
-        lane.waiting.push({ record, lane, place, progress });
+        lane.waiting.push({ record, lane, entry, progress });
         continue;
       }
       const opened: Lane = { id, waiting: [] };
       this.lanes.set(id, opened);
-      this.ready.push({ record, lane: opened, place, progress });
+      this.ready.push({ record, lane: opened, entry, progress });
     }
   }
 
@@ -93,8 +93,8 @@ export class WorkOrder {
   }
 
   /** Finishes a record. If `isHandled` is false, no later offset of its partition will be committed. */
-  done({ lane, place, progress }: Work, isHandled = true): void {
-    place.isHandled = isHandled;
+  done({ lane, entry, progress }: Work, isHandled = true): void {
+    entry.isHandled = isHandled;
     this.size--;
     progress.left--;
     if (lane === undefined) return;

@@ -18,6 +18,7 @@ export interface Encoded {
   codec: number;
 }
 
+/** A batch holds either single records, or one `PackedRecords` object whose records are already encoded. */
 type Entry = PendingRecord | PackedRecords;
 
 export interface Batch {
@@ -60,7 +61,10 @@ export interface PartitionQueue {
 
 export interface AccumulatorOptions {
   lingerMs: number;
-  /** Whether a batch lingers even if no other record is pending, or if it has reached `WORTH_BYTES`. */
+  /**
+   * Whether a batch lingers even if no other record is pending, or if it has reached `WORTH_BYTES`. It is true if the
+   * program has set `lingerMs`.
+   */
   lingersAlone: boolean;
   batchBytesMax: number;
   /** Batches of large records may be this large instead: a request costs the same for few records as for many. */
@@ -76,6 +80,7 @@ export class Accumulator {
   /** The size of the buffered and in-flight records. */
   bytes = 0;
   private readonly queues = new Map<string, Map<number, PartitionQueue>>();
+  /** The queues that have batches. */
   private readonly active = new Set<PartitionQueue>();
   private flushedMs = -Infinity;
 
@@ -141,7 +146,8 @@ export class Accumulator {
       if (queue.inFlight) continue;
       const full = batch.sealed || queue.batches.length > 1 || batch.bytes >= this.lingerBytesMax;
       const flushed = batch.createdMs <= this.flushedMs;
-      // If no record has joined it during a whole request, lingering would only delay it.
+      // The batch has the only pending record. No other has joined it during a whole request, so lingering would only delay
+      // it.
       const isLeftAlone = !this.options.lingersAlone && batch.bytes === this.bytes && countOf(batch) === 1;
       const skipsLinger = full || flushed || batch.isAlone || isLeftAlone;
       const lingeredMs = skipsLinger ? 0 : batch.createdMs + this.options.lingerMs;

@@ -51,6 +51,7 @@ interface TopicState {
 }
 
 export class BufferedProducer implements Producer, ProducerQueue {
+  /** An estimate of the memory of all unacknowledged records, including their objects. */
   pendingBytes = 0;
   private readonly accumulator: Accumulator;
   private readonly sender: Sender;
@@ -58,7 +59,7 @@ export class BufferedProducer implements Producer, ProducerQueue {
   private readonly outstanding = new Outstanding();
   private readonly topics = new Map<string, TopicState>();
   /** Topics that got records since the last refresh. */
-  private readonly used = new Set<string>();
+  private readonly topicsInUse = new Set<string>();
   private refreshedMs = performance.now();
   /** Records that wait for room in the buffer, in order. */
   private readonly queued: ProducerRecord[] = [];
@@ -75,6 +76,7 @@ export class BufferedProducer implements Producer, ProducerQueue {
   private closed: Promise<void> | undefined;
   private acknowledged = 0;
   private failed = 0;
+  /** Updates the counters when a record ends. Its `epoch` is the flush period of `Outstanding`, not a producer epoch. */
   private readonly ledger: RecordLedger = {
     acknowledged: ({ bytes, epoch, draft: { value } }) => {
       // Only the values that were copied into `memory` are not Buffers.
@@ -90,6 +92,7 @@ export class BufferedProducer implements Producer, ProducerQueue {
       this.outstanding.end(epoch, error);
     },
   };
+  /** Does the same for packed batches, and converts them to single records when an error requires that. */
   private readonly packedLedger: PackedLedger = {
     acknowledged: ({ listeners, pendingBytes, epoch }) => {
       this.acknowledged += listeners.length;
@@ -174,7 +177,7 @@ export class BufferedProducer implements Producer, ProducerQueue {
           span?.failed(error);
           this.transaction?.recordFailed(error);
           // The transaction's own error says what to do.
-          reject(this.transaction?.over ?? error);
+          reject(this.transaction?.terminalError ?? error);
         },
       };
       this.accept(read, listener, span?.traceparent ?? this.traceparent());
@@ -221,11 +224,11 @@ export class BufferedProducer implements Producer, ProducerQueue {
 
   /** Handles a change of the transaction's state, after which records may be sent or have to fail. */
   wake(): void {
-    const over = this.transaction?.over;
-    if (over !== undefined) {
+    const error = this.transaction?.terminalError;
+    if (error !== undefined) {
       for (const state of this.topics.values())
-        for (const record of state.waiting?.splice(0) ?? []) record.reject(over);
-      for (const record of this.queued.splice(0)) record.reject(over);
+        for (const record of state.waiting?.splice(0) ?? []) record.reject(error);
+      for (const record of this.queued.splice(0)) record.reject(error);
     }
     this.sender.wake();
   }
@@ -265,6 +268,7 @@ export class BufferedProducer implements Producer, ProducerQueue {
     if (batch !== undefined && packed === undefined) return false;
     const sharesListener = packed?.listeners[packed.listeners.length - 1] === listener;
     const mayJoin = sharesListener || mayShareBatch(packed?.call, this.hooks?.callOf?.(listener));
+    // Zero means that the record was not added to the open batch, and so begins a new one.
     let bytes = (mayJoin && packed?.add(record, listener, batchBytesMax)) || 0;
     if (packed === undefined || bytes === 0) {
       const nowMs = performance.now();
@@ -334,7 +338,7 @@ export class BufferedProducer implements Producer, ProducerQueue {
   private place(record: ProducerRecord, nowMs = performance.now()): void {
     const topic = this.cluster.topic(record.topic);
     // A topic that was deleted meanwhile, or may have got more partitions or a longer deduplication period, is looked up again.
-    if (topic === undefined || topic.partitions.length === 0 || (!record.isLookedUp && expectsMore(record, topic))) {
+    if (topic === undefined || needsLookUp(record, topic)) {
       const state = this.topicState(record.topic);
       if (state.waiting === undefined) this.lookUp(record.topic, state, record.deadlineMs);
       state.waiting!.push(record);
@@ -356,7 +360,7 @@ export class BufferedProducer implements Producer, ProducerQueue {
   }
 
   private append(record: ProducerRecord | PackedRecords, partition: number, nowMs: number): void {
-    this.used.add(record.topic);
+    this.topicsInUse.add(record.topic);
     if (nowMs - this.refreshedMs > METADATA_AGE_MS) this.refresh(nowMs);
     if (this.accumulator.append(record.topic, partition, record, nowMs)) this.sender.wake();
     if (this.flushes > 0) {
@@ -369,8 +373,8 @@ export class BufferedProducer implements Producer, ProducerQueue {
   /** Refreshes the metadata of all topics in use with one request. If it fails, records continue to go to the known partitions. */
   private refresh(nowMs: number): void {
     this.refreshedMs = nowMs;
-    this.cluster.metadata([...this.used]).catch(() => undefined);
-    this.used.clear();
+    this.cluster.metadata([...this.topicsInUse]).catch(() => undefined);
+    this.topicsInUse.clear();
   }
 
   private partitionOf({ partition, draft, topic, bytes, job }: ProducerRecord, info: TopicInfo): number {
@@ -423,6 +427,11 @@ export class BufferedProducer implements Producer, ProducerQueue {
       timedOut(`produce to ${topic}: the cluster reported no leader`),
     );
   }
+}
+
+/** Whether the cached metadata is insufficient for the record. A record causes at most one lookup with its expectations. */
+function needsLookUp(record: ProducerRecord, topic: TopicInfo): boolean {
+  return topic.partitions.length === 0 || (!record.isLookedUp && expectsMore(record, topic));
 }
 
 /** Whether the record needs more partitions or a longer deduplication period than the cached metadata shows. */

@@ -4,8 +4,9 @@ const TRACEPARENT_LENGTH = 55;
 type Header = { readonly value: Uint8Array | string | null } & ({ readonly name: string } | { readonly key: string });
 
 /**
- * Finds the records that are forwarded with a sampled trace context, so that their request can name that trace. A gateway does not
- * search without a collector. It records every request that names a trace, hence the limit.
+ * Finds the records whose `traceparent` header already has a sampled trace context, for example because the program forwards
+ * them. Their Produce request then names that trace, because a gateway without a collector does not search the records for
+ * it. A gateway records every request that names a trace, so the number of traces per second is limited.
  */
 export class ForwardedTraces {
   private second = 0;
@@ -21,10 +22,11 @@ export class ForwardedTraces {
     return undefined;
   }
 
+  /** Returns the header as text if its trace is sampled and the limit of this second is not reached. */
   private admit(value: Uint8Array | string): string | undefined {
     const digit = typeof value === "string" ? value.charCodeAt(value.length - 1) : value[value.length - 1]!;
-    // The sampled flag is the lowest bit of the last hexadecimal digit. `digit >> 6` is 1 for letters, whose codes have it
-    // inverted.
+    // The sampled flag is the lowest bit of the last hexadecimal digit. The character codes of 0 to 9 have the same lowest bit
+    // as their values, and those of a to f the opposite one. `digit >> 6` is 1 only for letters, and corrects that.
     if (((digit + (digit >> 6)) & 1) === 0) return undefined;
     const second = Math.floor(performance.now() / 1_000);
     if (second !== this.second) [this.second, this.count] = [second, 0];

@@ -1,5 +1,6 @@
-// A record's `jobId` and `deduplicationMs`. The partition's leader compares the ids; the producer chooses that partition, and makes sure
-// that the topic deduplicates as the record expects.
+// Deduplication by job id. A record can have a `jobId`, which is sent as a header. The partition's leader does not write a record whose id
+// it has seen within the deduplication period. The topic sets that period, and a record's `deduplicationMs` can shorten it. This file
+// validates both fields, and checks that the topic deduplicates as the record expects.
 import { KafkaError } from "@moldau/base";
 import { DEDUPLICATION_KEY, JOB_DEDUPLICATION_HEADER, JOB_ID_BYTES_MAX, JOB_ID_HEADER } from "@moldau/extensions";
 import type { RecordHeader } from "@moldau/record-batch";
@@ -14,6 +15,8 @@ export interface JobIdentity {
   readonly deduplicationMs: number | undefined;
 }
 
+/** A period is sent as a header of at most 15 digits. */
+const PERIOD_MS_LIMIT = 1e15;
 const EXPECTED_ID = `text of 1 to ${JOB_ID_BYTES_MAX} bytes, or a whole number`;
 
 /** Returns undefined if the value is no id. */
@@ -27,12 +30,12 @@ export function jobIdOf(headers: readonly Header[]): string | undefined {
   return value ? Buffer.from(value).toString() : undefined;
 }
 
-/** @throws KafkaClientError */
+/**
+ * Returns the job id and period of a record, or undefined if it has no id.
+ * @throws KafkaClientError
+ */
 export function readJobIdentity({ jobId, deduplicationMs }: RecordToSend): JobIdentity | undefined {
-  if (
-    deduplicationMs !== undefined &&
-    !(Number.isInteger(deduplicationMs) && deduplicationMs >= 0 && deduplicationMs < 1e15)
-  )
+  if (deduplicationMs !== undefined && !isPeriod(deduplicationMs))
     throw rejected("deduplicationMs: not a whole number of milliseconds");
   const text = jobIdText(jobId);
   if (text !== undefined) return { id: Buffer.from(text), deduplicationMs };
@@ -40,6 +43,10 @@ export function readJobIdentity({ jobId, deduplicationMs }: RecordToSend): JobId
   // A field of this name may be the program's own.
   if (jobId !== undefined && jobId !== null) warnOnce(`jobId of a record has no effect, unless it is ${EXPECTED_ID}`);
   return undefined;
+}
+
+function isPeriod(ms: number): boolean {
+  return Number.isInteger(ms) && ms >= 0 && ms < PERIOD_MS_LIMIT;
 }
 
 export function headersOf({ id, deduplicationMs }: JobIdentity): RecordHeader[] {

@@ -38,6 +38,9 @@ export interface PackedLedger {
 /** Records with longer fields are not packed, because the cost of their objects is negligible. */
 const DATA_LENGTH_MAX = 1024;
 const FIRST_BYTES = 512;
+/** A record in Kafka's v2 format has one byte of attributes, which is unused. */
+const ATTRIBUTES_BYTES = 1;
+const NO_ATTRIBUTES = 0;
 /** Up to this size, an allocation costs more than unused memory. */
 const FAST_GROWTH_BYTES_MAX = 8 * 1024;
 /** Up to this length, a loop is faster than a native call. */
@@ -60,9 +63,11 @@ function isPlainHeader(header: Header | null | undefined): boolean {
 }
 
 function isShort(data: unknown): boolean {
-  return data === null || ((typeof data === "string" || data instanceof Uint8Array) && data.length <= DATA_LENGTH_MAX);
+  if (data === null) return true;
+  return (typeof data === "string" || data instanceof Uint8Array) && data.length <= DATA_LENGTH_MAX;
 }
 
+/** Scratch memory in which a text key is encoded for hashing. UTF-8 needs at most three bytes for each UTF-16 unit. */
 const keyBytes = Buffer.allocUnsafeSlow(3 * DATA_LENGTH_MAX);
 /** Views of `keyBytes`, by their length, for short keys. */
 const keyViews = new Array<Buffer | undefined>(256).fill(undefined);
@@ -108,21 +113,21 @@ export class PackedRecords {
     const keyLength = lengthOf(key);
     const valueLength = lengthOf(value);
     let size =
-      1 +
+      ATTRIBUTES_BYTES +
       varintSize(deltaMs) +
       varintSize(index) +
-      sizeOf(keyLength) +
-      sizeOf(valueLength) +
+      sizeWithLength(keyLength) +
+      sizeWithLength(valueLength) +
       varintSize(headers.length);
     for (let i = 0; i < headers.length; i++)
-      size += sizeOf(lengthOf(headers[i]!.name)) + sizeOf(lengthOf(headers[i]!.value));
+      size += sizeWithLength(lengthOf(headers[i]!.name)) + sizeWithLength(lengthOf(headers[i]!.value));
     const start = HEADER_BYTES + this.bytes;
-    const end = start + sizeOf(size);
+    const end = start + sizeWithLength(size);
     if (index > 0 && end > bytesMax) return 0;
     if (end > this.buffer.length) this.grow(end);
     const { buffer } = this;
     let at = writeVarint(buffer, start, size);
-    buffer[at++] = 0;
+    buffer[at++] = NO_ATTRIBUTES;
     at = writeVarint(buffer, writeVarint(buffer, at, deltaMs), index);
     at = writeField(buffer, writeField(buffer, at, key, keyLength), value, valueLength);
     at = writeVarint(buffer, at, headers.length);
@@ -134,17 +139,20 @@ export class PackedRecords {
     return end - start;
   }
 
-  /** Without compression, the result shares its memory with this object. */
-  encode(draft: Omit<BatchDraft, "records">, bytes: Uint8Array = this.used()): Uint8Array {
+  /** Completes the batch with its header. Without compression, the result shares its memory with this object. */
+  encode(draft: Omit<BatchDraft, "records">, bytes: Uint8Array = this.writtenBytes()): Uint8Array {
     const { baseTimestamp, maxTimestamp } = this;
     const count = this.listeners.length;
     return finishBatch(bytes, draft, { count, last: count - 1, baseTimestamp, maxTimestamp });
   }
 
-  /** Reads a copy, because a socket may still be sending the original. */
+  /**
+   * Converts the records to single objects, so that they can fail or be retried separately. It decodes a copy, because a
+   * socket may still be sending the original.
+   */
   unpack(): PendingRecord[] {
     if (this.records !== undefined) return this.records;
-    const read = readRecords(this.encode({}, Buffer.from(this.used())));
+    const read = readRecords(this.encode({}, Buffer.from(this.writtenBytes())));
     const drafts = read.map(({ key, value, headers, timestamp }) => ({ key, value, headers, timestamp }));
     return (this.records = this.ledger.unpacked(this, drafts));
   }
@@ -164,14 +172,14 @@ export class PackedRecords {
     for (const record of this.unpack()) record.reject(error);
   }
 
-  private used(): Buffer {
+  private writtenBytes(): Buffer {
     return this.buffer.subarray(0, HEADER_BYTES + this.bytes);
   }
 
   private grow(bytesMin: number): void {
     const size = Math.max(2 ** Math.ceil(Math.log2(bytesMin)), Math.min(4 * this.buffer.length, FAST_GROWTH_BYTES_MAX));
     const larger = Buffer.from(this.memory.take(size).buffer, 0, size);
-    larger.set(this.used());
+    larger.set(this.writtenBytes());
     this.memory.giveBack(this.buffer);
     this.buffer = larger;
   }
@@ -185,7 +193,7 @@ function lengthOf(data: Data): number {
   return data.length;
 }
 
-function sizeOf(length: number): number {
+function sizeWithLength(length: number): number {
   return varintSize(length) + Math.max(0, length);
 }
 
@@ -194,6 +202,7 @@ function writeField(buffer: Buffer, at: number, data: Data, length = lengthOf(da
   return data === null ? start : write(buffer, start, data, length);
 }
 
+/** Writes `data`, whose encoded size is `length`. Text that has as many bytes as characters is ASCII, and takes a faster path. */
 function write(buffer: Buffer, at: number, data: Uint8Array | string, length: number): number {
   if (typeof data !== "string") buffer.set(data, at);
   else if (length !== data.length) buffer.write(data, at, length);

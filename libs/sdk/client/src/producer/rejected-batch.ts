@@ -18,16 +18,19 @@ export interface Blame {
 }
 
 const TOO_LARGE: readonly number[] = [KafkaError.MESSAGE_TOO_LARGE, KafkaError.RECORD_LIST_TOO_LARGE];
-const OF_RECORDS: readonly number[] = [KafkaError.INVALID_RECORD, KafkaError.INVALID_TIMESTAMP];
+const RECORD_ERRORS: readonly number[] = [KafkaError.INVALID_RECORD, KafkaError.INVALID_TIMESTAMP];
 
-/** Returns undefined if the error concerns the whole batch. */
+/**
+ * Decides which records of a rejected batch fail, and in which batches the others are sent again. A batch that is too large,
+ * or whose invalid record is not named, is halved. Returns undefined if the error concerns the whole batch.
+ */
 export function blameRecords(batch: Batch, rejection: Rejection): Blame | undefined {
   const { errorCode, errorMessage, recordErrors } = rejection;
   if (TOO_LARGE.includes(errorCode)) return countOf(batch) > 1 ? halves(recordsOf(batch)) : undefined;
   // The leader compares ids only in a batch that it has not written, so this holds even after an attempt in doubt.
   if (errorCode === KafkaError.DUPLICATE_RESOURCE) return withoutDuplicates(recordsOf(batch), rejection);
   // If an earlier attempt may be in the log, the parts would be written a second time.
-  if (!OF_RECORDS.includes(errorCode) || batch.inDoubt) return undefined;
+  if (!RECORD_ERRORS.includes(errorCode) || batch.inDoubt) return undefined;
   const records = recordsOf(batch);
   const reasons = new Map<unknown, string | null>();
   for (const { batchIndex, batchIndexErrorMessage } of recordErrors) {
@@ -48,7 +51,11 @@ export function blameRecords(batch: Batch, rejection: Rejection): Blame | undefi
   return mayHaveValid && differ(callOf) ? halves(records) : undefined;
 }
 
-/** A record that repeats an id of its own batch follows in a second batch, whose response then has the offset. */
+/**
+ * Handles a batch that was rejected for duplicate job ids. A duplicate of a job in the log is resolved with that job's
+ * offset. A record that repeats an id of its own batch has no such offset yet, so it is sent in a second batch, after the
+ * first record with that id.
+ */
 function withoutDuplicates(records: readonly PendingRecord[], { recordErrors }: Rejection): Blame | undefined {
   const duplicates = new Map<PendingRecord, number>();
   const repeating = new Set<PendingRecord>();

@@ -92,7 +92,7 @@ class FakeTransaction implements SenderTransaction {
   readonly transactionalId = "x";
   isV2 = false;
   identity = { producerId: 7, producerEpoch: 3 };
-  over: Error | undefined;
+  terminalError: Error | undefined;
   readonly added = new Set<number>();
   readonly failures: string[] = [];
 
@@ -102,7 +102,7 @@ class FakeTransaction implements SenderTransaction {
 
   recordFailed(error: Error, inDoubt = false): void {
     this.failures.push(`${error.message}${inDoubt ? " in doubt" : ""}`);
-    this.over ??= new Error("spoilt");
+    this.terminalError ??= new Error("spoilt");
   }
 }
 

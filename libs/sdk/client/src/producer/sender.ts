@@ -56,8 +56,8 @@ export interface SenderTransaction {
   readonly isV2: boolean;
   /** Producer id and epoch of new batches; undefined while nothing may be sent. */
   readonly identity: ProducerIdentity | undefined;
-  /** The error of records that can no longer be sent. */
-  readonly over: Error | undefined;
+  /** The error with which all unsent records fail, once the transaction has failed or is being aborted. */
+  readonly terminalError: Error | undefined;
   /** Whether records may be sent to this partition; if not yet, the sender is woken later. */
   mayProduce(at: TopicPartition): boolean;
   /** A record has failed. `inDoubt`: it may be in the log nevertheless. */
@@ -95,7 +95,7 @@ const inDoubtErrors: readonly number[] = [
 ];
 
 export class Sender {
-  /** See `ProducerQueue.guard`. */
+  /** The program's check before each round of sending. If it returns an error, the waiting records fail with it. */
   objection: (() => Error | undefined) | undefined;
   private readonly requestsByNode = new Map<number, number>();
   private readonly memory = new BatchMemory();
@@ -150,8 +150,8 @@ export class Sender {
     clearTimeout(this.timer);
     const nowMs = performance.now();
     const { transaction } = this.options;
-    const objection = transaction?.over ?? this.objection?.();
-    if (objection !== undefined) this.failWaiting(objection);
+    const reasonNotToSend = transaction?.terminalError ?? this.objection?.();
+    if (reasonNotToSend !== undefined) this.failWaiting(reasonNotToSend);
     this.expire(nowMs);
     const { queues: ready, nextMs } = this.accumulator.ready(nowMs);
     if (nextMs < Infinity) this.timer = setTimeout(() => this.wake(), timerMs(Math.max(1, nextMs - nowMs)));
@@ -219,7 +219,7 @@ export class Sender {
     const request = { transactionalId: transaction?.transactionalId ?? null, acks, timeoutMs, topicData };
     const transactionalCall = transaction?.isV2 ? produceV2 : produceV1;
     const call = transaction === undefined ? calls.produce : transactionalCall;
-    const open = new Set(queues);
+    const unanswered = new Set(queues);
     const epochs = queues.map((queue) => this.leaderEpochOf(queue));
     // The sender serves many callers: the trace is that of the records, not of the call that woke it.
     const traceparent = queues
@@ -229,7 +229,7 @@ export class Sender {
       if (acks === 0) {
         await this.cluster.callWithoutAnswer(nodeId, calls.produce, request, traceparent);
         for (const queue of queues) {
-          open.delete(queue);
+          unanswered.delete(queue);
           this.acknowledge(queue, -1);
         }
         return;
@@ -243,14 +243,14 @@ export class Sender {
       const answers = answersOf(response);
       for (const [i, queue] of queues.entries()) {
         const answer = this.answerFor(queue, answers);
-        open.delete(queue);
+        unanswered.delete(queue);
         if (answer.errorCode !== 0) this.cluster.followHint(queue, answer.currentLeader, response.nodeEndpoints);
         hooks?.onResponse?.(answer);
-        this.settle(queue, answer, epochs[i]!);
+        this.handleResponse(queue, answer, epochs[i]!);
       }
     } catch (error) {
       const failure = error instanceof Error ? error : new Error(String(error));
-      for (const queue of open) this.handleFailedAttempt(queue, failure);
+      for (const queue of unanswered) this.handleFailedAttempt(queue, failure);
     }
   }
 
@@ -270,7 +270,11 @@ export class Sender {
   }
 
   /** `sentInEpoch`: the leader epoch that was known when the batch was sent. */
-  private settle(queue: PartitionQueue, answer: ProduceResponsePartitionProduceResponse, sentInEpoch: number): void {
+  private handleResponse(
+    queue: PartitionQueue,
+    answer: ProduceResponsePartitionProduceResponse,
+    sentInEpoch: number,
+  ): void {
     const { errorCode, baseOffset, errorMessage } = answer;
     if (errorCode === 0) return this.acknowledge(queue, baseOffset);
     // The broker recognized a repeated batch but no longer knows its offset: the batch is in the log.
@@ -296,13 +300,14 @@ export class Sender {
     if (inDoubtErrors.includes(code)) batch.inDoubt = true;
     const { idempotent, transaction } = this.options;
     // Within a transaction the producer id cannot be replaced: the transaction is aborted, and its coordinator issues a new one.
-    const lost = idempotent && transaction === undefined && identityLost.includes(code);
-    if (lost) this.forgetIdentity(batch);
+    const isIdentityLost = idempotent && transaction === undefined && identityLost.includes(code);
+    if (isIdentityLost) this.forgetIdentity(batch);
     const nowMs = performance.now();
     const mayRetry = this.options.mayRetry?.({ retries: batch.attempts, elapsedMs: nowMs - batch.createdMs }) ?? true;
-    const isRetriable = lost || (isClientError(error) && error.retriable && mayRetry);
+    const isTemporary = isClientError(error) && error.retriable && mayRetry;
+    const isRetriable = isIdentityLost || isTemporary;
     const again = isRetriable && nowMs < batch.deadlineMs;
-    if (!again || transaction?.over !== undefined) return this.fail(queue, error);
+    if (!again || transaction?.terminalError !== undefined) return this.fail(queue, error);
     if (code === KafkaError.CONCURRENT_TRANSACTIONS) {
       queue.notBeforeMs = nowMs + Math.min(CONCURRENT_MS, retryPauseMs(batch.attempts++));
       return;
@@ -311,7 +316,7 @@ export class Sender {
     batch.attempts++;
     queue.notBeforeMs = nowMs + pauseMs;
     this.cluster.events.emit({ type: "retry", error, attempt: batch.attempts, pauseMs });
-    if (!lost) this.refresh.afterFailure(queue, !hasNewLeader && code === KafkaError.NETWORK_EXCEPTION);
+    if (!isIdentityLost) this.refresh.afterFailure(queue, !hasNewLeader && code === KafkaError.NETWORK_EXCEPTION);
   }
 
   private acknowledge(queue: PartitionQueue, baseOffset: number): void {
@@ -327,12 +332,13 @@ export class Sender {
 
   private fail(queue: PartitionQueue, error: Error): void {
     const batch = this.accumulator.remove(queue);
-    // The next batch must not reuse the sequence number of one that may be in the log: the broker would take it for a duplicate.
     this.rejectAll(batch, error);
   }
 
   private rejectAll(batch: Batch, error: Error): void {
     const { transaction } = this.options;
+    // The next batch must not reuse the sequence number of one that may be in the log: the broker would take it for a
+    // duplicate. A new epoch or producer id avoids that.
     if (transaction !== undefined) transaction.recordFailed(error, batch.inDoubt);
     else if (batch.inDoubt) this.forgetIdentity(batch);
     for (const record of batch.records) record.reject(error);
@@ -340,15 +346,15 @@ export class Sender {
 
   /** Rejects the batches that wait to be sent, by default of all topics. Batches in flight get the outcome of their responses. */
   private failWaiting(error: Error, topic?: string): void {
-    let any = false;
+    let hasRemoved = false;
     for (const queue of [...this.accumulator.waiting()]) {
       if (topic !== undefined && queue.topic !== topic) continue;
       for (const batch of this.accumulator.removeWaiting(queue)) {
-        any = true;
+        hasRemoved = true;
         this.rejectAll(batch, error);
       }
     }
-    if (any) this.onRoom();
+    if (hasRemoved) this.onRoom();
   }
 
   /**
@@ -360,7 +366,7 @@ export class Sender {
       const what = `produce to ${partitionName(queue)}: not acknowledged within ${this.cluster.timeoutMs} ms`;
       return new KafkaClientError(what, KafkaError.REQUEST_TIMED_OUT);
     };
-    let any = false;
+    let hasRemoved = false;
     for (const queue of [...this.accumulator.waiting()]) {
       const first = queue.batches[0]!;
       if (queue.inFlight && !first.isExpired && nowMs >= first.deadlineMs) {
@@ -369,11 +375,11 @@ export class Sender {
         for (const record of first.records) record.reject(error(queue));
       }
       for (const batch of this.accumulator.removeWaiting(queue, nowMs)) {
-        any = true;
+        hasRemoved = true;
         this.rejectAll(batch, error(queue));
       }
     }
-    if (any) this.onRoom();
+    if (hasRemoved) this.onRoom();
   }
 
   /** Encodes the first batch unless that is done; false if it cannot be encoded and has failed. */
@@ -405,6 +411,10 @@ export class Sender {
     }
   }
 
+  /**
+   * Discards the producer id with which this batch was encoded, so that a new one is requested and the batch is encoded
+   * again.
+   */
   private forgetIdentity(batch: Batch): void {
     if (batch.encoded !== undefined && batch.encoded.identity === this.identity) this.identity = undefined;
     batch.encoded = undefined;

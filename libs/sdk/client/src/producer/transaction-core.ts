@@ -10,6 +10,16 @@
 // - open, committing → abortable: a record or a request has failed, and the transaction has to be aborted.
 // - any → lost: fenced by another producer, or an error that cannot be recovered from.
 //
+// "v1" and "v2" are the versions of the transaction protocol (KIP-890). With v1, the producer adds each partition and group to the
+// transaction with a request. With v2, the brokers do that. To "bump" is to raise the producer epoch, which restarts the sequence numbers.
+//
+// Each error is classified as a `Verdict`:
+// - retry: the error is temporary. It arrives here only when the driver's retries have run out.
+// - abort: the transaction becomes abortable.
+// - bump: the same, and the epoch must be raised before the next transaction.
+// - refuse: initialization has failed without any effect, and may be repeated.
+// - fatal: the producer is lost.
+//
 // The next request follows from the state alone, unlike Java's queue of requests with priorities.
 // Source: KIP-98, 360, 447, 890; org.apache.kafka.clients.producer.internals.TransactionManager of kafka-clients 4.1.
 import { KafkaError } from "@moldau/base";
@@ -43,7 +53,7 @@ type State =
   | { name: "initializing" | "committing" | "aborting"; operation: Operation }
   | { name: "abortable" | "lost"; error: KafkaClientError };
 
-interface Offsets {
+interface PendingOffsets {
   operation: Operation;
   group: ConsumerGroupMetadata;
   offsets: readonly OffsetToCommit[];
@@ -67,15 +77,17 @@ export class TransactionCore {
   /** Partitions still to be added at the coordinator, and those already added (v1). */
   private readonly toAdd = new Map<string, TopicPartition>();
   private readonly added = new Set<string>();
-  private offsets: Offsets[] = [];
+  private offsets: PendingOffsets[] = [];
   /** Whether the coordinator may have an open transaction of this producer. */
-  private started = false;
+  private isStarted = false;
+  /** Whether the epoch must be raised when this transaction ends. */
   private bumpNeeded = false;
   /** EndTxn is done, and the epoch is being raised. */
   private bumping = false;
-  private flushed = false;
+  /** Whether every record of the transaction is written or has failed, which EndTxn waits for. */
+  private areRecordsSettled = false;
   /** Whether an outcome is unknown, so that no request is sent until the application repeats its call. */
-  private paused = false;
+  private awaitsRepeatedCall = false;
 
   constructor(private readonly transactionalId: string) {}
 
@@ -92,31 +104,34 @@ export class TransactionCore {
     return this.v2;
   }
 
-  /** The error of records that can no longer be sent; undefined while they can. */
-  get over(): KafkaClientError | undefined {
+  /**
+   * The error with which all unsent records fail, once the transaction has failed or is being aborted. Otherwise it is
+   * undefined.
+   */
+  get terminalError(): KafkaClientError | undefined {
     const { state } = this;
     if (state.name === "abortable" || state.name === "lost") return state.error;
-    return state.name === "aborting" ? this.aborted() : undefined;
+    return state.name === "aborting" ? this.abortedError() : undefined;
   }
 
   /** Why no record is accepted now. */
   get refusal(): KafkaClientError | undefined {
-    return this.state.name === "open" ? undefined : this.misuse("send");
+    return this.state.name === "open" ? undefined : this.wrongStateError("send");
   }
 
   init(): Operation {
     const { state } = this;
     if (state.name === "initializing") return this.resume(state.operation);
     if (state.name === "ready") return { outcome: {} };
-    if (state.name !== "uninitialized") return failed(this.misuse("initTransactions"));
+    if (state.name !== "uninitialized") return failed(this.wrongStateError("initTransactions"));
     const operation: Operation = {};
-    this.paused = false;
+    this.awaitsRepeatedCall = false;
     this.state = { name: "initializing", operation };
     return operation;
   }
 
   begin(): Operation {
-    if (this.state.name !== "ready") return failed(this.misuse("beginTransaction"));
+    if (this.state.name !== "ready") return failed(this.wrongStateError("beginTransaction"));
     this.v2 = this.capabilities.v2;
     this.state = { name: "open" };
     return { outcome: {} };
@@ -127,29 +142,29 @@ export class TransactionCore {
     const { name } = this.state;
     if (name !== "open" && name !== "committing") return false;
     const key = partitionName(at);
-    if (this.v2) this.started = true;
+    if (this.v2) this.isStarted = true;
     if (this.v2 || this.added.has(key)) return true;
     this.toAdd.set(key, { topic: at.topic, partition: at.partition });
     return false;
   }
 
   sendOffsets(offsets: readonly OffsetToCommit[], group: ConsumerGroupMetadata): Operation {
-    if (this.state.name !== "open") return failed(this.misuse("sendOffsetsToTransaction"));
+    if (this.state.name !== "open") return failed(this.wrongStateError("sendOffsetsToTransaction"));
     if (offsets.length === 0) return { outcome: {} };
     const operation: Operation = {};
     this.offsets.push({ operation, group, offsets, announced: false });
     // Set even if the response gets lost: the coordinator may have the transaction by then.
-    if (this.v2) this.started = true;
+    if (this.v2) this.isStarted = true;
     return operation;
   }
 
   commit(): Operation {
     const { state } = this;
     if (state.name === "committing") return this.resume(state.operation);
-    if (state.name !== "open") return failed(this.misuse("commitTransaction"));
+    if (state.name !== "open") return failed(this.wrongStateError("commitTransaction"));
     const operation: Operation = {};
-    this.flushed = false;
-    this.paused = false;
+    this.areRecordsSettled = false;
+    this.awaitsRepeatedCall = false;
     this.state = { name: "committing", operation };
     return operation;
   }
@@ -157,26 +172,27 @@ export class TransactionCore {
   abort(): Operation {
     const { state } = this;
     if (state.name === "aborting") return this.resume(state.operation);
-    if (state.name !== "open" && state.name !== "abortable") return failed(this.misuse("abortTransaction"));
+    if (state.name !== "open" && state.name !== "abortable") return failed(this.wrongStateError("abortTransaction"));
     const operation: Operation = {};
-    this.flushed = false;
-    this.paused = false;
+    this.areRecordsSettled = false;
+    this.awaitsRepeatedCall = false;
     this.state = { name: "aborting", operation };
     this.toAdd.clear();
-    for (const entry of this.offsets.splice(0)) entry.operation.outcome = { error: this.aborted() };
+    for (const entry of this.offsets.splice(0)) entry.operation.outcome = { error: this.abortedError() };
     return operation;
   }
 
   /** Notes that every record of the transaction is written or has failed, so the transaction may end. */
   recordsSettled(): void {
-    this.flushed = true;
+    this.areRecordsSettled = true;
   }
 
   /** Handles a failed record. `inDoubt` means that it may have been written nevertheless. */
   recordFailed(error: Error, inDoubt = false): void {
     const code = codeOf(error);
     // Its sequence number may or may not be used up, so the next batch needs a new epoch.
-    const verdict = inDoubt || sequenceErrors.includes(code) ? "bump" : verdictOfRecord(code);
+    const needsNewEpoch = inDoubt || sequenceErrors.includes(code);
+    const verdict = needsNewEpoch ? "bump" : verdictOfRecord(code);
     const { name } = this.state;
     if (name === "open" || name === "committing") {
       if (verdict === "fatal") this.failProducer(error, code);
@@ -190,7 +206,7 @@ export class TransactionCore {
   /** The next request to send, if any. */
   next(): TransactionRequest | undefined {
     const { state, producer } = this;
-    if (this.paused) return undefined;
+    if (this.awaitsRepeatedCall) return undefined;
     if (state.name === "initializing") return { kind: "initProducerId", producer: undefined };
     if (producer === undefined) return undefined;
     if (state.name === "open" || state.name === "committing") {
@@ -203,9 +219,9 @@ export class TransactionCore {
     }
     if (state.name !== "committing" && state.name !== "aborting") return undefined;
     if (this.bumping) return { kind: "initProducerId", producer };
-    if (!this.flushed) return undefined;
-    if (this.started) return { kind: "endTxn", producer, v2: this.v2, commit: state.name === "committing" };
-    this.ended(state.operation);
+    if (!this.areRecordsSettled) return undefined;
+    if (this.isStarted) return { kind: "endTxn", producer, v2: this.v2, commit: state.name === "committing" };
+    this.afterEndTxn(state.operation);
     return this.next();
   }
 
@@ -214,7 +230,7 @@ export class TransactionCore {
     return this.state.name !== "aborting" || request.kind === "endTxn" || request.kind === "initProducerId";
   }
 
-  /** The responses to InitProducerId and to EndTxn of transactions v2 carry the producer's next id and epoch. */
+  /** Handles a successful response. Those to InitProducerId, and to EndTxn with v2, carry the producer's next id and epoch. */
   answered(request: TransactionRequest, producer?: ProducerIdentity): void {
     switch (request.kind) {
       case "initProducerId":
@@ -222,22 +238,22 @@ export class TransactionCore {
         this.bumpNeeded = false;
         this.bumping = false;
         if (this.state.name === "initializing" || this.state.name === "committing" || this.state.name === "aborting") {
-          this.finish(this.state.operation);
+          this.becomeReady(this.state.operation);
         }
         return;
       case "addPartitions":
-        this.started = true;
+        this.isStarted = true;
         for (const at of request.partitions) {
           this.added.add(partitionName(at));
           this.toAdd.delete(partitionName(at));
         }
         return;
       case "addOffsets":
-        this.started = true;
+        this.isStarted = true;
         if (this.offsets[0] !== undefined) this.offsets[0].announced = true;
         return;
       case "commitOffsets": {
-        this.started = true;
+        this.isStarted = true;
         const [done] = this.offsets;
         // An abort may have removed the entry meanwhile.
         if (done?.offsets !== request.offsets) return;
@@ -247,7 +263,7 @@ export class TransactionCore {
       }
       case "endTxn":
         if (producer !== undefined) this.producer = producer;
-        if (this.state.name === "committing" || this.state.name === "aborting") this.ended(this.state.operation);
+        if (this.state.name === "committing" || this.state.name === "aborting") this.afterEndTxn(this.state.operation);
     }
   }
 
@@ -255,16 +271,17 @@ export class TransactionCore {
   refused(request: TransactionRequest, error: KafkaClientError): void {
     const { state } = this;
     const { code } = error;
-    let verdict = verdictOfAnswer(request.kind, code, request.kind === "endTxn" && request.commit);
+    const verdict = verdictOfAnswer(request.kind, code, request.kind === "endTxn" && request.commit);
     if (verdict === "retry") return this.gaveUp(request, error);
     if (state.name === "aborting" && !this.wants(request)) return;
-    if (verdict === "refuse" && state.name !== "initializing") verdict = "fatal";
+
     if (verdict === "refuse" && state.name === "initializing") {
       state.operation.outcome = { error };
       this.state = { name: "uninitialized" };
       return;
     }
-    if (verdict === "fatal") return this.failProducer(error, code);
+    // An epoch bump that is refused leaves no state to return to.
+    if (verdict === "fatal" || verdict === "refuse") return this.failProducer(error, code);
     this.failTransaction(error, code, verdict);
   }
 
@@ -277,7 +294,7 @@ export class TransactionCore {
     }
     if (state.name !== "initializing" && state.name !== "committing" && state.name !== "aborting") return;
     // The outcome is unknown. The application repeats the same call to continue.
-    this.paused = true;
+    this.awaitsRepeatedCall = true;
     const call = { initializing: "initTransactions", committing: "commitTransaction", aborting: "abortTransaction" }[
       state.name
     ];
@@ -303,35 +320,43 @@ export class TransactionCore {
   }
 
   private resume(operation: Operation): Operation {
-    this.paused = false;
+    this.awaitsRepeatedCall = false;
     return operation;
   }
 
-  /** Continues after the response to EndTxn, or when there was nothing to end. */
-  private ended(operation: Operation): void {
+  /**
+   * Continues after the response to EndTxn, or when there was nothing to end. If the epoch must still be raised, `next`
+   * returns an InitProducerId. Otherwise the operation is complete.
+   */
+  private afterEndTxn(operation: Operation): void {
     // The response carried a new epoch.
     if (this.v2) this.bumpNeeded = false;
-    this.started = false;
+    this.isStarted = false;
     this.added.clear();
     this.toAdd.clear();
     if (this.bumpNeeded && this.capabilities.bumps) this.bumping = true;
-    else this.finish(operation);
+    else this.becomeReady(operation);
   }
 
-  private finish(operation: Operation): void {
+  /** Completes an init, commit or abort successfully. */
+  private becomeReady(operation: Operation): void {
     this.bumpNeeded = false;
-    this.flushed = false;
+    this.areRecordsSettled = false;
     this.state = { name: "ready" };
     operation.outcome = {};
   }
 
+  /**
+   * Makes the transaction abortable. If the verdict demands an epoch bump that the cluster does not support, the producer is
+   * lost.
+   */
   private failTransaction(error: Error, code: number, verdict: Verdict): void {
     if (verdict === "bump") {
       if (!this.canBump) return this.failProducer(error, code);
       this.bumpNeeded = true;
     }
     const what = `transaction of ${this.transactionalId}: ${error.message}; call abortTransaction, then begin another one`;
-    this.end({
+    this.enterErrorState({
       name: "abortable",
       error: new KafkaClientError(what, code, { cause: error, detail: detailOf(error), remedy: "abort" }),
     });
@@ -339,13 +364,14 @@ export class TransactionCore {
 
   private failProducer(error: Error, code: number): void {
     const what = `producer of ${this.transactionalId}: ${error.message}; ${adviceOnFatal(code, this.transactionalId)}`;
-    this.end({
+    this.enterErrorState({
       name: "lost",
       error: new KafkaClientError(what, code, { cause: error, detail: detailOf(error), remedy: "close" }),
     });
   }
 
-  private end(state: Extract<State, { error: KafkaClientError }>): void {
+  /** Enters "abortable" or "lost", and fails all pending operations with the error of that state. */
+  private enterErrorState(state: Extract<State, { error: KafkaClientError }>): void {
     const { error } = state;
     if ("operation" in this.state) this.state.operation.outcome = { error };
     for (const entry of this.offsets.splice(0)) entry.operation.outcome = { error };
@@ -353,14 +379,14 @@ export class TransactionCore {
     this.state = state;
   }
 
-  private aborted(): KafkaClientError {
+  private abortedError(): KafkaClientError {
     return new KafkaClientError(
       `transaction of ${this.transactionalId}: it has been aborted`,
       KafkaError.TRANSACTION_ABORTABLE,
     );
   }
 
-  private misuse(call: string): KafkaClientError {
+  private wrongStateError(call: string): KafkaClientError {
     const { state } = this;
     if ("error" in state) return state.error;
     const why = {

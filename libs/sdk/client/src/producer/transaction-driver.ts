@@ -26,7 +26,7 @@ export interface TransactionDriverOptions {
 export class TransactionDriver implements SenderTransaction {
   readonly core: TransactionCore;
   private pumping: Promise<void> | undefined;
-  private bumps = false;
+  private supportsEpochBump = false;
 
   constructor(
     private readonly cluster: Cluster,
@@ -49,8 +49,8 @@ export class TransactionDriver implements SenderTransaction {
     return this.core.identity;
   }
 
-  get over(): Error | undefined {
-    return this.core.over;
+  get terminalError(): Error | undefined {
+    return this.core.terminalError;
   }
 
   mayProduce(at: TopicPartition): boolean {
@@ -61,9 +61,9 @@ export class TransactionDriver implements SenderTransaction {
   }
 
   recordFailed(error: Error, inDoubt?: boolean): void {
-    const before = this.core.over;
+    const before = this.core.terminalError;
     this.core.recordFailed(error, inDoubt);
-    if (this.core.over !== before) this.onNews();
+    if (this.core.terminalError !== before) this.onNews();
   }
 
   /** Sends requests until the operation has ended; rejects with its error. */
@@ -87,53 +87,60 @@ export class TransactionDriver implements SenderTransaction {
   }
 
   private async sendPendingRequests(): Promise<void> {
-    for (let ask = this.core.next(); ask !== undefined; ask = this.core.next()) {
+    for (let request = this.core.next(); request !== undefined; request = this.core.next()) {
       try {
-        const producer = await this.ask(ask);
-        this.core.setCapabilities({ v2: this.cluster.featureLevel(TRANSACTION_VERSION) >= 2, bumps: this.bumps });
-        this.core.answered(ask, producer);
+        const producer = await this.send(request);
+        this.core.setCapabilities({
+          v2: this.cluster.featureLevel(TRANSACTION_VERSION) >= 2,
+          bumps: this.supportsEpochBump,
+        });
+        this.core.answered(request, producer);
       } catch (error) {
-        this.core.refused(ask, asClientError(error));
+        this.core.refused(request, asClientError(error));
       }
       this.onNews();
     }
   }
 
-  private ask(ask: TransactionRequest): Promise<ProducerIdentity | undefined> {
-    switch (ask.kind) {
+  private send(request: TransactionRequest): Promise<ProducerIdentity | undefined> {
+    switch (request.kind) {
       case "initProducerId":
-        return this.initProducerId(ask);
+        return this.initProducerId(request);
       case "addPartitions":
-        return this.addPartitions(ask);
+        return this.addPartitions(request);
       case "addOffsets":
-        return this.addOffsets(ask);
+        return this.addOffsets(request);
       case "commitOffsets":
-        return this.commitOffsets(ask);
+        return this.commitOffsets(request);
       case "endTxn":
-        return this.endTxn(ask);
+        return this.endTxn(request);
     }
   }
 
-  private initProducerId(ask: TransactionRequest & { kind: "initProducerId" }): Promise<ProducerIdentity> {
+  private initProducerId(request: TransactionRequest & { kind: "initProducerId" }): Promise<ProducerIdentity> {
     const { transactionalId, transactionTimeoutMs } = this.options;
-    return this.withCoordinator(ask, transactionalId, async (request) => {
-      const answer = await request(calls.initProducerId, (version) => {
-        this.bumps = version >= BUMPS_SINCE_VERSION;
-        return { transactionalId, transactionTimeoutMs, ...(ask.producer ?? { producerId: -1, producerEpoch: -1 }) };
+    return this.withCoordinator(request, transactionalId, async (send) => {
+      const answer = await send(calls.initProducerId, (version) => {
+        this.supportsEpochBump = version >= BUMPS_SINCE_VERSION;
+        return {
+          transactionalId,
+          transactionTimeoutMs,
+          ...(request.producer ?? { producerId: -1, producerEpoch: -1 }),
+        };
       });
       check(`InitProducerId of ${transactionalId}`, answer.errorCode);
       return { producerId: answer.producerId, producerEpoch: answer.producerEpoch };
     });
   }
 
-  private addPartitions(ask: TransactionRequest & { kind: "addPartitions" }): Promise<undefined> {
+  private addPartitions(request: TransactionRequest & { kind: "addPartitions" }): Promise<undefined> {
     const { transactionalId } = this.options;
-    return this.withCoordinator(ask, transactionalId, async (request) => {
-      const answer = await request(calls.addPartitionsToTxn, {
+    return this.withCoordinator(request, transactionalId, async (send) => {
+      const answer = await send(calls.addPartitionsToTxn, {
         v3AndBelowTransactionalId: transactionalId,
-        v3AndBelowProducerId: ask.producer.producerId,
-        v3AndBelowProducerEpoch: ask.producer.producerEpoch,
-        v3AndBelowTopics: [...groupBy(ask.partitions, ({ topic }) => topic)].map(([name, list]) => ({
+        v3AndBelowProducerId: request.producer.producerId,
+        v3AndBelowProducerEpoch: request.producer.producerEpoch,
+        v3AndBelowTopics: [...groupBy(request.partitions, ({ topic }) => topic)].map(([name, list]) => ({
           name,
           partitions: list.map(({ partition }) => partition),
         })),
@@ -150,28 +157,32 @@ export class TransactionDriver implements SenderTransaction {
     });
   }
 
-  private addOffsets(ask: TransactionRequest & { kind: "addOffsets" }): Promise<undefined> {
+  private addOffsets(request: TransactionRequest & { kind: "addOffsets" }): Promise<undefined> {
     const { transactionalId } = this.options;
-    return this.withCoordinator(ask, transactionalId, async (request) => {
-      const answer = await request(calls.addOffsetsToTxn, { transactionalId, ...ask.producer, groupId: ask.groupId });
-      check(`adding offsets of group ${ask.groupId} to the transaction of ${transactionalId}`, answer.errorCode);
+    return this.withCoordinator(request, transactionalId, async (send) => {
+      const answer = await send(calls.addOffsetsToTxn, {
+        transactionalId,
+        ...request.producer,
+        groupId: request.groupId,
+      });
+      check(`adding offsets of group ${request.groupId} to the transaction of ${transactionalId}`, answer.errorCode);
       return undefined;
     });
   }
 
-  private commitOffsets(ask: TransactionRequest & { kind: "commitOffsets" }): Promise<undefined> {
+  private commitOffsets(request: TransactionRequest & { kind: "commitOffsets" }): Promise<undefined> {
     const { transactionalId } = this.options;
-    const { groupId, generationId = -1, memberId = "", groupInstanceId = null } = ask.group;
+    const { groupId, generationId = -1, memberId = "", groupInstanceId = null } = request.group;
     const isMember = generationId >= 0 || memberId !== "" || groupInstanceId !== null;
     const { txnOffsetCommit } = calls;
-    const call = ask.v2
+    const call = request.v2
       ? { ...txnOffsetCommit, min: OFFSETS_V2_SINCE }
       : {
           ...txnOffsetCommit,
           min: isMember ? MEMBER_SINCE_VERSION : 0,
           max: Math.min(txnOffsetCommit.max, OFFSETS_V2_SINCE - 1),
         };
-    const topics = [...groupBy(ask.offsets, ({ topic }) => topic)].map(([name, list]) => ({
+    const topics = [...groupBy(request.offsets, ({ topic }) => topic)].map(([name, list]) => ({
       name,
       partitions: list.map(({ partition, offset, leaderEpoch = -1, metadata = "" }) => ({
         partitionIndex: partition,
@@ -181,13 +192,13 @@ export class TransactionDriver implements SenderTransaction {
       })),
     }));
     return this.withCoordinator(
-      ask,
+      request,
       groupId,
-      async (request) => {
-        const answer = await request(call, (version) => ({
+      async (send) => {
+        const answer = await send(call, (version) => ({
           transactionalId,
           groupId,
-          ...ask.producer,
+          ...request.producer,
           ...(version >= MEMBER_SINCE_VERSION ? { generationId, memberId, groupInstanceId } : {}),
           topics,
         }));
@@ -205,27 +216,29 @@ export class TransactionDriver implements SenderTransaction {
     );
   }
 
-  private endTxn(ask: TransactionRequest & { kind: "endTxn" }): Promise<ProducerIdentity | undefined> {
+  private endTxn(request: TransactionRequest & { kind: "endTxn" }): Promise<ProducerIdentity | undefined> {
     const { transactionalId } = this.options;
     const { endTxn } = calls;
-    const call = ask.v2 ? { ...endTxn, min: END_V2_SINCE } : { ...endTxn, max: Math.min(endTxn.max, END_V2_SINCE - 1) };
-    return this.withCoordinator(ask, transactionalId, async (request) => {
-      const answer = await request(call, { transactionalId, ...ask.producer, committed: ask.commit });
-      check(`${ask.commit ? "commit" : "abort"} of the transaction of ${transactionalId}`, answer.errorCode);
+    const call = request.v2
+      ? { ...endTxn, min: END_V2_SINCE }
+      : { ...endTxn, max: Math.min(endTxn.max, END_V2_SINCE - 1) };
+    return this.withCoordinator(request, transactionalId, async (send) => {
+      const answer = await send(call, { transactionalId, ...request.producer, committed: request.commit });
+      check(`${request.commit ? "commit" : "abort"} of the transaction of ${transactionalId}`, answer.errorCode);
       if (answer.producerId === -1) return undefined;
       return { producerId: answer.producerId, producerEpoch: answer.producerEpoch };
     });
   }
 
   private withCoordinator<T>(
-    ask: TransactionRequest,
+    request: TransactionRequest,
     id: string,
     work: Parameters<typeof this.cluster.withCoordinator<T>>[1],
     of: "transaction" | "group" = "transaction",
   ): Promise<T> {
     return this.cluster.withCoordinator(id, work, {
       of,
-      again: (error) => verdictOfAnswer(ask.kind, error.code) === "retry" && this.core.wants(ask),
+      again: (error) => verdictOfAnswer(request.kind, error.code) === "retry" && this.core.wants(request),
       pauseMs: (error) => (error.code === KafkaError.CONCURRENT_TRANSACTIONS ? CONCURRENT_MS : undefined),
     });
   }

@@ -31,6 +31,7 @@ export class TransactionalBufferedProducer implements TransactionalProducer, Pro
   private readonly driver: TransactionDriver;
   private readonly core: TransactionCore;
   private closed: Promise<void> | undefined;
+  /** The consumers whose positions `transaction()` has last committed. A failed transaction rewinds them. */
   private readonly sources = new Set<Consumer>();
   private readonly transactionalId: string;
   /** The trace context of the code that began the open transaction. Its requests are sent from other asynchronous contexts. */
@@ -91,7 +92,7 @@ export class TransactionalBufferedProducer implements TransactionalProducer, Pro
     this.records.guard(objection);
   }
 
-  /** The coordinator of the transactional id issues the identity. */
+  /** Does nothing, because the coordinator of the transactional id issues the producer id. */
   identifyWith(): void {}
 
   get pendingBytes(): number {
@@ -138,15 +139,15 @@ export class TransactionalBufferedProducer implements TransactionalProducer, Pro
   }
 
   close(): Promise<void> {
-    return this.end("close");
+    return this.shutDown("close");
   }
 
   /** Closes the producer, and leaves the connections open for their other users. */
   detach(): Promise<void> {
-    return this.end("detach");
+    return this.shutDown("detach");
   }
 
-  private end(method: "close" | "detach"): Promise<void> {
+  private shutDown(method: "close" | "detach"): Promise<void> {
     this.closed ??= (async () => {
       const open = this.core.stateName === "open" || this.core.stateName === "abortable";
       // No other client would end it before its time limit, and read_committed consumers would have to wait until then.

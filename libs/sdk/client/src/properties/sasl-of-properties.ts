@@ -14,6 +14,11 @@ const modules: Readonly<Record<string, string>> = {
 const knownHandler =
   /^org\.apache\.kafka\.common\.security\.oauthbearer\.(?:secured\.)?OAuthBearerLoginCallbackHandler$/;
 
+/**
+ * Converts the SASL settings of a Kafka properties file, in Java's or librdkafka's spelling, to the option `sasl`. `read`
+ * returns the first of the named properties that is set. `loginFile` is the text of a JAAS file, which applies without
+ * `sasl.jaas.config`.
+ */
 export async function saslOf(read: Read, loginFile: string | undefined): Promise<SaslOptions> {
   for (const name of ["sasl.login.callback.handler.class", "sasl.client.callback.handler.class", "sasl.login.class"]) {
     const value = read(name)?.trim();

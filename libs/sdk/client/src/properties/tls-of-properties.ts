@@ -1,7 +1,10 @@
 import type { TlsOptions } from "../api";
 import { type Read, unusable } from "./read";
 
-/** Source: SslConfigs, and CONFIGURATION.md of librdkafka. */
+/**
+ * Converts the TLS settings of a Kafka properties file, in Java's or librdkafka's spelling, to the option `tls`. `read`
+ * returns the first of the named properties that is set. Source: SslConfigs, and CONFIGURATION.md of librdkafka.
+ */
 export function tlsOf(read: Read): TlsOptions {
   const engine = read("ssl.engine.factory.class");
   if (engine)

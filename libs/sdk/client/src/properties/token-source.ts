@@ -21,18 +21,19 @@ export function tokenSource(read: Read, login: ReadonlyMap<string, string>): Tok
   const extensions = Object.fromEntries(
     [...login].flatMap(([key, value]) => (key.startsWith(EXTENSION) ? [[key.slice(EXTENSION.length), value]] : [])),
   );
-  const more = Object.keys(extensions).length === 0 ? {} : { extensions };
-  const from = read("sasl.oauthbearer.token.endpoint.url")?.trim();
+  const withExtensions = Object.keys(extensions).length === 0 ? {} : { extensions };
+  const endpoint = read("sasl.oauthbearer.token.endpoint.url")?.trim();
   const subject = login.get("unsecuredLoginStringClaim_sub");
-  if (!from && subject !== undefined) return { ...more, token: () => Promise.resolve(unsignedToken(subject)) };
-  if (!from) {
+  if (!endpoint && subject !== undefined)
+    return { ...withExtensions, token: () => Promise.resolve(unsignedToken(subject)) };
+  if (!endpoint) {
     throw unusable(
       "sasl.mechanism=OAUTHBEARER",
       "sasl.oauthbearer.token.endpoint.url is missing: the address of the issuer, or file:///… with a token",
     );
   }
-  if (from.startsWith("file:")) {
-    return { ...more, token: async () => (await readFile(fileURLToPath(from), "utf8")).trim() };
+  if (endpoint.startsWith("file:")) {
+    return { ...withExtensions, token: async () => (await readFile(fileURLToPath(endpoint), "utf8")).trim() };
   }
   const id =
     read("sasl.oauthbearer.client.credentials.client.id", "sasl.oauthbearer.client.id") ?? login.get("clientId");
@@ -46,18 +47,22 @@ export function tokenSource(read: Read, login: ReadonlyMap<string, string>): Tok
       "clientId and clientSecret are missing; give them in sasl.jaas.config",
     );
   }
-  let known: { token: string; untilMs: number } | undefined;
+  let cached: { token: string; untilMs: number } | undefined;
   return {
-    ...more,
+    ...withExtensions,
     async token() {
-      if (known === undefined || performance.now() >= known.untilMs) known = await issue(from, { id, secret, scope });
-      return known.token;
+      if (cached === undefined || performance.now() >= cached.untilMs)
+        cached = await requestToken(endpoint, { id, secret, scope });
+      return cached.token;
     },
   };
 }
 
-/** Source: RFC 6749, section 4.4. No error contains the secret or a response of the issuer, which may repeat it. */
-async function issue(
+/**
+ * Requests a token with the client credentials grant (RFC 6749, section 4.4). No error contains the secret, or a response of
+ * the issuer, which may repeat it.
+ */
+async function requestToken(
   url: string,
   { id, secret, scope }: { id: string; secret: string; scope: string | undefined },
 ): Promise<{ token: string; untilMs: number }> {

@@ -1,7 +1,9 @@
-// Decides which time applies to a schedule if a process's clock is ahead of the cluster's. Either clock may be the wrong one,
-// and a test may have set the time, so the process follows its own unless another process has confirmed the cluster's. While it
-// does, it records what it sends, and the first process that confirms the cluster's clock moves the position back without
-// repeating a job. No clock and no I/O.
+// Decides which time applies to a schedule if a process's clock is ahead of the cluster's. No clock and no I/O.
+//
+// Either clock may be the wrong one, and a test may have set the time. The process therefore follows its own clock, unless another process,
+// the *witness*, has confirmed the cluster's. Following a fast clock advances the schedule's position (`untilMs`, the time up to which
+// occurrences are handled) too far. The process therefore also stores the correct position (`returnToMs`) and the occurrences that it has
+// sent (`sentEarly`). The first witness moves the position back, and skips those occurrences, so that no job is lost or repeated.
 import { MISSED_AFTER_MS, type Span } from "./occurrences";
 import type { Reading } from "./schedule-clock";
 import type { StoredSchedule } from "./stored-schedule";
@@ -52,6 +54,7 @@ export interface Writer {
 export function withClock(before: StoredSchedule | undefined, change: Change, writer: Writer): Change {
   if (change.stored === null) return change;
   const stored = { ...change.stored, ...clockFields(before, { ...change, stored: change.stored }, writer) };
+  // A span is no longer needed once the position cannot return to it.
   const sentEarly = stored.sentEarly?.filter((span) => span.untilMs > (stored.returnToMs ?? stored.untilMs));
   return { ...change, stored: { ...stored, sentEarly: sentEarly?.length ? sentEarly : undefined } };
 }
@@ -62,16 +65,22 @@ function clockFields(
   { role, processId, clusterMs }: Writer,
 ): Partial<StoredSchedule> {
   if (role === "witness") return { witness: processId };
-  if (role !== "ahead") return stored.untilMs === before?.untilMs ? {} : { returnToMs: undefined };
+  if (role !== "ahead") {
+    // This writer does not record its jobs in `sentEarly`, so a position that it has changed must not move back.
+    const isPositionUnchanged = stored.untilMs === before?.untilMs;
+    return isPositionUnchanged ? {} : { returnToMs: undefined };
+  }
   if (before === undefined) return { returnToMs: clusterMs };
   const { cron, timeZone } = stored.declaration;
   const isSameTiming = cron === before.declaration.cron && timeZone === before.declaration.timeZone;
+  // Returning further than `MISSED_AFTER_MS` would only find missed occurrences. A new expression applies from now on.
   const returnToMs = Math.max(before.returnToMs ?? before.untilMs, clusterMs - (isSameTiming ? MISSED_AFTER_MS : 0));
   if (timesMs.length === 0) return { witness: undefined, returnToMs };
   const sent = { afterMs: omittedFromMs === undefined ? before.untilMs : timesMs[0]! - 1, untilMs: timesMs.at(-1)! };
   return { witness: undefined, returnToMs, sentEarly: union([...(before.sentEarly ?? []), sent]) };
 }
 
+/** Sorts the spans, and merges those that overlap or touch. */
 function union(spans: Span[]): Span[] {
   const joined: Span[] = [];
   for (const span of spans.sort((a, b) => a.afterMs - b.afterMs)) {

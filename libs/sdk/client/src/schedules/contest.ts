@@ -27,13 +27,17 @@ export interface Contest {
 }
 
 /**
- * Whose declaration is stored: this instance's ("own") or a different one ("other"). "attended" is a different one whose
- * instance publishes no claims, but appears to be running.
+ * Whose declaration is stored: this instance's ("own") or a different one ("other"). "attended" is a different one from a
+ * client of release 0.6, which publishes no claims but appears to be running.
  */
 export type Standing = "own" | "other" | "attended";
 
 const NEW_CONTEST: Contest = { replyRounds: 0, silentRounds: 0, lastSignMs: -Infinity };
 
+/**
+ * Returns the state of the contest after a claim was read. Any other declaration calls for replies. One whose instance
+ * started later takes precedence, and restarts the count of silent rounds. The digest breaks ties.
+ */
 export function afterClaim(
   contest: Contest | undefined,
   { own, claim, monotonicMs }: { own: Claim; claim: Claim; monotonicMs: number },
@@ -63,6 +67,7 @@ export function afterInterruption(contest: Contest | undefined): Contest | undef
   return contest && { ...contest, silentRounds: 0 };
 }
 
+/** Whether no instance with precedence has replied for long enough, so that this instance may store its declaration. */
 export function isWon(contest: Contest | undefined): boolean {
   return contest !== undefined && contest.silentRounds > SILENT_ROUNDS;
 }

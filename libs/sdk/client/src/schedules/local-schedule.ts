@@ -1,4 +1,10 @@
-// One schedule, as the instances in one process run it. They send jobs only while the stored declaration is their own.
+// Runs one schedule for its *instances*, the calls of `startSchedule`, in one process. The schedule's record in the log holds its
+// *declaration* (cron expression and job contents) and its *position* (the time up to which occurrences are handled). Each step
+// sends the due jobs and advances the position in one transaction, but only while the stored declaration is this process's own.
+//
+// If another declaration is stored, the instances publish *claims* in every *round* to find out whether its instance still runs. If it does
+// not, this process wins that *contest* and stores its declaration again (`contest.ts`). A process whose clock is ahead of the cluster's is
+// *outvoted* if another process, the *witness*, has confirmed the cluster's clock (`clock-roles.ts`).
 import { isClientError } from "../client-error";
 import type { ProducerOptions, ScheduleName } from "../api";
 import { type ClockRole, movedBack, roleOf, timeOf, withClock } from "./clock-roles";
@@ -22,8 +28,8 @@ import {
 const AHEAD_MS_MAX = 60_000;
 
 /**
- * How long an occurrence must stay unsent before its client of 0.6 counts as stopped. Such a client notices a change within 30
- * s, and this time and the rounds of a contest together exceed that.
+ * How long an occurrence must stay unsent before the client of release 0.6 that declared it counts as stopped. Such a client
+ * notices a change within 30 s, and this time and the rounds of a contest together exceed that.
  */
 const UNSENT_MS = 25_000;
 
@@ -202,6 +208,7 @@ export class LocalSchedule {
     }
   }
 
+  /** The time until the next step is due, regardless of retries. It is Infinity while there is nothing to do. */
   private stepInMs(reading: Reading): number {
     const { own, surroundings } = this;
     if (own === undefined) return Infinity;
@@ -215,6 +222,10 @@ export class LocalSchedule {
     return (view.stored.writer === surroundings.writer ? view.nextMs : surroundings.takeoverMs(view.nextMs)) - nowMs;
   }
 
+  /**
+   * Runs one transaction, which recreates a record that was lost with its topic, sends the due jobs, or restores the
+   * declaration after a won contest.
+   */
   private async advance(queuedMs: number): Promise<void> {
     const own = this.own!;
     const { clock } = this.surroundings;
@@ -251,6 +262,10 @@ export class LocalSchedule {
     }
   }
 
+  /**
+   * Commits the change that `decide` returns for the current record. A witness first moves back a position that a fast clock
+   * has advanced, and writes that even if `decide` returns nothing.
+   */
   private async transact(
     instance: Instance,
     decide: (stored: StoredSchedule | undefined, moment: Moment, role: ClockRole) => Change | undefined,
@@ -265,8 +280,8 @@ export class LocalSchedule {
       const nowMs = timeOf(role, reading);
       const clusterMs = reading.nowMs;
       const before = stored && role === "witness" ? movedBack(stored, nowMs) : stored;
-      const unchanged = before === stored ? undefined : { stored: before!, timesMs: [] };
-      const change = decide(before, { nowMs, clusterMs, writer }, role) ?? unchanged;
+      const onlyMovedBack = before === stored ? undefined : { stored: before!, timesMs: [] };
+      const change = decide(before, { nowMs, clusterMs, writer }, role) ?? onlyMovedBack;
       if (change === undefined) return undefined;
       this.writing = result.catch(() => undefined);
       const timestampMs = reading.aheadMs < TIMESTAMP_AHEAD_MS_MAX ? nowMs : clusterMs;
@@ -316,7 +331,10 @@ function viewOf(stored: StoredSchedule | undefined): View {
   return { kind: "stored", stored: kept, digest: digestOf(declaration), nextMs: nextRunMs(stored) };
 }
 
-/** A client of 0.6 publishes no claims. Only an occurrence that stays unsent shows that it has stopped. */
+/**
+ * Classifies the stored declaration for the contest. A client of release 0.6 stores no `declaredMs` and publishes no claims,
+ * so only an occurrence that stays unsent shows that it has stopped.
+ */
 function standingOf({ stored, digest, nextMs }: StoredView, ownDigest: string, nowMs: number): Standing {
   if (digest === ownDigest) return "own";
   if (stored.declaredMs !== undefined) return "other";

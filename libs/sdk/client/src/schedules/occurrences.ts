@@ -35,22 +35,23 @@ const OCCURRENCES_MAX = 500;
 
 const EXPRESSIONS_MAX = 10_000;
 /** The last results for each expression and time zone, because thousands of schedules often have the same ones. */
-const known = new BoundedMap<string, { afterMs: number; nextMs: number }[]>(EXPRESSIONS_MAX);
+const cache = new BoundedMap<string, { afterMs: number; nextMs: number }[]>(EXPRESSIONS_MAX);
 
 /**
- * croner returns the same occurrences from any starting time, also around a change of daylight saving time. The function relies on that.
- * The result throws an Error if the expression or the time zone is invalid.
+ * Returns a cached function that finds the next occurrence of a cron expression. The cache relies on croner returning the
+ * same occurrences from any starting time, also around a change of daylight saving time. The function throws if the
+ * expression or the time zone is invalid.
  */
 export function occurrencesOf({ cron, timeZone }: Pick<Timing, "cron" | "timeZone">): NextOccurrence {
   const key = JSON.stringify([cron, timeZone]);
   let compute: NextOccurrence | undefined;
   return (afterMs) => {
-    const results = known.get(key) ?? [];
+    const results = cache.get(key) ?? [];
     const result = results.find((each) => each.afterMs <= afterMs && afterMs < each.nextMs);
     if (result !== undefined) return result.nextMs;
     compute ??= parse({ cron, timeZone });
     const nextMs = compute(afterMs);
-    known.set(key, [{ afterMs, nextMs }, ...results.slice(0, 2)]);
+    cache.set(key, [{ afterMs, nextMs }, ...results.slice(0, 2)]);
     return nextMs;
   };
 }
@@ -70,7 +71,10 @@ function nextOf(pattern: croner.Cron): NextOccurrence {
   return (afterMs) => pattern.nextRun(new Date(afterMs))?.getTime() ?? Infinity;
 }
 
-/** Unlike crontab, croner drops a skipped time if the clocks change to midnight, as they do in Greenland. */
+/**
+ * Whether the expression may name a fixed time between 23:00 and midnight. If the clocks skip that hour, as they do in
+ * Greenland, croner drops the occurrence, whereas crontab runs it at the change.
+ */
 function mayHaveFixedTimeInLastHour(cron: string): boolean {
   const fields = cron.trim().split(/\s+/);
   const time = fields.slice(0, fields.length > 5 ? 3 : 2);
@@ -87,7 +91,10 @@ export function outside(spans: readonly Span[] | undefined, next: NextOccurrence
     );
 }
 
-/** The occurrences after `untilMs` that become jobs at `nowMs`. They count as missed `graceMs` later than usual. */
+/**
+ * Returns the occurrences after `untilMs` that become jobs at `nowMs`. An occurrence is missed if it is older than
+ * `MISSED_AFTER_MS` plus `graceMs`, and the option `missed` decides whether all, none or the latest of those get a job.
+ */
 export function dueOccurrences(
   schedule: Timing & { untilMs: number; sentEarly?: readonly Span[] | undefined },
   nowMs: number,
@@ -95,26 +102,29 @@ export function dueOccurrences(
 ): Due {
   const next = outside(schedule.sentEarly, occurrencesOf(schedule));
   const firstMs = next(schedule.untilMs);
-  const limitMs = nowMs - MISSED_AFTER_MS - Math.ceil(graceMs);
+  const missedUntilMs = nowMs - MISSED_AFTER_MS - Math.ceil(graceMs);
   let timeMs = firstMs;
-  if (firstMs <= limitMs && schedule.missed !== "all") {
-    timeMs = schedule.missed === "none" ? next(limitMs) : lastOccurrence(next, { firstMs, limitMs });
+  if (firstMs <= missedUntilMs && schedule.missed !== "all") {
+    timeMs = schedule.missed === "none" ? next(missedUntilMs) : lastOccurrence(next, { firstMs, missedUntilMs });
   }
   const omittedFromMs = timeMs > firstMs ? firstMs : undefined;
   const timesMs: number[] = [];
   for (; timeMs <= nowMs && timesMs.length < OCCURRENCES_MAX; timeMs = next(timeMs)) timesMs.push(timeMs);
-  const untilMs = timesMs.at(-1) ?? (omittedFromMs === undefined ? schedule.untilMs : limitMs);
+  const untilMs = timesMs.at(-1) ?? (omittedFromMs === undefined ? schedule.untilMs : missedUntilMs);
   return { timesMs, untilMs, omittedFromMs, hasMore: timeMs <= nowMs };
 }
 
-/** A binary search, because a long outage can have millions of occurrences. */
-function lastOccurrence(next: NextOccurrence, { firstMs, limitMs }: Record<"firstMs" | "limitMs", number>): number {
+/** Finds the last occurrence up to `missedUntilMs` with a binary search, because a long outage can have millions of occurrences. */
+function lastOccurrence(
+  next: NextOccurrence,
+  { firstMs, missedUntilMs }: Record<"firstMs" | "missedUntilMs", number>,
+): number {
   let lastMs = firstMs;
-  let noneAfterMs = limitMs;
-  while (next(lastMs) <= limitMs) {
+  let noneAfterMs = missedUntilMs;
+  while (next(lastMs) <= missedUntilMs) {
     const middleMs = Math.floor((lastMs + noneAfterMs) / 2);
     const foundMs = next(middleMs);
-    if (foundMs <= limitMs) lastMs = foundMs;
+    if (foundMs <= missedUntilMs) lastMs = foundMs;
     else noneAfterMs = middleMs;
   }
   return lastMs;

@@ -1,4 +1,5 @@
-// The compacted topic `schedules.TOPIC`, which has one record for each schedule of a queue, and the claims of instances that disagree.
+// Reads the compacted topic `schedules.TOPIC`, which has one record for each schedule that sends jobs to TOPIC, with its name as the key.
+// The topic also carries *claims*, with which running instances that declare a schedule differently announce themselves (`contest.ts`).
 import { KafkaError } from "@moldau/base";
 import { listOffsets } from "../admin/list-offsets";
 import { readRecords } from "../admin/read-records";
@@ -106,7 +107,10 @@ export class ScheduleLog {
     }
   }
 
-  /** Claims are headers of tombstones, so compaction deletes them, and clients of 0.6 do not mistake them for schedules. */
+  /**
+   * Returns the records that publish these claims. Claims are headers of tombstones, so compaction deletes them, and clients
+   * of release 0.6, which know no claims, do not mistake them for schedules.
+   */
   recordsOf(
     claims: readonly Claim[],
     { writer, timestampMs }: { writer: string; timestampMs: number },
@@ -138,6 +142,7 @@ export class ScheduleLog {
     const endOffset = await offsetAt("latest");
     const topicId = cluster.topic(at.topic)?.topicId;
     const isReplaced = topicId !== this.topicId || endOffset < this.offset;
+    // After a long pause, compaction may have deleted tombstones that were not read, so the topic is read from its start.
     const mayLackTombstones = performance.now() - this.readAtMs > TOMBSTONE_RETENTION_MS / 2;
     if (isReplaced || mayLackTombstones) {
       this.offset = await offsetAt("earliest");

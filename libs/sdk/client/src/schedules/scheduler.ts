@@ -16,7 +16,7 @@ export class Scheduler {
   private readonly reference = new WeakRef(this);
   private readonly shared: Shared;
   private readonly topics = new Map<string, TopicScheduler>();
-  /** The number of instances. An instance counts until its last transaction has ended. */
+  /** The number of instances, which are the calls of `startSchedule`. An instance counts until its last transaction has ended. */
   private members = 0;
 
   private constructor(
@@ -35,10 +35,14 @@ export class Scheduler {
     schedulers.add(this.reference);
   }
 
-  /** `client` is the result of `readOptions`, whose functions are copies; only those in `given` can be compared. */
+  /**
+   * Returns the scheduler for these client options, and creates it if there is none. `client` is the result of
+   * `readOptions`, which copies functions, so the callbacks are compared in the program's own options, `given`.
+   */
   static of(client: ProducerOptions, given: Omit<ScheduleOptions, "topic">): Scheduler {
     const { clientId, timeoutMs, tls, sasl } = client;
     const clock = given.clock === "local" || given.clock === "cluster" ? given.clock : "auto";
+    // Schedules share a scheduler if all parts of `identity` are the same: the settings by value, and the functions by reference.
     const settings = JSON.stringify([producerOptionsOf(client), clientId, timeoutMs, tls, sasl, clock]);
     // A method `token` may return other credentials for each object.
     const identity = [settings, given.onEvent, given.traceparent, sasl?.mechanism === "OAUTHBEARER" && given.sasl];

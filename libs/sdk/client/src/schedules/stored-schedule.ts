@@ -1,31 +1,42 @@
-// The record of a schedule in `schedules.TOPIC`. Clients of 0.6 read and write the same records: they keep unknown fields when they send a
-// job, and drop them when they declare the schedule.
+// The stored state of a schedule, which sends a job to a topic at each occurrence of a cron expression. Each schedule has one JSON record
+// in the compacted topic `schedules.TOPIC`. It holds the *declaration* (when to send, and what) and the *position*, `untilMs`: the time up
+// to which all occurrences are handled. An *instance* is a call of `startSchedule` in some process. It sends jobs and advances the position
+// in one transaction.
+//
+// Clients of release 0.6 may run the same schedule, and know only the declaration, `untilMs` and `writer`. When they send a job, they
+// advance `untilMs` and copy all other fields unchanged, which makes those stale. When they declare the schedule, they drop those fields.
 import { createHash } from "node:crypto";
 import { KafkaError } from "@moldau/base";
 import { KafkaClientError } from "../client-error";
 import { occurrencesOf, outside, type Span, type Timing } from "./occurrences";
 
-/** Bytes are in base64. */
+/** When a schedule runs, and the contents of its jobs. Keys and values are in base64. */
 export interface Declaration extends Timing {
   readonly key: string | null;
   readonly value: string | null;
   readonly headers: readonly { name: string; value: string | null }[];
 }
 
-/** What is known of the clocks of a schedule's instances; see `clock-roles.ts`. */
+/** The fields that undo the effects of a process whose clock is ahead of the cluster's, and which therefore sends jobs early. */
 interface Clocks {
-  /** The last process whose clock has confirmed the cluster's. */
+  /**
+   * The last process that has found its clock not to be ahead of the cluster's. Processes with a fast clock then follow the
+   * cluster's.
+   */
   readonly witness?: string | undefined;
-  /** The position by the cluster's clock, if a clock that is ahead of it has moved `untilMs`. */
+  /** The time to which a witness moves the position back, if a fast clock has advanced it. */
   readonly returnToMs?: number | undefined;
-  /** The occurrences that such a clock has sent. */
+  /** The occurrences that a fast clock has sent. They are skipped after the position has moved back. */
   readonly sentEarly?: readonly Span[] | undefined;
 }
 
 /** Times are in ms since the epoch. */
 export interface StoredSchedule extends Clocks {
   readonly declaration: Declaration;
-  /** When the instance with this declaration started. Undefined for a client of 0.6, which does not respond to claims. */
+  /**
+   * When the instance with this declaration started. If running instances declare a schedule differently, the latest one
+   * applies (`contest.ts`). It is undefined if a client of 0.6 has written the declaration.
+   */
   readonly declaredMs: number | undefined;
   /** The position: every occurrence up to this time has become a job, or was omitted. */
   readonly untilMs: number;
@@ -43,12 +54,18 @@ interface Json extends Declaration, Clocks {
   readonly writer: string;
   readonly declaredMs?: number | undefined;
   readonly lastRunMs?: number | undefined;
-  /** The position at which `lastRunMs` was written. It differs from the position if a client of 0.6 has sent jobs since. */
+  /**
+   * A copy of the position, which every current client writes. If it differs or is missing, a client of 0.6 has changed the
+   * record since.
+   */
   readonly lastRunAsOfMs?: number | undefined;
   readonly triggerId?: string | undefined;
 }
 
-/** A pause is stored as a position that is 3,000 years later, because clients of 0.6 then keep it and send nothing. */
+/**
+ * A pause is stored by adding about 3,000 years to the position. Clients of 0.6 know no pause, but they send nothing before
+ * that position.
+ */
 const PAUSE_SHIFT_MS = 1e14;
 
 export function encodeSchedule({ declaration, isPaused, untilMs, ...others }: StoredSchedule): string {
@@ -62,7 +79,10 @@ export function encodeSchedule({ declaration, isPaused, untilMs, ...others }: St
   return JSON.stringify(json);
 }
 
-/** @throws KafkaClientError if the text is not a schedule that this release can read */
+/**
+ * Parses a record. `where` names it in error messages.
+ * @throws KafkaClientError if the text is not a schedule that this release can read
+ */
 export function decodeSchedule(text: string, where: string): StoredSchedule {
   const json = parse(text);
   if (typeof json?.version !== "number")
@@ -73,11 +93,12 @@ export function decodeSchedule(text: string, where: string): StoredSchedule {
   const declaration = { cron, timeZone, missed, key, value, headers };
   const isPaused = json.untilMs >= PAUSE_SHIFT_MS;
   const untilMs = isPaused ? json.untilMs - PAUSE_SHIFT_MS : json.untilMs;
-  const wasMoved = json.lastRunAsOfMs !== untilMs;
-  const hasRunSince = wasMoved && occurrencesOf(declaration)(untilMs - 1) === untilMs;
-  const lastRunMs = hasRunSince ? untilMs : json.lastRunMs;
-  // A client of 0.6 does not record what it sends, so its jobs would be repeated.
-  const returnToMs = wasMoved ? undefined : json.returnToMs;
+  const wasWrittenByOldClient = json.lastRunAsOfMs !== untilMs;
+  // A client of 0.6 does not update `lastRunMs`. If it has left the position exactly on an occurrence, that was the last run.
+  const hasOldClientSentJob = wasWrittenByOldClient && occurrencesOf(declaration)(untilMs - 1) === untilMs;
+  const lastRunMs = hasOldClientSentJob ? untilMs : json.lastRunMs;
+  // Such a client does not add its jobs to `sentEarly` either, so moving the position back would repeat them.
+  const returnToMs = wasWrittenByOldClient ? undefined : json.returnToMs;
   return { declaration, declaredMs, untilMs, isPaused, lastRunMs, triggerId, writer, witness, returnToMs, sentEarly };
 }
 

@@ -1,5 +1,9 @@
 // Runs the schedules that one process declares for one topic. They share a reader of the log and a timer. The process that wrote a
 // schedule last sends its next job first, which only avoids conflicts: a transaction is safe for any number of processes.
+//
+// The timer runs a *scan*, which queues the schedules that have something to do. A few workers serve that queue. Separately, a
+// *round* every `ROUND_MS` reads the log, and publishes the claims of schedules that another process declares differently
+// (`contest.ts`).
 import { timerMs } from "@moldau/base";
 import type { ProducerOptions } from "../api";
 import type { Cluster } from "../cluster";
@@ -68,7 +72,7 @@ export class TopicScheduler implements Surroundings {
   private claimProducer: BufferedProducer | undefined;
   private rounds: Promise<void> | undefined;
   private timer: { handle: NodeJS.Timeout; atMs: number } | undefined;
-  /** These two are on the monotonic clock. */
+  /** The times of the last scan and of the last failed step, on the monotonic clock. */
   private scannedMs = -Infinity;
   private failedMs = -Infinity;
 
@@ -120,7 +124,10 @@ export class TopicScheduler implements Surroundings {
     await entry.schedule.writing;
   }
 
-  /** A process that sends many jobs for one time needs longer. It sends them in order, so it is left alone until it has passed that time. */
+  /**
+   * Returns when this process sends an occurrence that the last writer has not sent. A writer with many schedules for one
+   * time needs longer, so the delay counts from its last job until it has passed that time.
+   */
   takeoverMs(occurrenceMs: number): number {
     const { sentByOther } = this;
     const fromMs = sentByOther.occurrenceMs <= occurrenceMs ? Math.max(occurrenceMs, sentByOther.sentMs) : occurrenceMs;
@@ -168,7 +175,10 @@ export class TopicScheduler implements Surroundings {
     }
   }
 
-  /** The timer also notices within a round that the clock was set. */
+  /**
+   * Sets the timer for the next scan, unless an earlier one is set. It waits at most one round, so that a change of the
+   * clock is noticed.
+   */
   private scanAfter(waitMs: number): void {
     const nowMs = performance.now();
     const atMs = Math.max(nowMs + Math.min(waitMs, ROUND_MS), this.scannedMs + SCAN_INTERVAL_MS_MIN);
@@ -192,7 +202,7 @@ export class TopicScheduler implements Surroundings {
   }
 
   private async step(schedule: LocalSchedule, queuedAtMs: number): Promise<void> {
-    // Occurrences do count as missed if the wait was caused by an outage.
+    // Time in the queue makes no occurrence count as missed, unless a step has failed meanwhile, which indicates an outage.
     const queuedMs = this.failedMs >= queuedAtMs ? 0 : performance.now() - queuedAtMs;
     if (!(await schedule.step(queuedMs))) this.failedMs = performance.now();
   }

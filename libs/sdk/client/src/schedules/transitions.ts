@@ -1,4 +1,6 @@
 // How the record of a schedule changes, and which jobs are sent with the change. No clock and no I/O.
+// The record holds the *declaration* (cron expression and job contents) and the *position*, `untilMs`: the time up to which all occurrences
+// are handled. Each function returns one transaction, or undefined if there is nothing to write.
 import { dueOccurrences } from "./occurrences";
 import { type Declaration, digestOf, nextRunMs, type StoredSchedule } from "./stored-schedule";
 
@@ -33,9 +35,9 @@ export interface Declared {
 }
 
 export function create({ declaration, declaredMs }: Declared, { nowMs, writer }: Moment): Change {
-  const unused = { isPaused: false, lastRunMs: undefined, triggerId: undefined };
+  const neverRun = { isPaused: false, lastRunMs: undefined, triggerId: undefined };
   const clocks = { witness: undefined, returnToMs: undefined, sentEarly: undefined };
-  return { stored: { declaration, declaredMs, untilMs: nowMs, writer, ...unused, ...clocks }, timesMs: [] };
+  return { stored: { declaration, declaredMs, untilMs: nowMs, writer, ...neverRun, ...clocks }, timesMs: [] };
 }
 
 /**
@@ -48,8 +50,9 @@ export function declare(before: StoredSchedule | undefined, declaration: Declara
   if (before === undefined) return create({ declaration, declaredMs: clusterMs }, moment);
   const { cron, timeZone } = before.declaration;
   const declaredMs = Math.max(clusterMs, (before.declaredMs ?? 0) + 1);
-  // The writer of a position in the future tells whether a test or a fast clock has moved it there.
+  // A position in the future keeps its writer, which tells whether a test or a fast clock has moved it there.
   const writer = before.untilMs > nowMs ? before.writer : moment.writer;
+  // The due jobs are sent with the old timing and the new contents. The new timing is stored after the last of them.
   const interim = { ...before, declaration: { ...declaration, cron, timeZone }, declaredMs, writer };
   const sent = sendDue(interim, moment) ?? { stored: interim, timesMs: [] };
   if (sent.hasMore) return sent;

@@ -31,7 +31,7 @@ export async function authenticate(sasl: SaslOptions, { address, encrypted, ask 
     import("node:crypto"),
     import("@moldau/sasl"),
   ]);
-  const whoIn = (reason: string): string => {
+  const describeCredentials = (reason: string): string => {
     if (!("username" in sasl)) return `the ${mechanism} token`;
     return `the credentials of ${sasl.username}${reason.includes(mechanism) ? "" : ` (${mechanism})`}`;
   };
@@ -46,7 +46,7 @@ export async function authenticate(sasl: SaslOptions, { address, encrypted, ask 
         const detail = withoutPassword(answer.errorMessage ?? "", sasl);
         const why = `${detail || "no reason given"}; ${remedyOf(sasl)}`;
         const code = answer.errorCode;
-        throw new KafkaClientError(`${address} rejected ${whoIn(detail)}: ${why}`, code, { detail });
+        throw new KafkaClientError(`${address} rejected ${describeCredentials(detail)}: ${why}`, code, { detail });
       }
       await client.prepare?.(answer.authBytes);
       message = client.next(answer.authBytes);
@@ -54,8 +54,8 @@ export async function authenticate(sasl: SaslOptions, { address, encrypted, ask 
     }
   } catch (error) {
     if (!(error instanceof LoginError)) throw error;
-    const said = `${whoIn(error.message)} at ${address} failed: ${error.message}`;
-    throw new KafkaClientError(said, KafkaError.SASL_AUTHENTICATION_FAILED);
+    const text = `${describeCredentials(error.message)} at ${address} failed: ${error.message}`;
+    throw new KafkaClientError(text, KafkaError.SASL_AUTHENTICATION_FAILED);
   }
 }
 
@@ -123,13 +123,13 @@ function refusedMechanism({
   switch (errorCode) {
     case KafkaError.UNSUPPORTED_SASL_MECHANISM: {
       const offered = mechanisms.length === 0 ? "and offers no other" : `only ${mechanisms.join(", ")}`;
-      const said = `${address} does not accept the SASL mechanism ${mechanism}, ${offered}; change \`sasl.mechanism\``;
-      return new KafkaClientError(said, errorCode);
+      const text = `${address} does not accept the SASL mechanism ${mechanism}, ${offered}; change \`sasl.mechanism\``;
+      return new KafkaClientError(text, errorCode);
     }
     case KafkaError.ILLEGAL_SASL_STATE: {
       const protocol = encrypted ? "SSL" : "PLAINTEXT";
-      const said = `${address} does not use SASL; omit \`sasl\` (security.protocol=${protocol}), or connect to another port`;
-      return new KafkaClientError(said, errorCode);
+      const text = `${address} does not use SASL; omit \`sasl\` (security.protocol=${protocol}), or connect to another port`;
+      return new KafkaClientError(text, errorCode);
     }
     default:
       return refused(`authentication at ${address}`, errorCode);

@@ -14,21 +14,23 @@ export async function settingsThatDoNotFit(
 ): Promise<KafkaClientError | undefined> {
   const { encrypted, mechanisms, isOtherProtocol } = await examineListener(node);
   const address = formatAddress(node.host, node.port);
-  const final = (text: string): KafkaClientError =>
+  const permanentError = (text: string): KafkaClientError =>
     new KafkaClientError(`${address} ${text}`, KafkaError.SASL_AUTHENTICATION_FAILED);
   if (isOtherProtocol) {
-    return final("is not a Kafka listener, and may be an HTTP port; use the port of a Kafka listener (usually 9092)");
+    return permanentError(
+      "is not a Kafka listener, and may be an HTTP port; use the port of a Kafka listener (usually 9092)",
+    );
   }
   if (stage === "TLS handshake" && encrypted === false) {
     const protocol = mechanisms === undefined ? "PLAINTEXT" : "SASL_PLAINTEXT";
-    return final(`does not use TLS; omit \`tls\` (security.protocol=${protocol}), or connect to another port`);
+    return permanentError(`does not use TLS; omit \`tls\` (security.protocol=${protocol}), or connect to another port`);
   }
   if (stage === "first answer" && encrypted === true) {
-    return final("expects TLS; set `tls` (security.protocol=SSL, or SASL_SSL with SASL authentication)");
+    return permanentError("expects TLS; set `tls` (security.protocol=SSL, or SASL_SSL with SASL authentication)");
   }
   if (stage === "first request" && mechanisms !== undefined) {
     const protocol = encrypted === true ? "SASL_SSL" : "SASL_PLAINTEXT";
-    return final(
+    return permanentError(
       `expects SASL authentication with ${mechanisms.join(" or ")}; ` +
         `set \`sasl\` (security.protocol=${protocol}, sasl.mechanism, sasl.jaas.config)`,
     );

@@ -31,6 +31,7 @@ export function readTls(given: unknown): boolean | TlsOptions | undefined {
       .flat()
       .map((value) => (value instanceof Uint8Array ? Buffer.from(value).toString() : value));
     if (!values.every((value) => value === undefined || typeof value === "string")) return undefined;
+    // `ca` stays a list. Several certificates or keys are joined to one PEM text.
     read[name] = name === "ca" && read.ca !== undefined ? values : values.join("\n") || undefined;
   }
   return read as TlsOptions;

@@ -23,7 +23,7 @@ export class TlsConnector {
     return (this.options.cert ?? this.options.key) !== undefined;
   }
 
-  /** Loads what a connection needs; then `connect` begins it. Rejects if a key or certificate cannot be used. */
+  /** Loads the certificates, and returns a function that opens a connection. Rejects if a key or certificate cannot be used. */
   async prepare(): Promise<(to: ConnectionOptions & { host: string }) => TLSSocket> {
     const [{ connect, checkServerIdentity }, context] = await Promise.all([import("node:tls"), this.context()]);
     const { serverName, checkServerName = true } = this.options;
@@ -47,8 +47,12 @@ export class TlsConnector {
     throw untrusted(address, socket);
   }
 
+  /**
+   * Returns the cached TLS context. It is loaded again if the inode, size or modification time of one of its files has
+   * changed.
+   */
   async context(): Promise<SecureContext> {
-    const state = await stateOf(this.files());
+    const state = await fingerprintOf(this.files());
     if (this.loaded?.state !== state) {
       const context = this.load();
       this.loaded = { context, state };
@@ -149,7 +153,7 @@ async function pemOf(textOrPath: string): Promise<string> {
   }
 }
 
-async function stateOf(files: readonly string[]): Promise<string> {
+async function fingerprintOf(files: readonly string[]): Promise<string> {
   const stats = await Promise.all(files.map((file) => stat(file).catch(() => undefined)));
   return stats.map((file) => `${file?.ino}/${file?.size}/${file?.mtimeMs}`).join();
 }

@@ -3,14 +3,15 @@ import type { TLSSocket } from "node:tls";
 import { KafkaError } from "@moldau/base";
 import { KafkaClientError } from "../client-error";
 
-const trustIt = "set `tls.ca` (ssl.truststore.location) to the certificate of its CA";
-const showOne = "give this client's certificate with `tls.cert` and `tls.key` (ssl.keystore.location)";
+const TRUST_CA_ADVICE = "set `tls.ca` (ssl.truststore.location) to the certificate of its CA";
+const CLIENT_CERTIFICATE_ADVICE =
+  "give this client's certificate with `tls.cert` and `tls.key` (ssl.keystore.location)";
 
 /** A node whose certificate is not to be trusted. Not retriable: the next attempt would meet the same one. */
 export function untrusted(address: string, socket: TLSSocket): KafkaClientError {
   const certificate = socket.getPeerCertificate();
   const code = String(socket.authorizationError);
-  return final(`cannot trust ${address}: ${reasonFor(code, certificate)}`);
+  return permanentError(`cannot trust ${address}: ${reasonFor(code, certificate)}`);
 }
 
 function reasonFor(code: string, certificate: ReturnType<TLSSocket["getPeerCertificate"]>): string {
@@ -34,9 +35,9 @@ function reasonFor(code: string, certificate: ReturnType<TLSSocket["getPeerCerti
     case "UNABLE_TO_GET_ISSUER_CERT_LOCALLY":
     case "CERT_UNTRUSTED":
     case "CERT_SIGNATURE_FAILURE":
-      return `its certificate was issued by "${issuer}", which is not trusted; ${trustIt}`;
+      return `its certificate was issued by "${issuer}", which is not trusted; ${TRUST_CA_ADVICE}`;
     default:
-      return `its certificate was rejected (${code}); ${trustIt}`;
+      return `its certificate was rejected (${code}); ${TRUST_CA_ADVICE}`;
   }
 }
 
@@ -51,10 +52,10 @@ function isoOf(date: string): string {
 }
 
 const notTls = /WRONG_VERSION_NUMBER|PACKET_LENGTH_TOO_LONG|BAD_RECORD_TYPE/;
-const wantsOne = `it requires a client certificate; ${showOne}`;
+const NEEDS_CLIENT_CERTIFICATE = `it requires a client certificate; ${CLIENT_CERTIFICATE_ADVICE}`;
 /** What the peer's TLS alerts mean. Source: RFC 8446, section 6.2. */
 const alerts: readonly (readonly [code: RegExp, meaning: string])[] = [
-  [/CERTIFICATE_REQUIRED/, wantsOne],
+  [/CERTIFICATE_REQUIRED/, NEEDS_CLIENT_CERTIFICATE],
   [
     /ALERT_(?:UNKNOWN_CA|CERTIFICATE_UNKNOWN|BAD_CERTIFICATE)/,
     "it does not trust this client's certificate; use one issued by a CA that the cluster trusts. " +
@@ -62,7 +63,10 @@ const alerts: readonly (readonly [code: RegExp, meaning: string])[] = [
       "unlike Java, this client cannot choose by the CAs that a server requests",
   ],
   [/ALERT_CERTIFICATE_(?:EXPIRED|REVOKED)/, "this client's certificate has expired or was revoked; request a new one"],
-  [/ALERT_HANDSHAKE_FAILURE/, `no common cipher suite, or it requires a client certificate; ${showOne}`],
+  [
+    /ALERT_HANDSHAKE_FAILURE/,
+    `no common cipher suite, or it requires a client certificate; ${CLIENT_CERTIFICATE_ADVICE}`,
+  ],
   [/ALERT_PROTOCOL_VERSION|UNSUPPORTED_PROTOCOL/, "no common TLS version; see `tls.protocols` (ssl.enabled.protocols)"],
   [/UNRECOGNIZED_NAME/, "it has no certificate for this host name"],
   [notTls, "its response is not TLS; omit `tls`"],
@@ -77,8 +81,8 @@ export function refusedHandshake(
   const code = error.code ?? "";
   // Java's brokers call a missing certificate a bad one.
   const isMissing = !hasCertificate && /CERTIFICATE/.test(code) && /ALERT/.test(code);
-  const meaning = isMissing ? wantsOne : alerts.find(([pattern]) => pattern.test(code))?.[1];
-  return meaning === undefined ? undefined : final(`${address} rejected the TLS handshake: ${meaning}`, error);
+  const meaning = isMissing ? NEEDS_CLIENT_CERTIFICATE : alerts.find(([pattern]) => pattern.test(code))?.[1];
+  return meaning === undefined ? undefined : permanentError(`${address} rejected the TLS handshake: ${meaning}`, error);
 }
 
 /** Whether a handshake failed because the other side responded in another protocol. */
@@ -87,6 +91,6 @@ export function isResponseNotTls(error: Error): boolean {
 }
 
 /** Java's client treats rejected certificates as failed authentication, too. */
-function final(message: string, cause?: Error): KafkaClientError {
+function permanentError(message: string, cause?: Error): KafkaClientError {
   return new KafkaClientError(message, KafkaError.SASL_AUTHENTICATION_FAILED, { cause });
 }

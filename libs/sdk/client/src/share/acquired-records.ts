@@ -48,10 +48,10 @@ export class AcquiredRecords {
   private readonly batches: BatchAt[];
   private batchIndex = 0;
   private cursor: RecordCursor | undefined;
-  private readonly copies: boolean;
+  private readonly isSparse: boolean;
   /** The number of offsets in `remainingRanges`. */
   remaining: number;
-  /** The interruptions of the record that was read last. */
+  /** How often a worker has crashed or frozen while it held the record that was read last. Only Moldau reports this. */
   interruptions = 0;
 
   constructor(
@@ -63,7 +63,7 @@ export class AcquiredRecords {
     this.bytes = asBuffer(options.bytes);
     this.batches = [...batchesOf(this.bytes)];
     const sent = this.batches.reduce((sum, { header }) => sum + header.recordCount, 0);
-    this.copies = this.remaining < sent * COPY_BELOW_SHARE;
+    this.isSparse = this.remaining < sent * COPY_BELOW_SHARE;
   }
 
   get sizeBytes(): number {
@@ -130,18 +130,21 @@ export class AcquiredRecords {
       timestampMs: cursor.timestamp,
       timestampType: isLogAppendTime(attributes) ? "LogAppendTime" : "CreateTime",
       leaderEpoch: partitionLeaderEpoch,
-      key: this.kept(cursor.key()),
-      value: this.kept(cursor.value()),
+      key: this.copyIfSparse(cursor.key()),
+      value: this.copyIfSparse(cursor.value()),
       headers:
-        cursor.headerCount === 0 ? [] : cursor.headers().map((h) => ({ name: h.key, value: this.kept(h.value) })),
+        cursor.headerCount === 0
+          ? []
+          : cursor.headers().map((h) => ({ name: h.key, value: this.copyIfSparse(h.value) })),
       deliveryCount,
     };
   }
 
-  private kept(view: Uint8Array | null): Uint8Array | null {
-    return this.copies && view !== null ? Buffer.from(view) : view;
+  private copyIfSparse(view: Uint8Array | null): Uint8Array | null {
+    return this.isSparse && view !== null ? Buffer.from(view) : view;
   }
 
+  /** Reports the unread acquired offsets below `offset` to the listener, and removes them. */
   private skipBelow(offset: number, type: "gap" | "release"): void {
     for (let range; (range = this.ranges[this.rangeIndex]) !== undefined && range.firstOffset < offset;) {
       const last = Math.min(range.lastOffset, offset - 1);

@@ -1,5 +1,10 @@
 // A job worker on a share group. This file decides which jobs are fetched, started and given back.
 // States: new → running → stopping → stopped. While it stops or is paused, it fetches nothing.
+//
+// A job is a record that the broker has locked for this worker, and a *lease* is the jobs of one partition from one fetch. The worker has
+// `concurrency` *slots*, and prefetches further jobs only while its jobs finish quickly. It starts jobs in *slices* of time, and yields to
+// the event loop between them. A *lost* job is one whose lock has ended while it runs. The worker tries to *reclaim* that lock, so that the
+// job does not run twice. A job that may have crashed a worker is a *suspect*, and starts through the `Quarantine`.
 import { JobInterruptions } from "@moldau/extensions";
 import { sleep, withinOrThrow } from "@moldau/timers";
 import type { JobHandler, Worker, WorkerOptions } from "../api";
@@ -68,7 +73,7 @@ class ShareWorker<K, V> implements Worker<K, V> {
   private fatalError: Error | undefined;
   private warnedOf: Error | undefined;
   private readonly waker = new Waker();
-  private ended: Promise<void> = Promise.resolve();
+  private finished: Promise<void> = Promise.resolve();
 
   constructor(private readonly options: WorkerOptions<K, V>) {
     this.concurrency = options.concurrency ?? 1;
@@ -112,8 +117,8 @@ class ShareWorker<K, V> implements Worker<K, V> {
     if (this.state !== "new") throw invalid("run: a worker runs only once; create another one");
     this.runner.setHandler(this.options, handle);
     this.state = "running";
-    this.ended = this.work();
-    await this.ended;
+    this.finished = this.work();
+    await this.finished;
     if (this.fatalError !== undefined) throw this.fatalError;
   }
 
@@ -130,16 +135,20 @@ class ShareWorker<K, V> implements Worker<K, V> {
   async close(): Promise<void> {
     if (this.state === "new") this.state = "stopped";
     this.stop();
-    await this.ended;
+    await this.finished;
   }
 
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
   }
 
+  /**
+   * Subscribes and runs until the worker is stopped. It then waits for the running jobs, up to `stopTimeoutMs`, and leaves
+   * the group.
+   */
   private async work(): Promise<void> {
     const { signal, topics, stopTimeoutMs = DEFAULT_STOP_TIMEOUT_MS } = this.options;
-    const record = declareQueue(this.options);
+    const workload = declareQueue(this.options);
     const stop = (): void => this.stop();
     const leaveQuarantine = this.quarantine.join();
     signal?.addEventListener("abort", stop);
@@ -165,9 +174,10 @@ class ShareWorker<K, V> implements Worker<K, V> {
         `jobs still running after stopTimeoutMs (${stopTimeoutMs}) are released: ${this.runner.running.size}`,
       );
     }
+    // This ends the drain period, so that `startJobs` starts nothing more.
     this.stoppedAtMs = -Infinity;
     leaveQuarantine();
-    await Promise.all([this.member.close(), record.close({ isClean: this.fatalError === undefined })]);
+    await Promise.all([this.member.close(), workload.close({ isClean: this.fatalError === undefined })]);
     this.state = "stopped";
   }
 
@@ -193,11 +203,19 @@ class ShareWorker<K, V> implements Worker<K, V> {
     return this.concurrency - this.runner.running.size;
   }
 
+  /**
+   * How much longer than the group's setting the locks should last: twice the longest block of the event loop, or
+   * `jobTimeoutMs`.
+   */
   private get extraLockMs(): number {
     const learnedMs = Math.min(Math.ceil(2 * this.loop.longestMs), LEARNED_LOCK_MS_MAX);
     return Math.min(Math.max(learnedMs, this.options.jobTimeoutMs ?? 0), INT32_MAX);
   }
 
+  /**
+   * Returns how many jobs to fetch beyond the free slots: as many as this worker has recently finished in
+   * `PREFETCH_ROUND_TRIPS` round trips.
+   */
   private prefetchWanted(nowMs: number): number {
     if (!this.fetchesJobs || (this.freeSlots === 0 && nowMs - this.lastStartMs >= STALL_MS)) return 0;
     const share = Math.min(1, (PREFETCH_ROUND_TRIPS * this.member.roundTripMs) / PREFETCH_PERIOD_MS);
@@ -212,6 +230,7 @@ class ShareWorker<K, V> implements Worker<K, V> {
     this.startJobs(nowMs);
   }
 
+  /** Starts fetched jobs until the slots are full or the slice is over. */
   private startJobs(nowMs = performance.now()): void {
     if (this.isStarting) return;
     this.isStarting = true;
@@ -235,6 +254,7 @@ class ShareWorker<K, V> implements Worker<K, V> {
     else if (!this.isYielding) this.member.wake();
   }
 
+  /** Starts a job, unless its lock is lost, or an earlier run of it in this worker is still going on or has succeeded. */
   private admit(taken: TakenRecord, nowMs: number): void {
     const { lease, record, interruptions } = taken;
     if (lease.lostBy !== undefined || this.lostJobs.holdsBack(taken)) return;

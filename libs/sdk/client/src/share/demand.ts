@@ -26,7 +26,10 @@ export interface Supplier {
   isReady(nowMs: number): boolean;
 }
 
-/** `free`: the jobs that could start at once. `total` includes the prefetch. */
+/**
+ * Returns what the session `asking` should fetch now. `free` is the number of jobs that could start at once, and `total`
+ * includes the prefetch.
+ */
 export function demandOf(
   asking: Supplier,
   all: Iterable<Supplier>,
@@ -39,8 +42,13 @@ export function demandOf(
   for (const other of all) {
     if (other === asking) continue;
     if (other.isProductive) sharers++;
-    if (other.fetching?.waits === false && nowMs - other.fetchedAtMs < RESERVED_MS) left -= other.fetching.records;
-    else if (other.isReady(nowMs) && mayHaveBacklog(other) && other.fetchedAtMs < asking.fetchedAtMs) left--;
+    if (other.fetching?.waits === false && nowMs - other.fetchedAtMs < RESERVED_MS) {
+      // The other session's fetch is in flight, and may return this many records.
+      left -= other.fetching.records;
+    } else if (other.isReady(nowMs) && mayHaveBacklog(other) && other.fetchedAtMs < asking.fetchedAtMs) {
+      // The other session has waited longer, so one record is left for its turn.
+      left--;
+    }
   }
   return { records: Math.max(0, Math.min(left, Math.ceil(total / sharers))), waits: false };
 }

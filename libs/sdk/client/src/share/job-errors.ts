@@ -1,5 +1,5 @@
-// The worker recognizes these errors by a registered symbol, which subclasses inherit and other copies of this package share. The
-// errors of earlier releases have only their names.
+// The errors with which a job handler controls what happens to its job. `instanceof` would miss those from another copy of this package,
+// so the worker recognizes them by a registered symbol, which subclasses inherit. It falls back to `name` for copies that set no symbol.
 import { inspect } from "node:util";
 import { JOB_FAILURE_LENGTH_MAX } from "@moldau/extensions";
 

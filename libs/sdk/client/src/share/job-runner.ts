@@ -1,4 +1,6 @@
-// Calls the handler, and turns each way in which a call can end into an acknowledgement.
+// Calls a worker's handler for each job, and turns each way in which the call can end into an acknowledgement to the share group.
+// A lease has `extensions` if its broker is Moldau, which can delay a job and release it without using up an attempt. With Apache Kafka,
+// a delayed job is *parked* instead: it waits in one of the worker's slots.
 import { setMaxListeners } from "node:events";
 import { KafkaError, timerMs } from "@moldau/base";
 import { JOB_DELAY_HEADER, OUTAGE_RETRY_MS, readJobDelayMs } from "@moldau/extensions";
@@ -82,17 +84,22 @@ export class JobRunner {
     try {
       result = this.isTracing ? inTraceOf(record, () => this.handle(record, context)) : this.handle(record, context);
     } catch (error) {
-      return this.threw(job, error);
+      return this.handleError(job, error);
     }
     if (!isThenable(result)) return this.accept(job);
     this.running.add(job);
     // After a timeout, the job is no longer running.
     result.then(
       () => this.running.has(job) && this.accept(job),
-      (error: unknown) => this.running.has(job) && this.threw(job, error),
+      (error: unknown) => this.running.has(job) && this.handleError(job, error),
     );
   }
 
+  /**
+   * Fails the job after `leftMs`. Time in which the event loop was blocked is not the job's own, so the timer is set again
+   * in two cases: other jobs are known to have blocked the loop, or it was blocked by an unknown cause and `extensions` are
+   * left.
+   */
   private armTimeout(job: RunningJob, leftMs: number, extensions: number): void {
     const { loop } = this.host;
     const { jobTimeoutMs, concurrency = 1 } = this.options;
@@ -117,7 +124,7 @@ export class JobRunner {
     this.end(job, true);
   }
 
-  private threw(job: RunningJob, error: unknown): void {
+  private handleError(job: RunningJob, error: unknown): void {
     const { cause } = (error ?? {}) as Partial<Error>;
     const { signal } = this.stopping;
     if (isRejectedJob(error)) return this.fail(job, "reject", error);
@@ -132,6 +139,10 @@ export class JobRunner {
     this.fail(job, "release", new KafkaClientError(what, KafkaError.UNSUPPORTED_VERSION));
   }
 
+  /**
+   * Runs a job again after a delay, without using up an attempt. The broker delays it if it can, and otherwise the job is
+   * parked.
+   */
   private postpone(job: RunningJob, delayMs: number): void {
     const { lease, record } = job.taken;
     if (lease.extensions !== undefined) {
@@ -149,6 +160,7 @@ export class JobRunner {
     }, timerMs(delayMs));
   }
 
+  /** Returns a job to the queue without counting it as failed. */
   private abandon(job: RunningJob): void {
     this.parked.delete(job);
     giveBack(job.taken);

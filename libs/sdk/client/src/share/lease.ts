@@ -42,11 +42,15 @@ export class Lease implements SkipListener {
   lockMs: number;
   /** "requested": the application has asked for a renewal. "refused": the broker does not renew these locks. */
   renewal: "none" | "requested" | "refused" = "none";
+  /** The error by which the locks were lost. It is undefined while they are held. */
   lostBy: KafkaClientError | undefined;
   readonly extensions: LeaseExtensions | undefined;
   /** How often a worker has crashed or frozen while it held the record that was taken last. */
   interruptions = 0;
-  /** The offset of the job that the next renewal announces as running alone; -1 if there is none. */
+  /**
+   * The offset of a job that is suspected of crashing workers, and is about to run with no other job. The next renewal tells
+   * the broker, so that only this job is blamed for a crash. It is -1 if there is none.
+   */
   private aloneOffset = -1;
   private unread: AcquiredRecords | undefined;
   private readonly taken = new Set<number>();
@@ -130,6 +134,7 @@ export class Lease implements SkipListener {
     if (this.extensions === undefined && ranges.some(({ deliveryCount }) => deliveryCount > 1)) return;
     this.unread = undefined;
     for (const { firstOffset, lastOffset } of ranges)
+      // `UNUSED` tells a Moldau broker that this delivery does not count as an attempt.
       this.add(firstOffset, lastOffset, "release", this.extensions && UNUSED);
   }
 

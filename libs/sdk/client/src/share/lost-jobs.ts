@@ -17,17 +17,17 @@ export class LostJobs {
     if (!this.#running.has(job)) this.#running.set(job, []);
   }
 
-  /** Whether a job whose key is ordered runs without a lock. */
+  /** Whether a job of a queue that orders by key still runs without a new lock. */
   get awaitsReclaim(): boolean {
     return [...this.#running].some(
-      ([{ taken }, waiting]) => taken.lease.extensions?.ordersByKey && !waiting.some(isHeld),
+      ([{ taken }, waiting]) => taken.lease.extensions?.ordersByKey && !waiting.some(hasLock),
     );
   }
 
   /** The offsets of the partition's running jobs that have no new lock yet. */
   reclaimable({ key }: SharePartition): number[] {
     return [...this.#running]
-      .filter(([{ taken }, waiting]) => taken.lease.at.key === key && !waiting.some(isHeld))
+      .filter(([{ taken }, waiting]) => taken.lease.at.key === key && !waiting.some(hasLock))
       .map(([{ taken }]) => taken.record.offset);
   }
 
@@ -36,7 +36,7 @@ export class LostJobs {
     if (this.#running.size === 0) return false;
     for (const [job, waiting] of this.#running) {
       if (!mustFollow(taken, job.taken)) continue;
-      this.#running.set(job, [...waiting.filter(isHeld), taken]);
+      this.#running.set(job, [...waiting.filter(hasLock), taken]);
       return true;
     }
     return false;
@@ -54,15 +54,17 @@ export class LostJobs {
     this.#succeeded.add(identityOf(taken));
   }
 
+  /** Returns whether this job has already succeeded in a run that had lost its lock, and forgets that success. */
   takeSuccess(taken: TakenRecord): boolean {
     return this.#succeeded.size > 0 && this.#succeeded.delete(identityOf(taken));
   }
 }
 
-function isHeld({ lease }: TakenRecord): boolean {
+function hasLock({ lease }: TakenRecord): boolean {
   return lease.lostBy === undefined;
 }
 
+/** Whether a delivery has to wait for a running job: it is the same record, or has the same key in a queue that orders by key. */
 function mustFollow({ lease, record }: TakenRecord, running: TakenRecord): boolean {
   if (lease.at.key !== running.lease.at.key) return false;
   const { offset, key } = running.record;

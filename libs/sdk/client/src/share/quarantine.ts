@@ -66,11 +66,17 @@ export class Quarantine {
     return [...this.#all].every(({ host }) => host.runningCount() === 0);
   }
 
+  /** Whether this worker can take another suspect now. */
   hasRoom(nowMs: number): boolean {
-    if (this.#beside.size >= 2 ** Math.floor(Math.max(0, nowMs - this.#besideSinceMs) / DOUBLING_MS)) return false;
+    const doublings = Math.floor(Math.max(0, nowMs - this.#besideSinceMs) / DOUBLING_MS);
+    if (this.#beside.size >= 2 ** doublings) return false;
     return !this.isExclusive && (nowMs >= this.#declinesUntilMs || this.#isProcessIdle);
   }
 
+  /**
+   * Starts a suspect beside the other jobs. After `JobInterruptions.alone` interruptions, it instead waits until it can run
+   * alone.
+   */
   admit(taken: TakenRecord, nowMs: number): void {
     if (!this.hasRoom(nowMs)) return giveBack(taken);
     if (taken.interruptions < JobInterruptions.alone) {
@@ -97,7 +103,7 @@ export class Quarantine {
   /** Call it after the job's acknowledgement. */
   onEnded(taken: TakenRecord): void {
     if (taken.interruptions > 0) this.#beside.delete(taken);
-    if (this.#state.name === "alone" && this.#state.taken === taken) void this.#open();
+    if (this.#state.name === "alone" && this.#state.taken === taken) void this.#endIsolation();
   }
 
   async #runAlone(taken: TakenRecord): Promise<void> {
@@ -110,11 +116,11 @@ export class Quarantine {
     this.#state = { name: "alone", taken };
     if (this.host.takesJobs() && taken.lease.lostBy === undefined) return this.host.start(taken);
     giveBack(taken);
-    await this.#open();
+    await this.#endIsolation();
   }
 
   /** Until the broker has the suspect's acknowledgement, it would blame the suspect for a crash of the next job. */
-  async #open(): Promise<void> {
+  async #endIsolation(): Promise<void> {
     await this.host.settle();
     this.#state = { name: "empty" };
     for (const { host } of this.#all) host.onChanged();

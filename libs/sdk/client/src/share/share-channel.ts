@@ -22,7 +22,10 @@ export interface ShareIdentity {
   memberId: string;
 }
 
-/** What a job worker adds to a fetch (see share.proto). */
+/**
+ * The tagged fields that a job worker adds to a fetch: whether it accepts a job that may have crashed another worker, and
+ * how much longer than usual its locks should last.
+ */
 export interface WorkerTerms {
   takesSuspect: boolean;
   extraLockMs: number;
@@ -37,7 +40,10 @@ export interface FetchTerms {
   maxWaitMs: number;
   isRecordLimit: boolean;
   worker: WorkerTerms | undefined;
-  /** If there are any, the fetch acquires only reclaimed records, and has no acknowledgements. */
+  /**
+   * The running jobs whose lost locks the worker wants back. If there are any, the fetch acquires only those, and has no
+   * acknowledgements.
+   */
   reclaims: readonly Reclaim[];
 }
 
@@ -70,6 +76,7 @@ export class ShareChannel {
 
   fetch(terms: FetchTerms): Promise<ShareFetchResponse> {
     const { partitions, acknowledgements, maxRecords, maxBytes, maxWaitMs } = terms;
+    // A session is incremental: a fetch names only the partitions that are new, or have acknowledgements or reclaims.
     const named = new Map(acknowledgements.map((each) => [each.at.key, each]));
     for (const reclaim of terms.reclaims) named.set(reclaim.at.key, { at: reclaim.at, ranges: [], reclaim });
     for (const [key, at] of partitions) {

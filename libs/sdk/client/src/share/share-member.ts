@@ -1,5 +1,7 @@
 // A member of a share group: its membership, a session for each leader, and the acquired records in order of arrival.
 // The share consumer and the worker differ in how many records they want, and in what they do with them.
+// A *lease* is the records that one fetch has acquired from one partition. It has `extensions` if its broker is Moldau, which takes unread
+// records back without using up a delivery attempt. Apache Kafka counts every release as an attempt.
 import { KafkaError } from "@moldau/base";
 import { within } from "@moldau/timers";
 import type { ShareConsumerOptions, ShareRecord } from "../api";
@@ -58,6 +60,7 @@ function isFatal(error: KafkaClientError): boolean {
 }
 
 export class ShareMember implements SessionHost {
+  /** Requests new locks for a worker's running jobs that have lost theirs. A share consumer has none. */
   readonly reclaims: Reclaims | undefined;
   private readonly cluster: Cluster;
   private readonly settings: SessionSettings;
@@ -123,6 +126,7 @@ export class ShareMember implements SessionHost {
     return longestMs;
   }
 
+  /** Whether there are unread records that can be released without using up an attempt. */
   get hasReturnable(): boolean {
     return this.unread.some((lease) => lease.unreadCount > 0 && lease.extensions !== undefined);
   }
@@ -196,6 +200,7 @@ export class ShareMember implements SessionHost {
     return (this.closing ??= this.leave());
   }
 
+  /** Returns how many records this session may acquire now, given what the application wants and what is still unread. */
   demand(asking: ShareSession, nowMs: number): Demand {
     let free = this.taker.recordsWanted();
     let unreadBytes = 0;
@@ -297,7 +302,7 @@ export class ShareMember implements SessionHost {
       }
     }
     for (const [nodeId, partitions] of byLeader) this.sessionOf(nodeId).assign(partitions);
-    this.announce(known);
+    this.setAssignment(known);
     if (!isComplete) this.refresh.ofLeaderless(this.topics, REFRESH_PAUSE_MS);
   }
 
@@ -310,7 +315,8 @@ export class ShareMember implements SessionHost {
     return session;
   }
 
-  private announce(after: SharePartition[]): void {
+  /** Stores the new assignment, and emits events for the partitions that were revoked and assigned. */
+  private setAssignment(after: SharePartition[]): void {
     const before = this.partitions;
     this.partitions = after;
     for (const [type, from, except] of [

@@ -5,6 +5,9 @@
 //   4. fetches if records are wanted, and carries the acknowledgements,
 //   5. or carries the acknowledgements alone.
 // A request that fails as a whole ends the session and loses its leases. The next fetch opens a new session.
+//
+// A *lease* is the records that one fetch has acquired from one partition, which are locked together. To *reclaim* is to request a new lock
+// for a job that still runs, which only Moldau's brokers support. `reclaims.doubt` notes that a partition's locks may have been lost.
 import { setImmediate as nextIteration } from "node:timers/promises";
 import { isRetriable, KafkaError, type Uuid } from "@moldau/base";
 import type { ShareAcknowledgeResponse, ShareFetchResponse, ShareFetchResponsePartitionData } from "@moldau/protocol";
@@ -92,6 +95,7 @@ export class ShareSession implements LeaseOwner, Supplier, LockHolder {
   fetching: Demand | undefined;
   fetchingFrom: ReadonlyMap<string, SharePartition> | undefined;
   fetchedAtMs = -Infinity;
+  /** Whether the last fetch has returned records. */
   isProductive = false;
   /** The duration of the last fetch that found records without waiting for them. */
   roundTripMs = 0;
@@ -222,7 +226,7 @@ export class ShareSession implements LeaseOwner, Supplier, LockHolder {
     const pending = leases.filter((lease) => lease.hasUnsent);
     const take = () => combined(pending.map((lease) => ({ at: lease.at, ranges: lease.takeUnsent() })));
     const flushes = this.flushes.splice(0);
-    if (flushes.length > 0 && pending.length > 0) return this.acknowledgeFor(flushes, take());
+    if (flushes.length > 0 && pending.length > 0) return this.acknowledgeAndResolve(flushes, take());
     for (const resolve of flushes) resolve();
     const mayReclaim = this.isReady(nowMs) && nowMs >= this.reclaimNotBeforeMs && this.hasExtensions !== false;
     const reclaims = mayReclaim ? this.host.reclaims?.take(this.partitions) : undefined;
@@ -248,7 +252,9 @@ export class ShareSession implements LeaseOwner, Supplier, LockHolder {
   /** Drops the leases that are finished or lost. */
   private sweep(nowMs: number): void {
     if (this.channel?.isClosed) {
-      this.end(new KafkaClientError(`the connection to node ${this.nodeId} was closed`, KafkaError.NETWORK_EXCEPTION));
+      this.endSession(
+        new KafkaClientError(`the connection to node ${this.nodeId} was closed`, KafkaError.NETWORK_EXCEPTION),
+      );
     }
     for (const lease of this.leases) {
       if (lease.openCount === 0 && !lease.hasUnsent) this.leases.delete(lease);
@@ -260,6 +266,7 @@ export class ShareSession implements LeaseOwner, Supplier, LockHolder {
     }
   }
 
+  /** Sends one ShareFetch with these acknowledgements or reclaims, and turns the acquired records into leases. */
   private async fetch(
     demand: Demand,
     acknowledgements: PartitionAcknowledgements[],
@@ -278,10 +285,10 @@ export class ShareSession implements LeaseOwner, Supplier, LockHolder {
       const maxWaitMs = demand.waits ? this.waitMs(nowMs) : 0;
       const limits = { maxRecords: Math.min(demand.records, INT32_MAX), maxBytes, maxWaitMs, isRecordLimit };
       const terms = { partitions, acknowledgements, reclaims, worker: this.host.worker?.terms(), ...limits };
-      const response = await this.carrying(acknowledgements, this.channel.fetch(terms));
+      const response = await this.reportingFailure(acknowledgements, this.channel.fetch(terms));
       if (response.hasExtensions && this.host.reclaims) this.host.reclaims.isOrdered = response.ordersByKey;
       const results = byPartition(response.responses);
-      this.settle(acknowledgements, (key) => {
+      this.handleAcknowledgeResults(acknowledgements, (key) => {
         const data = results.get(key);
         return data && { errorCode: data.acknowledgeErrorCode, errorMessage: data.acknowledgeErrorMessage };
       });
@@ -290,7 +297,7 @@ export class ShareSession implements LeaseOwner, Supplier, LockHolder {
         const at = partitions.get(key);
         if (at === undefined) continue;
         if (data.errorCode !== 0) error = this.partitionFailed(at, data, response);
-        else if (data.acquiredRecords.length > 0) acquired.push(this.lease(at, data, response, terms));
+        else if (data.acquiredRecords.length > 0) acquired.push(this.addLease(at, data, response, terms));
       }
       // A gateway that could not reach the broker does not know what it supports.
       if (error === undefined || response.hasExtensions) this.hasExtensions = response.hasExtensions;
@@ -334,7 +341,7 @@ export class ShareSession implements LeaseOwner, Supplier, LockHolder {
     return Math.ceil(waitMs);
   }
 
-  private lease(
+  private addLease(
     at: SharePartition,
     data: ShareFetchResponsePartitionData,
     response: ShareFetchResponse,
@@ -376,12 +383,15 @@ export class ShareSession implements LeaseOwner, Supplier, LockHolder {
   }
 
   private async acknowledge(all: PartitionAcknowledgements[]): Promise<void> {
-    const response = await this.carrying(all, this.channel!.acknowledge(all, false));
+    const response = await this.reportingFailure(all, this.channel!.acknowledge(all, false));
     const results = byPartition(response.responses);
-    this.settle(all, (key) => results.get(key));
+    this.handleAcknowledgeResults(all, (key) => results.get(key));
   }
 
-  private async acknowledgeFor(flushes: readonly (() => void)[], all: PartitionAcknowledgements[]): Promise<void> {
+  private async acknowledgeAndResolve(
+    flushes: readonly (() => void)[],
+    all: PartitionAcknowledgements[],
+  ): Promise<void> {
     try {
       await this.acknowledge(all);
     } finally {
@@ -396,7 +406,7 @@ export class ShareSession implements LeaseOwner, Supplier, LockHolder {
   }
 
   /** Reports the acknowledgements as failed if their request fails. */
-  private async carrying<T>(all: readonly PartitionAcknowledgements[], request: Promise<T>): Promise<T> {
+  private async reportingFailure<T>(all: readonly PartitionAcknowledgements[], request: Promise<T>): Promise<T> {
     try {
       return await request;
     } catch (error) {
@@ -405,7 +415,10 @@ export class ShareSession implements LeaseOwner, Supplier, LockHolder {
     }
   }
 
-  private settle(all: PartitionAcknowledgements[], resultOf: (key: string) => PartitionResult | undefined): void {
+  private handleAcknowledgeResults(
+    all: PartitionAcknowledgements[],
+    resultOf: (key: string) => PartitionResult | undefined,
+  ): void {
     for (const each of all) {
       const { at, ranges } = each;
       const error = errorOf(`acknowledge records of ${partitionName(at)}`, resultOf(at.key));
@@ -449,6 +462,7 @@ export class ShareSession implements LeaseOwner, Supplier, LockHolder {
       } else if (leaderErrors.includes(error.code)) this.lose(this.leasesOf(at), error);
       else if (this.hasExtensions && !error.retriable && !error.message.includes(RENEWAL_KEY)) this.lose(own, error);
       else {
+        // A retriable error is retried until two thirds of the lock have passed. After that, these locks are left to expire.
         const isFinal = !error.retriable || own.some((lease) => lease.isExpired(performance.now() + lease.lockMs / 3));
         isRetried ||= !isFinal;
         if (!isFinal) continue;
@@ -464,11 +478,11 @@ export class ShareSession implements LeaseOwner, Supplier, LockHolder {
     const error = asClientError(cause);
     // The connection is open if the response could not be processed.
     this.channel?.disconnect(error.message);
-    this.end(error);
+    this.endSession(error);
     this.backOff(error, false);
   }
 
-  private end(error: KafkaClientError): void {
+  private endSession(error: KafkaClientError): void {
     this.channel = undefined;
     for (const { at, ranges } of this.repeats.splice(0)) this.reportAcknowledged(at, ranges, error);
     this.repeatCount = 0;
