@@ -24,7 +24,9 @@ export type GatewayPolicy = {
   own: Address;
   /** The share of the clients that the addresses are for, from 0 to CLIENT_SHARES - 1. */
   share?: number;
+  /** The group of gateways that serve the same clients (`moldau.gateway.pool`). */
   pool?: string;
+  /** The gateways that the controller has chosen for single shares and brokers, in place of the hash, to balance the load. */
   pins?: ClientPlan["pins"];
   anchor?: Anchor | undefined;
 } & (ByPort | ByName);
@@ -44,8 +46,8 @@ interface ByName {
 /** Clients are divided into this many shares, so that the clients of one node spread over more than one gateway. */
 export const CLIENT_SHARES = 256;
 /**
- * Shares that are equal modulo this number have the same hash. Earlier releases have only this many shares, and must compute the
- * same addresses.
+ * Shares that are equal modulo this number have the same hash. Gateways of earlier releases divide clients into only this
+ * many shares, and must compute the same addresses during a rolling upgrade.
  */
 export const HASHED_SHARES = 16;
 
@@ -170,7 +172,10 @@ interface Place {
   readonly portOffset: number;
 }
 
-/** Gateways must agree on addresses, so racks and port offsets count only while every running gateway knows them. */
+/**
+ * Returns a function that looks up a node's rack and port offset. All gateways must agree on addresses, so both are ignored
+ * while a gateway runs whose registration lacks `PLACEMENT_MARKER`, the endpoint name that announces support for them.
+ */
 export function placement(nodes: readonly AdvertisedNode[]): (nodeId: NodeId) => Place {
   const isOlder = ({ roles, fenced, endpoints }: AdvertisedNode) =>
     roles.includes("gateway") && !fenced && !endpoints.has(PLACEMENT_MARKER);
@@ -194,6 +199,7 @@ function gatewayAddresses(
   const pool = { gateways: serving, brokerIds, rackOf: (brokerId: NodeId) => placeOf(brokerId).rack };
   return ({ nodeId }: AdvertisedNode): Address => {
     const place = placeOf(nodeId);
+    // A gateway that cannot open a node's port registers a marker endpoint with this name, which has its bootstrap address.
     const closed = closedPortMarker(policy.listener, nodeId);
     const open = serving.filter(({ endpoints }) => !endpoints.has(closed));
     const available = open.length > 0 ? open : serving;

@@ -86,7 +86,7 @@ class Session {
     if (partitions.size === 0) this.#topics.delete(this.#keyOf(address));
   }
 
-  /** See `FetchContext.include`. */
+  /** Whether a result must be sent, because it has records, an error or changed offsets. It remembers those offsets. */
   include(wanted: WantedPartition, result: SessionResult, recordBytes: number): boolean {
     const partition = this.#topics.get(this.#keyOf(wanted))?.get(wanted.partition);
     if (partition === undefined) return true;

@@ -81,6 +81,11 @@ async function startListeners(context: RoleContext<"gateway">, options: GatewayO
   };
 }
 
+/**
+ * Opens the client listeners, wires their requests to authentication and dispatch, registers the node, and returns the
+ * role's lifecycle. A standalone gateway has *shared* listeners, at which it serves every broker's address, by port or by
+ * TLS host name. Without them, the gateway serves only the broker in its own process.
+ */
 async function startGateway(context: RoleContext<"gateway">, options: GatewayOptions): Promise<RunningRole> {
   const { config, observer, telemetry } = context;
   const { createServer = createKafkaServer, loadMirrorAgent } = options;
@@ -89,8 +94,8 @@ async function startGateway(context: RoleContext<"gateway">, options: GatewayOpt
   const addresses = new Map<string, NodeAddresses>();
   const metrics = new RequestMetrics(telemetry.metrics);
   const quotaShares = new QuotaShares();
-  const connections = new ConnectionQuotas(config, context.clock, () => observer.image, quotaShares);
-  connections.register(telemetry.metrics);
+  const connectionQuotas = new ConnectionQuotas(config, context.clock, () => observer.image, quotaShares);
+  connectionQuotas.register(telemetry.metrics);
   const limits = clientLimits(config, { isApart: shared !== undefined });
   const records = new ConnectionRecords(telemetry);
   // The callbacks refer to parts that are created below, when the first port is open.
@@ -103,7 +108,7 @@ async function startGateway(context: RoleContext<"gateway">, options: GatewayOpt
     }),
     handle,
     pipeline: pipelineOf,
-    admit: (address, label) => connections.arrived(address, label),
+    admit: (address, label) => connectionQuotas.arrived(address, label),
     isExempt: (label) => listeners.size > 1 && label === exemptListener(config),
     closed: (connection, reason, endedBy) => {
       gateway.clientMetrics?.disconnected(connection.data.client);
@@ -133,20 +138,21 @@ async function startGateway(context: RoleContext<"gateway">, options: GatewayOpt
   const listeners = new ClientListeners(server, telemetry.log, context.sharedPort, (name) => authenticator.open(name));
   const bound = await listeners.open(listener);
   const endpoint = advertisedEndpoints(context).find(({ name }) => name === listener.name)!;
-  const add = (open: OpenListener): GatewayPolicy => {
+  const addSharedListener = (open: OpenListener): GatewayPolicy => {
     const added = nodeAddresses(context, { server, listeners }, open);
     addresses.set(open.listener.name, added);
     return added.policy;
   };
   const policy: AdvertisePolicy = shared
-    ? add({ bound, firstPort: config.number("moldau.gateway.bootstrap.port"), ...shared })
+    ? addSharedListener({ bound, firstPort: config.number("moldau.gateway.bootstrap.port"), ...shared })
     : { kind: "self", listener: listener.name };
   // Clients may come to the first port while the others are opened.
   const gateway = new Gateway(context, policy, () => context.random.next(), quotaShares);
+  // Requests wait at this gate until the metadata lets the gateway serve them.
   const gate = startupGate(gateway);
   for (const each of further) {
     const open = { bound: await listeners.open(each.listener), firstPort: 0, ...each };
-    gateway.furtherPolicies.set(each.listener.name, add(open));
+    gateway.furtherPolicies.set(each.listener.name, addSharedListener(open));
   }
   if (!shared) for (const each of others) await listeners.open(each);
   const stopListeners = shared ? () => undefined : followListeners(config, listeners);
@@ -225,12 +231,12 @@ async function startGateway(context: RoleContext<"gateway">, options: GatewayOpt
       pool?.stop();
       const isStandalone = shared && registration !== undefined;
       // If this node has other roles, they drain next and need their part of the time.
-      const shareJobs = gateway.shareSessions.drain(isStandalone ? times.gatewayMs : times.clientsMs);
+      const shareSessionsDrained = gateway.shareSessions.drain(isStandalone ? times.gatewayMs : times.clientsMs);
       // Some clients close a connection when the metadata give its node another address, which releases their records.
       if (isStandalone) await gateway.shareSessions.drain(times.shareJobsMs);
       const isGranted = (await registration?.shutDown(times.handoverMs)) === true;
       if (isGranted) await handOver(gateway, server, policies, drainDeadlineMs);
-      await shareJobs;
+      await shareSessionsDrained;
     },
     stop: async () => {
       // Another role has registered the node, so the addresses have moved only after this role's `drain`.

@@ -1,3 +1,7 @@
+/**
+ * `self` is the default of `moldau.advertise`, under which a gateway serves only the broker in its own process. A standalone
+ * gateway serves all brokers.
+ */
 import type { Clock, NodeId } from "@moldau/base";
 import type { DynamicConfig } from "@moldau/config";
 import { type ProducerIds, type RoleContext, startProducerIds } from "@moldau/host";
@@ -58,7 +62,10 @@ export class Gateway {
   controllerListener: (Address & { readonly isOfQuorum: boolean }) | undefined;
   /** The policies of the listeners in `moldau.advertise.map`, by listener. */
   readonly furtherPolicies = new Map<string, AdvertisePolicy>();
-  /** Set while the clients of a crowd move to another gateway; see `ClientAddresses`. */
+  /**
+   * Set while the pool moves part of a crowd to another gateway. A crowd is a share of the clients that is too large for one
+   * gateway.
+   */
   crowdMove: ClientPlan["crowdMove"];
   private knownAddresses: ClientAddresses | undefined;
 

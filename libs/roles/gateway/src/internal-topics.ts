@@ -1,3 +1,7 @@
+/**
+ * Creates topics on a gateway's own initiative: the coordinators' internal topics, and topics that are created automatically
+ * for a client.
+ */
 import { KafkaError } from "@moldau/base";
 import type { NumberKey } from "@moldau/config";
 import { GROUP_METADATA_TOPIC, type MetadataImage, SHARE_FEATURE, SHARE_GROUP_STATE_TOPIC } from "@moldau/metadata";
@@ -23,7 +27,7 @@ interface WantedTopic {
 /** The client on whose behalf a topic is created: its permissions and quota count. */
 type Creator = Pick<Call, "requester" | "clientId">;
 
-const itself: Creator = { requester: { principal: NODE_PRINCIPAL, host: "" }, clientId: "moldau-gateway" };
+const thisGateway: Creator = { requester: { principal: NODE_PRINCIPAL, host: "" }, clientId: "moldau-gateway" };
 
 /** Creations in progress, so that many clients cause only one request to the controller. */
 const underWay = new WeakMap<Gateway, Map<string, Promise<number>>>();
@@ -32,7 +36,11 @@ const underWay = new WeakMap<Gateway, Map<string, Promise<number>>>();
  * Creates a topic through the controller, unless that is in progress. Resolves with Kafka's error code; TOPIC_ALREADY_EXISTS
  * counts as success.
  */
-export function createTopicOnce(gateway: Gateway, topic: WantedTopic, wantedBy: Creator = itself): Promise<number> {
+export function createTopicOnce(
+  gateway: Gateway,
+  topic: WantedTopic,
+  wantedBy: Creator = thisGateway,
+): Promise<number> {
   let creations = underWay.get(gateway);
   if (!creations) {
     creations = new Map();
@@ -47,6 +55,7 @@ export function createTopicOnce(gateway: Gateway, topic: WantedTopic, wantedBy: 
 }
 
 async function create(gateway: Gateway, topic: WantedTopic, wantedBy: Creator): Promise<number> {
+  // A tenant's client that adds the tenant's prefix itself would get a topic with that prefix twice.
   const error = doubledPrefixProblem(gateway.image, { principal: wantedBy.requester.principal, topic: topic.name });
   if (error !== undefined) {
     const { clientId } = wantedBy;
@@ -55,6 +64,7 @@ async function create(gateway: Gateway, topic: WantedTopic, wantedBy: Creator): 
     return KafkaError.INVALID_TOPIC_EXCEPTION;
   }
   const configs = topic.configs.map(([name, value]) => ({ name, value }));
+  // During a mirror's cut-over, writes go to the source cluster, so a new topic may have to be created there.
   if (gateway.mirrors.areForwarding) {
     // The source must not get a topic whose copy this cluster would reject.
     const verdict = await createHere(gateway, topic, { wantedBy, validateOnly: true });

@@ -29,7 +29,7 @@ import { type LeaderRoute, routeToLeader } from "../routing/routes";
 const LEADER_HINT_VERSION = 10;
 /** From this version on, a leader requires a transactional producer that it does not know to start at sequence 0 (KIP-890). */
 const TRANSACTIONS_V2_VERSION = 12;
-const NONE: never[] = [];
+const EMPTY: never[] = [];
 const NO_RECORDS = new Uint8Array(0);
 const NO_LEADER = { topicId: ZERO_UUID, leaderId: -1, leaderEpoch: -1 };
 
@@ -75,6 +75,8 @@ class ProduceCall implements Delivery<ResponseFrame> {
     const request = this.#request;
     let parts = 0;
     for (const { partitionData } of request.topicData) parts += 1 + partitionData.length;
+    // A request with more than `TURN_PARTS` topics and partitions would block the event loop, so it is served in several
+    // iterations.
     if (parts > TURN_PARTS || call.client.routing !== undefined || gateway.mirrors.holdOf(request) !== undefined)
       return this.#serveInTurns();
     const { image } = gateway;
@@ -146,7 +148,7 @@ class ProduceCall implements Delivery<ResponseFrame> {
     const sequenced =
       acks === 0 ? undefined : this.#order.enter(byId ? topicId : name, index, bytes, leaderChecksStart);
     const exists = byId || route.error === undefined || image.topicsByName.has(name);
-    const item = routed(route, exists ? this.#nameOf(image, topic) : undefined, index, bytes, sequenced, topicError);
+    const item = newItem(route, exists ? this.#nameOf(image, topic) : undefined, index, bytes, sequenced, topicError);
     if (this.#sampled?.has(bytes)) item.append.sampled = { records: this.#sampled.get(bytes)! };
     this.items.push(item);
   }
@@ -170,11 +172,12 @@ class ProduceCall implements Delivery<ResponseFrame> {
   #respond(partitions: PartitionResponse[], failed: PartitionAppend | undefined): ResponseFrame {
     const { call, gateway } = this;
     const isOverLimit = failed?.result!.errorCode === KafkaError.POLICY_VIOLATION;
+    // A tenant whose records are rejected by a limit is throttled, so that its retries do not load the cluster.
     const pauseMs = isOverLimit ? (call.client.tenantTraffic?.countRejection(call.channel) ?? 0) : 0;
     return encodeResponse(call, writeProduceResponse, {
       throttleTimeMs: gateway.quotas.produceThrottleMs(call, Math.max(this.#bandwidthThrottleMs, pauseMs)),
       responses: groupByTopic(this.#request, partitions),
-      nodeEndpoints: failed === undefined ? NONE : hintedEndpoints(call, gateway, this.items),
+      nodeEndpoints: failed === undefined ? EMPTY : hintedEndpoints(call, gateway, this.items),
     });
   }
 }
@@ -219,7 +222,7 @@ function checkTopic(call: Call, gateway: Gateway, name: string | undefined, acks
 }
 
 /** A partition's records with their leader, or with the error that keeps them from being sent. */
-function routed(
+function newItem(
   route: LeaderRoute,
   topic: string | undefined,
   partition: number,
@@ -265,7 +268,7 @@ function partitionResponse(call: Call, item: PartitionAppend) {
     baseOffset: result.baseOffset,
     logAppendTimeMs: result.logAppendTimeMs,
     logStartOffset: result.logStartOffset,
-    recordErrors: result.recordErrors.length === 0 ? NONE : result.recordErrors.map(recordError),
+    recordErrors: result.recordErrors.length === 0 ? EMPTY : result.recordErrors.map(recordError),
     errorMessage: result.errorMessage === "" ? null : result.errorMessage,
     currentLeader: leaderHint(call, item),
   };

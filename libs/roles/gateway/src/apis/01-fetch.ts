@@ -49,6 +49,8 @@ export function fetch(call: Call, gateway: Gateway): Promise<ResponseFrame> | Re
   const { image } = gateway;
   let parts = 0;
   for (const { partitions } of request.topics) parts += 1 + partitions.length;
+  // A request with more than `TURN_PARTS` topics and partitions would block the event loop, so it is served in several
+  // iterations.
   if (parts > TURN_PARTS) return fetchInTurns(call, gateway, request);
   const wanted: WantedPartition[] = [];
   for (const topic of request.topics) {
@@ -89,6 +91,7 @@ function fetchWanted(
   const replicaId = call.version < replicaStateVersion ? request.replicaId : request.replicaState.replicaId;
   const consumer = consumerOf(call, gateway, { replicaId, rackId: request.rackId, usesTopicIds: byId });
   const asked = { call, request, session, consumer };
+  // `subscriptions` is the gateway's cache of records. It returns a consumer if it already serves this connection.
   const cached = gateway.subscriptions.seek(asked, topicAuthorizer(call, gateway, replicaId));
   if (cached === undefined) return routeAndRead(asked, gateway, "anywhere");
   return readFromCache(asked, gateway, cached, "anywhere");
@@ -122,6 +125,10 @@ async function readFromCache(
   return respond(asked, gateway, reads);
 }
 
+/**
+ * Finds the broker of each partition. The fetch then goes to the cache if `source` allows that and the cache admits it, and
+ * otherwise to those brokers.
+ */
 async function routeAndRead(asked: Fetch, gateway: Gateway, source: Source): Promise<ResponseFrame> {
   const { call, request, session, consumer } = asked;
   const { image, subscriptions } = gateway;

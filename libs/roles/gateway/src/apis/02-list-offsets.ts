@@ -21,13 +21,13 @@ import { perLeader } from "../routing/per-leader";
 const leaderEpochVersion = 4;
 const defaultTimeoutMs = 30_000;
 /** Special timestamps (max timestamp, earliest local, and so on), with the first version that allows them. */
-const specialSince = new Map([
-  [-1, 0],
-  [-2, 0],
-  [-3, 7],
-  [-4, 8],
-  [-5, 9],
-  [-6, 11],
+const specialTimestampSince = new Map([
+  [-1, 0], // latest
+  [-2, 0], // earliest
+  [-3, 7], // max timestamp
+  [-4, 8], // earliest local
+  [-5, 9], // latest tiered
+  [-6, 11], // earliest pending upload
 ]);
 
 interface Item {
@@ -41,7 +41,7 @@ interface Item {
 }
 
 function isServed(version: number, timestamp: number): boolean {
-  return timestamp >= 0 || version >= (specialSince.get(timestamp) ?? Infinity);
+  return timestamp >= 0 || version >= (specialTimestampSince.get(timestamp) ?? Infinity);
 }
 
 export async function listOffsets(call: Call, gateway: Gateway): Promise<ResponseFrame> {

@@ -43,7 +43,7 @@ const authorizedFrom = 8;
 const idsSince = 12;
 const clusterAuthorizedUntil = 10;
 /** Topics that one request may create; each takes a request to the controller. */
-const createdAtOnce = 100;
+const createdPerRequestMax = 100;
 
 type WantedTopic = NonNullable<MetadataRequest["topics"]>[number];
 
@@ -57,7 +57,7 @@ export async function metadata(call: Call, gateway: Gateway): Promise<ResponseFr
   if (call.version < idsSince && asked.some(({ name, topicId }) => name === null || topicId !== ZERO_UUID)) {
     return encodeResponse(call, writeMetadataResponse, {
       controllerId: -1,
-      topics: asked.map(({ name, topicId }) => missing(KafkaError.INVALID_REQUEST, name ?? "", topicId)),
+      topics: asked.map(({ name, topicId }) => topicWithError(KafkaError.INVALID_REQUEST, name ?? "", topicId)),
     });
   }
   const wanted = withoutDuplicates(asked);
@@ -66,11 +66,14 @@ export async function metadata(call: Call, gateway: Gateway): Promise<ResponseFr
   const beganMs = gateway.clock.monotonicMs();
   const { image } = gateway;
   const endpoints = gateway.endpointsForClient(call);
+  // Some clients cannot handle several brokers at one address. For them, one broker is named in place of the others there.
   const substitutes = substitutesFor(call, endpoints, gateway.policyOf(call.listener));
   const operationsOn = (name: string) =>
     request.includeTopicAuthorizedOperations ? topicOperations(call, gateway, name) : noOperations;
   const mayDescribe = (name: string) => mayUse(call, gateway, DESCRIBE, name);
+  // The encoded description of each topic is cached.
   const encoded = encodedTopicsFor(call, image);
+  // Moldau's own client requests these two tagged fields of each topic.
   const wantsFormerIds = receiveCall("formerTopicIds", request.unknownTags)?.request;
   const wantsDeduplication = receiveCall("deduplication", request.unknownTags)?.request;
   const describe = (topic: TopicImage) => {
@@ -89,7 +92,7 @@ export async function metadata(call: Call, gateway: Gateway): Promise<ResponseFr
   const firstBrokerId = controllerNodeId(gateway);
   const controllerId = substitutes.get(firstBrokerId)?.nodeId ?? firstBrokerId;
   const items: readonly (WantedTopic | TopicImage)[] = all ? await describable(call, gateway) : wanted;
-  const ofCluster =
+  const operationsOnCluster =
     call.version >= authorizedFrom &&
     call.version <= clusterAuthorizedUntil &&
     request.includeClusterAuthorizedOperations
@@ -101,15 +104,15 @@ export async function metadata(call: Call, gateway: Gateway): Promise<ResponseFr
     // Clients that give an id leave the name null or empty.
     if (name === null || topicId !== ZERO_UUID) {
       const found = image.topicsById.get(topicId);
-      if (found === undefined) return missing(KafkaError.UNKNOWN_TOPIC_ID, null, topicId);
-      return mayDescribe(found.name) ? describe(found) : missing(TOPIC_DENIED, null, topicId);
+      if (found === undefined) return topicWithError(KafkaError.UNKNOWN_TOPIC_ID, null, topicId);
+      return mayDescribe(found.name) ? describe(found) : topicWithError(TOPIC_DENIED, null, topicId);
     }
-    if (!mayDescribe(name)) return { ...missing(TOPIC_DENIED, name), isInternal: false };
+    if (!mayDescribe(name)) return { ...topicWithError(TOPIC_DENIED, name), isInternal: false };
     const creation = created?.get(name);
-    if (creation === TOPIC_DENIED) return missing(creation, name);
+    if (creation === TOPIC_DENIED) return topicWithError(creation, name);
     // Kafka also returns the authorized operations of topics that do not exist.
     const absent = (errorCode: number) => ({
-      ...missing(errorCode, name),
+      ...topicWithError(errorCode, name),
       topicAuthorizedOperations: operationsOn(name),
     });
     if (creation !== undefined) return absent(creation);
@@ -123,9 +126,10 @@ export async function metadata(call: Call, gateway: Gateway): Promise<ResponseFr
     return "errorCode" in topic ? encoded.encode(topic) : topic;
   });
   const { clusterId } = image;
-  const fields = { brokers, clusterId, controllerId, clusterAuthorizedOperations: ofCluster };
+  const fields = { brokers, clusterId, controllerId, clusterAuthorizedOperations: operationsOnCluster };
   const response = encoded.response(call, fields, topics);
-  // Nearly all of the work follows the first wait, and none of it waits for another node.
+  // `workMs` covers only the synchronous start of the handler. The rest waits for no other node, so it is reported as
+  // processing time too, for the limits of tenants.
   call.laterWorkMs = Math.max(0, gateway.clock.monotonicMs() - Math.max(beganMs, call.startedMs + call.workMs));
   return response;
 }
@@ -191,7 +195,7 @@ function describeTopic(
   };
 }
 
-function missing(errorCode: number, name: string | null, topicId: string = ZERO_UUID) {
+function topicWithError(errorCode: number, name: string | null, topicId: string = ZERO_UUID) {
   return {
     errorCode,
     name,
@@ -225,7 +229,7 @@ async function autoCreate(
     else denied.push(name);
   }
   const names = [...missingNames];
-  const codes = await Promise.all(names.slice(0, createdAtOnce).map((name) => createOne(call, gateway, name)));
+  const codes = await Promise.all(names.slice(0, createdPerRequestMax).map((name) => createOne(call, gateway, name)));
   const describesNew = gateway.config.boolean("moldau.auto.create.topics.describe");
   const isDescribed = (name: string) => describesNew && gateway.image.topicsByName.has(name);
   return new Map([

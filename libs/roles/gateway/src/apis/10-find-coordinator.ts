@@ -25,16 +25,18 @@ import { routeToOwner } from "../routing/routes";
 import { respondInSlices } from "../slices";
 
 const batchVersion = 4;
-const SHARE = 2;
+const GROUP_KEY = 0;
+const TRANSACTION_KEY = 1;
+const SHARE_KEY = 2;
 const shareVersion = 6;
 /** `group:topicId:partition`; the group id may contain colons. */
-const shareKey = /.:[\w-]{22}:\d+$/s;
-const isValidKey = (keyType: number, key: string) => keyType !== SHARE || shareKey.test(key);
+const shareKeyPattern = /.:[\w-]{22}:\d+$/s;
+const isValidKey = (keyType: number, key: string) => keyType !== SHARE_KEY || shareKeyPattern.test(key);
 /** The topic whose partitions are the shards, and what the client must be allowed to describe, by key type. */
 const kinds = new Map([
-  [0, { shardTopic: GROUP_METADATA_TOPIC, resource: GROUP }],
-  [1, { shardTopic: TRANSACTION_STATE_TOPIC, resource: TRANSACTIONAL_ID }],
-  [SHARE, { shardTopic: SHARE_GROUP_STATE_TOPIC, resource: CLUSTER }],
+  [GROUP_KEY, { shardTopic: GROUP_METADATA_TOPIC, resource: GROUP }],
+  [TRANSACTION_KEY, { shardTopic: TRANSACTION_STATE_TOPIC, resource: TRANSACTIONAL_ID }],
+  [SHARE_KEY, { shardTopic: SHARE_GROUP_STATE_TOPIC, resource: CLUSTER }],
 ]);
 
 interface Found {
@@ -48,8 +50,8 @@ interface Found {
 
 export async function findCoordinator(call: Call, gateway: Gateway): Promise<ResponseFrame> {
   const request = decode(call, readFindCoordinatorRequest);
-  const { shardTopic, resource } =
-    (request.keyType === SHARE && call.version < shareVersion ? undefined : kinds.get(request.keyType)) ?? {};
+  const isTooOldForShare = request.keyType === SHARE_KEY && call.version < shareVersion;
+  const { shardTopic, resource } = (isTooOldForShare ? undefined : kinds.get(request.keyType)) ?? {};
   const mayFind = (key: string) =>
     resource === CLUSTER
       ? mayUseCluster(call, gateway, AclOperation.CLUSTER_ACTION)
@@ -61,10 +63,13 @@ export async function findCoordinator(call: Call, gateway: Gateway): Promise<Res
   }
   const { image } = gateway;
   const endpoints = gateway.endpointsForClient(call);
+  // After a gateway has left, librdkafka gets one error, without which it would keep its coordinator's old address.
   const isReset = shardTopic !== undefined && gateway.coordinatorResets.takes(call.client, request.keyType);
+  // Some clients cannot handle several brokers at one address. For them, one broker is named in place of the others there.
   const substitutes = substitutesFor(call, endpoints, gateway.policyOf(call.listener));
   const endpointOf = (ownerId: NodeId) => {
     if (isReset) return undefined;
+    // kafkajs takes only the node id from the response, so it gets a broker whose cached address is still valid.
     const endpoint = keepsAddresses(call.client) ? endpoints.unmovedStandInFor(ownerId) : endpoints.standInFor(ownerId);
     return endpoint && (substitutes.get(endpoint.nodeId) ?? endpoint);
   };

@@ -44,17 +44,15 @@ export async function writeTxnMarkers(call: Call, gateway: Gateway): Promise<Res
     ),
   );
   const routed = markerWrites.flat().filter(({ errorCode }) => errorCode === KafkaError.NONE);
-  const isGroups = ({ topic }: MarkerWrite): boolean => topic === GROUP_METADATA_TOPIC;
+  const forCoordinators = routed.filter(({ topic }) => topic === GROUP_METADATA_TOPIC);
+  const forBrokers = routed.filter(({ topic }) => topic !== GROUP_METADATA_TOPIC);
   await Promise.all([
-    ...[...groupByNode(routed.filter(isGroups), ({ nodeId }) => nodeId)].map(([nodeId, items]) =>
+    ...[...groupByNode(forCoordinators, ({ nodeId }) => nodeId)].map(([nodeId, items]) =>
       write(call, gateway, items, `coordinator ${nodeId}`, gateway.context.peers.coordinator(nodeId)),
     ),
-    ...[
-      ...groupByNode(
-        routed.filter((item) => !isGroups(item)),
-        ({ nodeId }) => nodeId,
-      ),
-    ].map(([nodeId, items]) => write(call, gateway, items, `broker ${nodeId}`, gateway.context.peers.broker(nodeId))),
+    ...[...groupByNode(forBrokers, ({ nodeId }) => nodeId)].map(([nodeId, items]) =>
+      write(call, gateway, items, `broker ${nodeId}`, gateway.context.peers.broker(nodeId)),
+    ),
   ]);
   return encodeResponse(call, writeWriteTxnMarkersResponse, {
     markers: request.markers.map(({ producerId, topics }, at) => {
@@ -88,6 +86,7 @@ function writerOf(
 
 type MarkerWriter = Pick<ReturnType<Gateway["context"]["peers"]["broker"]>, "writeMarkers">;
 
+/** Sends the markers of one node, and stores each result in its item's `errorCode`. */
 async function write(
   call: Call,
   gateway: Gateway,

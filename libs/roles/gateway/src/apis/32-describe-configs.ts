@@ -39,8 +39,8 @@ export async function describeConfigs(call: Call, gateway: Gateway): Promise<Res
   const { image } = gateway;
   const denied = new Map(resources.map((resource) => [resource, refusalOf(call, gateway, resource)]));
   const allowed = resources.filter((resource) => denied.get(resource) === undefined);
-  const needsAsked = allowed.some(({ resourceType: type }) => type === Resource.TOPIC || type === Resource.GROUP);
-  const asked = needsAsked ? await layersOfRequested(call, gateway) : undefined;
+  const needsDefaults = allowed.some(({ resourceType: type }) => type === Resource.TOPIC || type === Resource.GROUP);
+  const brokerDefaults = needsDefaults ? await layersOfRequested(call, gateway) : undefined;
   // The nodes are asked concurrently. `ofNode` rejects the ids of unregistered nodes.
   const nodes = new Map(
     await Promise.all(
@@ -53,7 +53,7 @@ export async function describeConfigs(call: Call, gateway: Gateway): Promise<Res
     items: resources,
     describe: (resource) => {
       const { resourceType, resourceName, configurationKeys } = resource;
-      const found = denied.get(resource) ?? nodes.get(resource) ?? describe(image, resource, asked);
+      const found = denied.get(resource) ?? nodes.get(resource) ?? describe(image, resource, brokerDefaults);
       if ("errorCode" in found) return { ...found, resourceType, resourceName, configs: [] };
       const wanted =
         configurationKeys === null || configurationKeys.length === 0 ? undefined : new Set(configurationKeys);
@@ -104,25 +104,25 @@ async function withoutDuplicates(resources: readonly Wanted[], { clock }: Gatewa
   return [...found.values()];
 }
 
-/** Describes resources from the metadata. `asked`: the configuration of the node whose defaults topics and groups take. */
+/** Describes resources from the metadata. `brokerDefaults`: the configuration of the node whose defaults topics and groups take. */
 function describe(
   image: MetadataImage,
   { resourceType: type, resourceName: name }: Wanted,
-  asked: BrokerLayers | undefined,
+  brokerDefaults: BrokerLayers | undefined,
 ): Described {
   switch (type) {
     case Resource.TOPIC: {
       const problem = topicNameProblem(name);
       if (problem) return { errorCode: KafkaError.INVALID_TOPIC_EXCEPTION, errorMessage: problem };
       if (!image.topicsByName.has(name)) return { errorCode: KafkaError.UNKNOWN_TOPIC_OR_PARTITION, errorMessage: "" };
-      return { configs: describeTopic(image.configs(type, name), asked!) };
+      return { configs: describeTopic(image.configs(type, name), brokerDefaults!) };
     }
     case Resource.CLIENT_METRICS:
       if (name === "") return invalid("Client metrics subscription name must not be empty");
       return { configs: describeClientMetrics(image.configs(type, name)) };
     case Resource.GROUP:
       if (name === "") return invalid("Group name must not be empty");
-      return { configs: describeGroup(image.configs(type, name), asked!) };
+      return { configs: describeGroup(image.configs(type, name), brokerDefaults!) };
     default:
       return invalid(`Unexpected resource type ${type} for resource ${name}`);
   }
@@ -148,6 +148,10 @@ function invalid(errorMessage: string): Described {
   return { errorCode: KafkaError.INVALID_REQUEST, errorMessage };
 }
 
+/**
+ * Returns the layers of a node's configuration: its own dynamic values, the cluster-wide ones, and those with which it has
+ * started.
+ */
 async function layersOf(nodeId: NodeId, call: Call, gateway: Gateway): Promise<BrokerLayers> {
   const { image } = gateway;
   return {

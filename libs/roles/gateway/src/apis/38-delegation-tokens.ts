@@ -32,7 +32,8 @@ const requestersSince = 3;
 /** Source: KafkaApis.allowTokenRequests. */
 function mayHaveTokens({ byDelegationToken, listener, requester }: Call, { config }: Gateway): boolean {
   const { hasLogins, isEncrypted } = listenerSecurity(config, listener);
-  return !byDelegationToken && (hasLogins || (isEncrypted && requester.principal !== "User:ANONYMOUS"));
+  const hasCertificate = isEncrypted && requester.principal !== "User:ANONYMOUS";
+  return !byDelegationToken && (hasLogins || hasCertificate);
 }
 
 export const createDelegationToken: Handler = (call, gateway) => {

@@ -76,7 +76,7 @@ async function alterLoggers(
     if (configOperation === ConfigOperation.DELETE) changes.push({ name, level: undefined });
     else if (configOperation !== ConfigOperation.SET) {
       return invalid(
-        `${configOperation === 2 ? "APPEND" : "SUBTRACT"} operation is not allowed for the BROKER_LOGGER resource`,
+        `${configOperation === ConfigOperation.APPEND ? "APPEND" : "SUBTRACT"} operation is not allowed for the BROKER_LOGGER resource`,
       );
     } else if (value === null) return invalid(`Null value not supported for : ${name}`);
     else changes.push({ name, level: value });

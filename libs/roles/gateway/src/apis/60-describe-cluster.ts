@@ -2,6 +2,9 @@
  * DescribeCluster, versions 0–2: the brokers and the cluster id, from the image; fenced brokers on request. It also
  * carries the extension calls for nodes, the pipeline, mirrors, tenants and workloads.
  * KIPs: 700, 919, 1073.
+ *
+ * An extension call is one of Moldau's own operations. Kafka has no API for it, so its request and response travel as tagged
+ * fields.
  */
 import { KafkaError } from "@moldau/base";
 import type { CallName, CallRequest, RegisteredNode } from "@moldau/extensions";
@@ -33,14 +36,15 @@ type Fields = Draft<DescribeClusterResponse>;
 
 /** The calls whose response replaces the description of the cluster. */
 const calls = [
-  served("serviceReport", handleServiceReport),
-  served("workloads", handleWorkloadRequest),
-  served("mirror", handleMirrorRequest),
-  served("tenants", handleTenantRequest),
-  served("pipeline", describePipeline),
+  extensionCall("serviceReport", handleServiceReport),
+  extensionCall("workloads", handleWorkloadRequest),
+  extensionCall("mirror", handleMirrorRequest),
+  extensionCall("tenants", handleTenantRequest),
+  extensionCall("pipeline", describePipeline),
 ];
 
-function served<Name extends CallName>(
+/** Returns a function that authorizes and handles one extension call, or returns undefined if the request lacks its tag. */
+function extensionCall<Name extends CallName>(
   name: Name,
   handle: (call: Call, gateway: Gateway, request: CallRequest<Name>) => Promise<Fields>,
 ) {
@@ -73,7 +77,7 @@ export function describeCluster(call: Call, gateway: Gateway): ResponseFrame | P
   }
   const { image } = gateway;
   const endpoints = gateway.endpointsForClient(call);
-  const hasNodes = receiveCall("nodes", request.unknownTags, aclCheck(gateway.access, call.requester))?.request;
+  const wantsNodes = receiveCall("nodes", request.unknownTags, aclCheck(gateway.access, call.requester))?.request;
   return encodeResponse(call, writeDescribeClusterResponse, {
     errorCode: 0,
     endpointType: brokersEndpoint,
@@ -86,7 +90,7 @@ export function describeCluster(call: Call, gateway: Gateway): ResponseFrame | P
     clusterAuthorizedOperations: request.includeClusterAuthorizedOperations
       ? clusterOperations(call, gateway)
       : noOperations,
-    unknownTags: hasNodes ? [responseTag("nodes", registeredNodes(call, gateway))] : [],
+    unknownTags: wantsNodes ? [responseTag("nodes", registeredNodes(call, gateway))] : [],
   });
 }
 

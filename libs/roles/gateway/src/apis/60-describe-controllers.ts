@@ -53,6 +53,10 @@ export async function describeControllers(call: Call, gateway: Gateway): Promise
   });
 }
 
+/**
+ * Requests the controllers and their leader with DescribeQuorum, as this node and not as the client. If the controllers' own
+ * addresses are not listeners for administrators, only this listener is returned.
+ */
 async function controllersOf(call: Call, gateway: Gateway) {
   const writer = new Writer();
   const topics = [{ topicName: "__cluster_metadata", partitions: [{ partitionIndex: 0 }] }];

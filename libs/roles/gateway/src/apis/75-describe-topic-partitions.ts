@@ -42,7 +42,8 @@ export async function describeTopicPartitions(call: Call, gateway: Gateway): Pro
   const mayDescribe = (name: string) =>
     access.allows(call.requester, AclOperation.DESCRIBE, TOPIC, name, { quiet: all });
   const start = request.cursor;
-  if (start && (start.partitionIndex < 0 || (!all && !names.includes(start.topicName)))) {
+  const isInUnrequestedTopic = start && !all && !names.includes(start.topicName);
+  if (start && (start.partitionIndex < 0 || isInUnrequestedTopic)) {
     return respondInSlices(call, clock, writeDescribeTopicPartitionsResponse, {
       items: request.topics,
       describe: ({ name }) => ({ name, errorCode: KafkaError.INVALID_REQUEST }),

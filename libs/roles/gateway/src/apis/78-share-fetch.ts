@@ -93,7 +93,8 @@ function resolveSession(
 
 function checkRequest(request: ShareFetchRequest, items: ReadonlyMap<string, ShareItem>): RequestError | undefined {
   const { shareSessionEpoch, shareAcquireMode, isRenewAck, maxWaitMs, minBytes, maxBytes, maxRecords } = request;
-  if (isRenewAck && (maxWaitMs !== 0 || minBytes !== 0 || maxBytes !== 0 || maxRecords !== 0)) {
+  const hasFetchLimits = maxWaitMs !== 0 || minBytes !== 0 || maxBytes !== 0 || maxRecords !== 0;
+  if (isRenewAck && hasFetchLimits) {
     return invalid("With IsRenewAck, MaxWaitMs, MinBytes, MaxBytes and MaxRecords must be 0.");
   }
   if (shareAcquireMode !== AcquireMode.batchOptimized && shareAcquireMode !== AcquireMode.recordLimit) {
@@ -124,6 +125,10 @@ function addFetched(session: ShareSession, items: Map<string, ShareItem>): void 
   }
 }
 
+/**
+ * Sends the acknowledgements, and waits for records. Each call to the broker stores its results in `items`. A session that
+ * is draining, because its connection is about to be closed, only acknowledges.
+ */
 async function acquire(
   call: Call,
   gateway: Gateway,
@@ -136,9 +141,10 @@ async function acquire(
   const deadlineMs = call.startedMs + request.maxWaitMs;
   const leftMs = () => Math.max(0, Math.ceil(deadlineMs - clock.monotonicMs()));
   if (request.maxRecords <= 0 || shareSessions.isDraining(session)) {
-    // A stopping gateway waits for a moment without calls, so sessions that hold nothing make none.
-    const hasNews = session.holdsRecords(clock.monotonicMs()) || items.some(({ isAcknowledged }) => isAcknowledged);
-    if (hasNews) await askBroker(call, gateway, target, NO_RECORDS);
+    // A stopping gateway waits for a moment in which no call to a broker is pending, so a session that holds nothing makes no
+    // call.
+    const needsBroker = session.holdsRecords(clock.monotonicMs()) || items.some(({ isAcknowledged }) => isAcknowledged);
+    if (needsBroker) await askBroker(call, gateway, target, NO_RECORDS);
     const isClosedNext = call.channel.isLeaving === true && !session.holdsRecords(clock.monotonicMs());
     if (!isClosedNext) await sleep(Math.min(IDLE_WAIT_MS, leftMs()));
     return;
@@ -154,13 +160,13 @@ async function acquire(
     extraLockMs: Math.max(0, request.extraLockMs),
     isGatewayGone: false,
   };
-  const isUrgent = ({ result, isAcknowledged }: ShareItem) =>
+  const hasResult = ({ result, isAcknowledged }: ShareItem) =>
     isAcknowledged || result.errorCode !== 0 || result.acquired.length > 0;
   const mayWait = request.minBytes > 0 && items.some(({ fetched }) => fetched !== undefined);
   // A session that was reopened on another connection outlives this one.
   const isWanted = () => !call.signal.aborted && !session.hasEnded && !shareSessions.isDraining(session);
   do await askBroker(call, gateway, target, { maxWaitMs: Math.min(WAIT_SLICE_MS, leftMs()), ...limits });
-  while (mayWait && leftMs() > 0 && !items.some(isUrgent) && isWanted());
+  while (mayWait && leftMs() > 0 && !items.some(hasResult) && isWanted());
 }
 
 /** A response omits the session's partitions that have nothing new. Source: CachedSharePartition.maybeUpdateResponseData. */

@@ -29,6 +29,7 @@ export const shareGroupState: Handler = async (call, gateway) => {
   const isAllowed =
     isReadOfConsumer(call, gateway, request) || mayUseCluster(call, gateway, AclOperation.CLUSTER_ACTION);
   const errorCode: number = isAllowed ? KafkaError.COORDINATOR_NOT_AVAILABLE : CLUSTER_DENIED;
+  // Each partition begins with an error as its result, which the response of its owner replaces.
   const slots = topics.map(({ topicId, partitions }) =>
     partitions.map((asked) => {
       const { partition } = asked;
@@ -52,7 +53,10 @@ export const shareGroupState: Handler = async (call, gateway) => {
   return encodeResponse(call, api.writeResponse, { results });
 };
 
-/** A mirror reads pages without a leader epoch, which fences no leader. The state can quote jobs, so it needs Read on their topics. */
+/**
+ * Whether this is a mirror's read of the state, which needs no ClusterAction. A mirror reads pages without a leader epoch,
+ * and so fences no leader. The state can quote records, so it needs Read on their topics, and Describe on the group.
+ */
 function isReadOfConsumer(
   { apiKey, requester }: Call,
   { access, image }: Gateway,

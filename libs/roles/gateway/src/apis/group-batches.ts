@@ -33,13 +33,15 @@ import { routeToOwner } from "../routing/routes";
 import { respondInSlices } from "../slices";
 
 const offsetFetchBatchVersion = 8;
+/** Kafka's value for authorized operations that are not reported. */
+const OPERATIONS_OMITTED = -2147483648;
 
 export async function offsetFetch(call: Call, gateway: Gateway): Promise<ResponseFrame> {
   const request = decode(call, readOffsetFetchRequest);
   // A mirrored group's offsets are refreshed only if the request names one group, as consumers do. Tools that name several get
   // the offsets that the mirror copies periodically.
-  const only = call.version < offsetFetchBatchVersion ? request : request.groups.length === 1 && request.groups[0];
-  const refresh = only && refreshOffsets(call, gateway, only.groupId);
+  const onlyGroup = call.version < offsetFetchBatchVersion ? request : request.groups.length === 1 && request.groups[0];
+  const refresh = onlyGroup && refreshOffsets(call, gateway, onlyGroup.groupId);
   if (refresh) await refresh;
   if (call.version < offsetFetchBatchVersion) return offsetFetchOfOneGroup(call, gateway, request);
   type Group = OffsetFetchRequest["groups"][number];
@@ -103,7 +105,7 @@ export async function describeGroups(call: Call, gateway: Gateway): Promise<Resp
       protocolType: "",
       protocolData: "",
       members: [],
-      authorizedOperations: -2147483648,
+      authorizedOperations: OPERATIONS_OMITTED,
     }),
     keyOf: (result) => result.groupId,
   });
@@ -128,7 +130,7 @@ export async function consumerGroupDescribe(call: Call, gateway: Gateway): Promi
       assignmentEpoch: 0,
       assignorName: "",
       members: [],
-      authorizedOperations: -2147483648,
+      authorizedOperations: OPERATIONS_OMITTED,
     }),
     keyOf: (result) => result.groupId,
   });

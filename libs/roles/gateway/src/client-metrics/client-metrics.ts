@@ -115,7 +115,7 @@ export class ClientMetrics {
     if (RESERVED.has(push.clientInstanceId)) return KafkaError.INVALID_REQUEST;
     const nowMs = this.#options.nowMs();
     const instance = this.#instance(push.clientInstanceId, client, nowMs);
-    instance.lastError = this.#judge(push, instance, nowMs);
+    instance.lastError = this.#validatePush(push, instance, nowMs);
     // As in Kafka's ClientMetricsManager, a rejected push sets this too. After a terminating push, only the next push is
     // therefore certain to be rejected. Clients send none, and a new instance id would avoid the rejection anyway.
     instance.terminating = push.terminating;
@@ -141,7 +141,7 @@ export class ClientMetrics {
     for (const [id, { owner }] of this.#instances) if (owner === connection) this.#instances.delete(id);
   }
 
-  #judge(push: Push, instance: Instance, nowMs: number): KafkaErrorCode {
+  #validatePush(push: Push, instance: Instance, nowMs: number): KafkaErrorCode {
     if (instance.terminating) return KafkaError.INVALID_REQUEST;
     // The first push may come at any time: clients choose it randomly within the interval.
     const due = instance.awaitsFirstPush || nowMs - instance.lastPushMs >= instance.subscription.intervalMs;

@@ -22,7 +22,7 @@ const ALL = "*";
 /** The cluster's client metrics subscriptions, from the metadata. Source: ClientMetricsManager (KIP-714). */
 export class Subscriptions {
   #image: MetadataImage | undefined;
-  #all = new Map<string, { set: ReadonlyMap<string, string>; subscription: Subscription }>();
+  #all = new Map<string, { configs: ReadonlyMap<string, string>; subscription: Subscription }>();
   /** Incremented with each change, so that clients are matched again. */
   version = 0;
 
@@ -35,9 +35,9 @@ export class Subscriptions {
     let changed = false;
     for (const { type, name } of image.configuredResources()) {
       if (type !== ConfigResourceType.CLIENT_METRICS) continue;
-      const set = image.configs(type, name);
+      const configs = image.configs(type, name);
       const known = before.get(name);
-      const entry = known?.set === set ? known : { set, subscription: read(set) };
+      const entry = known?.configs === configs ? known : { configs, subscription: read(configs) };
       changed ||= entry !== known;
       after.set(name, entry);
     }
@@ -47,10 +47,10 @@ export class Subscriptions {
   }
 
   subscriptionOf(clientInstanceId: string, client: ClientAttributes): MetricsSubscription {
-    const mine = [...this.#all.values()].filter(({ subscription }) => subscription.match(client));
-    const names = new Set(mine.flatMap(({ subscription }) => subscription.metrics));
+    const matching = [...this.#all.values()].filter(({ subscription }) => subscription.match(client));
+    const names = new Set(matching.flatMap(({ subscription }) => subscription.metrics));
     const metrics = names.has(ALL) ? [ALL] : [...names].sort();
-    const intervalMs = mine.reduce(
+    const intervalMs = matching.reduce(
       (least, { subscription }) => Math.min(least, subscription.intervalMs),
       CLIENT_METRICS_INTERVAL_MS,
     );
@@ -60,12 +60,12 @@ export class Subscriptions {
 }
 
 /** The controller validates the values; an invalid one from an older version matches no client. */
-function read(set: ReadonlyMap<string, string>): Subscription {
-  const match = readClientMatch(set.get("match") ?? "");
-  const metrics = (set.get("metrics") ?? "").split(",").map((name) => name.trim());
+function read(configs: ReadonlyMap<string, string>): Subscription {
+  const match = readClientMatch(configs.get("match") ?? "");
+  const metrics = (configs.get("metrics") ?? "").split(",").map((name) => name.trim());
   return {
     metrics: metrics.filter((name) => name !== ""),
-    intervalMs: Number(set.get("interval.ms") ?? CLIENT_METRICS_INTERVAL_MS),
+    intervalMs: Number(configs.get("interval.ms") ?? CLIENT_METRICS_INTERVAL_MS),
     match: typeof match === "string" ? () => false : match,
   };
 }

@@ -73,10 +73,14 @@ export class Authenticator {
 
   /** Whether a request may be served. All others go to `receive`. */
   admits({ login, refusal, isOutdated }: ClientSession, frame: Uint8Array): boolean {
-    return (login === undefined || login.admits(frame)) && refusal === undefined && isOutdated?.() !== true;
+    const isAuthenticated = login === undefined || login.admits(frame);
+    return isAuthenticated && refusal === undefined && isOutdated?.() !== true;
   }
 
-  /** @throws CloseConnection */
+  /**
+   * Handles a request that `admits` has not accepted: it continues the SASL exchange, or closes the connection.
+   * @throws CloseConnection
+   */
   receive(frame: Uint8Array, connection: Connection<ClientSession>): Promise<ResponseFrame> {
     const { login, refusal, isOutdated } = connection.data;
     if (isOutdated?.())

@@ -65,13 +65,16 @@ export class ClientListeners {
   /** Opens a port for a listener of that name and returns its number. @throws ListenError, ConfigError, TlsError */
   async listen({ name, host, port }: Listener): Promise<number> {
     const transport = await this.prepare(name);
+    // If this process already listens at this address for calls between roles, the clients share that port.
     const source = this.shared?.port === port && this.shared.host === host ? this.shared : undefined;
     try {
       return await this.server.listen({ host, port, label: name, source, ...transport });
     } catch (error) {
-      throw new ListenError(
+      const isPortInUse =
         (error as { cause?: NodeJS.ErrnoException }).cause?.code === "EADDRINUSE" ||
-          /EADDRINUSE|in use/.test(String(error))
+        /EADDRINUSE|in use/.test(String(error));
+      throw new ListenError(
+        isPortInUse
           ? `port ${host === "" ? "" : `${host}:`}${port} is in use: ` +
               "stop the process that listens on it, or choose another port (--port, listeners)"
           : (error as Error).message,

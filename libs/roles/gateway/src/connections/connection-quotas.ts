@@ -36,7 +36,7 @@ export class ConnectionQuotas {
 
   arrived(address: string, listener: string): Admission {
     const { clientQuotas } = this.image();
-    if (clientQuotas !== this.known) this.take(clientQuotas);
+    if (clientQuotas !== this.known) this.applyQuotas(clientQuotas);
     return this.rates.arrived({ address: canonical(address), listener }, this.clock.monotonicMs());
   }
 
@@ -70,7 +70,7 @@ export class ConnectionQuotas {
     );
   }
 
-  private take(clientQuotas: ReadonlyMap<string, QuotaEntry>): void {
+  private applyQuotas(clientQuotas: ReadonlyMap<string, QuotaEntry>): void {
     this.known = clientQuotas;
     const names = [...clientQuotas.values()].flatMap(({ entity }) => entity.get("ip") ?? []);
     for (const name of names) if (isIP(name) === 0 && !this.resolved.has(name)) void this.resolve(name);

@@ -9,7 +9,7 @@ import { Credentials, TlsError, type TlsSettings, tlsSettingsOf } from "@moldau/
 type Context = Pick<RoleContext, "config" | "telemetry">;
 
 /** The keys that may change at run time, for one listener or for all. Kafka applies only those of the stores. */
-const changing: readonly string[] = [
+const dynamicKeys: readonly string[] = [
   "ssl.keystore.location",
   "ssl.keystore.password",
   "ssl.keystore.key",
@@ -40,8 +40,8 @@ export function tlsSettingsOfListener(listener: string, security: ListenerSecuri
  */
 export class ListenerCertificates implements TlsPort {
   /** The numbers of changes of the settings that have been noticed, and that have been processed. */
-  private noticed = 0;
-  private applied = 0;
+  private changesNoticed = 0;
+  private changesApplied = 0;
   /** Why the configured settings are not in use. */
   private problem: string | undefined;
   private retry: NodeJS.Timeout | undefined;
@@ -53,7 +53,7 @@ export class ListenerCertificates implements TlsPort {
     private readonly listener: string,
     private readonly credentials: Credentials,
   ) {
-    const keys = [...changing, ...changing.map((key) => `listener.name.${listener.toLowerCase()}.${key}`)];
+    const keys = [...dynamicKeys, ...dynamicKeys.map((key) => `listener.name.${listener.toLowerCase()}.${key}`)];
     this.unfollow = [
       owner.config.onChange(keys, () => void this.change()),
       owner.config.onProposal(async (next) => {
@@ -82,8 +82,8 @@ export class ListenerCertificates implements TlsPort {
    * returns a function that tells whether its settings were outdated; undefined if they are certainly current.
    */
   watchHandshake(knowsMetadata: boolean): (() => boolean) | undefined {
-    const { applied } = this;
-    return knowsMetadata && applied === this.noticed ? undefined : () => this.noticed !== applied;
+    const applied = this.changesApplied;
+    return knowsMetadata && applied === this.changesNoticed ? undefined : () => this.changesNoticed !== applied;
   }
 
   get context(): TlsPort["context"] {
@@ -102,6 +102,7 @@ export class ListenerCertificates implements TlsPort {
     return this.credentials.clientAuth;
   }
 
+  /** Checks a client certificate that has the same name as its CA, and that OpenSSL therefore takes for self-signed. */
   trustsNamesake(certificate: X509Certificate): boolean {
     return this.credentials.trustsNamesake(certificate, "client");
   }
@@ -119,10 +120,10 @@ export class ListenerCertificates implements TlsPort {
   }
 
   private async change(): Promise<void> {
-    this.noticed++;
+    this.changesNoticed++;
     this.problem = undefined;
     await this.apply();
-    this.applied++;
+    this.changesApplied++;
   }
 
   private async apply(retries = 0): Promise<void> {

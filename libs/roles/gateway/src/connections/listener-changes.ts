@@ -26,7 +26,7 @@ const JAAS = "sasl.jaas.config";
  * The keys that decide which clients may connect. Keystores and truststores are not among them: they may be set before their
  * listener gets TLS.
  */
-const protective = ["ssl.client.auth", "ssl.enabled.protocols", "ssl.cipher.suites", "sasl.enabled.mechanisms", JAAS];
+const securityKeys = ["ssl.client.auth", "ssl.enabled.protocols", "ssl.cipher.suites", "sasl.enabled.mechanisms", JAAS];
 
 /**
  * Validates a dynamic change of the listeners. The TLS settings of open listeners are checked by their
@@ -82,6 +82,7 @@ function checkAddresses(config: Config, fixed: readonly Listener[], changesClien
   }
 }
 
+/** Rejects a setting that names an unknown listener, and a security setting that no listener would apply. */
 function checkKey(config: Config, served: readonly string[], name: string, value: string): void {
   const { listener, mechanism, key } = listenerKeyOf(name) ?? { listener: undefined, mechanism: undefined, key: name };
   const named = served.filter((each) => listener === undefined || each.toLowerCase() === listener);
@@ -91,7 +92,7 @@ function checkKey(config: Config, served: readonly string[], name: string, value
     if (declaredListeners(config).includes(listener)) return;
     throw new ConfigError(`${name}: there is no listener ${listener.toUpperCase()}, only ${served.join(", ")}`);
   }
-  if (!protective.includes(key)) return;
+  if (!securityKeys.includes(key)) return;
   const needsTls = key.startsWith("ssl.");
   const suitable = named
     .map((each) => listenerSecurity(config, each))

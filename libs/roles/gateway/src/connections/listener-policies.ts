@@ -41,7 +41,8 @@ export function sharedListeners(
   if (further.length > 0) throw new ConfigError(`${MAP} needs moldau.advertise=ports, or sni with TLS`);
   if (config.string("moldau.gateway.pool") !== "")
     throw new ConfigError("moldau.gateway.pool needs moldau.advertise=ports, or sni with TLS");
-  // This is only a warning, because releases without TLS accepted this value, with this meaning.
+  // The gateway then behaves as with `self`. This is only a warning, because configurations from releases without TLS may
+  // contain the value, and must still start.
   if (kind === "sni")
     warn(`moldau.advertise=sni needs TLS at ${first.name}: clients receive each broker's own address`);
   return [];

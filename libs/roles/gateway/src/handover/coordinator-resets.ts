@@ -47,12 +47,14 @@ export class CoordinatorResets {
     return true;
   }
 
-  /** Behind a load balancer, the addresses of clients stay valid. */
+  /** Whether a gateway had another client address than this one. Behind a load balancer it had the same, which stays valid. */
   private hasOtherAddress({ endpoints }: AdvertisedNode): boolean {
     const own = this.nodes.get(this.self)?.endpoints;
-    return [...endpoints].some(
-      ([name, { host, port }]) =>
-        name !== "RPC" && !isMarker(name) && (own?.get(name)?.host !== host || own.get(name)?.port !== port),
-    );
+    return [...endpoints].some(([name, { host, port }]) => {
+      const isClientListener = name !== "RPC" && !isMarker(name);
+      const ownAddress = own?.get(name);
+      const isSameAddress = ownAddress?.host === host && ownAddress.port === port;
+      return isClientListener && !isSameAddress;
+    });
   }
 }

@@ -1,3 +1,7 @@
+/**
+ * A client "keeps addresses" if it reconnects to a known address without requesting metadata, as kafkajs does. Only an error
+ * code moves it. librdkafka requests metadata only on a second open connection, which `ConnectionPairs` arranges.
+ */
 import type { Clock } from "@moldau/base";
 import type { Connection } from "@moldau/net";
 import { sleep } from "@moldau/timers";
@@ -58,6 +62,7 @@ async function finishAuthentications(options: HandoverOptions): Promise<void> {
   while (isAuthenticating() && clock.monotonicMs() < untilMs) await sleep(POLL_MS);
 }
 
+/** Carries out the three steps of `handOverClients`, for the listeners whose addresses change. */
 async function redirectClients(options: HandoverOptions): Promise<void> {
   const { redirects, clock, clientsMs, deadlineMs } = options;
   const listeners = options.listeners("other address");

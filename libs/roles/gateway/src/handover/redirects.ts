@@ -28,7 +28,11 @@ interface WaitingFetch {
   readonly resolve: (response: ResponseFrame) => void;
 }
 
-/** Rejects requests so that clients look up the addresses of other gateways, mainly when this one stops. */
+/**
+ * Rejects requests so that clients look up the addresses of other gateways, mainly when this one stops. A client "keeps
+ * addresses" if it reconnects to a known address without requesting metadata, as kafkajs does. Only an error code moves such
+ * a client.
+ */
 export class Redirects {
   private stage: RedirectStage = "none";
   private listeners: ReadonlySet<string> = new Set();
@@ -110,7 +114,10 @@ export class Redirects {
     return this.clock.monotonicMs() < this.lostMemberMs + HEARTBEAT_GAP_MS;
   }
 
-  /** Resolves when the response to ApiVersions may be sent; see `ConnectionPairs`. The client's name must have been read. */
+  /**
+   * Delays the response to librdkafka's ApiVersions until the client has opened a second connection, on which it can request
+   * metadata when the first is closed (`ConnectionPairs`). The client's name must have been read.
+   */
   async holdHandshake(handshake: Handshake & Pick<Call, "listener">): Promise<void> {
     if (!this.listeners.has(handshake.listener) || !isLibrdkafka(handshake.client)) return;
     await (this.stage === "some" ? this.pairs.holdUntilSecond(handshake) : this.pairs.hold(handshake));

@@ -84,7 +84,11 @@ export class Accounts {
       .findLast((mechanism) => among.includes(mechanism));
   }
 
-  /** Returns what is wrong with name and password, undefined if they are right. */
+  /**
+   * Checks a PLAIN password against the `configured` accounts, and then against the SCRAM credentials. Returns the reason
+   * for a rejection, or undefined if the password is right. An unknown user is checked against a decoy, so that the response
+   * time reveals nothing.
+   */
   async checkPassword(
     user: string,
     password: string,
@@ -97,16 +101,17 @@ export class Accounts {
     const { scramCredentials } = this.sources.image();
     const stored = scramCredentials.get(user);
     const isKnown = expected !== undefined || stored !== undefined;
-    const wrong = isKnown ? "wrong password" : "no such user";
+    const rejection = isKnown ? "wrong password" : "no such user";
     // Without any SCRAM account, the response time cannot reveal a user, so no hash has to be computed.
-    if (scramCredentials.size === 0) return wrong;
+    if (scramCredentials.size === 0) return rejection;
     const mechanism = this.latestMechanism(user) ?? "SCRAM-SHA-256";
     const credential = stored?.get(ScramMechanismCode[mechanism]);
-    const right = this.verifiedPasswords.get(user);
-    if (credential !== undefined && right?.credential === credential && isSame(right.proof, proof)) return undefined;
+    const verified = this.verifiedPasswords.get(user);
+    if (credential !== undefined && verified?.credential === credential && isSame(verified.proof, proof))
+      return undefined;
     const checked = { ...(credential ?? this.decoyOf(mechanism, user)), mechanism };
     const salted = await this.sources.hashing.salt(host, password, checked);
-    if (!fits(checked, salted) || credential === undefined) return wrong;
+    if (!fits(checked, salted) || credential === undefined) return rejection;
     this.verifiedPasswords.set(user, { credential, proof });
     return undefined;
   }

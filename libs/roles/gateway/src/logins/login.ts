@@ -1,13 +1,13 @@
 // The SASL authentication of one connection. Until it has succeeded, all requests come here, and only three APIs are
 // decoded.
 //
-//   new → versions told          ApiVersions
-//   new, versions told → tokens  SaslHandshake
-//   tokens → in                  the mechanism accepts a token, from SaslAuthenticate or without a header
-//   in → tokens                  SaslHandshake, if the session expires (re-authentication, KIP-368)
-//   any → over                   a rejected token, or a request that the state does not allow; the connection is closed
+//   new → versions sent              ApiVersions
+//   new, versions sent → exchanging  SaslHandshake
+//   exchanging → authenticated       the mechanism accepts a token, from SaslAuthenticate or without a header
+//   authenticated → exchanging       SaslHandshake, if the session expires (re-authentication, KIP-368)
+//   any → closed                     a rejected token, or a request that the state does not allow
 //
-// Only the state `in` admits a request, and only until its session expires. Only the mechanism's verdict leads there,
+// Only the state `authenticated` admits a request, and only until its session expires. Only the mechanism's verdict leads there,
 // and one token is examined at a time, so a second request cannot change the state during the wait. A re-authentication
 // must keep the mechanism and the user, so a connection never changes its principal. KIP-43, KIP-152; source:
 // SaslServerAuthenticator.
@@ -73,7 +73,7 @@ interface Session {
 
 /** The state in which the client and the mechanism exchange SASL tokens. */
 interface Tokens {
-  readonly at: "tokens";
+  readonly at: "exchanging";
   readonly mechanism: string;
   readonly server: SaslServer;
   /** Tokens come without a header, as after SaslHandshake 0. */
@@ -84,9 +84,9 @@ interface Tokens {
 }
 
 type State =
-  | { readonly at: "new" | "versions told" | "over" }
+  | { readonly at: "new" | "versions sent" | "closed" }
   | Tokens
-  | { readonly at: "in"; readonly session: Session };
+  | { readonly at: "authenticated"; readonly session: Session };
 
 /** Sessions are at least this long: a token that is only valid because clocks differ would otherwise end with its first request. */
 const SESSION_MS_MIN = 10_000;
@@ -107,13 +107,13 @@ export class Login {
 
   /** Whether the client has chosen a mechanism, and does not have the result yet. */
   get isInProgress(): boolean {
-    return this.state.at === "tokens";
+    return this.state.at === "exchanging";
   }
 
   /** Whether a request is to be served. All others go to `receive`. */
   admits(frame: Uint8Array): boolean {
     const { state } = this;
-    if (state.at !== "in") return false;
+    if (state.at !== "authenticated") return false;
     const apiKey = apiKeyOf(frame);
     if (apiKey === ApiKey.SaslHandshake || apiKey === ApiKey.SaslAuthenticate) return false;
     return state.session.endsMs === Infinity || this.rules.monotonicMs() < state.session.endsMs;
@@ -129,10 +129,10 @@ export class Login {
     const { state } = this;
     try {
       const reply = await this.take(frame, state, targetNode);
-      if (reply.ends) this.state = { at: "over" };
+      if (reply.ends) this.state = { at: "closed" };
       return reply;
     } catch (error) {
-      this.state = { at: "over" };
+      this.state = { at: "closed" };
       throw error;
     } finally {
       this.isBusy = false;
@@ -140,22 +140,22 @@ export class Login {
   }
 
   private take(frame: Uint8Array, state: State, targetNode: NodeId | undefined): Reply | Promise<Reply> {
-    if (state.at === "over")
+    if (state.at === "closed")
       throw new CloseConnection("the client sent a request after failing to authenticate", "login");
-    if (state.at === "tokens" && state.isRaw) return this.takeRaw(frame, state);
+    if (state.at === "exchanging" && state.isRaw) return this.takeRaw(frame, state);
     const apiKey = apiKeyOf(frame);
     switch (state.at) {
       case "new":
         if (apiKey === ApiKey.ApiVersions) return this.handleApiVersions(readHeader(frame, this.rules), targetNode);
         if (apiKey === ApiKey.SaslHandshake) return this.handleHandshake(readHeader(frame, this.rules));
         throw this.unexpected(apiKey, "without authenticating");
-      case "versions told":
+      case "versions sent":
         if (apiKey === ApiKey.SaslHandshake) return this.handleHandshake(readHeader(frame, this.rules));
         throw this.unexpected(apiKey, "without authenticating");
-      case "tokens":
+      case "exchanging":
         if (apiKey === ApiKey.SaslAuthenticate) return this.takeToken(readHeader(frame, this.rules), state);
         throw this.unexpected(apiKey, "during authentication");
-      case "in":
+      case "authenticated":
         if (apiKey === ApiKey.SaslHandshake) return this.handleHandshake(readHeader(frame, this.rules), state.session);
         if (apiKey === ApiKey.SaslAuthenticate) return illegalState(readHeader(frame, this.rules));
         throw new SessionEnded(state.session.account.user);
@@ -165,10 +165,10 @@ export class Login {
   private handleApiVersions(request: Request, targetNode: NodeId | undefined): Reply {
     const { min, max } = apis.get(ApiKey.ApiVersions)!.versions;
     if (request.version > max) return { answer: unsupportedApiVersions(request.correlationId, { min, max }) };
-    const told = this.rules.answerVersions({ ...request, client: this.client, targetNode });
+    const answer = this.rules.answerVersions({ ...request, client: this.client, targetNode });
     // After a malformed software name the client may try again.
-    if (request.version < 3 || this.client.softwareName !== undefined) this.state = { at: "versions told" };
-    return { answer: told };
+    if (request.version < 3 || this.client.softwareName !== undefined) this.state = { at: "versions sent" };
+    return { answer };
   }
 
   private handleHandshake(request: Request, before?: Session): Reply {
@@ -178,15 +178,12 @@ export class Login {
     const nowMs = rules.monotonicMs();
     const reply = (errorCode: number): ResponseFrame =>
       encodeResponse(request, writeSaslHandshakeResponse, { errorCode, mechanisms: [...mechanisms] });
-    if (
-      before !== undefined &&
-      (before.endsMs === Infinity || nowMs - before.renewedMs < REAUTHENTICATION_INTERVAL_MS_MIN)
-    ) {
+    if (before !== undefined && !mayRenew(before, nowMs)) {
       return { answer: reply(KafkaError.ILLEGAL_SASL_STATE) };
     }
     if (!mechanisms.includes(mechanism)) {
-      const told = refused(notEnabled(mechanism, mechanisms), before?.account.user);
-      return { answer: reply(KafkaError.UNSUPPORTED_SASL_MECHANISM), ends: true, refused: told };
+      const refusal = refused(notEnabled(mechanism, mechanisms), before?.account.user);
+      return { answer: reply(KafkaError.UNSUPPORTED_SASL_MECHANISM), ends: true, refused: refusal };
     }
     const server =
       before === undefined || before.mechanism === mechanism
@@ -195,7 +192,7 @@ export class Login {
             before.account.user,
             `the client authenticated with ${before.mechanism}, and tried to reauthenticate with ${mechanism}`,
           );
-    this.state = { at: "tokens", mechanism, server, isRaw: request.version === 0, startedMs: nowMs, before };
+    this.state = { at: "exchanging", mechanism, server, isRaw: request.version === 0, startedMs: nowMs, before };
     return { answer: reply(KafkaError.NONE) };
   }
 
@@ -241,6 +238,7 @@ export class Login {
     return refused(reason, step.account.user);
   }
 
+  /** Starts the session after a successful exchange. The returned `sessionMs` is 0 if the session has no limit. */
   private enter(account: Account, tokens: Tokens, knowsSessions: boolean) {
     const { rules } = this;
     const { mechanism, startedMs, before } = tokens;
@@ -252,7 +250,7 @@ export class Login {
       account.expiresAtMs === undefined ? Infinity : Math.max(SESSION_MS_MIN, account.expiresAtMs - rules.nowMs());
     const sessionMs = Math.min(leftMs, rules.maxSessionMs(mechanism) || Infinity);
     const renewedMs = before === undefined ? -Infinity : startedMs;
-    this.state = { at: "in", session: { mechanism, account, endsMs: nowMs + sessionMs, renewedMs } };
+    this.state = { at: "authenticated", session: { mechanism, account, endsMs: nowMs + sessionMs, renewedMs } };
     const again = before && { tookMs: nowMs - startedMs };
     return {
       sessionMs: sessionMs === Infinity ? 0 : Math.floor(sessionMs),
@@ -279,6 +277,11 @@ export class SessionEnded extends CloseConnection {
   }
 }
 
+/** Only a session that expires may be renewed, and not more than once a second. */
+function mayRenew({ endsMs, renewedMs }: Session, nowMs: number): boolean {
+  return endsMs !== Infinity && nowMs - renewedMs >= REAUTHENTICATION_INTERVAL_MS_MIN;
+}
+
 function apiKeyOf(frame: Uint8Array): number {
   return ((frame[0] ?? 0xff) << 8) | (frame[1] ?? 0xff);
 }
@@ -302,6 +305,7 @@ function illegalState(request: Request): Reply {
   return { answer: encodeResponse(request, writeSaslAuthenticateResponse, message) };
 }
 
+/** Returns an exchange that rejects its first token. Its `mechanism` is a placeholder. */
 function refusing(user: string, reason: string): SaslServer {
   return { mechanism: "PLAIN", next: () => refused(reason, user) };
 }

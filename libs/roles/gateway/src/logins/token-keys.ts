@@ -137,7 +137,8 @@ export function keyUrl(text: string, allowed: readonly string[] | undefined): UR
   }
   const url = URL.canParse(text) ? new URL(text) : undefined;
   const isLocal = url !== undefined && /^(localhost|127(\.\d+){3}|\[::1\])$/.test(url.hostname);
-  if (url?.protocol === "https:" || url?.protocol === "file:" || (url?.protocol === "http:" && isLocal)) return url;
+  if (url?.protocol === "https:" || url?.protocol === "file:") return url;
+  if (url?.protocol === "http:" && isLocal) return url;
   throw new ConfigError(
     `${URL_SETTING}: ${text} must begin with https:// or file:///; http:// is allowed only for loopback addresses`,
   );

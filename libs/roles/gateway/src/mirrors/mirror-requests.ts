@@ -9,7 +9,10 @@ import { acceptReport, checkService, forgetStandbys } from "./standby-requests";
 
 const UNAUDITED: ReadonlySet<MirrorRequest["action"]> = new Set(["describe", "preview", "check", "report"]);
 
-/** Returns the fields of the DescribeCluster response. */
+/**
+ * Handles a request about mirrors, which copy topics from another cluster, and writes changes to the audit log. The request
+ * arrives as a tagged field of DescribeCluster, and the result is the fields of that response.
+ */
 export async function handleMirrorRequest(call: Call, gateway: Gateway, request: MirrorRequest) {
   const outcome = await outcomeOf(call, gateway, request);
   if (!("response" in outcome)) return outcome;
@@ -28,7 +31,10 @@ export async function handleMirrorRequest(call: Call, gateway: Gateway, request:
   return { unknownTags: [responseTag("mirror", outcome.response)] };
 }
 
-/** Handles a mirror request. A cluster without mirrors of its own does not load the agent. */
+/**
+ * Serves the requests about standby clusters here, and passes the others to the mirror agent, which is loaded only when
+ * needed.
+ */
 async function outcomeOf(call: Call, gateway: Gateway, request: MirrorRequest): Promise<MirrorOutcome> {
   const { action, name } = request;
   if (action === "check") return checkService(call, gateway, request);

@@ -1,7 +1,11 @@
 /**
- * What happens before and after the requests of a group that a mirror may know. The coordinator keeps a group that belongs
- * to the source from running, so a request continues to it, unless the metadata lack that fact. Each function returns
- * undefined if there is nothing to wait for. See docs/internals/mirrored-groups.md.
+ * Hooks around the requests of consumer groups, for a cluster that mirrors another one, its source. A group that still runs at the source
+ * is *held* here: the coordinator does not let it run, and the mirror agent copies its offsets. Before a member joins, the agent is asked
+ * to *admit* the group, which takes it over from the source if its members there have stopped.
+ *
+ * Whatever the agent decides, the request then continues to the coordinator. The gateway rejects it only if the group may not run and the
+ * metadata does not mark it as held yet. Each function returns undefined if there is nothing to wait for. See
+ * docs/internals/mirrored-groups.md.
  */
 import { KafkaError, type KafkaErrorCode } from "@moldau/base";
 import { MIRROR_CLIENT_ID, type MirroredGroups } from "@moldau/host";

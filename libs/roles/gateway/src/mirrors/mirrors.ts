@@ -18,7 +18,12 @@ import { HEADER_BYTES, isTransactional, Layout, readInt64 } from "@moldau/record
 /** Writes are held this long at most. The leaders then reject them with a retriable error. */
 const HOLD_MS = 4_000;
 
-/** A gateway's view of the mirrors. Their agent is loaded when the first one exists or is requested. */
+/**
+ * A gateway's view of the mirrors, which copy topics from a source cluster. In a cut-over, producers already write here, and
+ * their batches are *forwarded* to the source. The *promotion* then makes this cluster the owner, and *holds* writes while
+ * the last records are copied (the phase "draining"). The agent, which does the copying, is loaded when the first mirror
+ * exists or is requested.
+ */
 export class Mirrors {
   /** Whether any mirror's source still owns its topics. */
   areFollowing = false;
@@ -117,6 +122,7 @@ export class Mirrors {
     return agent?.createTopic(topic);
   }
 
+  /** Returns the error result for a write that cannot be forwarded, or undefined if it can. */
   #rejection(write: ForwardedWrite): AppendResult | undefined {
     const { image } = this.context.observer;
     const { topicId, records } = write;

@@ -1,4 +1,7 @@
-// The requests that decide which cluster runs a service: a service's check, a standby's report, and an operator's decision.
+// The requests that keep a service, such as Connect, from running in two clusters at once. A *standby* is a cluster that mirrors
+// the service's state topic from this one, and may take the service over. Before it starts, the service checks here whether it may
+// run. That check raises a *question* in the metadata, and each standby answers it with a report. An operator can make this cluster
+// forget a standby that is gone.
 import { KafkaError, type KafkaErrorCode } from "@moldau/base";
 import type { StandbyReport } from "@moldau/extensions";
 import type { MirrorOutcome } from "@moldau/host";
@@ -24,6 +27,10 @@ import type { Call } from "../requests/call";
 const { connectorWriters } = storedDocuments;
 const CALL_MS = 10_000;
 
+/**
+ * Tells a service, which is identified by its state topic, whether it has to wait: for a takeover by this cluster
+ * (`heldBy`), or for the reports of this cluster's standbys.
+ */
 export async function checkService(
   { requester }: Call,
   gateway: Gateway,
@@ -57,7 +64,10 @@ function holderOf(image: MetadataImage, topic: TopicImage): string | undefined {
   return isReadOnly(mirrored) || mirror?.awaitsReview || mirror?.isHandingBack ? mirrored!.mirror : undefined;
 }
 
-/** A principal that may read the topic has the connectors' passwords, so it gains no access to their targets here. */
+/**
+ * Stores a standby's report, or returns the open question if the report confirms none. Read on the state topic is
+ * sufficient, because a principal with it already has the connectors' passwords.
+ */
 export async function acceptReport(
   { requester }: Call,
   gateway: Gateway,
@@ -72,6 +82,7 @@ export async function acceptReport(
   return (await send(gateway, { kind: "standby-report", report })) ?? { response: { mirrors: [] } };
 }
 
+/** Removes the standbys of one mirror, or of all mirrors, and returns them. */
 export async function forgetStandbys(gateway: Gateway, mirror: string | undefined): Promise<MirrorOutcome> {
   const { image } = gateway;
   const known = connectorWriters
@@ -87,7 +98,7 @@ async function send(
   { context: { peers, observer, nodeId } }: Gateway,
   change: StandbyChange,
 ): Promise<{ errorCode: KafkaErrorCode; errorMessage: string } | undefined> {
-  const unknown = { errorCode: KafkaError.REQUEST_TIMED_OUT, errorMessage: "The controller did not respond." };
+  const noResponse = { errorCode: KafkaError.REQUEST_TIMED_OUT, errorMessage: "The controller did not respond." };
   try {
     const { errorCode, errorMessage, metadataOffset } = await peers
       .controller()
@@ -95,7 +106,7 @@ async function send(
         { name: "", change: JSON.stringify(change) },
         { traceparent: "", deadlineMs: CALL_MS, callerNodeId: nodeId },
       );
-    if (errorCode === KafkaError.NOT_CONTROLLER) return unknown;
+    if (errorCode === KafkaError.NOT_CONTROLLER) return noResponse;
     if (errorCode === KafkaError.RESOURCE_NOT_FOUND)
       return {
         errorCode: KafkaError.UNSUPPORTED_VERSION,
@@ -105,6 +116,6 @@ async function send(
     await observer.waitFor(metadataOffset, CALL_MS);
     return undefined;
   } catch {
-    return unknown;
+    return noResponse;
   }
 }

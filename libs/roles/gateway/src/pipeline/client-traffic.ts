@@ -12,7 +12,10 @@ const KEEP_MS = { produce: 3_600_000, fetch: WINDOW_MS };
 /** When the table is full, idle producers make room sooner. */
 const CROWDED_KEEP_MS = 60_000;
 
-/** The counts of the current window and of the one before it. Times are whole seconds, which V8 stores in the object itself. */
+/**
+ * The traffic of one client with one topic in one direction, counted in the current window and the one before it. Times are
+ * whole seconds, which V8 stores in the object itself.
+ */
 class Flow {
   amount = 0;
   errors = 0;
@@ -65,7 +68,10 @@ export class ClientTraffic {
   private sweptMs = -Infinity;
   private overflowedMs = -Infinity;
 
-  /** `amount`: records that were produced, or bytes that were fetched. The topic must exist. */
+  /**
+   * Adds to the flow of a client and topic. `amount` is the records that were produced, or the bytes that were fetched. The
+   * topic must exist.
+   */
   count(call: Request, direction: Direction, topic: string, amount: number, errorCode: number): void {
     const entry = call.client.traffic;
     const flows = entry?.clientId === call.clientId ? entry : undefined;

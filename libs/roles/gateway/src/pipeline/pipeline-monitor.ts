@@ -20,7 +20,11 @@ const EXPORTING_GATEWAYS = 2;
 /** How long a workload's rejected change is reported. The workload retries sooner, which renews the finding. */
 const UNSTORED_KEEP_MS = 60_000;
 
-/** What a gateway knows about the pipeline. It examines the cluster only for a request or a scrape. */
+/**
+ * Runs the health checks of the *pipeline*: the producers, topics, groups, queries and connectors that data flows through.
+ * Each process provides *facts*, such as the traffic that this gateway sees. For a request or a metrics scrape, `examine`
+ * gathers the facts of all processes, and turns them into *findings*.
+ */
 export class PipelineMonitor {
   readonly traffic = new ClientTraffic();
   readonly services = new ServiceReports();

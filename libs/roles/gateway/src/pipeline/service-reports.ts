@@ -10,7 +10,9 @@ const KEEP_MS = 24 * 3_600_000;
 
 interface Entry {
   readonly report: ServiceReport;
+  /** When the report was received, on the monotonic clock. */
   readonly atMs: number;
+  /** When this process was first heard of. */
   readonly sinceMs: number;
   readonly bytes: number;
 }
@@ -25,7 +27,10 @@ export class ServiceReports {
     return this.store(report, { atMs: nowMs, sinceMs: known?.sinceMs ?? nowMs, nowMs });
   }
 
-  /** `askedMs` precedes the sightings, so that passing a report between gateways never makes it younger. */
+  /**
+   * Merges the reports that other gateways have, where they are newer. Their ages count back from `askedMs`, the time before
+   * they were requested, so that passing a report between gateways never makes it younger.
+   */
   adopt(sightings: readonly ServiceSighting[], askedMs: number): void {
     for (const { report, ageMs, knownMs } of sightings) {
       const known = this.entries.get(keyOf(report));
@@ -44,6 +49,10 @@ export class ServiceReports {
     }));
   }
 
+  /**
+   * Replaces the report of a process. If the limits are reached, it removes the reports of silent processes, and returns
+   * false if that is not enough.
+   */
   private store(
     report: ServiceReport,
     { atMs, sinceMs, nowMs }: Record<"atMs" | "sinceMs" | "nowMs", number>,

@@ -1,5 +1,6 @@
-// The part of the pipeline that a caller's ACLs allow. With Describe on the cluster, a caller also learns that a hidden
-// stage has a problem, but neither its name nor the cause.
+// Filters the result of the health checks by a caller's ACLs. That result, the *pipeline*, consists of *stages* (topics, groups, clients,
+// queries, connectors) and of *findings*, which are problems. A stage's `guard` names the resource whose permission is needed to see it.
+// With Describe on the cluster, a caller also learns that a hidden stage has a problem, but neither its name nor the cause.
 import { HEALTH_CHECKS, type HealthFinding, type PipelineDescription, type PipelineStage } from "@moldau/extensions";
 import type { MetadataImage } from "@moldau/metadata";
 import { type Access, AclOperation, CLUSTER_NAME, type Requester } from "@moldau/security";
@@ -71,7 +72,10 @@ function anonymousProblem({ check, level, tenant }: HealthFinding, { kind, state
   return { ...finding("hidden-problem", { check, kind: title, predicate }), level, tenant };
 }
 
-/** Every caller learns this much, because a rolling restart that continues too early loses data. */
+/**
+ * Returns the worst state among the partitions that the caller may not describe. Every caller learns this much, because a
+ * rolling restart that continues too early loses data.
+ */
 function hiddenPartitions(image: MetadataImage, permissions: Permissions): PipelineDescription["hiddenPartitions"] {
   let worst: PipelineDescription["hiddenPartitions"] = "in-sync";
   for (const { name, partitions } of image.topicsByName.values()) {

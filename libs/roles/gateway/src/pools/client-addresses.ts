@@ -76,6 +76,7 @@ export class ClientAddresses {
       this.#byListener.set(listener, known);
     }
     const isPinned = this.#pinnedShares.has(share);
+    // Shares without pins have the same addresses if they are equal modulo `HASHED_SHARES`, so they use one cache entry.
     const shareKey = isPinned ? HASHED_SHARES + share : share % HASHED_SHARES;
     const key = anchor ? `${anchor.brokerId} ${anchor.gatewayId}` : shareKey;
     let endpoints = known.get(key);
@@ -123,7 +124,10 @@ export class ClientAddresses {
     });
   }
 
-  /** A client of a crowd stays at this gateway, unless it bootstraps or the gateway stops. */
+  /**
+   * Returns the broker and gateway from which all addresses of a client in a crowd are derived. The client stays at this
+   * gateway, unless it bootstraps or the gateway stops. Its port number then chooses a gateway.
+   */
   #anchorOf({ targetNode, client }: Origin): Anchor {
     const { gatewayIds, owner } = this;
     if (targetNode !== undefined && this.#nodes.has(targetNode) && gatewayIds.includes(owner.nodeId))

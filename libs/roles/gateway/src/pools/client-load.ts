@@ -1,3 +1,8 @@
+/**
+ * Measures the load that clients put on a standalone gateway, so that the controller can balance the gateways. The unit is
+ * one request. The load is summed by *route*: the connections of one share of the clients (a hash of client id and host) to
+ * one broker. A route is what the controller moves to another gateway.
+ */
 import type { ClientLoadRequest, RouteLoad } from "@moldau/contracts";
 import { routeKey } from "@moldau/metadata";
 import { ApiKey } from "@moldau/protocol";
@@ -9,7 +14,7 @@ import type { ClientAddresses, Origin } from "./client-addresses";
 const BYTES_PER_REQUEST = 65_536;
 
 /** A move causes these requests. If they counted, its target would look overloaded, and the next plan would move the clients away again. */
-const OF_RECONNECTION: ReadonlySet<number> = new Set([
+const RECONNECTION_APIS: ReadonlySet<number> = new Set([
   ApiKey.ApiVersions,
   ApiKey.SaslHandshake,
   ApiKey.SaslAuthenticate,
@@ -20,7 +25,7 @@ export function countLoad(
   { apiKey, body, client }: Pick<Call, "apiKey" | "body" | "client">,
   response: ResponseFrame,
 ): void {
-  if (OF_RECONNECTION.has(apiKey)) return;
+  if (RECONNECTION_APIS.has(apiKey)) return;
   let bytes = body.length;
   if (response !== null) for (const piece of response) bytes += piece.length;
   client.load = (client.load ?? 0) + 1 + bytes / BYTES_PER_REQUEST;

@@ -32,14 +32,16 @@ const BALANCE = "moldau.gateway.balance.enable";
 type Movable = Pick<Connection<Origin>, "closed" | "leave" | "data">;
 
 /**
- * A standalone gateway's part in its pool. It reports its load, and sends away the clients that belong to another gateway: they
- * look for a new address only after an error or a lost connection. Connections without records, such as a group's, stay.
+ * A standalone gateway's part in its *pool*, the gateways that serve the same clients. It reports its load to the
+ * controller, which stores a plan for the pool in the metadata. It also sends away the clients whose address now belongs to
+ * another gateway, because clients look for a new address only after an error or a lost connection. Connections without
+ * records, such as a group's, stay.
  */
 export class PoolMember {
   readonly #moves = new ConnectionMoves<Movable>((connection) => this.#sendAway(connection));
   #addresses: ClientAddresses;
   /** The listeners behind a load balancer. */
-  #balanced: readonly GatewayPolicy[] = [];
+  #behindLoadBalancer: readonly GatewayPolicy[] = [];
   #failures = 0;
   /** How often gateways have joined in the last `AFTER_JOIN_MS`. */
   #recentJoins = 0;
@@ -61,7 +63,7 @@ export class PoolMember {
     const { addresses: after, image, context } = this.gateway;
     if (before === after) return;
     this.#addresses = after;
-    this.#balanced = this.policies.filter(
+    this.#behindLoadBalancer = this.policies.filter(
       (each) => successorOf(image.brokers.values(), context.nodeId, each) === "same address",
     );
     if (after.gatewayIds.some((id) => !before.gatewayIds.includes(id))) this.#moveAfterJoins();
@@ -121,6 +123,10 @@ export class PoolMember {
     for (const { data } of concerned) this.gateway.redirects!.redirectOnce(data.client);
   }
 
+  /**
+   * Sends away the fraction of connections that a new plan demands. These are the connections behind a load balancer or,
+   * with `crowdMove`, those of a crowd: a share of the clients that is too large for one gateway.
+   */
   #shed({ sheds, crowdMove }: ClientPlan): void {
     const { gateway } = this;
     gateway.crowdMove = crowdMove;
@@ -128,7 +134,9 @@ export class PoolMember {
     const fraction = sheds[gateway.context.nodeId];
     if (fraction === undefined) return;
     const isConcerned = ({ client, targetNode, listener }: Origin) =>
-      crowdMove ? client.share === crowdMove.share && targetNode === crowdMove.brokerId : this.#isBalanced(listener);
+      crowdMove
+        ? client.share === crowdMove.share && targetNode === crowdMove.brokerId
+        : this.#isBehindLoadBalancer(listener);
     // The moved fraction is taken evenly from old and new connections, which often belong to different applications.
     const stays = (_: Movable, i: number) => Math.round(i * fraction) === Math.round((i + 1) * fraction);
     const staying = new Set(this.#connections(isConcerned).filter(stays));
@@ -140,15 +148,16 @@ export class PoolMember {
     return [...this.server.connections].filter(({ data }) => data.client.carriesRecords && isWanted(data));
   }
 
+  /** Closes the connection. A client that would only reconnect to the same address, such as kafkajs, gets an error instead. */
   #sendAway(connection: Movable): void {
     const { client, listener } = connection.data;
-    if (this.#mayBalance && keepsAddresses(client) && !this.#isBalanced(listener))
+    if (this.#mayBalance && keepsAddresses(client) && !this.#isBehindLoadBalancer(listener))
       this.gateway.redirects!.redirectOnce(client);
     else if (!connection.closed) connection.leave("the client moves to another gateway");
   }
 
-  #isBalanced(listener: string): boolean {
-    return this.#balanced.some((policy) => policy.listener === listener);
+  #isBehindLoadBalancer(listener: string): boolean {
+    return this.#behindLoadBalancer.some((policy) => policy.listener === listener);
   }
 
   #reportLater(): void {
@@ -163,7 +172,7 @@ export class PoolMember {
   async #report(seconds: number): Promise<void> {
     const { addresses, config, context } = this.gateway;
     const { nodeId, peers, telemetry } = context;
-    const balanced = this.#balanced;
+    const balanced = this.#behindLoadBalancer;
     const origins = Array.from(this.server.connections, ({ data }) => data);
     const load = takeLoad(origins, { addresses, seconds, balanced: balanced.map(({ listener }) => listener) });
     const keepsClients = !this.#mayBalance;

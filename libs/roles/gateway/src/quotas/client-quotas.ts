@@ -116,6 +116,7 @@ export class ClientQuotas {
     const nowMs = this.clock.monotonicMs();
     const bandwidthMs = this.fetch.recordWithholdable(call, bytes, nowMs);
     if (bandwidthMs === 0 && requestMs === 0) return 0;
+    // The response will be empty, so its bytes are subtracted again.
     this.fetch.recordUnchecked(call, -bytes, nowMs);
     if (bandwidthMs > requestMs) mute(this.fetch, call, bandwidthMs, nowMs);
     return Math.max(bandwidthMs, requestMs);

@@ -12,8 +12,9 @@ const NAME_LENGTH_MAX = 128;
 const FAILURES_BEFORE_WARNING = 5;
 
 /**
- * Reports this gateway's demands to the active controller and applies its grants, under `moldau.quota.scope=cluster` or
- * while a tenant has a byte rate.
+ * Lets a quota apply to all gateways together. Each gateway regularly reports its *demand*, the fraction of each quota that
+ * its clients want, and the active controller responds with a *grant*, the share that this gateway may use. This runs under
+ * `moldau.quota.scope=cluster`, or while a tenant has a rate limit.
  */
 export class ClusterQuotas {
   private readonly failures: Cell;

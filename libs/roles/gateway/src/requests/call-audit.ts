@@ -68,6 +68,7 @@ function shareStateChange(
   };
 }
 
+/** The audited APIs. Each function returns the names of what a request has successfully changed or read. */
 export const describers: ReadonlyMap<number, Describe> = new Map<number, Describe>([
   [
     ApiKey.OffsetCommit,
@@ -184,6 +185,7 @@ export class CallAudit {
     this.commits = new CountedLog({ debug: write, warn: write, error: write }, COMMITTERS_MAX);
   }
 
+  /** Writes an audit entry for a completed request, if its API is audited and it has had an effect. */
   record(call: Call, answer: ResponseFrame): void {
     const { apiKey, version, requester } = call;
     const describe = describers.get(apiKey);

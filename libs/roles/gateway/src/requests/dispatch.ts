@@ -57,6 +57,8 @@ export function dispatch(
     call = started;
     const { quotas, redirects } = gateway;
     quotas.follow(gateway.image);
+    // For a tenant's user, `begin` adds the tenant's prefix to the request's names, and returns a response only if the handler
+    // must not run.
     const tenantCall = tenantCallOf(call, gateway, origin.forControllers === true);
     const handled =
       tenantCall?.begin() ??
@@ -114,6 +116,7 @@ function openCall(
       "unsupported",
     );
   }
+  // A standalone gateway assigns each client to a share, which decides the broker addresses that it is given.
   if (gateway.policy.kind !== "self") {
     const { client } = origin;
     client.share ??= shareOf(header.clientId, client.address ?? identity.requester.host);

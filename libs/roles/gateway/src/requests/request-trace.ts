@@ -1,3 +1,7 @@
+/**
+ * The spans of a Kafka request. A sampled request has a span from its start. Any other request only notes the times of its
+ * *hops*, the calls to other roles, so that spans can be created afterwards if it turns out to be slow or fails.
+ */
 import { type Clock, type KafkaErrorCode, kafkaErrorName, type NodeId } from "@moldau/base";
 import type { RoleContext } from "@moldau/host";
 import { ApiKey } from "@moldau/protocol";

@@ -47,6 +47,7 @@ export class SequencedBatch {
     leaderChecksStart: boolean,
   ) {
     this.#producerId = readInt64(records, Layout.producerId);
+    // The epoch is an int16, which is the upper half of these four bytes.
     this.#producerEpoch = readInt32(records, Layout.producerEpoch) >> 16;
     this.#baseSequence = readInt32(records, Layout.baseSequence);
     this.#nextSequence = (this.#baseSequence + readInt32(records, Layout.lastOffsetDelta) + 1) & SEQUENCE_MASK;

@@ -53,6 +53,10 @@ export async function rejectedBrokerConfigs<R extends ConfigResource>(
   return rejected;
 }
 
+/**
+ * Returns why a change of one broker, or of the default of all brokers (an empty name), cannot be used. The nodes are asked
+ * only about keys that the controller cannot validate alone.
+ */
 async function problemOf(call: Call, gateway: Gateway, resource: ConfigResource, isIncremental: boolean) {
   const { image } = gateway;
   const { resourceName: name, configs } = resource;
@@ -60,14 +64,14 @@ async function problemOf(call: Call, gateway: Gateway, resource: ConfigResource,
   const current = image.configs(ConfigResourceType.BROKER, name);
   const values = valuesAfter(isIncremental ? current : new Map(), configs);
   const removed = [...current.keys()].filter((key) => !values.has(key));
-  const set = configs.map((each) => each.name).filter((key) => values.has(key));
-  const fresh = set.filter((key) => values.get(key) !== current.get(key));
-  for (const key of fresh) {
+  const setKeys = configs.map((each) => each.name).filter((key) => values.has(key));
+  const withNewValue = setKeys.filter((key) => values.get(key) !== current.get(key));
+  for (const key of withNewValue) {
     const problem = ineffectiveKey(key);
     if (problem !== undefined) return problem;
   }
   // Setting a store's location again asks for the file's new content.
-  const changed = [...removed, ...set.filter((key) => key.endsWith("store.location")), ...fresh];
+  const changed = [...removed, ...setKeys.filter((key) => key.endsWith("store.location")), ...withNewValue];
   if (!changed.some((key) => dependsOnOthers(key) || isOfListeners(key))) return undefined;
   if (!isDefault && !(/^\d+$/.test(name) && image.brokers.has(Number(name)))) return undefined;
   const nodeIds = isDefault
@@ -75,7 +79,7 @@ async function problemOf(call: Call, gateway: Gateway, resource: ConfigResource,
     : [Number(name)];
   const proposed = { isDefault, changed, values: [...values].map(([key, value]) => ({ key, value })) };
   // A node that is down must not prevent the removal of the value that keeps it down.
-  const needsReply = !isDefault && fresh.some(isOfListeners);
+  const needsReply = !isDefault && withNewValue.some(isOfListeners);
   const problems = await Promise.all(nodeIds.map((nodeId) => askNode(call, gateway, nodeId, proposed, needsReply)));
   return problems.find((problem) => problem !== undefined);
 }

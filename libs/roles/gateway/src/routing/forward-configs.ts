@@ -17,7 +17,11 @@ interface Response {
   responses: (ConfigOutcome & Omit<ConfigResource, "configs">)[];
 }
 
-/** Sends the resources of an AlterConfigs or IncrementalAlterConfigs request to the controller, except the `settled` ones. */
+/**
+ * Completes an AlterConfigs or IncrementalAlterConfigs request. `settled` has the resources whose outcome the gateway has
+ * already decided. The others are sent to the controller, and the response has all outcomes in the order of the request. If
+ * nothing is settled, the request and response are relayed unchanged.
+ */
 export async function forwardConfigs<R extends ConfigResource>(
   call: Call,
   gateway: Gateway,

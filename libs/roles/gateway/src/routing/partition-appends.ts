@@ -44,7 +44,12 @@ function hasFailed({ result }: PartitionAppend): boolean {
   return result!.errorCode !== KafkaError.NONE;
 }
 
-/** The calls to partition leaders for one Produce request. */
+/**
+ * Sends the batches of one Produce request to their partition leaders. A batch of an idempotent producer first waits while
+ * it could overtake its *predecessor*, the previous batch of its connection and partition (`AppendOrder`). After a failure,
+ * such batches are sent once more if their leader has moved, and sequence errors that the gateway may have caused become
+ * retriable. During a mirror's cut-over, batches are *forwarded* to the source cluster instead.
+ */
 export class PartitionAppends<T> {
   constructor(
     private readonly call: Call,
@@ -270,7 +275,10 @@ export class PartitionAppends<T> {
     }
   }
 
-  /** A client retries at once only the first time, so that retry has to reach the new leader. */
+  /**
+   * Waits for the metadata that names the new leader. A client retries without a backoff only once, so that retry has to
+   * reach it.
+   */
   async #awaitMetadata(offset: number): Promise<void> {
     await this.gateway.context.observer.waitFor(offset, METADATA_WAIT_MS).catch(() => undefined);
   }

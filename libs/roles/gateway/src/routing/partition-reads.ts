@@ -53,11 +53,12 @@ export function readPartitions(
   );
   // A topic that is unknown or denied holds up no other one, as in Kafka: a consumer that still asks for a deleted topic would never
   // wait again.
-  const anyFailed = reads.some(({ result }) => result !== undefined && !isLasting(result.errorCode));
+  const anyFailed = reads.some(({ result }) => result !== undefined && !isUnknownOrDenied(result.errorCode));
   // A response above a whole window's bytes would be throttled however long the client waits.
   const maxBytesInAll = Math.min(request.maxBytes, gateway.quotas.fetchBytesMax(call));
   const maxBytes = Math.max(1, Math.floor(maxBytesInAll / Math.max(1, byLeader.size)));
   const { isolationLevel } = request;
+  // A seal is the control batch that ends the records which a mirror has copied. Some clients must not receive it.
   const reader = { isolationLevel, rackId, omitsSeals: omitsSeals(call.version, request) || undefined };
   const readFrom: ReadFrom = (leaderId, group, maxWaitMs, minBytes) =>
     readFromNode(call, gateway, leaderId, group, { maxWaitMs, minBytes, maxBytes, ...reader });
@@ -159,12 +160,12 @@ function readFromNode(
   });
 }
 
-const lasting: readonly number[] = [
+const unknownOrDenied: readonly number[] = [
   KafkaError.UNKNOWN_TOPIC_OR_PARTITION,
   KafkaError.UNKNOWN_TOPIC_ID,
   KafkaError.TOPIC_AUTHORIZATION_FAILED,
 ];
 
-function isLasting(errorCode: number): boolean {
-  return lasting.includes(errorCode);
+function isUnknownOrDenied(errorCode: number): boolean {
+  return unknownOrDenied.includes(errorCode);
 }

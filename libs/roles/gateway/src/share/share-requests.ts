@@ -1,4 +1,6 @@
-// What ShareFetch and ShareAcknowledge have in common.
+// The steps that ShareFetch and ShareAcknowledge have in common. `itemsOf` turns a request into one item for each partition, `routeItems`
+// authorizes them and checks their leader, and `askBroker` sends them. Each step stores its outcome in the item's `result`, from which
+// `responseTopics` builds the response.
 import { KafkaError, type KafkaErrorCode, type NodeId, partitionKey, type Uuid } from "@moldau/base";
 import { shareGroupConfigOf } from "@moldau/config";
 import {
@@ -22,6 +24,7 @@ import type { SessionName } from "./share-sessions";
 /** Covers the time for which a leader waits for the share coordinator, and is shorter than the request timeout of clients. */
 const DEADLINE_MS = 20_000;
 const MEMBER_ID_LENGTH_MAX = 36;
+/** The acknowledge type that renews a lock (KIP-1222). */
 const RENEW = 4;
 /** The most offsets in a reclaim. A partition never has more record locks than this. */
 const RECLAIMED_MAX = 15_000;
@@ -32,6 +35,10 @@ export interface RequestError {
   readonly errorMessage?: string;
 }
 
+/**
+ * A job worker's request for new locks on records that it still processes after losing their locks. This is an extension of
+ * Moldau.
+ */
 interface Reclaim {
   readonly reclaimedOffsets?: number[];
   readonly keptOffsets?: number[];

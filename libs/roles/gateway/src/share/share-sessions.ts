@@ -70,6 +70,7 @@ export class ShareSessions {
       if (count >= this.context.config.number("group.share.max.share.sessions")) {
         return KafkaError.SHARE_SESSION_LIMIT_REACHED;
       }
+      // The broker ties record locks to this id, which is unique across sessions and restarts of the gateway.
       const holder = `${this.context.incarnationId}${++this.#opened}`;
       const { groupId, memberId, nodeId } = name;
       session = new ShareSession({ key, groupId, memberId, holder }, nodeId, { client, channel });
@@ -169,6 +170,7 @@ export class ShareSessions {
   }
 }
 
+/** The member id's length keeps the key unambiguous, and `nodeOf` reads the node from its start. */
 function keyOf({ nodeId, groupId, memberId }: SessionName): string {
   return `${nodeId ?? -1} ${memberId.length} ${memberId}${groupId}`;
 }

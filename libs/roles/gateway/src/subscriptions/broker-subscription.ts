@@ -39,7 +39,14 @@ class WaitingCall extends Lent implements CallContext {
  */
 export type Support = "unknown" | "shared-reads" | "new-records" | "nothing";
 
-/** The gateway's end of `Broker.Subscribe`. After any failure it ends with all its partitions, and consumers read from the broker. */
+/**
+ * The gateway's end of `Broker.Subscribe`, which keeps the gateway's cache of a broker's partitions valid. The gateway keeps
+ * several calls waiting, and the broker returns one of them for each *update*: new offsets, and the new records of the
+ * partitions that the gateway *follows*. Each fetch gets a *mark*, an increasing number. The broker returns the latest mark
+ * that it has seen with each update, which *confirms* that the update is newer than the fetches up to that mark. A fetch is
+ * served from the cache only then, so it never sees older data than a read at the broker would. After any failure the
+ * subscription ends with all its partitions, and consumers read from the broker.
+ */
 export class BrokerSubscription {
   hasEnded = false;
   support: Support;
@@ -59,6 +66,7 @@ export class BrokerSubscription {
   readonly #byHandle = new Map<number, CachedPartition>();
   readonly #calls: WaitingCall[] = [];
   #changes = noChanges();
+  /** The partitions whose `followed` state the next call reports. */
   readonly #refollowed = new Set<CachedPartition>();
   #sequence = 0;
   #lastHandle = 0;
@@ -201,6 +209,7 @@ export class BrokerSubscription {
     while (this.#calls.length < CALLS_MAX && !this.hasEnded);
   }
 
+  /** Sends one call with the pending changes. With `confirms`, the broker responds with an update at once. */
   #call(confirms: true | undefined): void {
     const { subscriptionId, isolationLevel, rackId, callerNodeId, marks, sharesReads } = this.options;
     const { added, removed, served } = this.#changes;

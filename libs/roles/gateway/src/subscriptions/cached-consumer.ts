@@ -61,8 +61,10 @@ interface Survey {
 }
 
 /**
- * A connection whose fetches are served from the cache. A fetch waits until the cache has enough records, and until an update of the
- * subscription is newer than the request (`FetchMarks`).
+ * A connection whose fetches are served from the gateway's cache of records. A fetch waits for two things. First, the cache
+ * must have enough records, and *gaps* in it are filled by reads at the broker that all consumers share. Second, the broker
+ * must have *confirmed* the fetch: an update of the subscription must be newer than the request, which an increasing number,
+ * the fetch's *mark*, shows.
  */
 export class CachedConsumer implements PartitionReader, ReadWaiter {
   readonly positions: ConsumerPositions;
@@ -220,7 +222,10 @@ export class CachedConsumer implements PartitionReader, ReadWaiter {
     this.terms.subscription.flush();
   }
 
-  /** Requests what the fetch still needs from the broker. Undefined if it has to wait. */
+  /**
+   * Returns how the wait ends, or undefined if it continues. In that case it has requested what the fetch still needs from
+   * the broker.
+   */
   #decide(wait: Wait, event: "begins" | "resumes"): WaitOutcome | undefined {
     const { subscription } = this.terms;
     const lateMs = subscription.options.clock.monotonicMs() - wait.deadlineMs;
@@ -232,7 +237,8 @@ export class CachedConsumer implements PartitionReader, ReadWaiter {
     const isEnough = survey.sizeBytes >= Math.min(wait.minBytes, wait.maxBytes);
     const loading = survey.gaps.length === 0 ? "nothing" : this.#load(wait, survey, { isEnough, isLate: lateMs >= 0 });
     if (loading === "impossible") return "uncached";
-    if (!isEnough && loading === "nothing" && !survey.isOutOfRange && lateMs < 0) {
+    const waitsForNewRecords = !isEnough && loading === "nothing" && !survey.isOutOfRange && lateMs < 0;
+    if (waitsForNewRecords) {
       if (event === "begins") subscription.noteWait();
       return undefined;
     }
@@ -253,6 +259,7 @@ export class CachedConsumer implements PartitionReader, ReadWaiter {
     return survey;
   }
 
+  /** Adds the cached bytes of one partition to the survey, and notes a gap if more should be read from the broker. */
   #count(partition: CachedPartition, wait: Wait, survey: Survey): void {
     const { fetchOffset, partitionMaxBytes: maxBytes } = this.positions.of(partition);
     const before = wait.counted?.get(partition) ?? { sizeBytes: 0, nextOffset: fetchOffset };
@@ -282,9 +289,9 @@ export class CachedConsumer implements PartitionReader, ReadWaiter {
     const unread: Gap[] = [];
     let isPending = false;
     for (const gap of gaps) {
-      const ended = wait.reads?.get(gap.partition) ?? 0;
-      if (ended > 0 && (isEnough || isLate)) continue;
-      if (ended >= READS_MAX) return "impossible";
+      const endedReads = wait.reads?.get(gap.partition) ?? 0;
+      if (endedReads > 0 && (isEnough || isLate)) continue;
+      if (endedReads >= READS_MAX) return "impossible";
       const read = gap.partition.reads.get(gap.fetchOffset);
       if (read === undefined || (this.isolation === "committed" && !read.isStable)) unread.push(gap);
       else if (!isEnough || !read.mayWait) {

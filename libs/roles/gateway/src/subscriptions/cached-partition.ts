@@ -1,3 +1,8 @@
+/**
+ * One partition in a gateway's cache of records. A *subscription* to its broker delivers *updates* with the partition's
+ * offsets. While a consumer waits at the end, the partition is *followed*, and the updates also contain its new records. A
+ * *sweep* runs every second, and drops what is unused.
+ */
 import { assert } from "@moldau/base";
 import type { FollowedPartition, NewRecords, SubscribedPartition } from "@moldau/contracts";
 import { type CacheMemory, type Retention, UNUSED_MS } from "./cache-memory";

@@ -16,14 +16,17 @@ export interface ConsumerTerms {
 
 type PartitionAddress = Pick<WantedPartition, "topicId" | "topicName" | "partition">;
 
-const always = (): boolean => true;
+const mayReadAll = (): boolean => true;
 
 /**
  * The partitions that one connection fetches from the cache. With a fetch session, a fetch examines only those that its request names,
  * and those that have changed.
  */
 export class ConsumerPositions {
-  /** How many of a topic's partitions are fetched, and one that counts those fetches for the broker, by topic name. */
+  /**
+   * The fetched topics, by name. The broker's metrics count fetches by topic, so all of a topic's fetches are added to one
+   * of its partitions, `counting`.
+   */
   readonly topics = new Map<string, { partitions: number; counting: CachedPartition }>();
   /** The partitions that the next response may have to mention, in the order in which they get its bytes. */
   readonly changed = new Set<CachedPartition>();
@@ -48,13 +51,11 @@ export class ConsumerPositions {
     const previous = this.#session;
     this.#session = session;
     const { increment } = session;
-    if (
+    const followsPreviousFetch =
       increment !== undefined &&
       previous?.sessionId === session.sessionId &&
-      previous.increment?.sessionEpoch === increment.sessionEpoch - 1
-    )
-      return this.#seekChanges(increment);
-    return this.#seekAll(session);
+      previous.increment?.sessionEpoch === increment.sessionEpoch - 1;
+    return followsPreviousFetch ? this.#seekChanges(increment) : this.#seekAll(session);
   }
 
   /** Counts a fetch of every partition, for the broker's metrics. */
@@ -92,6 +93,10 @@ export class ConsumerPositions {
     return true;
   }
 
+  /**
+   * Stores the position of one partition. Returns false if the cache cannot serve it: it is not subscribed in this leader
+   * epoch, the consumer asks for a check of divergence, or it is routed to another broker.
+   */
   #want(wanted: WantedPartition): boolean {
     const { image, consumer, nodeId } = this.terms;
     const { currentLeaderEpoch, topicName } = wanted;
@@ -103,7 +108,7 @@ export class ConsumerPositions {
       const isCurrent = image.partition(topicId, wanted.partition)?.leaderEpoch === leaderEpoch;
       // A session may have resolved the topic's id before the topic was known.
       const isNamed = image.topicsById.get(topicId)?.name === topicName;
-      if (!isCurrent || !isNamed || routeRead(image, wanted, consumer, always).nodeId !== nodeId) return false;
+      if (!isCurrent || !isNamed || routeRead(image, wanted, consumer, mayReadAll).nodeId !== nodeId) return false;
       partition.readers.add(this.reader);
       const partitions = (this.topics.get(topicName)?.partitions ?? 0) + 1;
       this.topics.set(topicName, { partitions, counting: partition });

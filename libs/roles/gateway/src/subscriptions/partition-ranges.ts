@@ -120,7 +120,7 @@ export class PartitionRanges implements BlockOwner {
         range !== undefined &&
         range.fromOffset <= nextOffset &&
         range.receivedMs >= notBeforeMs &&
-        (!isCommitted || range.aborted !== undefined) &&
+        suitsIsolation(range, isCommitted) &&
         this.#verify(range);
       if (!isUsable) return { slices, sizeBytes, nextOffset, stop: "missing" };
       const slice = sliceOf(range, {
@@ -158,6 +158,7 @@ export class PartitionRanges implements BlockOwner {
     return range.isVerified;
   }
 
+  /** Drops the ranges between these offsets whose aborted transactions are unknown, so that a stable copy can replace them. */
   #dropWithoutOutcomes(fromOffset: number, toOffset: number): void {
     const isReplaced = (range: CachedRange) =>
       range.aborted === undefined && range.fromOffset < toOffset && range.toOffset > fromOffset;
@@ -178,6 +179,11 @@ export class PartitionRanges implements BlockOwner {
   }
 }
 
+/** A `read_committed` consumer can use a range only if the outcomes of its transactions are known. */
+function suitsIsolation({ aborted }: CachedRange, isCommitted: boolean): boolean {
+  return !isCommitted || aborted !== undefined;
+}
+
 function endOf({ header }: ReceivedBatch): number {
   return lastOffset(header) + 1;
 }
@@ -196,6 +202,7 @@ function endOfRun(
   return next;
 }
 
+/** Copies consecutive batches to the end of a block, with one copy for each received chunk, and describes them as a range. */
 function copyRange(
   block: Block,
   run: readonly ReceivedBatch[],

@@ -41,8 +41,10 @@ class PartitionReads {
   isShared(reader: Reader, offset: number, nearBytes: number): boolean {
     for (const [other, position] of this.byReader) {
       if (other === reader || Math.abs(position.offset - offset) * this.offsetBytes > nearBytes) continue;
-      // A consumer that reconnects continues after the last response on its old connection.
-      if (position.offset <= offset ? !other.hasLeft : position.firstOffset <= offset) return true;
+      // A closed connection will read nothing more. Counting it would make a consumer that reconnects look like two.
+      const willReadOffset = position.offset <= offset && !other.hasLeft;
+      const hasReadOffset = position.offset > offset && position.firstOffset <= offset;
+      if (willReadOffset || hasReadOffset) return true;
     }
     return false;
   }

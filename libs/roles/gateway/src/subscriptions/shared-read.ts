@@ -27,7 +27,7 @@ export interface Gap {
 /** The fetch that begins a read. */
 export interface Demand {
   readonly isolation: Isolation;
-  /** See `ReadInFlight`. */
+  /** Whether the broker may wait for a download from remote storage. */
   readonly mayWait: boolean;
   /** What its response can take besides the cached batches. Negative if those exceed its limit. */
   readonly roomBytes: number;
@@ -35,7 +35,11 @@ export interface Demand {
   readonly partitions: number;
 }
 
-/** One `Broker.Read` that fills gaps of the cache, for all consumers that need them. It outlives the fetch that has begun it. */
+/**
+ * One `Broker.Read` that fills gaps of the gateway's cache, for all consumers that need them. It outlives the fetch that has
+ * begun it. The object is also the context of its own call, and `giveBack` returns the reply's memory once the batches are
+ * copied.
+ */
 export class SharedRead extends Lent implements CallContext, ReadInFlight {
   readonly traceparent = "";
   readonly deadlineMs = DEADLINE_MS;
@@ -72,9 +76,11 @@ export class SharedRead extends Lent implements CallContext, ReadInFlight {
     return {
       replicaId: -1,
       replicaEpoch: -1,
+      // With 0, the broker still waits for a download from remote storage. With -1, it waits for nothing.
       maxWaitMs: this.mayWait ? 0 : -1,
       minBytes: 0,
       maxBytes: Math.max(aheadBytes, Math.min(READ_BYTES_MAX, roomBytes)),
+      // Isolation level 1, read_committed, makes the broker list the aborted transactions.
       isolationLevel: this.isStable ? 1 : 0,
       rackId: this.options.rackId,
       isForCache: true,
@@ -111,6 +117,7 @@ export class SharedRead extends Lent implements CallContext, ReadInFlight {
     for (const waiter of this.waiters) waiter.onReadEnd(partitions, failed);
   }
 
+  /** Adds one partition's result to the cache. Returns false if its consumers have to read from the broker themselves. */
   #keep(index: number, result: ReadResult): boolean {
     const { partition, fetchOffset } = this.gaps[index]!;
     if (partition.state === "ended") return true;

@@ -52,6 +52,9 @@ interface Target {
  * A gateway's cache of committed batches, and the subscriptions that keep it valid. A fetch uses it if another consumer reads the same
  * ranges, or if it keeps up with few records. Other fetches go to the broker, whose records then need no copy. Every error comes from
  * a consumer's own read at the broker.
+ *
+ * The Fetch handler first calls `seek`, for a connection that the cache already serves. Otherwise it routes the fetch and calls `admit`.
+ * With a consumer from either, it waits and calls `read`. Without one, it calls `bypass`, reads from the brokers, and calls `noteReads`.
  */
 export class Subscriptions {
   readonly #subscriptions = new Map<string, BrokerSubscription>();
@@ -78,7 +81,10 @@ export class Subscriptions {
     this.#recent = new RecentReads(clock);
   }
 
-  /** The fetch mark for an append; undefined if no subscription needs one. */
+  /**
+   * The number of the latest cached fetch, which an append passes to the broker. The broker's updates return it, to show
+   * that they are newer than that fetch. It is undefined without subscriptions.
+   */
   get fetchMark(): number | undefined {
     return this.#subscriptions.size === 0 ? undefined : this.#marks.latest;
   }
@@ -110,8 +116,9 @@ export class Subscriptions {
     if (target === undefined) return undefined;
     const known = this.#subscriptionFor(target);
     const isShared = this.#mayShare(target, known) && this.#notePositions(fetch, known);
-    if (known?.mayServe(target.isolationLevel) === false || !(isShared || (client.smallReads ?? 0) >= SMALL_READS))
-      return undefined;
+    const keepsUp = (client.smallReads ?? 0) >= SMALL_READS;
+    if (known?.mayServe(target.isolationLevel) === false) return undefined;
+    if (!isShared && !keepsUp) return undefined;
     const subscription = known?.hasEnded === false ? known : this.#subscribe(target);
     for (const read of reads) {
       const partition = subscribeTo(subscription, read, image);
@@ -357,8 +364,8 @@ function subscribedRack({ rackId }: Consumer, image: MetadataImage): string {
 /** Whether this is a consumer's fetch that waits for records. A sampled request shows the broker's read in its trace. */
 function isCacheable({ call, request, session, consumer }: Fetch): boolean {
   const { minBytes, isolationLevel } = request;
-  const isOrdinary =
-    consumer.replicaId === -1 && (isolationLevel === 0 || isolationLevel === 1) && !omitsSeals(call.version, request);
+  const isKnownIsolation = isolationLevel === 0 || isolationLevel === 1;
+  const isOrdinary = consumer.replicaId === -1 && isKnownIsolation && !omitsSeals(call.version, request);
   const hasPartitions = session.size > 0 && session.size <= PARTITIONS_MAX;
   return isOrdinary && call.span === undefined && call.requestedWaitMs > 0 && minBytes > 0 && hasPartitions;
 }

@@ -32,7 +32,7 @@ export class ConnectionAdmission {
     clearInterval(this.timer);
     const due = () => {
       this.isReportDue = true;
-      void this.call();
+      void this.runCalls();
     };
     this.timer = isOn ? setInterval(due, timerMs(COUNT_INTERVAL_MS)).unref() : undefined;
   }
@@ -43,10 +43,10 @@ export class ConnectionAdmission {
     const waiting = this.waiting.get(tenant);
     if (waiting === undefined) this.waiting.set(tenant, [decide]);
     else waiting.push(decide);
-    void this.call();
+    void this.runCalls();
   }
 
-  private async call(): Promise<void> {
+  private async runCalls(): Promise<void> {
     if (this.isCalling) return;
     this.isCalling = true;
     while (this.isReportDue || this.waiting.size > 0) {
@@ -56,6 +56,11 @@ export class ConnectionAdmission {
     this.isCalling = false;
   }
 
+  /**
+   * Sends this gateway's counts to the controller, and decides the waiting connections by its response. Without a response,
+   * the gateway decides alone. A periodic report (`isComplete`) lists all tenants with a limit and connections, and any
+   * other only those that wait.
+   */
   private async decideWaiting(): Promise<void> {
     const { waiting, isReportDue: isComplete } = this;
     this.waiting = new Map();

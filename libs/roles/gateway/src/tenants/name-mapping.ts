@@ -18,7 +18,10 @@ export interface MappingOptions {
   readonly hidesUnknownIds?: boolean;
 }
 
-/** Sessions keep hidden ids beyond one request, so those must be recognizable by themselves. */
+/**
+ * This prefix makes the id of another tenant's topic unknown to the handler. Fetch sessions keep such ids beyond one
+ * request, so the original must be recoverable from the id itself.
+ */
 const HIDDEN = "?";
 
 /** The mapping of one request and its response. Messages are changed in place. */
@@ -35,6 +38,7 @@ export class NameMapping {
     private readonly options: MappingOptions,
   ) {}
 
+  /** Replaces the tenant's names in a request by full names, in all nested structures. */
   toFull(struct: object, fields: readonly EntityField[], version: number): void {
     const values = struct as Struct;
     for (const { name, from, to, isArray, type } of fields) {
@@ -75,7 +79,9 @@ export class NameMapping {
    */
   fullTopicId(id: Uuid): Uuid {
     const name = this.gateway.image.topicsById.get(id)?.name;
-    if (name === undefined ? !this.options.hidesUnknownIds || id === ZERO_UUID : this.names.namesTopic(name)) return id;
+    const isVisible =
+      name === undefined ? !this.options.hidesUnknownIds || id === ZERO_UUID : this.names.namesTopic(name);
+    if (isVisible) return id;
     if (this.options.isInPlace) return HIDDEN + id;
     const { of, originals } = (this.#standIns ??= { of: new Map(), originals: new Map() });
     let standIn = of.get(id);

@@ -1,4 +1,5 @@
-// What a tenant's user may change and see of offers and aliases.
+// Permissions for sharing topics between tenants. The owner of a topic *offers* it to another tenant, the reader. The reader *accepts* the
+// offer, which gives the topic an *alias* among the reader's own names.
 import type { OfferChange, TenantDescription } from "@moldau/extensions";
 import { AclOperation, CLUSTER_NAME, type Requester } from "@moldau/security";
 import { fullNameOf, type Membership } from "@moldau/tenants";
@@ -7,7 +8,7 @@ import { CLUSTER, TOPIC } from "../requests/authorization";
 
 const { ALTER, CREATE, DESCRIBE, READ } = AclOperation;
 
-/** `own` is undefined for a user of the cluster. */
+/** A user, with its membership in a tenant (`own`). That is undefined for a user of the cluster. */
 interface Caller {
   readonly requester: Requester;
   readonly own: Membership | undefined;
@@ -53,6 +54,7 @@ export function withVisibleOffers(
   return Object.assign({}, tenant, { offers: [], aliases });
 }
 
+/** Returns the requester as a user of its tenant, whose permissions on the cluster apply only within that tenant. */
 function confined({ requester: { principal, host }, own }: Caller): Requester {
   return { principal, host, tenant: own?.name };
 }

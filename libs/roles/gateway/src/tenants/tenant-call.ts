@@ -40,7 +40,9 @@ export class TenantCall implements Scope, TenantMapping {
   readonly #fields: EntityFields;
   readonly #mapping: NameMapping;
   readonly #clientVersion: number;
-  #adapted: ((response: object) => void)[] | undefined;
+  /** The functions that change the response after its names are mapped. */
+  #responseAdapters: ((response: object) => void)[] | undefined;
+  /** A response from the API's rule, which replaces that of the handler. */
   #ownResponse: object | undefined;
   readonly #imageAtStart: MetadataImage;
 
@@ -84,6 +86,7 @@ export class TenantCall implements Scope, TenantMapping {
     });
   }
 
+  /** Removes the user's permissions on the cluster for this call, whose handler would otherwise expose the whole cluster. */
   withholdCluster(): void {
     this.call.requester = this.user.requester;
   }
@@ -97,14 +100,15 @@ export class TenantCall implements Scope, TenantMapping {
     const { call } = this;
     const rule = this.#rule;
     if (!rule.isRejected) call.requester = this.user.confined;
+    // Requests with records are not encoded again. Their handlers call the mapping on the decoded messages.
     if (rule.isInPlace) return void (call.mapping = this);
     const api = apis.get(call.apiKey)!;
     if (this.#fields.request.length === 0 && rule.adapt === undefined && !isCarrier(api.name)) return undefined;
     const request = decode(call, api.readRequest) as { unknownTags?: TaggedField[] };
     const adapted = (rule.adapt as Adapter<object, object> | undefined)?.(request, this);
-    if (adapted !== undefined) this.#adapted = [adapted];
+    if (adapted !== undefined) this.#responseAdapters = [adapted];
     if (request.unknownTags !== undefined)
-      (this.#adapted ??= []).push(mapCalls(api.name, request, this, this.#mapping));
+      (this.#responseAdapters ??= []).push(mapCalls(api.name, request, this, this.#mapping));
     if (this.#ownResponse !== undefined) return encodeResponse(call, api.writeResponse, this.#ownResponse);
     this.mapRequest(request);
     const writer = new Writer();
@@ -120,14 +124,14 @@ export class TenantCall implements Scope, TenantMapping {
     const { call } = this;
     const traffic = call.client.tenantTraffic;
     const mayBeRejected = this.#rule.createsCounted && traffic?.pausesRejections;
-    if (this.#fields.response.length === 0 && this.#adapted === undefined && !mayBeRejected) return frame;
+    if (this.#fields.response.length === 0 && this.#responseAdapters === undefined && !mayBeRejected) return frame;
     const api = apis.get(call.apiKey)!;
     const reader = new Reader(Buffer.concat(chunksOf(frame)));
     readResponseHeader(reader, call.apiKey, call.version);
     const response = api.readResponse(reader, call.version) as object;
     if (mayBeRejected && hasPolicyViolation(response)) traffic.countRejection(call.channel);
     this.mapResponse(response);
-    for (const adapt of this.#adapted ?? []) adapt(response);
+    for (const adapt of this.#responseAdapters ?? []) adapt(response);
     call.version = this.#clientVersion;
     return encodeResponse(call, api.writeResponse, response);
   }
@@ -153,6 +157,7 @@ function hasPolicyViolation(part: object): boolean {
 
 const carriers = new Map<string, boolean>();
 
+/** Whether the API can carry one of Moldau's extension calls in a tagged field. */
 function isCarrier(api: string): boolean {
   if (!carriers.has(api)) carriers.set(api, callsOf(api).length > 0);
   return carriers.get(api)!;

@@ -12,6 +12,10 @@ const NEEDS_ESCAPE = /^!*\.{0,2}$/;
 const ESCAPE = "!";
 const INVALID_TOPICS = ["", ".", ".."];
 
+/**
+ * The names of one tenant. A *local* name is the one that its clients use, and the *full* name in the cluster is the
+ * tenant's prefix followed by it. An *alias* is a local name for a topic outside the tenant that was shared with it.
+ */
 export class TenantNames {
   #quoted: RegExp | undefined;
 

@@ -26,6 +26,10 @@ const WAIT_MS = 10_000;
 const USAGE_WAIT_MS = 1_000;
 const { NONE, CLUSTER_AUTHORIZATION_FAILED } = KafkaError;
 
+/**
+ * Describes or changes tenants. The action "own" returns the caller's membership. Only the cluster's administrators change
+ * tenants, but a tenant's user may change its *offers*, the topics that it shares with other tenants.
+ */
 export async function handleTenantRequest(call: Call, gateway: Gateway, request: TenantRequest) {
   const { principal } = call.requester;
   if (isOfferChange(request)) return handleOfferChange(call, gateway, request);
@@ -149,18 +153,18 @@ function described({ image }: Gateway, name: string | undefined): TenantDescript
   return describeTenants(image, tenants).sort((a, b) => (a.name < b.name ? -1 : 1));
 }
 
-/** Waits until this gateway's metadata shows the change. */
+/** Sends a change to the controller, and waits until this gateway's metadata shows it. */
 async function store(call: Call, gateway: Gateway, change: (TenantChange | OfferChange) & Validating) {
   const { peers, observer } = gateway.context;
-  const unknown = { errorCode: KafkaError.REQUEST_TIMED_OUT, errorMessage: "No active controller has responded." };
+  const noResponse = { errorCode: KafkaError.REQUEST_TIMED_OUT, errorMessage: "No active controller has responded." };
   try {
     const request = { change: JSON.stringify(change), validateOnly: change.validateOnly === true };
     const reply = await peers.controller().changeTenant(request, callContext(call, gateway, WAIT_MS));
-    if (reply.errorCode === KafkaError.NOT_CONTROLLER) return unknown;
+    if (reply.errorCode === KafkaError.NOT_CONTROLLER) return noResponse;
     await observer.waitFor(reply.metadataOffset, WAIT_MS);
     return { errorCode: reply.errorCode, errorMessage: reply.errorMessage };
   } catch (error) {
-    if (!(error instanceof RemoteError)) return unknown;
+    if (!(error instanceof RemoteError)) return noResponse;
     const errorMessage = `The controller cannot change tenants; upgrade it if it runs an earlier release: ${error.message}`;
     return { errorCode: KafkaError.UNSUPPORTED_VERSION, errorMessage };
   }

@@ -63,6 +63,7 @@ export class TenantTraffic {
     return this.mute(channel, share.throttleMs(nowMs));
   }
 
+  /** Whether the tenant has a limit on an amount, at which its requests can fail with POLICY_VIOLATION. */
   get pausesRejections(): boolean {
     const { partitions, storedBytes, groups, transactionalIds, users, acls } = this.limits;
     return (partitions ?? storedBytes ?? groups ?? transactionalIds ?? users ?? acls) !== undefined;
@@ -102,6 +103,7 @@ export class TenantTraffic {
     return this.mute(channel, share.throttleMs(nowMs));
   }
 
+  /** Returns this gateway's part of one of the tenant's rates, or undefined if that rate has no limit. */
   private shareOf(rate: "produceRate" | "consumeRate" | "requestPercentage", nowMs: number): QuotaShare | undefined {
     const limit = this.limits[rate];
     return limit === undefined ? undefined : this.shares.divided(rate, { user: this.name, clientId: "", limit }, nowMs);

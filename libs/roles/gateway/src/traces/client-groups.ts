@@ -1,3 +1,4 @@
+// Finds the consumer group of a connection, so that a trace can name the group to which a record was delivered.
 // Kafka's Fetch request does not name its group, and several programs on one host often have their library's default client id.
 // A connection therefore counts as a member's only if all of this holds for a partition that it receives:
 // - One group has members with its client id and host, and one of them is assigned the partition.
@@ -69,6 +70,10 @@ export class ClientGroups {
     signal.addEventListener("abort", remove, { once: true });
   }
 
+  /**
+   * Sets `reading.member` if the conditions at the top of this file hold. `namesakes` are the connections with the same
+   * client id and host.
+   */
   async #identify(call: Request, reading: TopicReading, delivery: Delivery): Promise<void> {
     const fetcher = call.client.fetcher!;
     const { topic, partition, offset } = delivery;
@@ -90,6 +95,10 @@ export class ClientGroups {
     reading.member = holder;
   }
 
+  /**
+   * Asks all coordinators for the member with this client id and host that is assigned the partition. Returns undefined
+   * unless exactly one group has such clients.
+   */
   async #holderOf({ clientId, requester }: Request, { topic, partition }: Delivery, partitions: number[]) {
     const { nodeId, observer, peers } = this.context;
     const request = { clientId: clientId ?? "", clientHost: requester.host, topic, partitions };

@@ -30,7 +30,10 @@ interface Response {
   readonly link: string | undefined;
 }
 
-/** Adds a record's wait in its topic, and its delivery, to its trace. The broker has said which records are sampled. */
+/**
+ * Adds two spans to the trace of each sampled record that a consumer fetches: its wait in the topic, and its delivery. The
+ * broker has said which records are sampled. The spans are queued by topic and client, and recorded at a limited pace.
+ */
 export class Deliveries {
   readonly groups: ClientGroups;
   readonly #skipped: Cell;

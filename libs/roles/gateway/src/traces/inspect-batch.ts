@@ -73,7 +73,10 @@ function unpacked(codec: number, bytes: Uint8Array): Uint8Array | undefined {
   }
 }
 
-/** Reads the lowest bit of the last hexadecimal digit, so that no string is created for a context that is not sampled. */
+/**
+ * Reads the sampled flag, the lowest bit of the last hexadecimal digit, without creating a string. The codes of the letters
+ * a to f have the opposite lowest bit of their values. `digit >> 6` is 1 only for letters, and corrects that.
+ */
 function claimsSampled(bytes: Uint8Array, at: number): boolean {
   const digit = bytes[at + TRACEPARENT_BYTES - 1]!;
   return ((digit + (digit >> 6)) & 1) === 1;

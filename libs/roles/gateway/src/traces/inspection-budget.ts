@@ -3,6 +3,7 @@
 // - probed: its first batches are inspected, and then a small sample.
 // Costs are in µs of CPU time.
 
+/** A token bucket for all inspections. It gains 100 µs in each millisecond, which is a tenth of a core. */
 const BUDGET = { perMs: 100, max: 50_000 };
 /**
  * A tracing writer must leave a reserve that grows with the logarithm of its recent cost. Lighter writers are thus served first, also
@@ -10,7 +11,10 @@ const BUDGET = { perMs: 100, max: 50_000 };
  */
 const RESERVE = { factor: 4_700, costUnit: 50 };
 const TRACING_MS = 300_000;
-/** What a writer may spend on probes. The rates leave a wide margin, because a rare probe runs on cold caches. */
+/**
+ * A probed writer's own allowance. It starts at `first`, and grows with each batch and byte. The rates leave a wide margin,
+ * because a rare probe runs on cold caches.
+ */
 const CREDIT = { first: 2_000, perBatch: 0.04, perByte: 0.000_000_6 };
 /** Shared by all probed writers, so that a quiet gateway inspects everything. */
 const SPARE = { perMs: 0.05, max: 2_000 };
@@ -19,6 +23,7 @@ const UNCOMPRESSED_SPARE = { perMs: 2, max: 2_000 };
 
 export class TopicWriter {
   credit: number = CREDIT.first;
+  /** The second in which `recentCost` was last halved. */
   second = 0;
   /** The cost of this writer's recent batches. It is halved every second. */
   recentCost = 0;
@@ -57,8 +62,10 @@ export class InspectionBudget {
       return this.#left > BUDGET.max / 4 && (writer.credit > 0 || spare > 0);
     }
     const second = Math.floor(nowMs / 1_000);
-    if (second > writer.second)
-      [writer.second, writer.recentCost] = [second, writer.recentCost / 2 ** (second - writer.second)];
+    if (second > writer.second) {
+      writer.recentCost /= 2 ** (second - writer.second);
+      writer.second = second;
+    }
     return this.#left > RESERVE.factor * Math.log1p(writer.recentCost / RESERVE.costUnit);
   }
 

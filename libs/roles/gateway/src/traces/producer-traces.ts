@@ -92,6 +92,7 @@ export class ProducerTraces {
           span: isLimited ? undefined : this.#spanIn(call, traceparent, caller),
           records: 0,
         };
+        // Once the budget has denied a trace, the further traces of this batch are not tried.
         isLimited ||= !traces.has(traceIdOf(traceparent)) && trace.span === undefined;
         traces.set(traceIdOf(traceparent), trace);
         const { span } = trace;
@@ -126,6 +127,7 @@ export class ProducerTraces {
   }
 }
 
+/** Returns the inspection state of this connection's writes to a topic. */
 function writerOf({ client }: Call, topic: string): TopicWriter {
   const writers = (client.writers ??= new Map<string, TopicWriter>());
   const known = writers.get(topic);
@@ -135,6 +137,7 @@ function writerOf({ client }: Call, topic: string): TopicWriter {
   return writers.get(key)!;
 }
 
+/** A traceparent is `00-TRACE_ID-SPAN_ID-FLAGS`, and its trace id has 32 digits. */
 function traceIdOf(traceparent: string): string {
   return traceparent.slice(3, 35);
 }

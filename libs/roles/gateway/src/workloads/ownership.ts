@@ -1,4 +1,5 @@
-// Who may change a workload's record. The Read permission on its group, which the call itself needs, is often granted for all
+// A workload is an application, queue, query or connector, and its record in the metadata lists its topics and incidents. This file decides
+// who may change such a record. The Read permission on its group, which the call itself needs, is often granted for all
 // groups. The caller must therefore also be the record's owner, or have the permissions with which the workload runs.
 import { openIncidentsOf, type WorkloadChange, type WorkloadId, type WorkloadRecord } from "@moldau/extensions";
 import { type MetadataImage, workloadOf } from "@moldau/metadata";
@@ -21,10 +22,10 @@ export function authorizedChange(change: WorkloadChange, author: Author, image: 
   const record = workloadOf(image, change.workload);
   const service = serviceOf(change.workload, image);
   // A service manages its queries and connectors even after it has lost a permission on their topics.
-  const isAllowed =
-    service !== undefined && service.stateTopics.length > 0 && !isVacant(service)
-      ? mayChange(service, author) || (record !== undefined && handlesIncidents(change, record, author))
-      : record === undefined || mayChange(record, author);
+  const isManagedByService = service !== undefined && service.stateTopics.length > 0 && !isVacant(service);
+  const isAllowed = isManagedByService
+    ? mayChange(service, author) || (record !== undefined && handlesIncidents(change, record, author))
+    : record === undefined || mayChange(record, author);
   return isAllowed ? Object.assign({}, change, { checkedOwner: record?.owner ?? "" }) : undefined;
 }
 
@@ -43,6 +44,7 @@ function handlesIncidents({ action }: WorkloadChange, record: WorkloadRecord, au
   return (action === "acknowledge" || action === "resolve") && mayChange(record, author);
 }
 
+/** Whether the workload is retired and has no open incident, so that anyone may take over its record. */
 function isVacant(record: WorkloadRecord): boolean {
   return record.target === "retired" && openIncidentsOf(record).length === 0;
 }

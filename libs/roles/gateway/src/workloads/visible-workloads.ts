@@ -16,6 +16,10 @@ const WITHHELD = {
   repair: "Ask its owner.",
 };
 
+/**
+ * Filters workload records by the caller's ACLs. A workload is an application, queue, query or connector, and its record
+ * lists its topics and incidents. `affectedTopics` are the topics that an incident has damaged, and those derived from them.
+ */
 export function visibleWorkloads(
   records: readonly WorkloadRecord[],
   caller: Author,
@@ -38,10 +42,10 @@ export function visibleWorkload(record: WorkloadRecord, { principal, may }: Auth
   const describes = (name: string) => may(DESCRIBE, TOPIC, name);
   const quoted = quotedTopicsOf(record);
   // Without any topic, no permission would be needed.
-  const seesDetails =
-    (quoted.length > 0 || record.owner === principal) &&
-    quoted.every((name) => may(READ, TOPIC, name)) &&
-    (!record.isPartial || may(READ, GROUP, group));
+  const isCheckable = quoted.length > 0 || record.owner === principal;
+  const readsQuotedTopics = isCheckable && quoted.every((name) => may(READ, TOPIC, name));
+  // A partial record does not list all of its topics, so Read on its group is needed too.
+  const seesDetails = readsQuotedTopics && (!record.isPartial || may(READ, GROUP, group));
   return Object.assign({}, record, {
     groups: record.groups.filter((name) => may(DESCRIBE, GROUP, name)),
     inputs: inputs.filter(describes),

@@ -1,4 +1,6 @@
-// The requests that read and change workload records. Each function returns the fields of a DescribeCluster response.
+// The requests that read and change workload records. A workload is an application, queue, query or connector, and its record in the
+// metadata lists its topics and incidents. The requests arrive as tagged fields of DescribeCluster, and each handler returns the fields of
+// that response.
 import { KafkaError } from "@moldau/base";
 import {
   ADMINISTRATOR_ACTIONS,
@@ -20,10 +22,12 @@ import { visibleWorkloads } from "./visible-workloads";
 const { NONE, POLICY_VIOLATION, TOPIC_AUTHORIZATION_FAILED } = KafkaError;
 const AUDITED: ReadonlySet<WorkloadChange["action"]> = new Set([...ADMINISTRATOR_ACTIONS, "acknowledge", "resolve"]);
 
+/** Keeps the periodic report of a service, such as Connect, and stores the changes of workload records that follow from it. */
 export async function handleServiceReport({ requester }: Call, gateway: Gateway, request: ServiceReport) {
   const author = { principal: requester.principal, may: permissionsOf(requester, gateway.access) };
   const report = permittedReport(request, author.may);
   const service = { kind: report.kind, name: report.groupId };
+  // Nothing is stopped here. The change only tests whether the caller may change the service's record.
   if (!authorizedChange({ action: "stop", workload: service }, author, gateway.image)) return denied(service);
   if (!gateway.pipeline.services.receive(report, gateway.clock.monotonicMs()))
     return { errorCode: POLICY_VIOLATION, errorMessage: "The gateway has no room for more service reports." };
@@ -74,6 +78,10 @@ function permittedChange(change: WorkloadChange, may: May, { image }: Gateway): 
   return Object.assign({}, change, { declaration });
 }
 
+/**
+ * Whether the change would alter the stored record. The principal and time are placeholders, because the result is only
+ * compared.
+ */
 function hasEffect(change: WorkloadChange, { image }: Gateway): boolean {
   const before = workloadOf(image, change.workload);
   return workloadAfter(before, change, { principal: "", nowMs: 0 }) !== before;

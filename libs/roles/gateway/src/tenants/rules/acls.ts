@@ -1,6 +1,9 @@
 /**
  * A tenant's ACLs are stored with full names. Every resource name gets the prefix, `*` becomes the prefix as a pattern, and `User:*`
  * becomes `Tenant:NAME`. Filters are applied to the ACLs as the tenant sees them.
+ *
+ * An adapter changes the request in place before its handler runs, and returns a function that changes the response. Entries
+ * that the tenant may not send are removed from the request, and get their errors in the response.
  */
 import { KafkaError } from "@moldau/base";
 import type {
@@ -57,6 +60,7 @@ export const createAcls: Adapter<CreateAclsRequest, CreateAclsResponse> = (reque
   };
 };
 
+/** The handler gets a filter without names, and its result is filtered here, as the tenant sees the ACLs. */
 export const describeAcls: Adapter<DescribeAclsRequest, DescribeAclsResponse> = (request, scope) => {
   const filter = filterOf(request);
   request.resourceNameFilter = request.principalFilter = null;
@@ -128,7 +132,9 @@ function fullAcl(acl: AclBinding, { names, tenant }: Scope): AclBinding {
 /** Returns undefined for an ACL that the tenant could not have created, such as one that lets an outsider read its topics. */
 function localAcl<Acl extends AclBinding>(acl: Acl, scope: Scope): Acl | undefined {
   const name = scope.names.local(acl.resourceName);
-  if (name === undefined || (acl.patternType === LITERAL && (name === "" || name === WILDCARD))) return undefined;
+  if (name === undefined) return undefined;
+  // A tenant's wildcard is stored as a prefix, never as one of these literals.
+  if (acl.patternType === LITERAL && (name === "" || name === WILDCARD)) return undefined;
   const isForAll = acl.principal === tenantPrincipal(scope.tenant);
   if (!isForAll && !scope.isMember(acl.principal)) return undefined;
   return Object.assign({}, acl, {

@@ -1,3 +1,7 @@
+/**
+ * Confines extension calls to a tenant. An extension call is one of Moldau's own operations, which travels as a tagged field
+ * of a Kafka request. Its request gets full names, with the tenant's prefix, and its response gets the tenant's names back.
+ */
 import { type CallName, type CallRequest, type CallResponse, extensionCalls } from "@moldau/extensions";
 import { callTag, readResponseTag, receiveCall, responseTag, type TaggedField } from "@moldau/protocol";
 import type { NameMapping } from "../name-mapping";

@@ -1,4 +1,6 @@
-// A tenant configures its topics and groups. Of the brokers it sees only the keys that determine how those behave.
+// Confines configuration requests to a tenant. It configures its topics and groups, and of the brokers it sees only the keys that determine
+// how those behave.
+// An adapter changes the request in place before its handler runs, and returns a function that changes the response.
 import { ConfigResourceType } from "@moldau/metadata";
 import type {
   AlterConfigsRequest,

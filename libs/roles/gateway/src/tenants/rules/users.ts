@@ -1,4 +1,6 @@
-// Credentials, quotas and delegation tokens. The names of users are not mapped: a tenant reaches only those of its own users.
+// Confines the requests for credentials, quotas and delegation tokens to a tenant. User names get no prefix, so entries for users outside
+// the tenant are removed or rejected.
+// An adapter changes the request in place before its handler runs, and returns a function that changes the response.
 import { KafkaError } from "@moldau/base";
 import type {
   AlterClientQuotasRequest,

@@ -1,4 +1,7 @@
-// The names in workload records, service reports and the pipeline.
+// Maps the topic and group names in Moldau's own calls for a tenant: in workload records (what an application declares about
+// itself), in the reports of services, and in the result of the health checks (the pipeline). Requests get full names, with the
+// tenant's prefix. Responses get local names, and omit what is outside the tenant. An alias is a local name for a topic that
+// another tenant has shared.
 import {
   type CallRequest,
   type CallResponse,
@@ -27,9 +30,9 @@ const toLocal = ({ names }: Scope): MapName =>
   Object.assign((name: string) => names.local(name), {
     input: (topic: string) => names.local(topic) ?? names.aliasOf(topic)?.name,
   });
-const all = (names: readonly string[], map: (name: string) => string | undefined) =>
+const mapNames = (names: readonly string[], map: (name: string) => string | undefined) =>
   names.flatMap((name) => map(name) ?? []);
-const changed = <T extends object>(value: T, changes: Partial<T>): T => Object.assign({}, value, changes);
+const copyWith = <T extends object>(value: T, changes: Partial<T>): T => Object.assign({}, value, changes);
 
 /** A query or connector keeps its name, which is unique within its service. */
 function mapId<Id extends WorkloadId>(id: Id, map: MapName): Id {
@@ -39,38 +42,38 @@ function mapId<Id extends WorkloadId>(id: Id, map: MapName): Id {
 
 function mapDeclaration<Declared extends WorkloadDeclaration>(declared: Declared, map: MapName): Declared {
   return Object.assign({}, declared, {
-    groups: all(declared.groups, map),
-    inputs: all(declared.inputs, map.input),
-    outputs: all(declared.outputs, map),
-    stateTopics: all(declared.stateTopics, map),
+    groups: mapNames(declared.groups, map),
+    inputs: mapNames(declared.inputs, map.input),
+    outputs: mapNames(declared.outputs, map),
+    stateTopics: mapNames(declared.stateTopics, map),
     contents: declared.contents?.filter((_, at) => map(declared.stateTopics[at] ?? "") !== undefined),
   });
 }
 
 function mapIncident(incident: Incident, map: MapName): Incident {
-  return changed(incident, { topics: incident.topics && all(incident.topics, map) });
+  return copyWith(incident, { topics: incident.topics && mapNames(incident.topics, map) });
 }
 
 function mapRecord(record: WorkloadRecord, map: MapName): WorkloadRecord {
-  return changed(mapDeclaration(record, map), {
+  return copyWith(mapDeclaration(record, map), {
     incidents: record.incidents.map((each) => mapIncident(each, map)),
-    formerTopics: record.formerTopics && all(record.formerTopics, map),
+    formerTopics: record.formerTopics && mapNames(record.formerTopics, map),
   });
 }
 
 export function fullWorkloadRequest(request: CallRequest<"workloads">, scope: Scope): CallRequest<"workloads"> {
   if (request.action === "describe") return request;
   const map = toFull(scope);
-  const change = changed(request, { workload: mapId(request.workload, map) });
+  const change = copyWith(request, { workload: mapId(request.workload, map) });
   switch (change.action) {
     case "declare":
-      return changed(change, { declaration: mapDeclaration(change.declaration, map) });
+      return copyWith(change, { declaration: mapDeclaration(change.declaration, map) });
     case "open-incident":
-      return changed(change, { incident: mapIncident(change.incident, map) });
+      return copyWith(change, { incident: mapIncident(change.incident, map) });
     case "end":
-      return changed(change, { deletedTopics: all(change.deletedTopics, map) });
+      return copyWith(change, { deletedTopics: mapNames(change.deletedTopics, map) });
     case "copy":
-      return changed(change, { record: changed(mapRecord(change.record, map), change.workload) });
+      return copyWith(change, { record: copyWith(mapRecord(change.record, map), change.workload) });
     case "stop":
     case "resolve":
     case "acknowledge":
@@ -86,13 +89,13 @@ export function localWorkloads(response: CallResponse<"workloads">, scope: Scope
   const own = response.workloads.filter((record) => map(guardingGroupOf(record)) !== undefined);
   return {
     workloads: own.map((record) => mapId(mapRecord(record, map), map)),
-    affectedTopics: all(response.affectedTopics, map.input),
+    affectedTopics: mapNames(response.affectedTopics, map.input),
   };
 }
 
 export function fullServiceReport(report: ServiceReport, scope: Scope): ServiceReport {
   const map = toFull(scope);
-  return changed(report, {
+  return copyWith(report, {
     groupId: map(report.groupId),
     groups: report.groups?.map(map),
     internalTopics: report.internalTopics.map(map),
@@ -119,18 +122,18 @@ export function localPipeline(pipeline: PipelineDescription, scope: Scope): Pipe
     ? pipeline.findings.filter(({ id }) => id !== "check-denied")
     : pipeline.findings;
   return {
-    findings: findings.map((each) => changed(each, { subject: text(each.subject), message: text(each.message) })),
+    findings: findings.map((each) => copyWith(each, { subject: text(each.subject), message: text(each.message) })),
     counts: {},
     hiddenPartitions: "in-sync",
     stages: pipeline.stages.map((stage) =>
-      changed(stage, {
+      copyWith(stage, {
         ...localIdentity(stage, scope),
         detail: text(stage.detail),
         problem: stage.problem && text(stage.problem),
-        reads: all(stage.reads, map.input),
-        writes: all(stage.writes, map),
-        internalTopics: all(stage.internalTopics, map),
-        internalGroups: all(stage.internalGroups, map),
+        reads: mapNames(stage.reads, map.input),
+        writes: mapNames(stage.writes, map),
+        internalTopics: mapNames(stage.internalTopics, map),
+        internalGroups: mapNames(stage.internalGroups, map),
       }),
     ),
     omitsClients: pipeline.omitsClients,
