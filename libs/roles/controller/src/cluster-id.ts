@@ -31,7 +31,7 @@ export class ClusterIdentity {
     /** The cluster id; "" while it is unknown. */
     public clusterId: string,
     /** Whether `meta.properties` existed at the start. */
-    private readonly known: boolean,
+    private readonly hadMetaProperties: boolean,
   ) {}
 
   /** @throws DataDirectoryError if the directory belongs to another cluster or node, or cannot be used */
@@ -76,14 +76,14 @@ export class ClusterIdentity {
   learn(clusterId: Uuid, directoryId: Uuid, onFailure: (error: Error) => void): void {
     const { disk, directory, nodeId } = this.options;
     if (this.clusterId !== "" && this.clusterId !== clusterId) {
-      const source = this.known ? join(directory, META_PROPERTIES) : "moldau.cluster.id";
+      const source = this.hadMetaProperties ? join(directory, META_PROPERTIES) : "moldau.cluster.id";
       throw new DataDirectoryError(
         `${directory}: the metadata log belongs to cluster ${clusterId}, but ${source} ` +
           `specifies ${this.clusterId}. Use another metadata.log.dir, or correct ${source}.`,
       );
     }
     this.clusterId = clusterId;
-    if (this.known || this.writing !== undefined) return;
+    if (this.hadMetaProperties || this.writing !== undefined) return;
     this.writing = create(
       disk,
       directory,

@@ -69,6 +69,11 @@ export function createControllerRole(bucket: BucketOptions = {}): Role<"controll
   return { name: "controller", start: (context) => startController(context, bucket) };
 }
 
+/**
+ * Opens the metadata directory, joins the Raft quorum, and starts the controller's components. All of them exist on every
+ * controller, and most act only while it is the active one. With tiered storage, the *bucket keeper* also keeps the
+ * cluster's state in the object store, from which a cluster can be restored.
+ */
 async function startController(context: RoleContext<"controller">, bucketOptions: BucketOptions): Promise<RunningRole> {
   const { config, nodeId, services, telemetry } = context;
   const { voters, dynamic } = quorumConfigOf(context);
@@ -188,6 +193,7 @@ interface ControllerBase {
   /** The first records of a new cluster, or the error that prevented reading them. */
   formatted: readonly MetadataRecord[] | Error;
   quorum: Quorum;
+  /** The brokers that have contacted this controller while it was not active. */
   waiting: WaitingBrokers;
   /** With tiered storage, a new cluster begins only after the active controller has read the bucket. */
   hasBucket: boolean;
@@ -200,6 +206,7 @@ interface ControllerParts extends ControllerBase {
   snapshots: { stop(): void };
   queue: ControllerQueue;
   sessions: NodeSessions;
+  /** Probes the other members of the ISRs of a broker that has failed, in case they have failed with it. */
   rollCall: RollCall;
   fencing: Fencing;
   probes: NodeProbes;

@@ -14,8 +14,9 @@ interface Parts {
 }
 
 /**
- * The active controller stores its ACL policy for the nodes that have none. It removes the policy only when every voter is
- * running without an authorizer, so that one controller with an incomplete configuration does not turn ACLs off.
+ * Keeps the active controller's ACL policy, its authorizer settings, in the metadata, where the nodes without such settings
+ * read it. The policy is removed only when every voter is running without an authorizer, so that one controller with an
+ * incomplete configuration does not turn ACLs off.
  */
 export function publishAclPolicy(
   context: RoleContext<"controller">,

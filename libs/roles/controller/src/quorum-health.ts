@@ -7,7 +7,10 @@ import { CREATION_ADVICE, type Quorum } from "./quorum";
 
 const AUTO_CREATE_KEY = "moldau.controller.auto.create.cluster";
 
-/** Formatting and a restore are explicit requests for a new cluster. An empty mount point is neither. */
+/**
+ * Whether this controller may create a new cluster if it has no metadata. Without the setting, only formatting or a restore
+ * allows that, because an empty directory may just be a volume that is not mounted.
+ */
 export async function mayCreateCluster(
   { config, disk }: Pick<RoleContext, "config" | "disk">,
   directory: string,
@@ -20,20 +23,29 @@ export async function mayCreateCluster(
   );
 }
 
+/**
+ * Explains to an operator why the quorum has no leader: the controllers have unrelated logs (histories), or this one is
+ * empty and may not create a cluster.
+ */
 export function leaderlessReason({ histories }: Quorum, { mayCreate }: { mayCreate: boolean }): string {
   const mustJoin = !mayCreate && !histories.identity.hasData;
   const cause = histories.conflict() ?? (mustJoin ? `this controller has no metadata, and ${CREATION_ADVICE}` : "");
   return `the metadata quorum has no leader${cause && `: ${cause}`}`;
 }
 
+/**
+ * Returns the quorum's problems for the health checks: unrelated logs, too many empty voters to elect a leader, and a
+ * setting that would let empty controllers create a second cluster.
+ */
 export function quorumFindings(quorum: Quorum, config: RoleContext["config"]): HealthFinding[] {
   const { voters, kraftVersion } = quorum.describe();
   const findings: HealthFinding[] = [];
   const conflict = quorum.histories.conflict();
   if (conflict !== undefined) findings.push(finding("controller-histories-differ", { message: conflict }));
   const ids = quorum.histories.emptyControllers().filter((id) => voters.some((voter) => voter.id === id));
-  const lacksMajority = 2 * ids.length >= voters.length && ids.length < voters.length;
-  if (quorum.leaderId < 0 && kraftVersion === 0 && lacksMajority) findings.push(finding("controllers-empty", { ids }));
+  const emptyVotersBlockElection = 2 * ids.length >= voters.length && ids.length < voters.length;
+  if (quorum.leaderId < 0 && kraftVersion === 0 && emptyVotersBlockElection)
+    findings.push(finding("controllers-empty", { ids }));
   if (voters.length > 1 && config.boolean(AUTO_CREATE_KEY)) findings.push(finding("cluster-creation-allowed", {}));
   return findings;
 }

@@ -70,8 +70,9 @@ function startCoordinator(context: RoleContext<"coordinator">): RunningRole {
   const { observer, services } = context;
   const parts = createParts(context);
   const { topics, matcher, shards, cuts, transactions, share, lag } = parts;
-  let serves = false;
+  let isServing = false;
   let isLeaving = false;
+  // A coordinator that is about to stop calls this, so that its successors load its shards before they move.
   const prepareShards = async ({ leavingNodeId }: PrepareShardsRequest) => {
     if (isLeaving) return {};
     const moves = shardMoves(observer.image, leavingNodeId).filter(({ ownerId }) => ownerId === context.nodeId);
@@ -81,17 +82,18 @@ function startCoordinator(context: RoleContext<"coordinator">): RunningRole {
   services.offer(CoordinatorDefinition, {
     prepareShards,
     findGroups: createFindGroups(() => shards.states(), context.clock),
-    ...coordinatorService(context, apiContext(context, parts), () => serves),
+    ...coordinatorService(context, apiContext(context, parts), () => isServing),
   });
   const registration = startNodeRegistration(context, "coordinator");
   const unsubscribe = observer.subscribe((delta, image) => {
     topics.onImage(delta);
-    serves ||= seesOwnRegistration(context);
-    if (!serves) return;
+    isServing ||= seesOwnRegistration(context);
+    if (!isServing) return;
     shards.onImage(delta, image);
     transactions.onImage(delta, image);
     share.onImage(delta, image);
     forgetDeletedTopics(shards, delta);
+    // A rewind records that a partition has lost records, so committed offsets beyond the loss may have to move back.
     if (changesRewinds(delta)) for (const shard of shards.all()) cuts.check(shard);
   });
 

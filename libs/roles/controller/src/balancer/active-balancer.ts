@@ -49,6 +49,7 @@ export interface BalancerParts {
 interface Planned {
   readonly plan: Plan;
   readonly basis: MetadataImage;
+  /** The inputs of the plan. It is reused while all of them are identical. */
   readonly version: readonly unknown[];
   readonly loadRevision: number;
 }
@@ -65,7 +66,7 @@ const AVERAGED_INTERVALS = 6;
 /** The shortest time after which a move without progress counts as stalled. The throttle makes a copy pause after a large fetch. */
 const PATIENCE_MS_MIN = 15_000;
 const RECENT_MAX = 50;
-/** The dynamic configuration of a single node does not apply, because a failover would change them. */
+/** The balancer ignores this node's own dynamic configuration, because its settings would otherwise change with a failover. */
 const NO_VALUES: ReadonlyMap<string, string> = new Map();
 
 /**
@@ -169,6 +170,7 @@ export class ActiveBalancer {
     return this.settings.mode === "off" && !this.hasWork && cordonedBrokers(this.parts.metadata.image).length === 0;
   }
 
+  /** Whether moves are running or planned, or a broker that is being decommissioned (cordoned) needs more than to be stopped. */
   private get hasWork(): boolean {
     const { image } = this.parts.metadata;
     const waitsForStop = (id: number) =>
@@ -218,6 +220,7 @@ export class ActiveBalancer {
     await this.removeDrained(planned.plan);
   }
 
+  /** Collects the load reports of the brokers into moving averages. Concurrent callers share one collection. */
   private collect(): Promise<void> {
     const update = async () => {
       const { metadata } = this.parts;
@@ -239,7 +242,8 @@ export class ActiveBalancer {
       const { version, ...cluster } = this.memory.clusterAt(basis, settings, this.nowMs);
       const loadRevision = this.memory.load.revision;
       const isCurrent = last?.version.every((part, index) => part === version[index]);
-      if (last && isCurrent && (!isExact || last.loadRevision === loadRevision)) return last;
+      const isLoadCurrent = !isExact || last?.loadRevision === loadRevision;
+      if (last && isCurrent && isLoadCurrent) return last;
       this.counters.notePlan();
       const plan = await runInTurns(planNextMoves(cluster, settings));
       return (this.last = { plan, basis, version, loadRevision });
@@ -273,11 +277,18 @@ export class ActiveBalancer {
     const { telemetry, clock } = this.context;
     for (const { move, event, cause } of events) {
       this.counters.noteMove(move.goal, event);
-      telemetry.log[event === "finished" ? "debug" : "info"]({ cause, ...shown(move) }, `balancer move ${event}`);
+      telemetry.log[event === "finished" ? "debug" : "info"](
+        { cause, ...publicFieldsOf(move) },
+        `balancer move ${event}`,
+      );
       if (event === "started") continue;
       if (event === "finished") this.memory.noteFinished(move, this.nowMs);
       else this.memory.noteCancelled(move, this.nowMs);
-      this.recent.unshift({ endedMs: clock.nowMs(), outcome: cause ? `${event}: ${cause}` : event, ...shown(move) });
+      this.recent.unshift({
+        endedMs: clock.nowMs(),
+        outcome: cause ? `${event}: ${cause}` : event,
+        ...publicFieldsOf(move),
+      });
     }
     this.recent.splice(RECENT_MAX);
   }
@@ -298,14 +309,14 @@ export class ActiveBalancer {
       mode: this.settings.mode,
       brokers: [...plan.brokers],
       running: this.progress.running(this.parts.metadata.image),
-      planned: plan.moves.map(shown),
-      advised: plan.advised.map(shown),
+      planned: plan.moves.map(publicFieldsOf),
+      advised: plan.advised.map(publicFieldsOf),
       obstacles: [...this.progress.obstacles, ...plan.obstacles],
       recent: this.recent,
     };
   }
 }
 
-function shown({ topic, partition, goal, reason, from, to, bytes }: BalancerMove): BalancerMove {
+function publicFieldsOf({ topic, partition, goal, reason, from, to, bytes }: BalancerMove): BalancerMove {
   return { topic, partition, goal, reason, from, to, bytes };
 }

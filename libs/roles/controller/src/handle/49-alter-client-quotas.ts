@@ -35,8 +35,10 @@ export const alterClientQuotas = controllerApi({
         offset: undefined,
       };
     }
-    const known = new Set<string>();
-    await Promise.all([...names].map(async (name) => (await context.isHost(name)) && known.add(name)));
+    const resolvedHosts = new Set<string>();
+    await Promise.all([...names].map(async (name) => (await context.isHost(name)) && resolvedHosts.add(name)));
+    // A tenant *lifts* a quota when it raises or removes one that the cluster's administrators have set. The decision reports
+    // through callbacks whether this request does that, and which quotas of strict tenants, which may not do it, were removed.
     let lifted: string | undefined;
     let overruled: string[] = [];
     const { reply, offset } = await context.queue.decide((image) => {
@@ -46,7 +48,7 @@ export const alterClientQuotas = controllerApi({
         isStrict: tenant.isStrict,
         onLifted: (reason: string) => (lifted = reason),
       };
-      const isHost = (name: string) => isIP(name) !== 0 || known.has(name);
+      const isHost = (name: string) => isIP(name) !== 0 || resolvedHosts.has(name);
       return decideQuotas(image, request, isHost, requester, (quotas) => (overruled = quotas));
     });
     if (overruled.length > 0) {

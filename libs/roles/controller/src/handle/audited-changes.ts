@@ -27,7 +27,10 @@ import {
 } from "@moldau/protocol";
 import { AclOperation, AclPermission, AclPatternType, AclResourceType, wordOfCode } from "@moldau/security";
 
-/** Lists what a request has changed, as text for the audit log. It never includes values, because they may be secrets. */
+/**
+ * Lists what a request has changed, as text for the audit log. It never includes values, because they may be secrets. The
+ * parameters are `never` so that one table can hold the functions of all APIs, each with its own message types.
+ */
 type Describe = (response: never, request: never, token: DelegationTokenImage | undefined) => string[];
 
 interface Outcome {
@@ -68,17 +71,17 @@ function aclInWords({
   return `${wordOfCode(AclPermission, permissionType)} ${principal} from ${host} ${right}`;
 }
 
-const altered = ({ responses }: Draft<IncrementalAlterConfigsResponse>) =>
+const alteredConfigs = ({ responses }: Draft<IncrementalAlterConfigsResponse>) =>
   namesOfSuccesses(
     responses,
     ({ resourceType, resourceName }) =>
       `${wordOfCode(ConfigResourceType, resourceType!)} ${resourceName || "defaults"}`,
   );
 
-const voter = (outcome: Outcome, { voterId }: { voterId: number }) =>
+const changedVoter = (outcome: Outcome, { voterId }: { voterId: number }) =>
   namesOfSuccesses([outcome], () => `node ${voterId}`);
 
-const token: Describe = (_response, _request, changed) =>
+const changedToken: Describe = (_response, _request, changed) =>
   changed === undefined ? [] : [`token ${changed.tokenId} of ${changed.owner}`];
 
 /** Every API with which a client changes the metadata or the quorum. */
@@ -98,8 +101,8 @@ export const describers: ReadonlyMap<number, Describe> = new Map<number, Describ
       return namesOfSuccesses(results, ({ name }) => name!);
     },
   ],
-  [ApiKey.AlterConfigs, altered],
-  [ApiKey.IncrementalAlterConfigs, altered],
+  [ApiKey.AlterConfigs, alteredConfigs],
+  [ApiKey.IncrementalAlterConfigs, alteredConfigs],
   [
     ApiKey.ElectLeaders,
     ({ replicaElectionResults, unknownTags }: Draft<ElectLeadersResponse>) => {
@@ -150,11 +153,11 @@ export const describers: ReadonlyMap<number, Describe> = new Map<number, Describ
     (_response: never, { featureUpdates }: UpdateFeaturesRequest) =>
       featureUpdates.map(({ feature, maxVersionLevel }) => `${feature} ${maxVersionLevel}`),
   ],
-  [ApiKey.CreateDelegationToken, token],
-  [ApiKey.RenewDelegationToken, token],
-  [ApiKey.ExpireDelegationToken, token],
-  [ApiKey.AddRaftVoter, voter],
-  [ApiKey.RemoveRaftVoter, voter],
+  [ApiKey.CreateDelegationToken, changedToken],
+  [ApiKey.RenewDelegationToken, changedToken],
+  [ApiKey.ExpireDelegationToken, changedToken],
+  [ApiKey.AddRaftVoter, changedVoter],
+  [ApiKey.RemoveRaftVoter, changedVoter],
   [ApiKey.UnregisterBroker, (_response: never, { brokerId }: UnregisterBrokerRequest) => [`node ${brokerId}`]],
   [
     ApiKey.UnregisterController,

@@ -75,6 +75,7 @@ export interface RequestVersion {
 
 /** The quota of the client that sent a request. */
 export interface RequestMutations {
+  /** Counts the partitions that the request creates or deletes. Returns false if the quota rejects them. */
   readonly admit: (partitions: number) => boolean;
   /** How long the client must wait now before its next request. Unit: ms. */
   throttleTimeMs(): number;
@@ -99,6 +100,7 @@ export type ControllerApi = (call: KafkaCall, context: ControllerContext) => Pro
 export interface ControllerApiParts<Q, S> {
   read(reader: Reader, version: number): Q;
   write(writer: Writer, message: Draft<S>, version: number): void;
+  /** Decides an authorized request, usually through `context.queue`. */
   answer(request: Q, context: ControllerContext, version: number, client: Client): Promise<Answered<S>>;
   /** The operation on the cluster that the client must be authorized for. */
   readonly needs?: AclOperation;

@@ -1,4 +1,6 @@
-// Topic policies: the call that manages them, and their check of the requests that create or change topics.
+// A topic policy is a set of rules for the names, sizes and settings of topics. A violation rejects the request or, if the policy
+// only warns, is logged. This file has the call that manages the policies, and their check of the requests that create or change
+// topics.
 import { KafkaError, type Steps } from "@moldau/base";
 import { type ApiError, apiError, changePolicy, type Decision, unknownPolicy } from "@moldau/control";
 import type { PolicyRequest, PolicyResponse, PolicyViolation, TopicPolicy } from "@moldau/extensions";
@@ -28,7 +30,10 @@ export class RequestPolicies {
     private readonly request: Request,
   ) {}
 
-  /** Returns undefined if there are no policies, or if the client is exempt. */
+  /**
+   * Creates the check for one attempt at the decision. Returns undefined if there are no policies, or if the client is
+   * exempt.
+   */
   of(image: MetadataImage): PolicyCheck | undefined {
     const { context, client, request } = this;
     const isExempt = () =>
@@ -92,6 +97,7 @@ export async function handlePolicyRequest(
   return { result: { policies: reply, ...found }, offset };
 }
 
+/** Returns the policies that apply to the caller's tenant, and their violations. */
 async function ownPolicies(context: ControllerContext, client: Client): Promise<PolicyResponse> {
   const image = context.image();
   const tenant = tenantOf(image, client.principal);

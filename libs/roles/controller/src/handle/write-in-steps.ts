@@ -15,6 +15,10 @@ export function* writeInSteps<M>(message: M, write: (message: M) => Uint8Array):
   return Buffer.concat(yield* partsOf(message as unknown as Fields, write as unknown as Write));
 }
 
+/**
+ * Returns the encoded message in parts: the bytes before its first long list, the list's length, the elements, and the bytes
+ * after it. It finds the list's position by comparing the encodings with no element and with one.
+ */
 function* partsOf(message: Fields, write: Write): Steps<Uint8Array[]> {
   const field = longListOf(message);
   if (field === undefined) return [write(message)];
@@ -23,18 +27,21 @@ function* partsOf(message: Fields, write: Write): Steps<Uint8Array[]> {
   const empty = withList([]);
   const one = withList([{}]);
   // The first difference is the last byte of the list's length.
-  let begin = 0;
-  while (empty[begin] === one[begin]) begin++;
-  const isCompact = empty[begin++] === 1;
-  const bytesAfterList = empty.length - begin;
+  let elementsAt = 0;
+  while (empty[elementsAt] === one[elementsAt]) elementsAt++;
+  // An empty compact array has the length byte 1, and an empty classic array ends its int32 length with 0.
+  const isCompact = empty[elementsAt] === 1;
+  elementsAt++;
+  const bytesAfterList = empty.length - elementsAt;
   const elementsOf = (elements: readonly Fields[]) => {
     const bytes = withList(elements);
-    return bytes.subarray(begin, bytes.length - bytesAfterList);
+    return bytes.subarray(elementsAt, bytes.length - bytesAfterList);
   };
   const length = new Writer();
   if (isCompact) length.compactLength(list.length);
   else length.int32(list.length);
-  const parts = [empty.subarray(0, begin - (isCompact ? 1 : 4)), length.toBytes()];
+  const lengthBytes = isCompact ? 1 : 4;
+  const parts = [empty.subarray(0, elementsAt - lengthBytes), length.toBytes()];
   let waiting: Fields[] = [];
   const flush = () => {
     if (waiting.length > 0) parts.push(elementsOf(waiting));
@@ -50,7 +57,7 @@ function* partsOf(message: Fields, write: Write): Steps<Uint8Array[]> {
     if (waiting.length === ELEMENTS_AT_ONCE) flush();
   }
   flush();
-  parts.push(empty.subarray(begin));
+  parts.push(empty.subarray(elementsAt));
   return parts;
 }
 

@@ -63,7 +63,8 @@ export interface ControllerQueueOptions {
  * - in flight -> idle: all proposals are committed.
  * - in flight -> held: a node registers. Its epoch is the offset of this entry, which is known only after the commit, so no other decision
  *   is made before. A predicted offset could be wrong, and the wrong epoch would stay in the log.
- * - in flight -> held: the log gets the id of its history. Any later entry then proves that the id is committed.
+ * - in flight -> held: the log gets its history id, a random id that tells it from an unrelated log with the same cluster id. Any later
+ *   entry then proves that the id is committed.
  * - any -> idle: the leadership has changed. All waiting callers get NotActiveError, and the image is the committed one again.
  *
  * Deciding ahead is safe because the quorum commits the proposals of one term in their order: if one is lost, so are
@@ -140,7 +141,7 @@ export class ControllerQueue {
     this.running = false;
   }
 
-  /** Returns undefined if the decision is already proposed. */
+  /** Makes and proposes one decision. Returns a promise only if the decision needs more than one event-loop iteration. */
   private take(job: Job): Promise<void> | undefined {
     const { quorum, metadata } = this.options;
     if (!quorum.isActive) return void job.reject(new NotActiveError("another controller is active"));
@@ -242,7 +243,10 @@ type Change = { readonly reply: unknown } & (
     }
 );
 
-/** If nodes or the coordinators' topics change, the same entry also assigns new shard owners. It also notes unclean elections. */
+/**
+ * Runs a decision, and encodes its records as one log entry. The same entry also gets the records that follow from them:
+ * notes of unclean elections (*rewinds*), and new owners for the coordinators' shards if nodes or their topics have changed.
+ */
 function* changeOf(image: MetadataImage, job: Pick<Job, "decide">, clock: Clock): Steps<Change> {
   const deciding = job.decide(image);
   const { records, reply } = "records" in deciding ? deciding : yield* deciding;

@@ -18,13 +18,14 @@ export function logChanges(log: Logger, delta: MetadataDelta): void {
   if (delta.aclsChanged) log.info({ acls: after.acls.size }, "ACLs changed");
   if (delta.scramCredentialsChanged) log.info({ users: after.scramCredentials.size }, "SCRAM credentials changed");
   for (const nodeId of nodes) {
-    const was = before.brokers.get(nodeId);
-    const is = after.brokers.get(nodeId);
-    if (is === undefined) log.info({ nodeId }, "node unregistered");
-    else if (was !== undefined && was.epoch === is.epoch) {
-      if (is.inControlledShutdown && !was.inControlledShutdown)
+    const nodeBefore = before.brokers.get(nodeId);
+    const nodeAfter = after.brokers.get(nodeId);
+    if (nodeAfter === undefined) log.info({ nodeId }, "node unregistered");
+    else if (nodeBefore !== undefined && nodeBefore.epoch === nodeAfter.epoch) {
+      if (nodeAfter.inControlledShutdown && !nodeBefore.inControlledShutdown)
         log.info({ nodeId }, "node is shutting down; it is fenced");
-      else if (is.fenced !== was.fenced) log.info({ nodeId }, is.fenced ? "node fenced" : "node unfenced");
+      else if (nodeAfter.fenced !== nodeBefore.fenced)
+        log.info({ nodeId }, nodeAfter.fenced ? "node fenced" : "node unfenced");
     }
   }
 }

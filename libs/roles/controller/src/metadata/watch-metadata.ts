@@ -39,19 +39,23 @@ export async function* watchMetadata(
   signal?: AbortSignal,
 ): AsyncGenerator<MetadataUpdate, void> {
   const { metadata, quorum, stopping, heartbeatMs = HEARTBEAT_MS } = source;
+  // This is the offset of the watcher's last entry, or -1 if it has none.
   let position = request.fromOffset > 0 ? request.fromOffset - 1 : -1;
   let sentLeaderId: number | undefined;
-  let stalled = 0;
-  // A watcher keeps the first history that it gets, which must not be one that the other controllers have left.
+  let stalledHeartbeats = 0;
+  // A history id identifies a metadata log, and a watcher keeps the first one that it gets. A controller without a leader
+  // therefore serves no watcher while other controllers have another history.
   const isIsolated = () => quorum.leaderId === NO_NODE && quorum.histories?.conflict() !== undefined;
   const ended = () => stopping.aborted || signal?.aborted === true || isIsolated();
   // Whether the watcher's last entry has been compared with this log. A watcher without metadata has nothing to compare.
   let isCompared = position < 0;
   while (!ended()) {
+    // The watcher's last entry is compared once. `isRollback` means that this log lacks it, and `isUnproven` that its checksum
+    // could not be verified. In both cases the watcher gets a snapshot.
     let isRollback = false;
     let isUnproven = false;
-    const hasAll = position > metadata.image.offset && (await hasAllCommitted(source));
-    if (!isCompared && (hasAll || position <= metadata.image.offset)) {
+    const isAheadOfQuorum = position > metadata.image.offset && (await hasAllCommitted(source));
+    if (!isCompared && (isAheadOfQuorum || position <= metadata.image.offset)) {
       isCompared = true;
       const last = { offset: position, checksum: request.lastChecksum };
       isRollback = !metadata.includes(last);
@@ -87,8 +91,8 @@ export async function* watchMetadata(
       if (why === "changed") continue;
     }
     if (ended()) return;
-    stalled = quorum.leaderId === NO_NODE || !isCompared ? stalled + 1 : 0;
-    if (stalled > STALLED_HEARTBEATS_MAX) return;
+    stalledHeartbeats = quorum.leaderId === NO_NODE || !isCompared ? stalledHeartbeats + 1 : 0;
+    if (stalledHeartbeats > STALLED_HEARTBEATS_MAX) return;
     sentLeaderId = quorum.leaderId;
     yield heartbeat(source, position);
   }

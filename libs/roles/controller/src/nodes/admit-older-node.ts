@@ -1,3 +1,9 @@
+/**
+ * Decides what happens when a node registers whose release lacks a feature that the cluster has finalized, as after a
+ * rollback. If the feature is unused, the node is admitted, and the feature is turned off or lowered. If it is in use, the
+ * node is rejected. Each `admit` function returns the records of that change, and its `reply` is the reason for a rejection,
+ * or undefined.
+ */
 import type { RegisterNodeRequest } from "@moldau/contracts";
 import { type Decision, deduplicatingTopicOf, finalizedTenantUse } from "@moldau/control";
 import {

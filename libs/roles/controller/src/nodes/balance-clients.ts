@@ -14,7 +14,11 @@ interface Parts {
   quorum: Pick<Quorum, "isActive" | "leaderId" | "onLeadership">;
 }
 
-/** Receives the load of standalone gateways, and stores the plans that even it out. */
+/**
+ * Returns the handler for the load reports of standalone gateways. A *pool* is the gateways that serve the same clients. If
+ * the load of a pool is uneven, the active controller stores a plan in the metadata, by which the gateways move clients, or
+ * logs a warning if moving is not enabled.
+ */
 export function clientBalancing(
   { clock, telemetry, facts }: Pick<RoleContext, "clock" | "telemetry" | "facts">,
   { metadata, queue, quorum }: Parts,

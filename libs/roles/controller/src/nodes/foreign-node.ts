@@ -1,3 +1,7 @@
+/**
+ * Detects nodes whose metadata comes from another log with the same cluster id, for example after all controllers have
+ * started on empty volumes. Each metadata log has a random *history id*, which nodes present when they register.
+ */
 import type { RegisterNodeRequest } from "@moldau/contracts";
 import { bucketClaimOf, historyIdOf, type MetadataImage } from "@moldau/metadata";
 
@@ -7,7 +11,10 @@ export function isOtherHistory(image: MetadataImage, historyId: string | undefin
   return historyId !== undefined && own !== undefined && historyId !== own;
 }
 
-/** Whether a restore, or the operator's consent to metadata that is older than the bucket, has replaced what the broker had applied. */
+/**
+ * Whether what the broker has applied was replaced on purpose. The cluster's *generation* in its tiered-storage bucket rises
+ * with a restore, and when an operator accepts metadata that is older than the bucket.
+ */
 export function isSuperseded(image: MetadataImage, applied: RegisterNodeRequest["appliedMetadata"]): boolean {
   return (bucketClaimOf(image)?.generation ?? 0) > (applied?.bucketGeneration ?? 0);
 }

@@ -54,6 +54,7 @@ export function nodeServices(options: NodeServicesOptions): NodeServices {
   const { queue, metadata, quorum, settings, sessions, rollCall, heartbeats, waiting, clock, log } = options;
   /** The late request of a killed process must not replace its successor, which would look like a loss of the disk. */
   const endedIncarnations = new Map<NodeId, readonly Uuid[]>();
+  /** Runs `work`, or returns the response of `refuse` if this controller is not active, or stops being active meanwhile. */
   const orNotActive = async <R>(work: () => Promise<R>, refuse: () => R): Promise<R> => {
     if (!quorum.isActive) return refuse();
     try {
@@ -114,10 +115,13 @@ export function nodeServices(options: NodeServicesOptions): NodeServices {
       orNotActive(
         async () => {
           const { nodeId, roles, logEpochs } = request;
+          // A new process means that the previous one has failed. The other members of its ISRs are probed first, in case they
+          // have too.
           if (metadata.image.brokers.get(nodeId)?.incarnationId !== request.incarnationId)
             await rollCall.after([nodeId]);
           if (endedIncarnations.get(nodeId)?.includes(request.incarnationId))
             return notRegistered(KafkaError.DUPLICATE_BROKER_REGISTRATION);
+          // Reject a node whose metadata comes from an unrelated log, or is ahead of this one.
           const { reply: objection } = await queue.decide((image) => ({
             records: [],
             reply: historyObjection(image, request),
@@ -137,7 +141,10 @@ export function nodeServices(options: NodeServicesOptions): NodeServices {
             );
             return notRegistered(KafkaError.OFFSET_OUT_OF_RANGE);
           }
+          // If the metadata is older than the broker's logs, skip the leader epochs and producer ids that those may already
+          // contain.
           if (logEpochs) await queue.decide((image) => continueAboveLogs(image, logEpochs.logs));
+          // A node of an older release turns off the features that it lacks, or is rejected (`tooOld`) if they are in use.
           const isOlder = isOlderNode(metadata.image, request) || lacksStreamsGroups(metadata.image, request);
           let tooOld: string | undefined;
           for (const { lacks, admit } of OWN_FEATURE_CHECKS) {
@@ -154,6 +161,7 @@ export function nodeServices(options: NodeServicesOptions): NodeServices {
                   reply: { errorCode: KafkaError.UNSUPPORTED_VERSION, errorMessage: tooOld, nodeEpoch: -1 },
                   offset: -1,
                 };
+          // The epoch of a new registration is the offset of its record.
           const nodeEpoch = reply.nodeEpoch >= 0 ? reply.nodeEpoch : (offset ?? -1);
           if (reply.errorCode === KafkaError.NONE) {
             endedIncarnations.set(nodeId, request.previousIncarnationIds);

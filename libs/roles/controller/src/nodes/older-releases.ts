@@ -31,8 +31,9 @@ export interface ClusterNodes {
 }
 
 /**
- * Why some node cannot work with these levels yet; undefined if all can. A node that stopped would stop again at the first record of
- * the new level, so one that does not respond counts as old. Source: Kafka's QuorumFeatures.reasonNotSupported.
+ * Checks that all nodes support the feature levels that UpdateFeatures would raise. Returns the reasons against that, or
+ * undefined. A stopped node of an older release would fail at the first record of the new level, so a node that does not
+ * respond blocks the change too. Source: Kafka's QuorumFeatures.reasonNotSupported.
  */
 export async function olderReleases(
   cluster: ClusterNodes,

@@ -25,7 +25,7 @@ export function describeQuorum(
   const { log, role } = state;
   const configuration = configurationOf(state);
   const leader = role.kind === "leader" ? role : undefined;
-  const self = (directoryId: Uuid, endpoints: VoterState["endpoints"]): VoterState => ({
+  const describeSelf = (directoryId: Uuid, endpoints: VoterState["endpoints"]): VoterState => ({
     id: state.nodeId,
     directoryId,
     endpoints,
@@ -34,7 +34,7 @@ export function describeQuorum(
     lastContactMs: nowMs,
     lastCaughtUpMs: leader ? nowMs : -1,
   });
-  const other = (id: NodeId, progress: Progress | undefined): Omit<VoterState, "directoryId" | "endpoints"> => {
+  const progressOf = (id: NodeId, progress: Progress | undefined): Omit<VoterState, "directoryId" | "endpoints"> => {
     const contact = progress === undefined ? undefined : contacts.get(id);
     return {
       id,
@@ -46,12 +46,13 @@ export function describeQuorum(
   };
   const describeVoter = (voter: Voter): VoterState => {
     const { id, directoryId, endpoints } = voter;
-    if (isSame(voter, { id: state.nodeId, directoryId: state.directoryId })) return self(directoryId, endpoints);
-    return { ...other(id, leader && voterProgress(state, leader, id)), directoryId, endpoints };
+    if (isSame(voter, { id: state.nodeId, directoryId: state.directoryId }))
+      return describeSelf(directoryId, endpoints);
+    return { ...progressOf(id, leader && voterProgress(state, leader, id)), directoryId, endpoints };
   };
   const describeObserver = (id: NodeId): VoterState => {
     const progress = leader?.progress.get(id);
-    return { ...other(id, progress), directoryId: progress?.directoryId ?? ZERO_UUID, endpoints: [] };
+    return { ...progressOf(id, progress), directoryId: progress?.directoryId ?? ZERO_UUID, endpoints: [] };
   };
   const { voters } = configuration;
   const isVoter = voters.some((voter) => isSame(voter, { id: state.nodeId, directoryId: state.directoryId }));
@@ -67,6 +68,7 @@ export function describeQuorum(
     snapshotIndex: state.snapshot?.index ?? 0,
     voters: voters.map(describeVoter),
     observers: leader ? observersOf(state, leader).map(describeObserver) : [],
+    // Only dynamic voters (KIP-853) have directory ids.
     kraftVersion: voters.length > 0 && voters.every(({ directoryId }) => directoryId !== ZERO_UUID) ? 1 : 0,
     votersSettled: state.configurations[state.configurations.length - 1]!.index <= state.commit,
   };

@@ -64,6 +64,7 @@ export class EntryFiles {
         segments.push(segment);
         if (segment.size === bytes.length) continue;
       }
+      // The log ends in this file. Invalid bytes are an interrupted write only if nothing shows that they had been synced.
       const later = names.slice(i + 1).map((each) => join(directory, each));
       const wasSynced = segment.firstIndex + segment.positions.length <= syncedIndex;
       if (!follows) await onDamage(`${path}: the previous file ends with entry ${before.index}`, [path, ...later]);

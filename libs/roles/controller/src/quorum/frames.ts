@@ -12,7 +12,15 @@ import { crc32 } from "node:zlib";
 import { entryTypeCode, entryTypeOf, type Entry } from "@moldau/raft";
 
 const MAGIC = 0x4d4c;
-const BODY_START = 10;
+/** The positions of the fields within a frame. */
+const LENGTH_AT = 2;
+const CRC_AT = 6;
+const INDEX_AT = 10;
+const TERM_AT = 18;
+const SYNCED_AT = 26;
+const TYPE_AT = 30;
+/** The body is what the CRC covers: the fields from the index on, and the payload. */
+const BODY_START = INDEX_AT;
 const BODY_HEADER = 21;
 export const FRAME_OVERHEAD = BODY_START + BODY_HEADER;
 
@@ -27,28 +35,32 @@ export interface Frame {
 export function frameHeader(entry: Entry, synced: number): Buffer {
   const header = Buffer.allocUnsafe(FRAME_OVERHEAD);
   header.writeUInt16BE(MAGIC, 0);
-  header.writeUInt32BE(BODY_HEADER + entry.payload.length, 2);
-  writeNumber(header, entry.index, 10);
-  writeNumber(header, entry.term, 18);
-  header.writeUInt32BE(synced, 26);
-  header.writeUInt8(entryTypeCode(entry.type), 30);
-  header.writeUInt32BE(crc32(entry.payload, crc32(header.subarray(BODY_START))), 6);
+  header.writeUInt32BE(BODY_HEADER + entry.payload.length, LENGTH_AT);
+  writeNumber(header, entry.index, INDEX_AT);
+  writeNumber(header, entry.term, TERM_AT);
+  header.writeUInt32BE(synced, SYNCED_AT);
+  header.writeUInt8(entryTypeCode(entry.type), TYPE_AT);
+  header.writeUInt32BE(crc32(entry.payload, crc32(header.subarray(BODY_START))), CRC_AT);
   return header;
 }
 
 /** The frame at `position`; undefined if there is no complete and valid one. The payload is a view of `bytes`. */
 export function readFrame(bytes: Buffer, position: number): Frame | undefined {
   if (bytes.length - position < FRAME_OVERHEAD || bytes.readUInt16BE(position) !== MAGIC) return undefined;
-  const length = bytes.readUInt32BE(position + 2);
+  const length = bytes.readUInt32BE(position + LENGTH_AT);
   const body = position + BODY_START;
   if (length < BODY_HEADER || length > bytes.length - body) return undefined;
-  if (crc32(bytes.subarray(body, body + length)) !== bytes.readUInt32BE(position + 6)) return undefined;
-  const type = entryTypeOf(bytes.readUInt8(body + 20));
-  const index = readNumber(bytes, body);
-  const term = readNumber(bytes, body + 8);
+  if (crc32(bytes.subarray(body, body + length)) !== bytes.readUInt32BE(position + CRC_AT)) return undefined;
+  const type = entryTypeOf(bytes.readUInt8(position + TYPE_AT));
+  const index = readNumber(bytes, position + INDEX_AT);
+  const term = readNumber(bytes, position + TERM_AT);
   if (type === undefined || index === undefined || term === undefined) return undefined;
   const payload = bytes.subarray(body + BODY_HEADER, body + length);
-  return { entry: { index, term, type, payload }, synced: bytes.readUInt32BE(body + 16), size: BODY_START + length };
+  return {
+    entry: { index, term, type, payload },
+    synced: bytes.readUInt32BE(position + SYNCED_AT),
+    size: BODY_START + length,
+  };
 }
 
 /** Whether a later valid frame says that the bytes at `position` had been synced. */

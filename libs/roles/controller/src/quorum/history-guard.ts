@@ -15,7 +15,12 @@ export interface HistoryGuardOptions {
   readonly log: { error(fields: object, message: string): void };
 }
 
-/** Drops Raft messages from controllers whose log is unrelated to this one (another history), and remembers their senders. */
+/**
+ * Drops Raft messages from controllers whose log is unrelated to this one, and remembers their senders. Raft assumes that
+ * entries with the same index and term are equal, which is false for two logs that were created separately, for example on
+ * empty volumes. Each log therefore has a random *history id*, and each message carries the *identity* of its sender's log:
+ * that id, and whether the log has data.
+ */
 export class HistoryGuard {
   /** "" until the first entry of a new log is committed. */
   clusterId: string;
@@ -37,7 +42,8 @@ export class HistoryGuard {
   /** The response to a message that must be dropped; undefined if Raft may handle it. */
   rejection({ from, clusterId, identity }: RaftEnvelope, message: RaftMessage): RaftAck | undefined {
     const { state, history } = this.options;
-    // Releases before 0.7 send only a cluster id, and an empty one until their first restart. A rolling upgrade needs their messages.
+    // A controller of a release before 0.7 sends no identity, only a cluster id, which is empty until its first restart. A
+    // rolling upgrade needs its messages, so they are accepted.
     const verdict = identity
       ? judgeSender({ log: state.log, ...history.at(state.commit) }, identity, message)
       : "accept";

@@ -13,6 +13,8 @@ import { isBehind, type LogPosition } from "@moldau/raft";
 import { readNumber, writeNumber } from "./frames";
 
 export const LOG_END_FILE = "log-end";
+const TERM_AT = 8;
+const OTHER_VOTERS_AT = 16;
 const CRC_AT = 17;
 const BYTES = CRC_AT + 4;
 
@@ -70,13 +72,17 @@ export class LogEndFile {
 function encode({ index, term, hasOtherVoters }: LogEnd): Buffer {
   const bytes = Buffer.alloc(BYTES);
   writeNumber(bytes, index, 0);
-  writeNumber(bytes, term, 8);
-  bytes[16] = Number(hasOtherVoters);
+  writeNumber(bytes, term, TERM_AT);
+  bytes[OTHER_VOTERS_AT] = Number(hasOtherVoters);
   bytes.writeUInt32BE(crc32(bytes.subarray(0, CRC_AT)), CRC_AT);
   return bytes;
 }
 
 function decode(bytes: Buffer): LogEnd | undefined {
   if (crc32(bytes.subarray(0, CRC_AT)) !== bytes.readUInt32BE(CRC_AT)) return undefined;
-  return { index: readNumber(bytes, 0)!, term: readNumber(bytes, 8)!, hasOtherVoters: bytes[16] === 1 };
+  return {
+    index: readNumber(bytes, 0)!,
+    term: readNumber(bytes, TERM_AT)!,
+    hasOtherVoters: bytes[OTHER_VOTERS_AT] === 1,
+  };
 }

@@ -10,8 +10,11 @@ interface Mark {
 }
 
 /**
- * Derives the identity of a log from its content, including uncommitted entries: see `history.ts` in `libs/cores/raft`. No other file
- * repeats the identity, so it is also right after an earlier release has written the log.
+ * Tracks the *identity* of the metadata log, by which controllers recognize unrelated logs: whether it has data, and its
+ * random *history id*, which one entry introduces. The identity is derived from the log's content, including uncommitted
+ * entries, so a truncation can take it back. Its last change counts as committed once the commit index has reached it, or
+ * another data entry follows it, because the leader proposes that only after the commit. No other file repeats the identity,
+ * so it is also right after an earlier release has written the log.
  */
 export class LogHistory {
   /** There are at most four marks: the first data entry and the one with the id, each with its successor. */
@@ -21,7 +24,7 @@ export class LogHistory {
 
   constructor(private readonly read: HistoryReader) {}
 
-  /** `index` is the entry that `identity.isCommitted` refers to. */
+  /** Returns the current identity, with the index of the entry that has last changed it. */
   at(commitIndex: number): Mark {
     const mark = this.#marks.at(-1) ?? { index: 0, identity: EMPTY_LOG };
     const { index, identity } = mark;

@@ -203,7 +203,7 @@ export class QuorumMember implements Quorum {
     if (this.#options.dynamic === undefined || this.#phase !== "running") return;
     if (this.isActive) this.convertStaticVoters();
     if (this.#state.now % DISCOVERY_TICKS === 0 && this.#needsDiscovery())
-      this.#discovery?.send(this.#observe(NO_NODE), this.#histories.credentials());
+      this.#discovery?.send(this.#observeMessage(NO_NODE), this.#histories.credentials());
   }
 
   /** Whether this node must ask the bootstrap addresses in order to reach the leader. */
@@ -219,10 +219,12 @@ export class QuorumMember implements Quorum {
     return { id: this.nodeId, directoryId: this.directoryId };
   }
 
-  #observe(to: NodeId): RaftMessage {
+  /** Creates the message with which a controller announces itself to the leader, in order to receive the log. */
+  #observeMessage(to: NodeId): RaftMessage {
     return { type: "observe", from: this.nodeId, fromDirectory: this.directoryId, to, term: this.#state.term };
   }
 
+  /** Handles the response to a message, which may reject this log as unrelated, or name the other controllers and the leader. */
   #onAnswer(ack: RaftAck): void {
     if (this.#phase !== "running") return;
     if (ack.rejectedBy) return this.#histories.onForeign(ack.rejectedBy);
@@ -230,7 +232,7 @@ export class QuorumMember implements Quorum {
       if (address.id >= 0 && address.id !== this.nodeId) this.#addresses.announce(address);
     }
     const { leaderId = NO_NODE } = ack;
-    if (leaderId >= 0 && leaderId !== this.nodeId) this.#send(this.#observe(leaderId));
+    if (leaderId >= 0 && leaderId !== this.nodeId) this.#send(this.#observeMessage(leaderId));
   }
 
   convertStaticVoters(): string | undefined {
@@ -299,7 +301,7 @@ export class QuorumMember implements Quorum {
     return { nodeId, directoryId, leaderId, isRecovering, lastIndex, lastTerm, isDynamic, identity };
   }
 
-  /** See `lost-majority.ts` in `libs/cores/raft`. */
+  /** Lets a voter that has lost its log vote again. An operator requests this when most voters have lost their disks. */
   async reinstate(directoryId: Uuid): Promise<VoterStatus> {
     if (this.#phase === "running" && directoryId === this.directoryId && this.#state.recovering) {
       this.#options.log.warn(
@@ -345,7 +347,8 @@ export class QuorumMember implements Quorum {
     const { from, to, sender } = envelope;
     const known = dynamic === undefined ? voters.some((voter) => voter.id === from) : from >= 0;
     const isDiscovery = dynamic !== undefined && to === NO_NODE;
-    if ((to !== this.nodeId && !isDiscovery) || !known || from === this.nodeId) {
+    const isForThisNode = to === this.nodeId || isDiscovery;
+    if (!isForThisNode || !known || from === this.nodeId) {
       log.warn({ from, to, clusterId: envelope.clusterId }, "dropped a quorum message that is not for this node");
       return {};
     }
@@ -388,6 +391,10 @@ export class QuorumMember implements Quorum {
     if (!this.#stepping) this.#processEvents();
   }
 
+  /**
+   * Processes the queued events in order. On a follower, a long event such as loading a snapshot pauses between its steps,
+   * and continues in the next event-loop iteration.
+   */
   #processEvents(): void {
     this.#stepping = true;
     let paused = false;
@@ -488,12 +495,12 @@ export class QuorumMember implements Quorum {
       { ...this.#leadership },
       change.active ? "leads the metadata quorum" : "the leadership of the metadata quorum has changed",
     );
-    this.#callers.refuseProposals(
-      ({ index, epoch }) =>
-        (change.leaderId === this.nodeId && epoch === change.term) ||
-        // This entry is committed, and the listeners get it next: the leader was removed from the voters.
-        (index <= this.#state.commit && this.#state.log.termAt(index) === epoch),
-    );
+    const mayStillSucceed = ({ index, epoch }: { index: number; epoch: number }): boolean => {
+      if (change.leaderId === this.nodeId && epoch === change.term) return true;
+      // This entry is committed, and the listeners get it next: the leader was removed from the voters.
+      return index <= this.#state.commit && this.#state.log.termAt(index) === epoch;
+    };
+    this.#callers.refuseProposals(mayStillSucceed);
     for (const listener of this.#leadershipListeners) listener(this.#leadership);
   }
 

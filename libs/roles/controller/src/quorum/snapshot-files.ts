@@ -15,6 +15,10 @@ import { namesIn, type OnDamage, openEmpty, QuorumStorageError } from "./files";
 import { readNumber, writeNumber } from "./frames";
 
 const TRAILER = 24;
+/** The positions of the fields within the trailer, which begins with the length of the configuration. */
+const PAYLOAD_LENGTH_AT = 4;
+const CRC_AT = 12;
+const MAGIC_AT = 16;
 const MAGIC = Buffer.from("MLSNAP01");
 const namePattern = /^\d{20}-\d{10}\.checkpoint$/;
 /** Left by Kafka's `kafka-storage format`, for the beginning of a cluster. No snapshot of a log is at this offset. */
@@ -43,9 +47,10 @@ export function parseSnapshot(path: string, file: Buffer): StoredSnapshot {
   const trailer = file.length - TRAILER;
   const damaged = (what: string) => new QuorumStorageError(`${path}: ${what}`);
   if (trailer < 0 || !isMoldauSnapshot(file)) throw damaged("incomplete snapshot");
-  if (crc32(file.subarray(0, trailer + 12)) !== file.readUInt32BE(trailer + 12)) throw damaged("damaged snapshot");
+  if (crc32(file.subarray(0, trailer + CRC_AT)) !== file.readUInt32BE(trailer + CRC_AT))
+    throw damaged("damaged snapshot");
   const configurationLength = file.readUInt32BE(trailer);
-  const payloadLength = readNumber(file, trailer + 4);
+  const payloadLength = readNumber(file, trailer + PAYLOAD_LENGTH_AT);
   if (payloadLength === undefined || payloadLength + configurationLength !== trailer) throw damaged("wrong lengths");
   const configuration = decodeConfiguration(file.subarray(payloadLength, trailer));
   return {
@@ -206,8 +211,8 @@ function trailerOf(snapshot: SnapshotMetadata, payloadLength: number, payloadCrc
   const configuration = encodeConfiguration(snapshot.configuration);
   const end = Buffer.alloc(TRAILER);
   end.writeUInt32BE(configuration.length, 0);
-  writeNumber(end, payloadLength, 4);
-  end.writeUInt32BE(crc32(end.subarray(0, 12), crc32(configuration, payloadCrc)), 12);
-  MAGIC.copy(end, 16);
+  writeNumber(end, payloadLength, PAYLOAD_LENGTH_AT);
+  end.writeUInt32BE(crc32(end.subarray(0, CRC_AT), crc32(configuration, payloadCrc)), CRC_AT);
+  MAGIC.copy(end, MAGIC_AT);
   return Buffer.concat([configuration, end]);
 }

@@ -118,6 +118,8 @@ export async function startQuorum(options: QuorumOptions): Promise<Quorum> {
     options.log.warn({ bytes: opened.tornBytes }, "removed an incomplete write at the end of the metadata log");
   }
   const isNew = opened.hardState.term === 0 && opened.entries.length === 0 && opened.snapshot === undefined;
+  // A sole initial voter would elect itself, and so create a new cluster. It starts as an observer instead if it may not
+  // create one, or if the bootstrap servers show that the cluster exists.
   if (mustJoin && options.voters.length === 1) isInitialVoter = false;
   if (isInitialVoter && isNew && options.voters.length === 1 && options.dynamic !== undefined) {
     isInitialVoter = !(await clusterExists({ ...options.dynamic, peers: options.peers, clusterId: options.clusterId }));

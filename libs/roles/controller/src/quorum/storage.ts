@@ -116,6 +116,8 @@ export class QuorumStorage {
     let end: LogPosition | undefined;
     for (const write of writes) {
       const restored = write.snapshotChunk?.done ? write.snapshotChunk.snapshot : undefined;
+      // Entries are about to be removed on purpose. The recorded end of the log is cleared, so that a crash does not look like
+      // a loss.
       if (restored !== undefined || write.truncateFrom !== undefined) {
         await keepReplacedLog(this.#options.disk, this.#options.directory);
         await this.#end.clear();
@@ -218,7 +220,8 @@ async function reconcile(
   }
   const last = entries[entries.length - 1]!;
   const atBase = entries[base - first.index];
-  if (snapshot !== undefined && (last.index < base || (atBase !== undefined && atBase.term !== snapshot.term))) {
+  const divergesFromSnapshot = atBase !== undefined && atBase.term !== snapshot?.term;
+  if (snapshot !== undefined && (last.index < base || divergesFromSnapshot)) {
     await files.reset();
     return [];
   }

@@ -14,7 +14,11 @@ import { SURVEY_PARTITIONS_MAX } from "./survey-logs";
 /** A broker that has just died must not delay a health check. */
 const DEADLINE_MS = 1_500;
 
-/** Compares the replicas of these topics, or without topics those of the offline partitions. */
+/**
+ * Compares the replicas of these topics, or without topics those of the offline partitions, for `moldau cluster replicas`.
+ * The result also lists the recorded losses of records, and the files that brokers have *set aside*: records that they kept
+ * when they truncated a log.
+ */
 export async function describeReplicas(
   context: Pick<ControllerContext, "surveyLogs" | "image">,
   names: readonly string[],
@@ -41,6 +45,10 @@ export async function describeReplicas(
   };
 }
 
+/**
+ * Describes the replicas of one partition. For a partition without a leader, it adds the most complete replica, and the
+ * brokers that an election still waits for (`awaited`).
+ */
 function compared(image: MetadataImage, survey: LogSurvey, wanted: TopicPartitionImage): ComparedPartition {
   const [{ name: topic }, { partition, leader, isr, elr }] = wanted;
   const { logs, awaited, best, emptied, witnesses } = compareReplicas(image, survey, wanted);

@@ -82,7 +82,10 @@ export class LeaderRecovery {
     else if (this.#retries) this.#wake(backoffMs(BACKOFF, this.#retries.count, Math.random()));
   }
 
-  /** Returns whether a running broker has to be asked again. */
+  /**
+   * Requests the logs of all leaderless partitions, and elects leaders where that is safe. `isOverdue` means that
+   * `RESPONSE_WAIT_MS` has passed. Returns whether a running broker has to be asked again.
+   */
   async #round(isOverdue: boolean): Promise<boolean> {
     const { metadata, queue, quorum, settings, sessions } = this.parts;
     const { log } = this.context.telemetry;

@@ -18,6 +18,7 @@ export interface SurveyRequest {
   image: MetadataImage;
   partitions: readonly TopicPartitionImage[];
   deadlineMs: number;
+  /** Whether brokers also list the files in which they have kept records that they truncated. */
   includeSetAside?: boolean;
 }
 
@@ -28,7 +29,10 @@ interface SurveyResult {
   setAside: ReadonlyMap<NodeId, SetAsideFile[]>;
 }
 
-/** Requests the logs of these partitions from the running brokers. Brokers that do not respond are omitted. */
+/**
+ * Asks the running brokers to describe their logs of these partitions, so that the controller can compare the replicas.
+ * Brokers that do not respond are omitted, and one whose release lacks this call is marked "earlier-release".
+ */
 export async function surveyLogs(caller: Caller, request: SurveyRequest): Promise<SurveyResult> {
   // The offsets at which the replicas of a leaderless partition may differ. A second round requests the batches there.
   const disputes = new Map<string, number[]>();

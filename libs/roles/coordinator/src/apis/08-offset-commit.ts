@@ -27,22 +27,22 @@ type Partition = Topic["partitions"][number];
 export const offsetCommit: ApiHandler = async (call, context, signal) => {
   const { shards, image, clock } = context;
   const body = decode(call, readOffsetCommitRequest);
-  const now = image();
+  const metadata = image();
   const byId = call.apiVersion >= 10;
   const caller = callerOf(call);
   const named = byId
-    ? body.topics.map((topic) => ({ ...topic, name: now.topicsById.get(topic.topicId)?.name ?? "" }))
+    ? body.topics.map((topic) => ({ ...topic, name: metadata.topicsById.get(topic.topicId)?.name ?? "" }))
     : body.topics;
   const refused = mayUseGroup(call, context, READ, body.groupId) ? NONE : GROUP_AUTHORIZATION_FAILED;
   const mayRead = topicRights(call, context, READ);
   const decided = await decideInBatches<Partition, Topic>(clock, named, {
-    judge(topic, partition) {
+    precheck(topic, partition) {
       if (refused !== NONE) return refused;
       if (byId && topic.name === "") return UNKNOWN_TOPIC_ID;
       if (!mayRead(topic.name)) return TOPIC_AUTHORIZATION_FAILED;
-      return partitionExists(now, topic.name, partition) ? NONE : UNKNOWN_TOPIC_OR_PARTITION;
+      return partitionExists(metadata, topic.name, partition) ? NONE : UNKNOWN_TOPIC_OR_PARTITION;
     },
-    textOf: ({ committedMetadata }) => Buffer.byteLength(committedMetadata ?? ""),
+    textBytesOf: ({ committedMetadata }) => Buffer.byteLength(committedMetadata ?? ""),
     async decide(topics) {
       const { groupId } = body;
       const ask = { caller, body: { ...body, topics } };

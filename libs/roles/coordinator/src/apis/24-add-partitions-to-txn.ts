@@ -79,6 +79,7 @@ async function add(
   return () => errorCode;
 }
 
+/** Handles one transaction of a broker's request (v4 and later): checks its partitions or, without `verifyOnly`, adds them. */
 async function verify(
   context: ApiContext,
   transaction: Transaction,
@@ -93,13 +94,13 @@ async function verify(
 
 /** The partitions to add, without duplicates; undefined if one does not exist, because all are added or none. */
 async function toAdd({ image, clock }: ApiContext, topics: Topics): Promise<Topics | undefined> {
-  const now = image();
+  const metadata = image();
   const turn = new LoopTurn(clock);
   const wanted = new Map<string, Set<number>>();
   let looked = 0;
   for (const { name, partitions } of topics) {
     for (const partition of partitions) {
-      if (!partitionExists(now, name, partition)) return undefined;
+      if (!partitionExists(metadata, name, partition)) return undefined;
       const ofTopic = wanted.get(name);
       if (ofTopic === undefined) wanted.set(name, new Set([partition]));
       else ofTopic.add(partition);
@@ -111,9 +112,9 @@ async function toAdd({ image, clock }: ApiContext, topics: Topics): Promise<Topi
 
 /** The errors if a partition does not exist: the others are not added either. */
 function notAttempted({ image }: ApiContext): ErrorOf {
-  const now = image();
+  const metadata = image();
   return (topic, partition) =>
-    partitionExists(now, topic, partition) ? KafkaError.OPERATION_NOT_ATTEMPTED : UNKNOWN_TOPIC_OR_PARTITION;
+    partitionExists(metadata, topic, partition) ? KafkaError.OPERATION_NOT_ATTEMPTED : UNKNOWN_TOPIC_OR_PARTITION;
 }
 
 async function resultsOf({ clock }: ApiContext, topics: Topics, errorOf: ErrorOf) {

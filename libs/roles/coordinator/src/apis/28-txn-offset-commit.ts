@@ -45,21 +45,21 @@ type Partition = Topic["partitions"][number];
 export const txnOffsetCommit: ApiHandler = async (call, context, signal) => {
   const body = decode(call, readTxnOffsetCommitRequest);
   const { clock } = context;
-  const now = context.image();
+  const metadata = context.image();
   const refused = refusalOf(call, context, body);
   const mayRead = topicRights(call, context, READ);
   const byId = call.apiVersion >= TOPIC_IDS_SINCE_VERSION;
   const named = byId
-    ? body.topics.map((topic) => ({ ...topic, name: now.topicsById.get(topic.topicId)?.name ?? "" }))
+    ? body.topics.map((topic) => ({ ...topic, name: metadata.topicsById.get(topic.topicId)?.name ?? "" }))
     : body.topics;
   const decided = await decideInBatches<Partition, Topic>(clock, named, {
-    judge({ name }, partition) {
+    precheck({ name }, partition) {
       if (refused !== NONE) return refused;
       if (byId && name === "") return UNKNOWN_TOPIC_ID;
       if (!mayRead(name)) return TOPIC_AUTHORIZATION_FAILED;
-      return partitionExists(now, name, partition) ? NONE : UNKNOWN_TOPIC_OR_PARTITION;
+      return partitionExists(metadata, name, partition) ? NONE : UNKNOWN_TOPIC_OR_PARTITION;
     },
-    textOf: ({ committedMetadata }) => Buffer.byteLength(committedMetadata ?? ""),
+    textBytesOf: ({ committedMetadata }) => Buffer.byteLength(committedMetadata ?? ""),
     async decide(topics) {
       const answer = await commit({ ...body, topics }, call, context, signal);
       return typeof answer === "number" ? forVersion(answer, call.apiVersion) : answer;
@@ -84,7 +84,8 @@ async function commit(
   const { groupId, producerId, producerEpoch } = body;
   const { apiVersion } = call;
   if (groupId === "") return KafkaError.INVALID_GROUP_ID;
-  // The guard is taken before the verification, so that a marker that is written in between is noticed.
+  // The guard is a token that the commit must present, and that a transaction marker invalidates. It is taken before the
+  // verification, so that the commit fails if the transaction ends in between.
   const guarded = await context.shards.ask(groupId, "guardTransaction", { producerId, producerEpoch }, signal);
   if ("refused" in guarded) return guarded.refused;
   const adds = apiVersion >= ADDS_SINCE_VERSION;
@@ -105,11 +106,11 @@ async function verify(
   { image, peers, nodeId }: ApiContext,
   signal: AbortSignal | undefined,
 ): Promise<KafkaErrorCode> {
-  const now = image();
-  const groups = now.topicsByName.get(GROUP_METADATA_TOPIC);
-  const transactions = now.topicsByName.get(TRANSACTION_STATE_TOPIC);
+  const metadata = image();
+  const groups = metadata.topicsByName.get(GROUP_METADATA_TOPIC);
+  const transactions = metadata.topicsByName.get(TRANSACTION_STATE_TOPIC);
   if (groups === undefined || transactions === undefined) return KafkaError.COORDINATOR_NOT_AVAILABLE;
-  const owner = now.shardOwner(transactions.id, shardOf(transactionalId, transactions.partitions.length));
+  const owner = metadata.shardOwner(transactions.id, shardOf(transactionalId, transactions.partitions.length));
   if (owner === undefined || owner.ownerId < 0) return KafkaError.COORDINATOR_NOT_AVAILABLE;
   const partitions = [{ topicId: groups.id, partition: shardOf(groupId, groups.partitions.length) }];
   try {

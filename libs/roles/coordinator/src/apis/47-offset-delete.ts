@@ -25,7 +25,7 @@ export const offsetDelete: ApiHandler = async (call, context, signal) => {
     return encode(call, writeOffsetDeleteResponse, { errorCode: GROUP_AUTHORIZATION_FAILED });
   }
   const mayRead = topicRights(call, context, READ);
-  const now = image();
+  const metadata = image();
   const ask = async (topics: typeof body.topics) => {
     const answer = await shards.ask(body.groupId, "deleteOffsets", { body: { ...body, topics } }, signal);
     return "refused" in answer ? { errorCode: answer.refused } : answer.reply;
@@ -34,14 +34,15 @@ export const offsetDelete: ApiHandler = async (call, context, signal) => {
   let { errorCode = NONE } = await ask([]);
   if (errorCode !== NONE) return encode(call, writeOffsetDeleteResponse, { errorCode });
   const decided = await decideInBatches(clock, body.topics, {
-    judge({ name }, partition) {
+    precheck({ name }, partition) {
       if (!mayRead(name)) return TOPIC_AUTHORIZATION_FAILED;
-      return partitionExists(now, name, partition) ? NONE : UNKNOWN_TOPIC_OR_PARTITION;
+      return partitionExists(metadata, name, partition) ? NONE : UNKNOWN_TOPIC_OR_PARTITION;
     },
-    textOf: () => 0,
+    textBytesOf: () => 0,
     async decide(topics) {
       const answer = await ask(topics);
-      ({ errorCode = NONE } = answer);
+      // An error of the whole group replaces the response below.
+      errorCode = answer.errorCode ?? NONE;
       return errorCode === NONE && "topics" in answer ? (answer.topics ?? []) : (errorCode as KafkaErrorCode);
     },
   });

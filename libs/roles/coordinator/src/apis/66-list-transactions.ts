@@ -37,6 +37,7 @@ export const listTransactions: ApiHandler = async (call, context, signal) => {
   const source = body.transactionalIdPattern ?? "";
   if (source !== "") {
     const texts = transactionStates.map(({ transactionalId = "" }) => transactionalId);
+    // The pattern is evaluated in a worker thread. The result is undefined if that thread has failed.
     const matched = await matcher.ask({ do: "filter", source, texts });
     if (matched === undefined || "refused" in matched) {
       const errorCode =

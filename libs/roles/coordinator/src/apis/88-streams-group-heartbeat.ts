@@ -49,6 +49,8 @@ export const streamsGroupHeartbeat: ApiHandler = async (call, context, signal) =
   if ("refused" in answer) return reject(answer.refused, answer.message);
   const { missingTopics = [], ...response } = answer.reply;
   const wanted = missingTopics.map(creatableTopicOf);
+  // A gateway that creates the missing topics itself says so with this tag. For a gateway of an earlier release, which does
+  // not, the coordinator creates them.
   if (wanted.length > 0 && receiveCall("missingTopics", body.unknownTags)?.request)
     return encode(call, writeStreamsGroupHeartbeatResponse, {
       unknownTags: [responseTag("missingTopics", wanted)],

@@ -1,7 +1,7 @@
 /**
  * DescribeShareGroupOffsets, versions 0–1 (KIP-932). Start offsets come from the shards of share state. v1 adds the lag
  * (KIP-1226), which comes from the leaders, as do Moldau's own queue figures. The lag is -1 while a leader is unavailable.
- * It also carries the call `listJobs`.
+ * With Moldau's tagged field `listJobs`, the request instead lists the unfinished records of one partition.
  */
 import { KafkaError, type Uuid, ZERO_UUID } from "@moldau/base";
 import type { KafkaCall } from "@moldau/contracts";
@@ -85,6 +85,7 @@ function namedTopics(
   );
 }
 
+/** Reads the start offsets from the share state, and adds the leaders' figures for the partitions that have one. */
 async function describeGroup(
   context: ApiContext,
   groupId: string,
@@ -96,7 +97,7 @@ async function describeGroup(
     partitions.filter((partition) => exists(topicId, partition)).map((partition) => ({ topicId, partition })),
   );
   const summaries = await context.share.state.summarize(groupId, known);
-  const unavailable = summaries.find(({ errorCode }) => isOfCoordinator(errorCode));
+  const unavailable = summaries.find(({ errorCode }) => isCoordinatorUnavailable(errorCode));
   // Admin clients retry these errors only if they are the group's.
   if (unavailable !== undefined) return { groupId, errorCode: unavailable.errorCode };
   const started = known.filter((_, i) => (summaries[i]!.startOffset ?? -1) >= 0);
@@ -121,7 +122,7 @@ async function describeGroup(
   };
 }
 
-function isOfCoordinator(errorCode: number): boolean {
+function isCoordinatorUnavailable(errorCode: number): boolean {
   return errorCode === KafkaError.COORDINATOR_NOT_AVAILABLE || errorCode === KafkaError.COORDINATOR_LOAD_IN_PROGRESS;
 }
 

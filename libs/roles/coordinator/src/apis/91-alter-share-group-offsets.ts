@@ -1,7 +1,8 @@
 /**
  * AlterShareGroupOffsets, version 0 (KIP-932): sets start offsets and forgets all delivery state. The group must be
  * empty, and is created if it does not exist. With Moldau's tagged field `keepFinished`, a move forward keeps the later records' state,
- * and so does any move just past the oldest unfinished record. It also carries the calls `changeJob` and `changeJobs`.
+ * and so does any move just past the oldest unfinished record.
+ * With the tagged field `changeJob` or `changeJobs`, the request instead cancels single records or ends their delays.
  */
 import { KafkaError, ZERO_UUID } from "@moldau/base";
 import { readAlterShareGroupOffsetsRequest, receiveCall, writeAlterShareGroupOffsetsResponse } from "@moldau/protocol";
@@ -36,7 +37,7 @@ export const alterShareGroupOffsets: ApiHandler = async (call, context) => {
     const isAllowed = mayRead(topicName);
     const topic = isAllowed ? context.image().topicsByName.get(topicName) : undefined;
     const topicId = topic?.id ?? ZERO_UUID;
-    const judge = (partition: number): number => {
+    const errorCodeOf = (partition: number): number => {
       if (!isAllowed) return TOPIC_AUTHORIZATION_FAILED;
       return topic?.partitions[partition] === undefined ? UNKNOWN_TOPIC_OR_PARTITION : NONE;
     };
@@ -45,7 +46,7 @@ export const alterShareGroupOffsets: ApiHandler = async (call, context) => {
       topicId,
       partitions: partitions.map(({ partitionIndex, startOffset }) => ({
         partitionIndex,
-        errorCode: judge(partitionIndex),
+        errorCode: errorCodeOf(partitionIndex),
         errorMessage: null as string | null,
         // Kafka accepts any negative offset. With -1, `share.auto.offset.reset` applies again.
         offset: { topicId, partition: partitionIndex, startOffset: Math.max(-1, startOffset) },
@@ -58,6 +59,7 @@ export const alterShareGroupOffsets: ApiHandler = async (call, context) => {
     valid.map(({ offset }) => offset),
     { keepFinished, shards: context.shards },
   );
+  // A single outcome is an error of the whole group.
   if (!Array.isArray(outcomes)) return encode(call, writeAlterShareGroupOffsetsResponse, outcomes);
   // Admin clients retry this error only if it is the group's.
   const unavailable = outcomes.find(({ errorCode }) => errorCode === KafkaError.COORDINATOR_NOT_AVAILABLE);

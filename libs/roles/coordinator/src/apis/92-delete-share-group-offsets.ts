@@ -26,6 +26,7 @@ export const deleteShareGroupOffsets: ApiHandler = async (call, context) => {
   });
   const topicIds = asked.flatMap(({ topicId }) => topicId ?? []);
   const outcomes = await context.share.groups.deleteOffsets(groupId, topicIds, context.shards);
+  // A single outcome is an error of the whole group.
   if (!(outcomes instanceof Map)) return encode(call, writeDeleteShareGroupOffsetsResponse, outcomes);
   const responses = asked.map(({ topicName, isAllowed, topicId }) => {
     const outcome = outcomes.get(topicId ?? ZERO_UUID);

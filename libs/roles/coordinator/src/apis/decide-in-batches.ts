@@ -27,76 +27,77 @@ export type AnsweredTopics = readonly {
 }[];
 
 export interface DecisionSteps<P extends { readonly partitionIndex: number }, T extends TopicOf<P>> {
-  /** NONE if the shard has to decide about the partition, otherwise its error. */
-  judge(topic: T, partition: number): KafkaErrorCode;
+  /** Returns the error of a partition that is rejected without asking the shard, and otherwise NONE. */
+  precheck(topic: T, partition: number): KafkaErrorCode;
   /** Bytes of the partition's record in addition to names. */
-  textOf(partition: P): number;
+  textBytesOf(partition: P): number;
   /**
    * Sends one batch to the shard, and returns the error codes in the order of the request. A single code applies to this batch
    * and to all later ones, which are then not sent.
    */
-  decide(portion: T[]): Promise<AnsweredTopics | KafkaErrorCode>;
+  decide(batch: T[]): Promise<AnsweredTopics | KafkaErrorCode>;
 }
 
 /**
- * Splits a request about many partitions into batches, so that a request with a hundred thousand partitions neither blocks other clients
- * nor exceeds the size of a log batch. Returns the partitions of each topic, in the order of the request.
+ * Passes the partitions of a request to the group's shard in batches, so that a request with a hundred thousand partitions
+ * neither blocks other clients nor exceeds the size of a log batch. Returns the error codes of each topic's partitions, in
+ * the order of the request.
  */
 export async function decideInBatches<P extends { readonly partitionIndex: number }, T extends TopicOf<P>>(
   clock: Pick<Clock, "monotonicMs">,
   topics: readonly T[],
-  { judge, textOf, decide }: DecisionSteps<P, T>,
+  { precheck, textBytesOf, decide }: DecisionSteps<P, T>,
 ): Promise<Decided[][]> {
   const decided: Decided[][] = [];
-  let portion: T[] = [];
-  let asked: Decided[] = [];
+  let batch: T[] = [];
+  let batchResults: Decided[] = [];
   let textBytes = 0;
-  let refused: KafkaErrorCode = NONE;
+  let errorOfRest: KafkaErrorCode = NONE;
   const turn = new LoopTurn(clock);
 
-  const decidePortion = async (): Promise<void> => {
-    if (asked.length === 0) return;
-    const answer = refused === NONE ? await decide(portion) : refused;
+  const decideBatch = async (): Promise<void> => {
+    if (batchResults.length === 0) return;
+    const answer = errorOfRest === NONE ? await decide(batch) : errorOfRest;
     if (typeof answer === "number") {
-      refused = answer;
-      for (const each of asked) each.errorCode = answer;
+      errorOfRest = answer;
+      for (const each of batchResults) each.errorCode = answer;
     } else {
       let next = 0;
       for (const { partitions = [] } of answer) {
-        for (const { errorCode = NONE } of partitions) asked[next++]!.errorCode = errorCode as KafkaErrorCode;
+        for (const { errorCode = NONE } of partitions) batchResults[next++]!.errorCode = errorCode as KafkaErrorCode;
       }
     }
-    [portion, asked, textBytes] = [[], [], 0];
+    [batch, batchResults, textBytes] = [[], [], 0];
     if (turn.isOver()) await turn.next();
   };
 
-  let looked = 0;
+  let visited = 0;
   for (const topic of topics) {
     const ofTopic: Decided[] = [];
     decided.push(ofTopic);
-    let some: P[] = [];
-    const take = (): void => {
-      if (some.length > 0) portion.push({ ...topic, partitions: some });
-      some = [];
+    let pendingOfTopic: P[] = [];
+    const addTopicToBatch = (): void => {
+      if (pendingOfTopic.length > 0) batch.push({ ...topic, partitions: pendingOfTopic });
+      pendingOfTopic = [];
     };
     for (const partition of topic.partitions) {
       const { partitionIndex } = partition;
-      const each = { partitionIndex, errorCode: judge(topic, partitionIndex) };
+      const each = { partitionIndex, errorCode: precheck(topic, partitionIndex) };
       ofTopic.push(each);
       if (each.errorCode === NONE) {
-        const more = topic.name.length + textOf(partition);
-        if (asked.length >= PARTITIONS_PER_STEP || textBytes + more > TEXT_PER_STEP) {
-          take();
-          await decidePortion();
+        const addedBytes = topic.name.length + textBytesOf(partition);
+        if (batchResults.length >= PARTITIONS_PER_STEP || textBytes + addedBytes > TEXT_PER_STEP) {
+          addTopicToBatch();
+          await decideBatch();
         }
-        some.push(partition);
-        asked.push(each);
-        textBytes += more;
+        pendingOfTopic.push(partition);
+        batchResults.push(each);
+        textBytes += addedBytes;
       }
-      if (++looked % ITEMS_PER_CLOCK_CHECK === 0 && turn.isOver()) await turn.next();
+      if (++visited % ITEMS_PER_CLOCK_CHECK === 0 && turn.isOver()) await turn.next();
     }
-    take();
+    addTopicToBatch();
   }
-  await decidePortion();
+  await decideBatch();
   return decided;
 }

@@ -40,7 +40,11 @@ interface ListWriter {
   readonly chunks: Uint8Array[];
 }
 
-/** Encodes what precedes the list, the length of the list, its elements in chunks, and what follows it. */
+/**
+ * Encodes an item with a long list in chunks. A codec can only write whole messages, so the item is encoded several times,
+ * each time with a few elements, whose bytes are then cut out. The list's position is found by comparing the encodings with
+ * no element and with one.
+ */
 async function writeLong(item: Item, path: readonly string[], writer: ListWriter): Promise<void> {
   const { turn, chunks, isFlexible } = writer;
   const [name, ...inner] = path as [string, ...string[]];
@@ -55,22 +59,22 @@ async function writeLong(item: Item, path: readonly string[], writer: ListWriter
   const empty = withList([]);
   // Between an empty list and one with a single element, the first byte that differs is the last one of the list's length.
   const one = withList([inner.length === 0 ? list[0]! : { ...list[0], [inner[0]!]: [] }]);
-  let end = 0;
-  while (empty[end] === one[end]) end++;
-  end++;
-  const begin = end - lengthOf(0).length;
-  const bytesAfterList = empty.length - end;
+  let lengthEnd = 0;
+  while (empty[lengthEnd] === one[lengthEnd]) lengthEnd++;
+  lengthEnd++;
+  const lengthStart = lengthEnd - lengthOf(0).length;
+  const bytesAfterList = empty.length - lengthEnd;
   const elementsOf = (elements: readonly Item[]): Uint8Array => {
     const bytes = withList(elements);
-    return bytes.subarray(begin + lengthOf(elements.length).length, bytes.length - bytesAfterList);
+    return bytes.subarray(lengthStart + lengthOf(elements.length).length, bytes.length - bytesAfterList);
   };
 
-  chunks.push(empty.subarray(0, begin), lengthOf(list.length));
-  let some: Item[] = [];
+  chunks.push(empty.subarray(0, lengthStart), lengthOf(list.length));
+  let pending: Item[] = [];
   let count = 0;
   const flush = async (): Promise<void> => {
-    if (some.length > 0) chunks.push(elementsOf(some));
-    [some, count] = [[], 0];
+    if (pending.length > 0) chunks.push(elementsOf(pending));
+    [pending, count] = [[], 0];
     if (turn.isOver()) await turn.next();
   };
   for (const element of list) {
@@ -79,12 +83,12 @@ async function writeLong(item: Item, path: readonly string[], writer: ListWriter
       await writeLong(element, inner, { ...writer, bytesOf: (each) => elementsOf([each]) });
       continue;
     }
-    some.push(element);
+    pending.push(element);
     count += 1 + elementsIn(element, inner);
     if (count >= ELEMENTS_AT_ONCE) await flush();
   }
   await flush();
-  chunks.push(empty.subarray(end));
+  chunks.push(empty.subarray(lengthEnd));
 }
 
 function isShort(item: Item, path: readonly string[]): boolean {

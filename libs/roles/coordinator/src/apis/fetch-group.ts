@@ -31,7 +31,11 @@ export interface Wanted {
 /** Partitions that the shard looks up per step. */
 const PARTITIONS_PER_STEP = 2_000;
 
-/** Fetches the offsets of one group, in the order of the request. Topic ids that do not exist get their error here. */
+/**
+ * Fetches the committed offsets of one group for OffsetFetch, in the order of the request. The group's shard is asked in
+ * batches of `PARTITIONS_PER_STEP`, so that a large request does not block other clients. Unknown and unauthorized topics
+ * get their errors here.
+ */
 export async function fetchGroup(
   call: KafkaCall,
   context: ApiContext,
@@ -53,20 +57,20 @@ export async function fetchGroup(
 
   const { topicsById } = context.image();
   const fetched: FetchedTopic[] = [];
-  let asked: { name: string; topicId: Uuid; partitionIndexes: number[] }[] = [];
-  /** For each entry of `asked`, the list of the response that receives its results. */
-  let into: FetchedPartition[][] = [];
-  let count = 0;
+  let batch: { name: string; topicId: Uuid; partitionIndexes: number[] }[] = [];
+  /** For each entry of `batch`, the list of the response that receives its results. */
+  let targets: FetchedPartition[][] = [];
+  let batchSize = 0;
   let wasAsked = false;
   const turn = new LoopTurn(clock);
-  const ask = async (): Promise<number> => {
+  const fetchBatch = async (): Promise<number> => {
     wasAsked = true;
-    const query = { groupId, topics: asked, requireStable, ...(member === undefined ? {} : { member }) };
+    const query = { groupId, topics: batch, requireStable, ...(member === undefined ? {} : { member }) };
     const answer = await shards.ask(groupId, "fetchOffsets", query, signal);
     if ("refused" in answer) return answer.refused;
     const { errorCode = NONE, topics: answered = [] } = answer.reply;
-    answered.forEach(({ partitions = [] }, at) => into[at]!.push(...partitions));
-    [asked, into, count] = [[], [], 0];
+    answered.forEach(({ partitions = [] }, at) => targets[at]!.push(...partitions));
+    [batch, targets, batchSize] = [[], [], 0];
     if (turn.isOver()) await turn.next();
     return errorCode;
   };
@@ -84,18 +88,18 @@ export async function fetchGroup(
     const partitions: FetchedPartition[] = [];
     fetched.push(wanted.byId ? { name: "", topicId, partitions } : { name, partitions });
     for (let from = 0; from < partitionIndexes.length;) {
-      const some = partitionIndexes.slice(from, from + PARTITIONS_PER_STEP - count);
-      asked.push({ name, topicId, partitionIndexes: some });
-      into.push(partitions);
+      const some = partitionIndexes.slice(from, from + PARTITIONS_PER_STEP - batchSize);
+      batch.push({ name, topicId, partitionIndexes: some });
+      targets.push(partitions);
       from += some.length;
-      count += some.length;
-      if (count < PARTITIONS_PER_STEP) continue;
-      const errorCode = await ask();
+      batchSize += some.length;
+      if (batchSize < PARTITIONS_PER_STEP) continue;
+      const errorCode = await fetchBatch();
       if (errorCode !== NONE) return refuse(errorCode);
     }
   }
   // The shard is asked even without partitions, because it also checks the member.
-  const errorCode = count > 0 || !wasAsked ? await ask() : NONE;
+  const errorCode = batchSize > 0 || !wasAsked ? await fetchBatch() : NONE;
   return errorCode === NONE ? { groupId, topics: fetched, errorCode } : refuse(errorCode);
 }
 

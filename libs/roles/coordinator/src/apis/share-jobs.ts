@@ -1,5 +1,6 @@
-// The calls `listJobs`, `changeJob` and `changeJobs`, which the partition's leader carries out. The handlers of the Kafka
-// requests that carry them have checked the ACL for the group.
+// Lists and changes single jobs, which are the records of a share group. These calls of Moldau arrive as tagged fields of Kafka
+// requests, whose handlers have checked the ACL for the group. The coordinator checks the topic, and passes them to the partition's
+// leader. The leader has one method for all three, so each request leaves the fields of the others empty.
 import { KafkaError } from "@moldau/base";
 import type { KafkaCall, ShareJobsReply, ShareJobsRequest } from "@moldau/contracts";
 import type { JobChangeRequest, JobOutcome, JobQuery, JobRange, JobsChangeRequest } from "@moldau/extensions";

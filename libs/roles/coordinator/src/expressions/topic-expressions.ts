@@ -16,7 +16,7 @@ interface Resolved {
   /** Sorted `names`, computed on demand. */
   sorted: readonly string[] | undefined;
   /** `matching` was called before the result was known. */
-  missed: boolean;
+  wasRequested: boolean;
   readonly done: Promise<void>;
 }
 
@@ -62,7 +62,7 @@ export class TopicExpressions {
     const resolved = this.follow(expression);
     if (resolved?.refused !== undefined) return { refused: resolved.refused };
     if (resolved?.names === undefined) {
-      if (resolved !== undefined) resolved.missed = true;
+      if (resolved !== undefined) resolved.wasRequested = true;
       return undefined;
     }
     return { topics: (resolved.sorted ??= [...resolved.names].sort()) };
@@ -80,6 +80,10 @@ export class TopicExpressions {
     if (this.knowsTopics) this.matcher.send({ do: "topics", ...change });
   }
 
+  /**
+   * Returns the entry of an expression, and marks it as recently used. A new expression is sent to the matcher, which then
+   * also reports its later changes. Returns undefined if too many are waiting.
+   */
   private follow(expression: string): Resolved | undefined {
     const known = this.resolved.get(expression);
     if (known !== undefined) {
@@ -95,7 +99,7 @@ export class TopicExpressions {
       names: undefined,
       refused: undefined,
       sorted: undefined,
-      missed: false,
+      wasRequested: false,
       done: answer.then((matched) => {
         if (matched === undefined || this.resolved.get(expression) !== resolved) return;
         if ("refused" in matched) resolved.refused = matched.refused;
@@ -104,7 +108,7 @@ export class TopicExpressions {
           this.namesKept += matched.names.length;
         }
         this.evict();
-        if (resolved.missed) this.options.onChange();
+        if (resolved.wasRequested) this.options.onChange();
       }),
     };
     this.resolved.set(expression, resolved);

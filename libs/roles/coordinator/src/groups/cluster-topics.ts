@@ -36,6 +36,8 @@ const REQUESTERS_KEPT = 100_000;
 /**
  * The topics that consumer groups see, from the newest metadata image. `TopicExpressions` knows what regular expressions match. The
  * racks of a topic are computed when a group needs them, and again after brokers or replicas move.
+ *
+ * A tenant can *offer* a topic to another tenant, the *reader*, which then knows it by an *alias*. Expressions match aliases too.
  */
 export class ClusterTopics implements ClusterView {
   private version: number;
@@ -59,6 +61,7 @@ export class ClusterTopics implements ClusterView {
     });
   }
 
+  /** A number that rises whenever a change may affect subscriptions or assignments. */
   get topicsVersion(): number {
     return this.version;
   }
@@ -147,7 +150,10 @@ export class ClusterTopics implements ClusterView {
     };
   }
 
-  /** Returns the partition's rewinds, except those whose offset no leader has reported yet. */
+  /**
+   * Returns the points at which the partition has lost records (its rewinds), except those whose offset no leader has
+   * reported yet.
+   */
   rewinds(name: string, partition: number): readonly PartitionRewind[] {
     const topicId = this.image().topicsByName.get(name)?.id;
     const all = topicId === undefined ? [] : rewindsOf(this.image(), { topicId, partition });
@@ -158,10 +164,12 @@ export class ClusterTopics implements ClusterView {
   onImage({ topics, nodes, configs, before, after, aclsChanged }: MetadataDelta): void {
     const { topicAliases, topicOffers } = storedDocuments;
     const readers = configs.flatMap((resource) => topicAliases.idOf(resource) ?? []);
+    const hasSharingChanged =
+      readers.length > 0 || configs.some((resource) => topicOffers.idOf(resource) !== undefined);
+    const haveEnforcedAclsChanged = aclsChanged && this.access.isOn;
     let changed =
-      readers.length > 0 ||
-      configs.some((resource) => topicOffers.idOf(resource) !== undefined) ||
-      (aclsChanged && this.access.isOn) ||
+      hasSharingChanged ||
+      haveEnforcedAclsChanged ||
       !isSameAclPolicy(clusterAclPolicy(before), clusterAclPolicy(after));
     if (changed) this.described = new WeakMap();
     // The matcher removes names before it adds them.

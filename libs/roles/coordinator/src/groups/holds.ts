@@ -1,8 +1,8 @@
 /**
- * A hold keeps a group from running in this cluster while a restore has stopped it, or while it belongs to a mirror's source.
- * Gateways move groups, but their metadata may be stale, so the coordinator decides, in the same event-loop iteration as the
- * shard.
- * Its own metadata may be stale too, so it also applies a hold that the gateway has found in newer metadata.
+ * A *hold* keeps a group from running in this cluster, for one of two reasons. A restore from tiered storage has stopped it, or it is a
+ * mirrored group that still runs in the mirror's source cluster. Gateways check holds too, but their metadata may be stale, so the
+ * coordinator decides, in the same event-loop iteration in which the shard gets the call. The coordinator's own metadata may be stale as
+ * well, so it also applies a hold that the gateway has found in newer metadata.
  */
 import { KafkaError } from "@moldau/base";
 import { STOPPED_BY_RESTORE } from "@moldau/extensions";
@@ -79,6 +79,10 @@ function restoreHold(image: MetadataImage, groupId: string): Refusal | undefined
   return { refused: KafkaError.GROUP_AUTHORIZATION_FAILED, message };
 }
 
+/**
+ * Rejects clients while the group belongs to a mirror's source. The mirror itself, which copies the offsets, is accepted
+ * only then.
+ */
 function mirrorHold(
   image: MetadataImage,
   { principal, clientId, groupHeldAtOffset }: KafkaCall,

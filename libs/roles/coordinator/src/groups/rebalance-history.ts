@@ -16,7 +16,7 @@ export class RebalanceHistory {
   /** Ordered by their last event. */
   private readonly groups = new BoundedMap<string, RebalanceSummary[]>(GROUPS_KEPT);
 
-  /** Oldest first; the last one may be in progress. */
+  /** Returns a group's rebalances, oldest first. The last one may be in progress, and then its `tookMs` is null. */
   of(groupId: string): readonly RebalanceSummary[] {
     return this.groups.get(groupId) ?? [];
   }
@@ -29,15 +29,15 @@ export class RebalanceHistory {
         // A further cause during a rebalance prolongs it.
         if (last !== undefined && last.tookMs === null) return;
         const begun = { generation: null, tookMs: null, members: [], removed: [] };
-        this.keep(event.groupId, [...known, { startedAtMs: nowMs, reason: short(event.reason), ...begun }]);
+        this.keep(event.groupId, [...known, { startedAtMs: nowMs, reason: truncated(event.reason), ...begun }]);
         return;
       }
       case "members joined": {
         const { generation, members, removed } = event;
-        return this.change(event.groupId, {
+        return this.updateLast(event.groupId, {
           generation,
           members: slowest(members),
-          removed: removed.slice(0, MEMBERS_KEPT).map(short),
+          removed: removed.slice(0, MEMBERS_KEPT).map(truncated),
         });
       }
       case "rebalance completed": {
@@ -46,10 +46,10 @@ export class RebalanceHistory {
         if (known.at(-1)?.tookMs !== null) {
           // It started under the previous owner of the shard.
           const begun = { startedAtMs: nowMs - tookMs, generation: null, tookMs: null, members: [], removed: [] };
-          this.keep(groupId, [...known, { ...begun, reason: short(reason) }]);
+          this.keep(groupId, [...known, { ...begun, reason: truncated(reason) }]);
         }
         const facts = { generation, tookMs };
-        return this.change(groupId, members === undefined ? facts : { ...facts, members: slowest(members) });
+        return this.updateLast(groupId, members === undefined ? facts : { ...facts, members: slowest(members) });
       }
       case "group is empty":
         return this.end(event.groupId, event.generation, nowMs);
@@ -60,11 +60,11 @@ export class RebalanceHistory {
   private end(groupId: string, generation: number, nowMs: number): void {
     const last = this.of(groupId).at(-1);
     if (last !== undefined && last.tookMs === null) {
-      this.change(groupId, { generation, tookMs: Math.max(nowMs - last.startedAtMs, 0) });
+      this.updateLast(groupId, { generation, tookMs: Math.max(nowMs - last.startedAtMs, 0) });
     }
   }
 
-  private change(groupId: string, facts: Partial<RebalanceSummary>): void {
+  private updateLast(groupId: string, facts: Partial<RebalanceSummary>): void {
     const known = this.of(groupId);
     const last = known[known.length - 1];
     if (last !== undefined) this.keep(groupId, [...known.slice(0, -1), { ...last, ...facts }]);
@@ -80,10 +80,10 @@ function slowest(members: RebalanceSummary["members"]): RebalanceSummary["member
   return [...members]
     .sort((a, b) => a.tookMs - b.tookMs)
     .slice(-MEMBERS_KEPT)
-    .map(({ memberId, tookMs }) => ({ memberId: short(memberId), tookMs }));
+    .map(({ memberId, tookMs }) => ({ memberId: truncated(memberId), tookMs }));
 }
 
 /** Returns a copy, because a slice keeps the whole string in memory. */
-function short(text: string): string {
+function truncated(text: string): string {
   return text.length <= TEXT_KEPT ? text : Buffer.from(`${text.slice(0, TEXT_KEPT)}…`).toString();
 }

@@ -37,6 +37,10 @@ const RATE_WINDOW_MS = 30_000;
 const STREAMS_PROTOCOLS = ["stream", "moldau-streams"];
 
 export class GroupFactsReader {
+  /**
+   * What is remembered of each group between two reads. `older` and `newer` are positions about one rate window apart, and
+   * `changed` is the last change of the position.
+   */
   private progress = new Map<string, { older: Sample; newer: Sample; changed: Sample; clientIds: string[] }>();
 
   private readonly startMs: number;
@@ -88,6 +92,10 @@ export class GroupFactsReader {
     }
   }
 
+  /**
+   * Adds the figures of share groups, which are read from their gauges. The labels are group, topic, partition and, for
+   * records, state.
+   */
   private addQueues(drafts: Map<string, Draft>): void {
     const each = (name: string, add: (draft: Draft, value: number, labels: readonly string[]) => void): void => {
       for (const [labels, value] of this.parts.metrics.read(name)) {
@@ -114,6 +122,7 @@ export class GroupFactsReader {
     });
   }
 
+  /** Adds each group's consumption rate, and the time for which it has made no progress (`stillSeconds`). */
   private addProgress(drafts: Map<string, Draft>): void {
     const before = this.progress;
     const atMs = this.parts.clock.monotonicMs();

@@ -119,6 +119,7 @@ export class LagPoller {
     return byLeader;
   }
 
+  /** Requests the write times of the committed offsets that are older than the tracker's history. */
   private async askTimes(leader: NodeId, partitions: readonly LedPartition[]): Promise<void> {
     const undated = partitions.flatMap((each) =>
       this.tracker.undated(each, each.committed, each.needsStart).map((writtenOffset) => ({ writtenOffset, ...each })),
@@ -127,7 +128,11 @@ export class LagPoller {
       if (!(await this.ask(leader, undated.slice(from, from + TIMES_PER_REQUEST), LATEST))) return;
   }
 
-  /** Resolves to whether the leader has responded. */
+  /**
+   * Sends one ListOffsets call, passes the results to the tracker, and resolves to whether the leader has responded. The
+   * call asks for one of four things: the log start (`EARLIEST`), the log end (`LATEST`), the write time of each partition's
+   * `writtenOffset`, or, with `markersMax`, where the transaction markers at the end of the log begin.
+   */
   private async ask(
     leader: NodeId,
     partitions: readonly LedPartition[],
@@ -159,7 +164,7 @@ export class LagPoller {
       for (const { topicId, partition, errorCode, offset, timestamp: writtenMs } of reply.partitions) {
         if (errorCode !== KafkaError.NONE || offset < 0) continue;
         if (partitions[0]!.writtenOffset !== undefined) {
-          // Brokers of earlier releases return the end offset, without a time.
+          // A broker whose release does not know `writtenOffset` returns the end offset without a time, which is ignored.
           if (writtenMs >= 0) this.tracker.written({ topicId, partition }, offset, writtenMs);
         } else if (timestamp === EARLIEST) this.tracker.started({ topicId, partition }, offset);
         else if (markersMax) this.tracker.endsWithMarkers({ topicId, partition }, offset);

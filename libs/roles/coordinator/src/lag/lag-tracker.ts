@@ -16,7 +16,11 @@ export interface Lag {
 /** Each transactional producer of a partition may have left a marker at its end. */
 export const MARKERS_MAX = 64;
 
-/** Recent end offsets of the partitions that groups read. */
+/**
+ * Computes the lag of groups, in records and in seconds, from what `LagPoller` learns from the leaders. Each partition has a
+ * *history* of its recent end offsets with their times, which tells when an offset was written. For an offset before the
+ * history, the leader is asked for that time. Transaction markers at the end of a log do not count as lag.
+ */
 export class LagTracker {
   private readonly histories = new Map<string, OffsetHistory>();
   /** Log start offsets, of the partitions for which a group has no committed offset. */
@@ -24,7 +28,7 @@ export class LagTracker {
   /** The last run of transaction markers that has ended a log, and the end offset at which the log was last examined. */
   private readonly markers = new Map<string, { from: number; to: number; examinedEnd: number }>();
   /** The times at which the records that groups read next were written, by offset, if they predate the history. */
-  private readonly earlier = new Map<string, Map<number, number>>();
+  private readonly writeTimes = new Map<string, Map<number, number>>();
 
   /**
    * Returns the groups' offsets that predate the history, and whose write time therefore has to be requested from the leader. It
@@ -35,7 +39,7 @@ export class LagTracker {
     const historyStart = this.histories.get(key)?.startOffset ?? Infinity;
     const start = hasUncommitted ? this.starts.get(key) : undefined;
     const positions = [...new Set([...committed, start ?? Infinity])].filter((offset) => offset < historyStart);
-    const times = this.earlier.get(key);
+    const times = this.writeTimes.get(key);
     if (times === undefined) return positions;
     // A time remains in use until that of a later position is known.
     const used = new Set(positions.map((offset) => nearestOffset(times, offset)));
@@ -43,15 +47,18 @@ export class LagTracker {
     return positions.filter((offset) => !times.has(offset));
   }
 
+  /** Notes when the record at an offset before the history was written. */
   written(partition: TrackedPartition, offset: number, timeMs: number): void {
     const key = keyOf(partition);
-    this.earlier.set(key, (this.earlier.get(key) ?? new Map<number, number>()).set(offset, timeMs));
+    this.writeTimes.set(key, (this.writeTimes.get(key) ?? new Map<number, number>()).set(offset, timeMs));
   }
 
+  /** Notes the partition's log start offset. */
   started(partition: TrackedPartition, logStartOffset: number): void {
     this.starts.set(keyOf(partition), logStartOffset);
   }
 
+  /** Adds the partition's current end offset to its history. */
   ended(partition: TrackedPartition, timeMs: number, endOffset: number): void {
     const key = keyOf(partition);
     let history = this.histories.get(key);
@@ -87,7 +94,7 @@ export class LagTracker {
   keepOnly(partitions: Iterable<TrackedPartition>): void {
     const kept = new Set<string>();
     for (const partition of partitions) kept.add(keyOf(partition));
-    for (const map of [this.histories, this.starts, this.markers, this.earlier])
+    for (const map of [this.histories, this.starts, this.markers, this.writeTimes])
       for (const key of map.keys()) if (!kept.has(key)) map.delete(key);
   }
 
@@ -100,7 +107,7 @@ export class LagTracker {
     const run = this.markers.get(keyOf(partition));
     if (run && from >= run.from && from < run.to) from = run.to;
     const records = Math.max(end - from, 0);
-    const times = from < history.startOffset! ? this.earlier.get(keyOf(partition)) : undefined;
+    const times = from < history.startOffset! ? this.writeTimes.get(keyOf(partition)) : undefined;
     const since = records === 0 ? undefined : (times?.get(nearestOffset(times, from)) ?? history.writtenAtMs(from));
     return { records, seconds: since === undefined ? 0 : Math.max(nowMs - since, 0) / 1_000 };
   }

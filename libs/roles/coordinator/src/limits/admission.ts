@@ -24,6 +24,10 @@ const OFFSETS_PER_OBJECT = 30;
 const REJECTION_KEPT_MS = 60_000;
 const KINDS: readonly IdKind[] = ["groups", "transactionalIds"];
 
+/**
+ * Applies two limits: the coordinator's memory, and each tenant's number of groups and transactional ids. Above the heap's
+ * maximum, every new object is rejected. Shortly before it, only those of the owner that has most are.
+ */
 export class Admission {
   readonly #counts: Record<IdKind, IdCounts>;
   readonly #meters: Record<IdKind, TenantMeter>;
@@ -87,7 +91,10 @@ export class Admission {
     return message;
   }
 
-  /** The users outside the tenants count as one owner. */
+  /**
+   * Whether this id belongs to the owner with the most groups and transactional ids. The users outside the tenants count as
+   * one owner.
+   */
   #hasLargestOwner(id: string): boolean {
     const { image } = this.context.observer;
     const { groups, transactionalIds } = this.#counts;
@@ -101,11 +108,9 @@ export class Admission {
   #findings(): HealthFinding[] {
     const { clock, config, nodeId } = this.context;
     const isRecent = clock.monotonicMs() - this.#lackedMemoryMs < REJECTION_KEPT_MS;
-    if (
-      !isRecent ||
-      Math.max(this.#heap.percent, this.#heapByOffsets.percent) < config.number(HEAP_KEY) * LARGEST_OWNER_SHARE
-    )
-      return [];
+    if (!isRecent) return [];
+    const heapPercent = Math.max(this.#heap.percent, this.#heapByOffsets.percent);
+    if (heapPercent < config.number(HEAP_KEY) * LARGEST_OWNER_SHARE) return [];
     return [finding("coordinator-memory-full", { subject: String(nodeId), nodeId, count: this.#total() })];
   }
 }

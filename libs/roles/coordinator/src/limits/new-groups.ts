@@ -1,4 +1,4 @@
-// The calls that create a group or an offset if it does not exist.
+// Applies the limits on groups and offsets to the calls of a shard that would create one.
 import { findGroup, type GroupCalls, type GroupState } from "@moldau/groups";
 import type { GroupShards } from "../groups/group-kind";
 import type { Refusal } from "../shards/owned-shard";
@@ -6,6 +6,7 @@ import type { Admission } from "./admission";
 
 const joins = ({ body }: { body: { memberEpoch: number } }) => body.memberEpoch === 0;
 
+/** The calls that can create a group. Each function returns whether this request would create it if it does not exist. */
 const CREATES: { [K in keyof GroupCalls]?: (ask: GroupCalls[K]["ask"]) => boolean } = {
   join: ({ body }) => body.memberId === "",
   consumerHeartbeat: joins,

@@ -79,6 +79,8 @@ const REFUSED_PAUSE_MS = 500;
 /** A record with at most this many characters has no string that takes more than 32,767 bytes. */
 const WRITABLE_CHARACTERS = 10_922;
 const PROGRESS_EVERY_MS = 1_000;
+/** After a failed read, the shard pauses as long as the log would after this many attempts, which is its longest backoff. */
+const RELOAD_BACKOFF_ATTEMPT = 5;
 
 /**
  * One shard that this node owns: carries out the effects of its `Shard` (claim, read, append, reply) and reports the results to it.
@@ -263,14 +265,14 @@ export class OwnedShard<C extends ShardCalls<C>, Entry, Event, State> {
 
   private async claim(): Promise<void> {
     const outcome = await this.shardLog.claim();
-    if (this.isOver(outcome.is === "lost")) return;
+    if (this.mustStop(outcome.is === "lost")) return;
     assert(outcome.is === "claimed", `claim ended as ${outcome.is}`);
     const { ahead } = this;
     this.ahead = undefined;
     if (ahead === undefined) this.loadedEntries = 0;
     else {
       const isValid = await ahead.isInLogOf(outcome.leaderEpoch);
-      if (this.isOver(false)) return;
+      if (this.isClosed()) return;
       if (!isValid) return this.run(() => this.shard.restartLoad());
     }
     this.progressAtMs = this.context.monotonicMs() + PROGRESS_EVERY_MS;
@@ -280,7 +282,7 @@ export class OwnedShard<C extends ShardCalls<C>, Entry, Event, State> {
   private async read(offset: number, endOffset: number): Promise<void> {
     const { log, monotonicMs, nowMs } = this.context;
     const outcome = await this.shardLog.read(offset, this.context.loadBytes);
-    if (this.isOver(false)) return;
+    if (this.isClosed()) return;
     let why = outcome.is === "failed" ? outcome.why : "the leader returned no records below the claim";
     if (outcome.is === "records") {
       const { entries, nextOffset } = this.kind.read(outcome.bytes, { offset, endOffset });
@@ -295,8 +297,8 @@ export class OwnedShard<C extends ShardCalls<C>, Entry, Event, State> {
     }
     why = `loading the shard failed at offset ${offset}: ${why}; claiming it again`;
     log.warn(this.name(), why);
-    await this.shardLog.pause(5);
-    if (!this.isOver(false)) this.run(() => this.shard.restartLoad());
+    await this.shardLog.pause(RELOAD_BACKOFF_ATTEMPT);
+    if (!this.isClosed()) this.run(() => this.shard.restartLoad());
   }
 
   private async append(entries: readonly Entry[]): Promise<void> {
@@ -307,7 +309,7 @@ export class OwnedShard<C extends ShardCalls<C>, Entry, Event, State> {
     this.appending = appending;
     const outcome = await this.write(entries, appending?.span.traceparent);
     appending?.span.end(outcome.is === "committed" ? undefined : outcome.is);
-    if (this.isOver(outcome.is === "lost")) return;
+    if (this.mustStop(outcome.is === "lost")) return;
     switch (outcome.is) {
       case "committed":
         this.isCommitting = true;
@@ -369,9 +371,13 @@ export class OwnedShard<C extends ShardCalls<C>, Entry, Event, State> {
     return undefined;
   }
 
+  private isClosed(): boolean {
+    return this.signal.aborted || this.shard.phase === "closed";
+  }
+
   /** Whether the caller must stop after an `await`: the shard was closed meanwhile, or another owner has claimed it (`lost`). */
-  private isOver(lost: boolean): boolean {
-    if (this.signal.aborted || this.shard.phase === "closed") return true;
+  private mustStop(lost: boolean): boolean {
+    if (this.isClosed()) return true;
     if (!lost) return false;
     this.context.log.info(this.name(), "another owner has claimed the shard");
     this.close();

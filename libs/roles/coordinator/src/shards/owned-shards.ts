@@ -46,7 +46,11 @@ const LOST_PAUSE_MS = 100;
 /** A shard that was read ahead and is not assigned within this time went to another node, or has stayed where it was. */
 const EXPECTED_MS = 30_000;
 
-/** The shards of one topic that the metadata assign to this node. Routes calls by group or transactional id. */
+/**
+ * The shards of one internal topic that the metadata assign to this node. A shard is one partition of that topic, with the
+ * state that its log describes. Calls are routed to it by the hash of the group or transactional id. A shard that is
+ * expected to move here can be *read ahead*, while its current owner still serves it.
+ */
 export class OwnedShards<C extends ShardCalls<C>, Entry, Event, State> {
   private readonly shards = new Map<number, ShardHandle<C, Entry, Event, State>>();
   /** Shards that are read ahead, by partition. */

@@ -85,7 +85,11 @@ const permanentErrors: ReadonlyMap<number, KafkaErrorCode> = new Map<number, Kaf
   [KafkaError.INVALID_TXN_STATE, KafkaError.INVALID_TXN_STATE],
 ]);
 
-/** The log of one shard. Calls go to the current leader of the partition. */
+/**
+ * The log of one shard, which is a partition of a coordinator's internal topic. The coordinator stores nothing itself, so
+ * all calls go to the partition's current leader. To *claim* the shard is to have the leader append a marker, after which it
+ * rejects the appends of earlier owners.
+ */
 export class ShardLog {
   /**
    * Marker offset of the last successful claim. Appends contain it. So the partition's leader rejects an append from before the newest
@@ -153,6 +157,7 @@ export class ShardLog {
     try {
       const reply = await this.context.peers.broker(leader.nodeId).read(
         {
+          // This replica id identifies a coordinator, which reads up to the log end, beyond the high watermark.
           replicaId: -2,
           replicaEpoch: -1,
           maxWaitMs: 0,

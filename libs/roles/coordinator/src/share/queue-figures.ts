@@ -15,7 +15,10 @@ export function lagOf({ waiting, running, delayed, deadLettersPending }: QueueFi
   return waiting + running + delayed + deadLettersPending;
 }
 
-/** A leader of an earlier release reports only the time of its oldest record. */
+/**
+ * Returns how long the oldest waiting record has been due. A leader of an earlier release does not report that, so the age
+ * of its oldest record is used instead.
+ */
 export function waitedMsOf({ waitedMs, waiting, oldestTimestampMs }: QueueFigures, nowMs: number): number {
   return waitedMs ?? (waiting === 0 || oldestTimestampMs < 0 ? 0 : Math.max(0, nowMs - oldestTimestampMs));
 }

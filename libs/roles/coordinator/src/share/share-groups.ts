@@ -29,7 +29,7 @@ export class ShareGroups {
   initialize(groupId: string): Promise<void> {
     let queued = this.initializations.get(groupId);
     if (queued === undefined) {
-      queued = this.inTurn(groupId, () => {
+      queued = this.enqueue(groupId, () => {
         this.initializations.delete(groupId);
         return this.initializeNow(groupId);
       });
@@ -45,9 +45,10 @@ export class ShareGroups {
     { shards, ...options }: { keepFinished: boolean; shards: GroupShards },
   ): Promise<Outcome | Outcome[]> {
     const { state } = this.context;
-    return this.inTurn(groupId, async () => {
+    return this.enqueue(groupId, async () => {
       const begun = await shards.ask(groupId, "shareBeginReset", { groupId, partitions: toAssignment(offsets) });
       if ("refused" in begun) return { errorCode: begun.refused };
+      // A reply is the reason why the group cannot be reset.
       if (begun.reply !== null) return begun.reply;
       const outcomes = await state.reset(groupId, offsets, options);
       const partitions = toAssignment(offsets.filter((_, i) => outcomes[i]!.errorCode === KafkaError.NONE));
@@ -62,12 +63,12 @@ export class ShareGroups {
     topicIds: readonly Uuid[],
     shards: GroupShards,
   ): Promise<Outcome | Map<Uuid, Outcome>> {
-    return this.inTurn(groupId, () => this.deleteState(groupId, topicIds, shards));
+    return this.enqueue(groupId, () => this.deleteState(groupId, topicIds, shards));
   }
 
   /** Deletes the state and then the group. Undefined if the id does not belong to a share group. */
   deleteGroup(groupId: string): Promise<Outcome | undefined> {
-    return this.inTurn(groupId, async () => {
+    return this.enqueue(groupId, async () => {
       const deleted = await this.deleteState(groupId, null);
       if (!(deleted instanceof Map)) return deleted.errorCode === KafkaError.GROUP_ID_NOT_FOUND ? undefined : deleted;
       const failed = [...deleted.values()].find(({ errorCode }) => errorCode !== KafkaError.NONE);
@@ -102,6 +103,10 @@ export class ShareGroups {
     await shards.ask(groupId, "shareEndInitialize", { groupId, partitions });
   }
 
+  /**
+   * Deletes the state of these topics, or of all if `topicIds` is null. Returns an outcome for each topic, or one error for
+   * the group.
+   */
   private async deleteState(
     groupId: string,
     topicIds: readonly Uuid[] | null,
@@ -110,6 +115,7 @@ export class ShareGroups {
     const { state, image } = this.context;
     const begun = await shards.ask(groupId, "shareBeginDelete", { groupId, topicIds });
     if ("refused" in begun) return { errorCode: begun.refused };
+    // The reply is the ids of the topics to delete, or an error.
     if (!Array.isArray(begun.reply)) return begun.reply;
     const partitions = begun.reply.flatMap((topicId) =>
       (image().topicsById.get(topicId)?.partitions ?? []).map(({ partition }) => ({ topicId, partition })),
@@ -124,7 +130,7 @@ export class ShareGroups {
     return "refused" in ended ? { errorCode: ended.refused } : byTopic;
   }
 
-  private inTurn<T>(groupId: string, change: () => Promise<T>): Promise<T> {
+  private enqueue<T>(groupId: string, change: () => Promise<T>): Promise<T> {
     const result = (this.queues.get(groupId) ?? Promise.resolve()).then(change);
     const forget = (): void => {
       if (this.queues.get(groupId) === settled) this.queues.delete(groupId);

@@ -118,6 +118,7 @@ export class ShareStateClient {
     });
   }
 
+  /** Sends each partition to the owner of its state, and repeats those with a retriable error until the timeout. */
   private async send<P extends TopicPartitionId, R extends Outcome>(
     groupId: string,
     partitions: readonly P[],

@@ -88,6 +88,10 @@ export class TransactionCoordinator {
     return answer as { reply: Exclude<TransactionCalls[K]["reply"], NeedsProducerId> } | Refusal;
   }
 
+  /**
+   * Handles EndTxn. The response normally follows the decision. In a cluster with tiered storage, a commit also waits for
+   * its markers, because a restore from the bucket has only those.
+   */
   endTransaction(ask: TransactionCalls["endTxn"]["ask"], signal: AbortSignal | undefined) {
     const { transactionalId, committed } = ask.body;
     const decide = () => this.askWithProducerId(transactionalId, "endTxn", ask, signal);

@@ -58,13 +58,13 @@ export async function verifyPartitions(
   const { topicsByName } = image();
   const codes = new Map<string, Map<number, KafkaErrorCode>>();
   const turn = new LoopTurn(clock);
-  let asked: TopicPartitions[] = [];
+  let batch: TopicPartitions[] = [];
   let count = 0;
-  const ask = async (): Promise<void> => {
-    const query = { transactionalId, producerId, producerEpoch, partitions: asked, add };
+  const verifyBatch = async (): Promise<void> => {
+    const query = { transactionalId, producerId, producerEpoch, partitions: batch, add };
     const answer = await transactions.shards.ask(transactionalId, "verify", query, signal);
     if ("refused" in answer) {
-      for (const { topic, partitions: numbers } of asked) {
+      for (const { topic, partitions: numbers } of batch) {
         for (const partition of numbers) codes.get(topic)!.set(partition, answer.refused);
       }
     } else {
@@ -73,7 +73,7 @@ export async function verifyPartitions(
         for (const { partition, errorCode } of results) ofTopic.set(partition, errorCode);
       }
     }
-    [asked, count] = [[], 0];
+    [batch, count] = [[], 0];
     if (turn.isOver()) await turn.next();
   };
   for (const { topic, partitions: numbers } of partitions) {
@@ -87,18 +87,19 @@ export async function verifyPartitions(
     let some: number[] = [];
     for (const [at, partition] of numbers.entries()) {
       if (states[partition] !== undefined && !ofTopic.has(partition)) {
+        // This placeholder also keeps a repeated partition from being sent twice. The shard's result replaces it.
         ofTopic.set(partition, KafkaError.UNKNOWN_TOPIC_OR_PARTITION);
         some.push(partition);
         if (++count === VERIFIED_PER_STEP && !add) {
-          asked.push({ topic, partitions: some });
+          batch.push({ topic, partitions: some });
           some = [];
-          await ask();
+          await verifyBatch();
         }
       }
       if (at % VERIFIED_PER_STEP === 0 && turn.isOver()) await turn.next();
     }
-    if (some.length > 0) asked.push({ topic, partitions: some });
+    if (some.length > 0) batch.push({ topic, partitions: some });
   }
-  if (count > 0) await ask();
+  if (count > 0) await verifyBatch();
   return (topic, partition) => codes.get(topic)?.get(partition) ?? KafkaError.UNKNOWN_TOPIC_OR_PARTITION;
 }
