@@ -8,7 +8,7 @@ import { decideRoll } from "../core/roll";
 import { type Action, membersOf, type Observation } from "../core/steps";
 import { decideVolumes, isTooSmall } from "../core/volumes";
 import { ApiError, coreKind, type Kind, STATEFUL_SET } from "../kubernetes/api";
-import { Watched } from "../kubernetes/listFromWatches";
+import { Watched } from "../kubernetes/watched";
 import type { Context, Loop } from "./loop";
 
 type Lister = <T extends KubeObject>(kind: Kind) => Promise<T[]>;
