@@ -1,3 +1,5 @@
+// The actions of `moldau connect`. Each exported function is one subcommand, which calls the REST API of a Connect worker and
+// prints the result.
 import { buffer } from "node:stream/consumers";
 import { asUtf8, CliError, parseConfigs, plural, type Session, table, usageError } from "@moldau/admin-kit";
 import { isCapture, remainingSlotWarning } from "@moldau/extensions";
@@ -88,7 +90,8 @@ async function settledStatus({ session, api }: Invocation, name: string): Promis
     const entries = status ? [status.connector, ...status.tasks] : [];
     const isStarting = entries.some(({ state }) => state === "UNASSIGNED" || state === "RESTARTING");
     const awaitsTasks = status?.connector.state === "RUNNING" && status.tasks.length === 0;
-    if ((status && !isStarting && !awaitsTasks) || terminal.nowMs() > deadlineMs) return status;
+    const isSettled = status !== undefined && !isStarting && !awaitsTasks;
+    if (isSettled || terminal.nowMs() > deadlineMs) return status;
     if (terminal.nowMs() > noticeMs) {
       await terminal.notes.write(`waiting: the tasks of ${printable(name)} are starting\n`);
       noticeMs = Infinity;
@@ -139,6 +142,7 @@ export function restart(call: Invocation): Promise<void> {
   return act(call, `POST /tasks/${task}/restart`, `Restarted task ${task} of`);
 }
 
+/** Sends a request without a body. `request` is the method, a space, and the part of the path after the connector's name. */
 async function act({ session, api, argument: name }: Invocation, request: string, verb: string): Promise<void> {
   const [method, suffix] = request.split(" ") as [string, string];
   await api.call(method, connectorPath(name) + suffix);

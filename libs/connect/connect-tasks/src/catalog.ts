@@ -16,7 +16,9 @@ export class Catalog<P extends Named> {
     readonly problems: readonly string[] = [],
   ) {}
 
-  /** Several plug-ins can have the same short name. */
+  /**
+   * Returns the plug-ins with this class name, or else with this alias, or else with this short name, which several can share.
+   */
   matching(name: string, kinds?: readonly PluginKind[]): P[] {
     const plugins = this.ofKinds(kinds);
     const named = plugins.filter((plugin) => plugin.name === name);

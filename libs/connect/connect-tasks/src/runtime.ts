@@ -1,4 +1,6 @@
-// The runtime's side in the main thread. It loads no plug-in: every job runs in a thread, and its secrets are removed on return.
+// The Connect worker's interface to connectors, in the main thread. It loads no plug-in. Each call becomes a job in a worker
+// thread: short jobs share a pool, and each task and each comparison of tables has a thread of its own. The secrets of the
+// configuration are removed from the messages that come back.
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -55,6 +57,7 @@ class Runtime implements TaskRuntime {
     this.isExactlyOnce = this.config["exactly.once.source.support"] === "enabled";
     const { bootstrap, tls, sasl } = client;
     const hasTokens = sasl?.mechanism === "OAUTHBEARER";
+    // A token callback cannot be copied to a thread, so threads request their tokens from the main thread.
     const copied = {
       bootstrap,
       tls,

@@ -1,4 +1,6 @@
-// `moldau capture`. docs/connect/captures.md describes a capture.
+// The actions of `moldau capture`. A capture is a source connector that keeps one compacted topic equal to each table of a
+// database. A copy (`moldau connect copy`) is a pair of connectors, NAME-source and NAME-sink, whose source is usually a
+// capture, so these actions also accept a copy's name. See docs/connect/captures.md.
 import {
   CliError,
   connectionKeys,
@@ -90,7 +92,10 @@ export async function find(call: CaptureCall): Promise<Capture> {
   return findSourceOfCopy(call, connector);
 }
 
-/** Release 0.6 made a capture of a copy whose keys now prevent that, so its scripts manage such a copy with these commands. */
+/**
+ * Accepts the source of a copy that is not a capture, because the user's keys prevent that. Release 0.6 made it a capture
+ * anyway, so scripts from that release manage such a copy with these commands.
+ */
 async function findSourceOfCopy({ session, api }: CaptureCall, name: string): Promise<Capture> {
   const source = await api.call<Config>("GET", `${connectorPath(name)}/config`);
   const sink = await sinkOf(api, name, source);
@@ -158,18 +163,19 @@ export async function alter(call: CaptureCall): Promise<void> {
   const stored = (await configOf(api, name))!;
   const url = source === undefined ? undefined : parseDatabaseUrl(source, "source", session.terminal.env);
   const database = stored["database.dbname"] ?? stored["database.include.list"]?.replaceAll("\\", "");
-  if (url && (url.database !== database || (url.kind === "postgresql") !== "database.dbname" in stored))
+  const isPostgres = "database.dbname" in stored;
+  if (url && (url.database !== database || (url.kind === "postgresql") !== isPostgres))
     throw usageError(`--source must name the database ${database}; for another one, create another capture`);
-  const namespace =
-    "database.dbname" in stored ? (stored["schema.include.list"]?.replaceAll("\\", "") ?? "public") : database;
+  const namespace = isPostgres ? (stored["schema.include.list"]?.replaceAll("\\", "") ?? "public") : database;
   const changed: Config = {
     ...stored,
     ...(url && connectionKeys(url)),
     ...(allTables && { "table.include.list": "" }),
     ...(tables.length > 0 && { "table.include.list": tableList(tables, namespace ?? ""), "schema.include.list": "" }),
-    ...(options.useUniqueIndex && "database.dbname" in stored && UNIQUE_INDEX_KEYS),
+    ...(options.useUniqueIndex && isPostgres && UNIQUE_INDEX_KEYS),
     ...parseConfigs(keys),
   };
+  // An empty value removes its key, unless the key was stored that way.
   await store(
     call,
     Object.fromEntries(Object.entries(changed).filter(([key, value]) => value !== "" || stored[key] === "")),
@@ -177,6 +183,7 @@ export async function alter(call: CaptureCall): Promise<void> {
   await report(call, name, `Changed the capture ${name}.`);
 }
 
+/** Turns an existing change capture connector into a capture. */
 export async function adopt(call: CaptureCall): Promise<void> {
   const { session, api } = call;
   await allCaptures(api);
@@ -270,7 +277,8 @@ export async function remove(call: CaptureCall): Promise<void> {
   const source = (await configOf(api, name))!;
   const sink = await sinkOf(api, name, source);
   const isCopy = sink !== undefined;
-  // Only its sink identifies a source that is not a capture, also when this command is repeated after a failure.
+  // A source that is not a capture is found only through its sink. That sink is therefore deleted last, so that this command
+  // can be repeated after a failure.
   if (isCopy && isCapture(source)) await removeSink(call, sink.name!);
   else if (isCopy) await api.call("PUT", `${connectorPath(sink.name!)}/stop`);
   type Removal = Record<"released" | "topics" | "warnings", string[]>;

@@ -1,4 +1,4 @@
-// Waits for the connectors of captures and copies.
+// Waits until a change capture connector has read all tables of its database, and shows the progress.
 import { CliError, type Session } from "@moldau/admin-kit";
 import { connectorPath } from "@moldau/http-client";
 import { optional } from "../requests";
@@ -38,7 +38,7 @@ export async function untilRead(
   const progress = new Progress(session);
   try {
     for (;;) {
-      // Only the leader knows of a new connector at once.
+      // The pause comes first, because only the leading worker knows of a new connector at once.
       await session.terminal.sleep(POLL_MS, new AbortController().signal);
       for (const name of others) await runningStatus(api, name);
       const { tables, table_count = 0, tables_outdated } = await runningStatus(api, source);

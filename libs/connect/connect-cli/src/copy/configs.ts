@@ -1,5 +1,8 @@
-// Decides whether the source of a copy is a capture, and completes the plan accordingly. Three rules apply, in this order:
-// an explicit setting that selects other events is obeyed, a copy that exists keeps its form, and a new copy follows `MOLDAU_COMPATIBILITY`.
+// Completes the two connectors of `moldau connect copy`, and decides whether the source is a capture: a connector that compacts
+// its topics and keeps them equal to their tables. Three rules apply, in this order:
+//   1. If the user's keys select other events than a capture has, the source is not one.
+//   2. A copy that exists keeps its form.
+//   3. A new copy is a capture, unless MOLDAU_COMPATIBILITY selects the defaults of release 0.5, which had no captures.
 import { asCapture, type CaptureFormat, convertersOf, isCapture, overriddenByCapture } from "@moldau/extensions";
 import {
   ignoredByCapture,
@@ -18,7 +21,7 @@ export interface Wishes {
   /** The keys from `--source-config` and `--sink-config`. */
   readonly given: Sides<Keys>;
   readonly format: CaptureFormat | undefined;
-  /** Whether a new copy gets the connectors of release 0.5. */
+  /** Whether a new copy gets the connectors of release 0.5: no capture, and none of `LATER_KEYS`. */
   readonly hasFormerDefaults: boolean;
 }
 
@@ -66,6 +69,7 @@ export function wantsCapture(wishes: Wishes, stored: Keys | undefined): boolean 
   return stored ? isCapture(stored) : !wishes.hasFormerDefaults;
 }
 
+/** Returns the final configurations. The user's keys take precedence over all others. */
 export function configsOf(wishes: Wishes, form: Form): Sides<Config> {
   const { given } = wishes;
   const source = plannedKeys(wishes, form, "source");
@@ -73,16 +77,20 @@ export function configsOf(wishes: Wishes, form: Form): Sides<Config> {
   const converters = convertersOf(form.format);
   const { "insert.mode": insertMode, "pk.mode": keyMode } = { ...sink, ...given.sink } as Keys;
   const isRepaired = form.isCapture && insertMode === "upsert" && keyMode !== "kafka";
-  const origin = isRepaired && { [SOURCE_CONNECTOR_KEY]: nameOf(wishes, "source") };
+  const sourceReference = isRepaired && { [SOURCE_CONNECTOR_KEY]: nameOf(wishes, "source") };
   // The topics of a former capture stay compacted, and would reject a truncate event, which has no key.
   const keepsSkipping = form.stored.source?.["skipped.operations"] === "t" && sinkKeysAgainstCapture(wishes).length > 0;
-  const ordinary = keepsSkipping ? { ...source, "skipped.operations": "t" } : source;
+  const plainSource = keepsSkipping ? { ...source, "skipped.operations": "t" } : source;
   return {
-    source: { ...(form.isCapture ? asCapture(source) : ordinary), ...converters, ...given.source },
-    sink: { ...sink, ...origin, ...converters, ...given.sink },
+    source: { ...(form.isCapture ? asCapture(source) : plainSource), ...converters, ...given.source },
+    sink: { ...sink, ...sourceReference, ...converters, ...given.sink },
   };
 }
 
+/**
+ * Returns the planned keys, without those of `LATER_KEYS` that an existing connector lacks, so that its behavior does not
+ * change.
+ */
 function plannedKeys({ plan, hasFormerDefaults }: Wishes, { stored }: Form, side: "source" | "sink"): Config {
   const existing = stored[side];
   const omitted = LATER_KEYS[side].filter((key) => (existing ? !Object.hasOwn(existing, key) : hasFormerDefaults));

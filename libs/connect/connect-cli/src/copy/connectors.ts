@@ -1,4 +1,6 @@
-// Creates or prints the connectors of a copy, with regard to those that exist.
+// Creates or prints the source and the sink of `moldau connect copy`. Connectors that already exist decide the format, and
+// whether the source is a capture (a connector that compacts its topics and keeps them equal to their tables). `Wishes` holds
+// the planned connectors and the user's options.
 import { join } from "node:path";
 import { CliError, type Session } from "@moldau/admin-kit";
 import { asCapture, type CaptureFormat, isCapture, isConverterKey } from "@moldau/extensions";
@@ -44,10 +46,10 @@ async function printedIn({ terminal }: Session, wishes: Wishes, folder: string |
   return { source: await read(nameOf(wishes, "source")), sink: await read(nameOf(wishes, "sink")) };
 }
 
-async function warnOfConflicts(session: Session, wishes: Wishes, capturing: boolean): Promise<void> {
-  const keys = (capturing ? keysAgainstCapture(wishes) : keysWithOtherEvents(wishes)).join(" and ");
+async function warnOfConflicts(session: Session, wishes: Wishes, isSourceCapture: boolean): Promise<void> {
+  const keys = (isSourceCapture ? keysAgainstCapture(wishes) : keysWithOtherEvents(wishes)).join(" and ");
   if (keys === "") return;
-  if (capturing)
+  if (isSourceCapture)
     await note(
       session,
       `warning: the source is a capture, which overrides ${keys}; to end that, change it with --print, --source-config capture=false and moldau apply`,
@@ -59,10 +61,13 @@ async function warnOfConflicts(session: Session, wishes: Wishes, capturing: bool
     );
 }
 
-/** The keys of a converter that the user gives are meant for JSON, unless they replace it. */
+/**
+ * Returns the format that the options determine, if any. Converter keys that the user gives assume JSON, unless they replace
+ * the converter.
+ */
 function chosenFormat({ plan, given, format }: Wishes): CaptureFormat | undefined {
   const namesConverter = Object.keys({ ...given.source, ...given.sink }).some(isConverterKey);
-  // The tables share a topic, which the registry would give one subject.
+  // A planned transform routes all tables to one topic. The registry would give them one subject, so Avro cannot be used.
   return format ?? (namesConverter || "transforms" in plan.source ? "json" : undefined);
 }
 
@@ -75,9 +80,9 @@ export async function printedConfigs(
   const stored = await WorkerApi.of(session, url)
     .then((api) => storedIn(api.withTimeout(PRINT_STALL_MS), wishes))
     .catch(() => printedIn(session, wishes, folder));
-  const capturing = wantsCapture(wishes, stored.source);
-  await warnOfConflicts(session, wishes, capturing);
-  return configsOf(wishes, { isCapture: capturing, format: wishes.format ?? "json", stored });
+  const isSourceCapture = wantsCapture(wishes, stored.source);
+  await warnOfConflicts(session, wishes, isSourceCapture);
+  return configsOf(wishes, { isCapture: isSourceCapture, format: wishes.format ?? "json", stored });
 }
 
 const formatOf = (converter: string | null | undefined): CaptureFormat =>
@@ -92,19 +97,19 @@ async function prefersAvro(api: WorkerApi, { plan, given }: Wishes): Promise<boo
 /** Nothing is created unless both databases pass their checks. A copy that exists stays as it is. */
 export async function ensureConnectors(session: Session, api: WorkerApi, wishes: Wishes): Promise<Sides<Config>> {
   const stored = await storedIn(api, wishes);
-  const capturing = stored.source
+  const isSourceCapture = stored.source
     ? isCapture(stored.source)
     : wantsCapture(wishes, undefined) && (await capturesOf(api)) !== undefined;
-  if (capturing || !stored.source) await warnOfConflicts(session, wishes, capturing);
+  if (isSourceCapture || !stored.source) await warnOfConflicts(session, wishes, isSourceCapture);
   const existing = stored.source ?? stored.sink;
   const chosen = chosenFormat(wishes);
   // Programs read the topics of a copy, so JSON stays the default, as in release 0.5.
   const configs = configsOf(wishes, {
-    isCapture: capturing,
+    isCapture: isSourceCapture,
     format: chosen ?? formatOf(existing?.["value.converter"]),
     stored,
   });
-  if (capturing && !chosen && !existing && (await prefersAvro(api, wishes)))
+  if (isSourceCapture && !chosen && !existing && (await prefersAvro(api, wishes)))
     await note(session, "The topics will be in JSON. For a new copy, --format avro is smaller and faster.");
 
   const problems: string[] = [];
@@ -126,7 +131,7 @@ export async function ensureConnectors(session: Session, api: WorkerApi, wishes:
   }
   if (problems.length > 0) throw new CliError(problems.join(" Also, "));
   if (!stored.source) await createConnector(session, api, configs.source, { startsOver: false });
-  if (!stored.sink) await createConnector(session, api, configs.sink, { startsOver: capturing });
+  if (!stored.sink) await createConnector(session, api, configs.sink, { startsOver: isSourceCapture });
   return configs;
 }
 

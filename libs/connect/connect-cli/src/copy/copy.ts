@@ -1,4 +1,6 @@
-// `moldau connect copy`. Running it again continues to watch and verify the same connectors.
+// `moldau connect copy` replicates a database into another one, or into files. It creates a change capture source and a sink,
+// waits until all tables are read, and compares each table with its copy. Running it again continues to watch and verify the
+// same connectors.
 import { join } from "node:path";
 import { parseConfigs, parseDatabaseUrl, plural, type Session, table, usageError } from "@moldau/admin-kit";
 import { usesFormerDefault } from "@moldau/base";
@@ -37,7 +39,8 @@ export async function copy(
   const origin = parseDatabaseUrl(urls.source, "source", env);
   const target = parseTarget(urls.target, env);
   const repairs = options.repair ?? false;
-  if (repairs && (target.kind === "files" || options.print !== undefined || !options.wait))
+  const canRepair = target.kind !== "files" && options.print === undefined && options.wait;
+  if (repairs && !canRepair)
     throw usageError("--repair needs a database as the target, and cannot be combined with --print or --no-wait");
   const plan = planCopy({
     source: origin,
@@ -47,7 +50,8 @@ export async function copy(
     hasExactSchema: options.exactSchema,
   });
   const given = { source: parseConfigs(options.sourceConfig ?? []), sink: parseConfigs(options.sinkConfig ?? []) };
-  // Release 0.5 had no targets of files.
+  // MOLDAU_COMPATIBILITY can select the connectors of release 0.5, whose source does not repair its topics. That release could
+  // not copy into files.
   const hasFormerDefaults = target.kind !== "files" && usesFormerDefault("copies", env);
   const wishes = { plan, given, format: options.format, hasFormerDefaults };
   if (options.print !== undefined) {
@@ -67,9 +71,10 @@ export async function copy(
   const { tables: statuses, table_count: count } = await untilRead({ session, api }, source.name, [sink.name]);
   if (count > statuses.length) await note(session, `warning: only ${statuses.length} of ${count} tables are verified`);
   const tables = await verifyAll({ session, api, source, sink, repairs }, statuses);
-  for (const name of wanted.filter(
-    (each) => !tables.some(({ name }) => `.${name}`.toLowerCase().endsWith(`.${each.toLowerCase()}`)),
-  ))
+  // A user may name a table without its schema.
+  const isCopied = (wantedName: string) =>
+    tables.some(({ name }) => `.${name}`.toLowerCase().endsWith(`.${wantedName.toLowerCase()}`));
+  for (const name of wanted.filter((each) => !isCopied(each)))
     tables.push({ name, problem: "not copied: The source has no such table." });
   const equal = tables.filter(({ problem }) => problem === undefined).length;
   if (equal < tables.length) session.exitCode = 1;

@@ -1,4 +1,5 @@
-// The two connectors of a copy. docs/connect/copies-reference.md explains their settings.
+// Plans the two connectors of `moldau connect copy`: a change capture source for the database, and a sink for the target.
+// docs/connect/copies-reference.md explains their settings.
 import {
   type DatabaseUrl,
   isCaptureName,
@@ -21,10 +22,7 @@ export interface CopyRequest {
   readonly hasExactSchema?: boolean | undefined;
 }
 
-/**
- * Returns the basic configurations of a copy's source and sink. The source is not a capture yet, and both lack their
- * converters. `configsOf` completes them.
- */
+/** Returns the basic configurations of a copy's source and sink. `configsOf` later adds their converters and the user's keys. */
 export function planCopy(request: CopyRequest): Record<"source" | "sink", Config> {
   const { source, target } = request;
   const isFiles = target.kind === "files";
@@ -38,8 +36,9 @@ export function planCopy(request: CopyRequest): Record<"source" | "sink", Config
     throw usageError("the source and the target are the same database");
 
   const isPostgres = source.kind === "postgresql";
-  const keepsSchemas =
-    isFiles || (isPostgres && target.kind === "postgresql" && !target.parameters.has("currentSchema"));
+  const targetHasSchemas = target.kind === "postgresql" && !target.parameters.has("currentSchema");
+  // Otherwise, all tables go into one schema of the target.
+  const keepsSchemas = isFiles || (isPostgres && targetHasSchemas);
   const tables = qualifiedTables(request.tables, namespaceOf(source));
   if (!keepsSchemas && new Set(tables.map((table) => table.split(".")[1])).size < new Set(tables).size)
     throw usageError("two of the tables have the same name, and the target has only one schema");

@@ -1,4 +1,5 @@
-// The target of a copy: a database, or Parquet files in a directory or a bucket.
+// The target of `moldau connect copy`: a database, or Parquet files in a directory or a bucket. This parses its URL, and
+// chooses the connector keys that depend on it.
 import { unescape } from "node:querystring";
 import { type DatabaseUrl, parseDatabaseUrl, usageError } from "@moldau/admin-kit";
 
@@ -59,6 +60,7 @@ export function targetKeys(
   if (target.kind === "files")
     return { source: {}, sink: { ...target.keys, ...topics, ...isolation, ...parquetKeys(name) } };
   const sink = { ...databaseKeys(target, keepsSchemas), ...topics };
+  // MySQL and MariaDB do not log the changes that a foreign key's action makes, so the sink must repeat those actions in order.
   if (!isPostgres) return { source: cascadeKeys(name), sink };
   if (target.kind !== "postgresql") return { source: {}, sink: { ...sink, ...isolation } };
   return {

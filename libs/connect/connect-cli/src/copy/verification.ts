@@ -1,4 +1,5 @@
-// Verifies all tables of a copy. The worker gets many at once, because starting a verification costs more than a small table.
+// The last step of `moldau connect copy`: has the Connect worker compare each table of the source database with its copy. The
+// worker gets many tables in one request, because starting a verification costs more than comparing a small table.
 import { plural, type Session } from "@moldau/admin-kit";
 import { isCapture } from "@moldau/extensions";
 import { connectorPath } from "@moldau/http-client";
@@ -52,7 +53,10 @@ export async function verifyAll(copy: Copy, statuses: readonly TableStatus[]): P
   return statuses.map((status) => resultOf(copy, status, outcomes.get(status.name)));
 }
 
-/** Returns undefined if the worker's release cannot do that, or if one table has ended the whole request, as by using too much memory. */
+/**
+ * Returns undefined if the tables must be verified one by one: an older worker rejects the request with status 400, or one
+ * table has ended the whole request, as by using too much memory.
+ */
 async function verifyTogether(copy: Copy, tables: string[], show: Show): Promise<Outcome[] | undefined> {
   const start = () => runVerifications(copy, { ...verifierOf(copy), tables }, watcherOf(copy, show));
   try {

@@ -1,4 +1,5 @@
-// The actions of `moldau view-copy`. A copy of views is one connector with the copy's name.
+// The actions of `moldau view-copy`. A copy of views is a sink connector, with the copy's name, that keeps a PostgreSQL table
+// equal to each of some views of Moldau's SQL server.
 import { CliError, fields, parseConfigs, plural, type Session, table, usageError } from "@moldau/admin-kit";
 import { isViewCopy } from "@moldau/extensions";
 import { connectorPath } from "@moldau/http-client";
@@ -24,11 +25,11 @@ export interface ViewCopyCall {
   readonly targetUrl: string | undefined;
 }
 
-/** The worker reports the tables with the states of a capture's tables. */
+/** The words for a table's state. The worker reports it with the same values as for a change capture source. */
 const STATES: Readonly<Record<string, string>> = { IN_SYNC: "current", SNAPSHOTTING: "loading", STALE: "waiting" };
 const WORST_FIRST = ["waiting", "loading", "outdated", "current"];
 
-/** The detail of a table that follows its view is that view's warning. */
+/** A table that is in sync has a `detail` only if its view has a warning, and then counts as outdated. */
 const tableStateOf = ({ state, detail }: TableStatus) => (state === "IN_SYNC" && detail ? "outdated" : STATES[state]);
 
 const workerOf = ({ session, options }: ViewCopyCall) => WorkerApi.of(session, options.url);

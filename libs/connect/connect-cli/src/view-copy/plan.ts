@@ -1,4 +1,5 @@
-// The connector of a copy of views.
+// Builds the connector of `moldau view-copy`, a sink that keeps a PostgreSQL table equal to each of some views of Moldau's SQL
+// server.
 import { CliError, isCaptureName, parseConfigs, parseDatabaseUrl, type Session, usageError } from "@moldau/admin-kit";
 import { VIEW_COPY_CLASS } from "@moldau/extensions";
 import { note } from "../capture/waiting";
@@ -52,6 +53,10 @@ export async function planViewCopy(
   };
 }
 
+/**
+ * Returns the views that the user has named, or else all that follow commits: those that advance by whole transactions of a
+ * source database.
+ */
 async function chosenViews(session: Session, server: SqlServer, { view, print }: Wishes): Promise<readonly string[]> {
   // The same run of `moldau apply` may create the views.
   if (view && print) return view;

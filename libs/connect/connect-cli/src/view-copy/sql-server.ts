@@ -1,4 +1,5 @@
-// The SQL server that a copy of views reads: the keys with which its connector reaches it, and its views.
+// `moldau view-copy` copies the views of a SQL server into PostgreSQL with a connector. This finds that server, lists its
+// views, and derives the keys with which the connector reaches it.
 import { CliError, registryOptions, type Session, SQL_SERVER } from "@moldau/admin-kit";
 import { authorizationHeader, ServiceApi } from "@moldau/http-client";
 import { note } from "../capture/waiting";
@@ -12,7 +13,10 @@ export async function sqlServerOf(session: Session, given: string | undefined): 
   return registryOptions(await session.target(), given, session.terminal, SQL_SERVER);
 }
 
-/** SQL folds names without quotes to upper case, and PostgreSQL folds them to lower case. */
+/**
+ * Returns the name of a view's table. The SQL server folds unquoted names to upper case and PostgreSQL to lower case, so a name
+ * without lower-case letters is converted.
+ */
 export function tableNameOf(view: string): string {
   return /[a-z]/.test(view) ? view : view.replace(/[A-Z]+/g, (letters) => letters.toLowerCase());
 }

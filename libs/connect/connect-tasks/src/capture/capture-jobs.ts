@@ -1,4 +1,6 @@
-// What the worker does for a capture that has no running task.
+// The worker's jobs for a capture that need no running task: choosing its format, and removing it. A capture is a source
+// connector that keeps one compacted topic equal to each table of a database. It also writes commit marks, records that list
+// its topics and their end offsets, to a further topic.
 import { hasCode, KafkaError } from "@moldau/base";
 import type { SourceConnector } from "@moldau/connect";
 import type { CaptureFormat } from "@moldau/extensions";
@@ -9,6 +11,9 @@ import { partitionsOf, rangesOf, readRanges } from "../connector/topics";
 import { resetOffsets } from "../jobs/offsets";
 import { withinTimeLimit } from "../jobs/task-configs";
 import { lastMark, marksTopicOf } from "./capture-topics";
+
+/** The first byte of a key or value in the schema registry's wire format. */
+const REGISTRY_MAGIC_BYTE = 0;
 
 /** The format of the records that an earlier connector has left under the same prefix. */
 export async function formatInTopics({
@@ -21,7 +26,7 @@ export async function formatInTopics({
   for (const { name } of (await admin.listTopics()).filter((each) => each.name.startsWith(prefix))) {
     const ranges = await rangesOf(admin, await partitionsOf(admin, name), "read_committed");
     for await (const [record] of readRanges(clients.consumer, ranges, scope.signal))
-      return (record!.key ?? record!.value)?.[0] === 0 ? "avro" : "json";
+      return (record!.key ?? record!.value)?.[0] === REGISTRY_MAGIC_BYTE ? "avro" : "json";
   }
   return undefined;
 }
@@ -41,6 +46,7 @@ export async function removeCapture(connector: Connector, request: RemovalReques
   });
   await resetOffsets(connector);
   const marksTopic = marksTopicOf(connector);
+  // The spread turns a missing mark into an empty object, so undefined means that the topic may not be read.
   const mark = await unlessForbidden(lastMark(connector).then((last) => ({ ...last })));
   const listed = [...Object.keys(mark?.offsets ?? {}), ...request.usedTopics];
   const prefix = context.config["topic.prefix"] as string;
@@ -48,7 +54,9 @@ export async function removeCapture(connector: Connector, request: RemovalReques
   const own = new Set(listed.filter((name) => name !== marksTopic && name.startsWith(prefix)));
   own.delete(connector.common["errors.deadletterqueue.topic.name"]);
   const topics: string[] = [];
-  for (const names of [request.keepsTopics ? [] : [...own].sort(), mark ? [marksTopic] : []]) {
+  const deletedFirst = request.keepsTopics ? [] : [...own].sort();
+  const deletedLast = mark ? [marksTopic] : [];
+  for (const names of [deletedFirst, deletedLast]) {
     for (const { name, error } of names.length > 0 ? await admin.deleteTopics(names) : []) {
       if (error === null) topics.push(name);
       else if (!hasCode(error, KafkaError.UNKNOWN_TOPIC_OR_PARTITION)) throw error;

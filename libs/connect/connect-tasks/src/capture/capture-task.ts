@@ -1,8 +1,10 @@
-// The worker's part of a capture's task: it keeps the topics, notices when one has lost records, and marks the commits.
+// A capture is a source connector that keeps one compacted topic equal to each table of a database. This is the worker's part
+// of its task: it creates the topics, notices when one has lost records, and writes the commit marks.
 //
 // A commit mark is a record in the capture's marks topic. It lists the end offsets of all table topics after one commit of the
-// database, and the tables that are stale. A review checks the topics and their settings, at an interval and when the tables
-// change.
+// database (a cut), and the tables that are stale, which means that their topics do not match them. A review checks the topics
+// and their settings, at an interval and when the tables change. It reports a table as suspect if its topic may be incomplete,
+// and the connector then compares and repairs it.
 import { isDeepStrictEqual } from "node:util";
 import { timerMs } from "@moldau/base";
 import type { CapturedTables, Position, SourceConnector, SourceState, TableReader, TableTopics } from "@moldau/connect";
@@ -27,8 +29,8 @@ interface Options {
 }
 
 /**
- * The key under which the cluster, the topic's id and its first offsets are stored for each table. If one of them
- * changes, records may be missing.
+ * The key in the source's state that holds each table's origin: the cluster id, the topic id and the topic's first offsets. If
+ * one of them changes, records may be missing.
  */
 const ORIGINS = "topic-origins";
 const REVIEW_MS = 15_000;
@@ -37,8 +39,9 @@ export class CaptureTask implements TableTopics {
   readonly cuts = new CommitCuts();
   private tables: CapturedTables | undefined;
   private marks: MarkWriter | undefined;
-  /** The connector's topics at the last review, and the same after the transforms. */
+  /** The topic of each table at the last review, as the connector names it. */
   private reviewed: ReadonlyMap<string, string> | undefined;
+  /** The topic of each table after the transforms. */
   private topics: ReadonlyMap<string, string> = new Map();
   private reviewDueMs = 0;
   private registering: Promise<unknown> = Promise.resolve();
@@ -102,6 +105,10 @@ export class CaptureTask implements TableTopics {
     else if (!this.isStarting) this.cuts.advance();
   }
 
+  /**
+   * Prepares the topics of the tables in `wanted`, and reports each table whose topic is new to the capture or has another
+   * origin.
+   */
   private async review(wanted: ReadonlyMap<string, string>): Promise<void> {
     const { connector } = this.task;
     const { state } = this.options;
@@ -109,14 +116,14 @@ export class CaptureTask implements TableTopics {
     const topics = new Map(
       [...wanted].map(([name, topic]) => [name, connector.transform({ topic, value: null })!.topic]),
     );
-    const known = new Map(JSON.parse(state.get(ORIGINS) ?? "[]") as [string, string][]);
+    const storedOrigins = new Map(JSON.parse(state.get(ORIGINS) ?? "[]") as [string, string][]);
     const names = [...new Set(topics.values())];
     const hasMarks = await createMarksTopic(connector);
     if (hasMarks) connector.scope.usesTopic(marksTopicOf(connector));
     else if (isStart) warnOfMissingMarks(connector);
-    const adopted = new Set([...topics].flatMap(([name, topic]) => (known.has(name) ? [] : topic)));
-    const unchanged = await prepareTopics(connector, { topics: names, adopted });
-    for (const topic of unchanged) if (isStart || adopted.has(topic)) warnOfFixedSettings(connector, topic);
+    const adopted = new Set([...topics].flatMap(([name, topic]) => (storedOrigins.has(name) ? [] : topic)));
+    const unalterable = await prepareTopics(connector, { topics: names, adopted });
+    for (const topic of unalterable) if (isStart || adopted.has(topic)) warnOfFixedSettings(connector, topic);
     const marked = isStart && hasMarks ? await unlessForbidden(lastMark(connector)) : undefined;
     const described = await this.describe(names);
 
@@ -125,12 +132,12 @@ export class CaptureTask implements TableTopics {
     for (const [name, topic] of topics) {
       const { origin, ranges } = described.get(topic)!;
       const isEmpty = ranges.every(({ end }) => end === 0);
-      if (known.has(name)) {
-        const mayHaveLostRecords = known.get(name) !== origin || endsBefore(ranges, marked);
+      if (storedOrigins.has(name)) {
+        const mayHaveLostRecords = storedOrigins.get(name) !== origin || endsBefore(ranges, marked);
         if (mayHaveLostRecords) this.tables!.suspect(name, `The topic ${topic} may have lost records`);
       } else if (isEmpty && isStart && this.isFirstStart) unregistered.push(name);
       else this.tables!.suspect(name, `${name} has not been compared with the topic ${topic} yet`);
-      if (known.get(name) !== origin || !this.cuts.ends.has(topic))
+      if (storedOrigins.get(name) !== origin || !this.cuts.ends.has(topic))
         this.cuts.ends.set(
           topic,
           ranges.map(({ end }) => end),

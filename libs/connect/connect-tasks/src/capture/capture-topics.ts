@@ -1,4 +1,6 @@
-// The topics that a capture owns, and their settings.
+// Creates and configures the topics of a capture. A capture is a source connector that keeps one compacted topic equal to each
+// table of a database. One more topic holds its commit marks: records with the end offsets of the table topics after a commit
+// of the database.
 import { commitsTopicOf, type CommitMark, parseCommitMark } from "@moldau/extensions";
 import { forEachLimited } from "@moldau/timers";
 import type { Connector } from "../connector/connector";
@@ -43,8 +45,8 @@ function settingsOf({ topicGroups }: Connector, name: string) {
 }
 
 /**
- * Creates the topic for commit marks. Returns false if the principal lacks the permission: the ACLs of a copy from release 0.5
- * may cover only the names that begin with `PREFIX.`.
+ * Creates the topic for commit marks. Returns false if the principal lacks the permission, and the capture then runs without
+ * marks. ACLs that were written for release 0.5, which had no such topic, may cover only the table topics.
  */
 export async function createMarksTopic(connector: Connector): Promise<boolean> {
   const settings = settingsOf(connector, marksTopicOf(connector));
@@ -65,8 +67,9 @@ export function warnOfFixedSettings({ scope }: Connector, topic: string): void {
 }
 
 /**
- * Creates the topics that are missing. Those in `adopted`, and any that is not compacted, get the settings of a capture.
- * A retention of tombstones that was shortened is restored. Returns the topics whose settings the principal may not change.
+ * Creates the topics that are missing. Existing topics get the settings of a capture if they are not compacted, or are in
+ * `adopted` because the capture has not used them before. A shortened retention of tombstones is restored. Returns the topics
+ * whose settings the principal may not change.
  */
 export async function prepareTopics(
   connector: Connector,
@@ -77,10 +80,10 @@ export async function prepareTopics(
   const present = topics.filter((name) => existing.has(name));
   const policies = await unlessForbidden(admin.topicConfigValues(present, "cleanup.policy"));
   const retentions = await unlessForbidden(admin.topicConfigValues(present, DELETE_RETENTION));
-  const unchanged: string[] = [];
+  const unalterable: string[] = [];
   const alter = async (name: string, configs: Record<string, string>): Promise<boolean> => {
     const isAllowed = await unlessForbidden(admin.alterConfigs({ type: "topic", name }, configs).then(() => true));
-    if (!isAllowed) unchanged.push(name);
+    if (!isAllowed) unalterable.push(name);
     return isAllowed ?? false;
   };
   await forEachLimited(topics, TOPICS_AT_ONCE, async (name) => {
@@ -100,7 +103,7 @@ export async function prepareTopics(
         );
     }
   });
-  return unchanged;
+  return unalterable;
 }
 
 /** Returns the capture's last commit mark, or undefined if it has written none. */

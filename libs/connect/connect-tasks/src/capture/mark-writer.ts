@@ -1,5 +1,8 @@
-// Writes a capture's commit marks: records with the end offsets of its topics after a commit of the database. Only one mark is
-// in flight at a time, and the next one describes the latest commit, so commits in between get no mark.
+// Writes the commit marks of a capture (a source connector with one topic for each table). A mark is a record with the end
+// offsets of those topics after a commit of the database, so that readers can see a consistent state of all tables. It also
+// lists the stale tables, whose topics do not match them. `cuts` tracks the end offsets.
+//
+// Only one mark is in flight at a time, and the next one describes the latest commit, so commits in between get no mark.
 import { hasCode, KafkaError, timerMs } from "@moldau/base";
 import { createProducer } from "@moldau/client";
 import type { CapturedTables } from "@moldau/connect";
@@ -13,10 +16,10 @@ const STARTING = "The capture has started, and has not yet reached a commit at w
 
 export class MarkWriter {
   private readonly producer;
-  /** The state as of the commit in `cuts.ends`. */
+  /** The stale tables as of the commit in `cuts.ends`. It is undefined before the first such commit. */
   private stale: Stale | undefined;
-  private sent = "";
-  private next: string | undefined;
+  private latestText = "";
+  private unsentText: string | undefined;
   private isSending = false;
 
   constructor(
@@ -36,7 +39,7 @@ export class MarkWriter {
     if (stale === undefined) return;
     this.stale = stale;
     const text = this.textOf(stale);
-    if (text !== this.sent) this.send(text);
+    if (text !== this.latestText) this.send(text);
   }
 
   /** Tells the readers that the capture runs, and which tables have become stale since the last commit. */
@@ -63,16 +66,16 @@ export class MarkWriter {
   }
 
   private send(text: string): void {
-    this.next = this.sent = text;
+    this.unsentText = this.latestText = text;
     if (!this.isSending) this.sendAll().catch((error: unknown) => this.task.connector.scope.fail(error));
   }
 
   private async sendAll(): Promise<void> {
     const { connector } = this.task;
     this.isSending = true;
-    while (this.next !== undefined && !connector.scope.isStopping) {
-      const value = this.next;
-      this.next = undefined;
+    while (this.unsentText !== undefined && !connector.scope.isStopping) {
+      const value = this.unsentText;
+      this.unsentText = undefined;
       try {
         await this.producer.sendAll([{ topic: marksTopicOf(connector), key: "commit", value }]);
       } catch (error) {

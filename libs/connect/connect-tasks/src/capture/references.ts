@@ -5,7 +5,10 @@ import type { Reference, Struct, Value } from "@moldau/connect";
 /** In every collation, two such texts are equal only if they differ at most in case and in trailing spaces. */
 const PLAIN_TEXT = /^[\w.@:/ -]*$/;
 
-/** Equal values have the same token, whose first letter is their type. Undefined if the value has none. */
+/**
+ * Returns a text that is equal for values that the database may consider equal. Its first letter is the type: integer, text or
+ * bytes. It is undefined for any other value.
+ */
 function tokenOf(value: Value): string | undefined {
   // The events of an unsigned bigint may have its large values as negative ones.
   if (typeof value === "bigint" || Number.isSafeInteger(value))
@@ -18,7 +21,10 @@ function tokenOf(value: Value): string | undefined {
     : undefined;
 }
 
-/** Returns undefined if any row may refer to a parent. */
+/**
+ * `fields` are the columns of a foreign key, and `values` the keys of the deleted parents. Returns a test for a child row, or
+ * undefined if a parent's key cannot be compared, so that any row may refer to it.
+ */
 export function referenceTest({ fields, values }: Reference): ((row: Struct) => boolean) | undefined {
   // A null refers to nothing.
   const tuples = values.filter((tuple) => !tuple.includes(null)).map((tuple) => tuple.map(tokenOf));
@@ -29,6 +35,8 @@ export function referenceTest({ fields, values }: Reference): ((row: Struct) => 
     const own = fields.map((field) => row[field] ?? null);
     if (first === undefined || own.includes(null)) return false;
     const tokens = own.map(tokenOf);
-    return tokens.some((token, at) => token?.[0] !== first[at]![0]) || wanted.has(tokens.join());
+    // A value without a token, or of another type than the parents' keys, cannot be compared here.
+    const isDoubtful = tokens.some((token, at) => token?.[0] !== first[at]![0]);
+    return isDoubtful || wanted.has(tokens.join());
   };
 }

@@ -1,4 +1,6 @@
-// Finds the rows that the action of a foreign key may have changed. The table no longer shows them, but its topic does.
+// A foreign key's action, such as ON DELETE CASCADE, can change child rows without a change event. The table no longer shows
+// which rows those were, but its topic does. This file reads the topic, and finds the rows whose last event refers to one of
+// the parents in `extent.references`.
 import { type Extent, formatJson, type Schema, type Struct } from "@moldau/connect";
 import { changeEventOf, columnSchemasOf } from "@moldau/connectors-kit";
 import type { Connector } from "../connector/connector";
@@ -16,6 +18,9 @@ interface Search {
 interface Found {
   /** The keys whose last record refers to a parent, by their JSON. */
   readonly keys: ReadonlyMap<string, Struct>;
+  /**
+   * The columns `extent.carried` of those rows, by which their own children refer to them. Undefined if the records lack them.
+   */
   readonly referring: readonly Struct[] | undefined;
 }
 
@@ -44,7 +49,7 @@ export async function findReferring(source: Connector, { sample, ranges, extent 
       const event = changeEventOf(record);
       const row = event?.after as Struct | null | undefined;
       const refers = Boolean(row) && tests.some((test) => test!(row!));
-      // The records of an earlier key have been removed by the repair that followed its change.
+      // Records with an earlier primary key have been removed by the repair that followed the change of the key.
       if ((!refers && current.size === 0) || formOf(record) !== "current") continue;
       const id = formatJson(record.key);
       const earlier = current.get(id);

@@ -1,4 +1,9 @@
-// Finds the records of a topic that no longer stand for a row, and makes the delete events and tombstones that remove them.
+// Removes from a capture's topic the records that no longer stand for a row of its table (surplus records), by making delete
+// events and tombstones for them. The caller's options say which records those are.
+//
+// The topic may not fit in memory, so its records are grouped by key in temporary files. One key can survive compaction several
+// times: in several partitions, or with different bytes after a change of its type. `KeyForm` says whether a record's key has
+// the table's current form, an equivalent one, a replaced one, or is that of another table (foreign).
 import type { Header as RawHeader, IncomingRecord } from "@moldau/client";
 import { type ConnectRecord, formatJson, type SinkRecord, type SourceRecord, type Struct } from "@moldau/connect";
 import { cascadesHeader, originHeader } from "@moldau/connectors-kit";
@@ -42,14 +47,14 @@ type Item = readonly [key: string, record: TopicRecord];
 
 const BATCH_RECORDS = 500;
 
-const textOf = (bytes: Uint8Array): string =>
+const base64Of = (bytes: Uint8Array): string =>
   Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString("base64");
 const bytesOf = (text: string): Buffer => Buffer.from(text, "base64");
 
 function contentsOf({ value, headers }: IncomingRecord): Contents {
   return {
-    value: textOf(value!),
-    headers: headers.map(({ name, value }) => ({ name, value: value && textOf(value) })),
+    value: base64Of(value!),
+    headers: headers.map(({ name, value }) => ({ name, value: value && base64Of(value) })),
   };
 }
 
@@ -99,7 +104,7 @@ async function* readItems(source: Connector, options: RemovalOptions): AsyncGene
       let state: TopicRecord["state"] = "tombstone";
       if (incoming.value !== null) state = options.isSurplus(record, key) ? "surplus" : "kept";
       const contents = state === "kept" && hasOtherBytes ? contentsOf(incoming) : undefined;
-      items.push([key, { partition: incoming.partition, keyBytes: textOf(incoming.key!), state, contents }]);
+      items.push([key, { partition: incoming.partition, keyBytes: base64Of(incoming.key!), state, contents }]);
     }
     yield items;
   }
@@ -153,8 +158,8 @@ async function repetitionOf(
   const source = { ...(event.source as Struct), snapshot: "incremental" };
   const row = { ...event, source, ...(event.after && { op: "r", before: null }) };
   const written = await codec.serialize({ topic, value: row, valueSchema: read.valueSchema });
-  const about = raw.filter(({ name }) => name !== cascadesHeader([]).key && !name.startsWith("__debezium."));
-  return new ConvertedRecord({ topic, partition }, { ...written, key: bytesOf(keyBytes), headers: about });
+  const keptHeaders = raw.filter(({ name }) => name !== cascadesHeader([]).key && !name.startsWith("__debezium."));
+  return new ConvertedRecord({ topic, partition }, { ...written, key: bytesOf(keyBytes), headers: keptHeaders });
 }
 
 /** Returns a delete event and a tombstone. As in an event of PostgreSQL, the other columns of `before` are null, or empty if they are required. */

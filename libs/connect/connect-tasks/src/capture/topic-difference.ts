@@ -1,9 +1,12 @@
-// Finds the rows in which a capture's topic differs from its table.
+// Finds the rows in which a capture's topic differs from its database table, so that the connector can repair the topic.
 //
 // The repair writes each of these rows that the table still has. If a differing key's last record is then still older than the
 // comparison, the key has no row, and is deleted. This is also correct for a key that does not really differ. The keys can
-// therefore be kept in a Bloom filter, and a comparison that has failed can report all keys. If the extent of the difference is
-// known, the table is not compared.
+// therefore be kept in a Bloom filter, and a comparison that has failed can report all keys.
+//
+// An `Extent` limits what can have changed: new columns, or the rows that refer to certain parents. With one, the table need
+// not be compared. A `KeyForm` says whether a record has the table's current primary key, an equivalent one (other bytes for
+// the same values), a replaced one, or that of another table (foreign).
 import { isDeepStrictEqual } from "node:util";
 import { cachedBySchema, formatJson, type Position, type Schema, type SinkRecord } from "@moldau/connect";
 import type { ConnectRecord, Extent, SourceConnector, TopicDifference } from "@moldau/connect";
@@ -22,6 +25,7 @@ import { type RemovalOptions, removals } from "./removals";
 
 export interface DifferenceOptions {
   readonly name: string;
+  /** Whether every row counts as different. */
   readonly includesAll: boolean;
   readonly extent?: Extent | undefined;
   stored(this: void): Position | undefined;
@@ -167,7 +171,8 @@ function compareKeys(
       copyOf: (sample) => topicCopy(source, sample, entriesOf),
       onDifference(key) {
         isEqual = false;
-        hasNewKey ||= key.startsWith(`${OUTDATED}r`);
+        const hasReplacedForm = key.startsWith(`${OUTDATED}r`);
+        hasNewKey ||= hasReplacedForm;
         keys.add(key.startsWith(OUTDATED) ? key.slice(key.indexOf(OUTDATED, 1) + 1) : key);
       },
     });

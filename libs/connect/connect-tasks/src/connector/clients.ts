@@ -1,4 +1,6 @@
-// The options of a connector's clients: the worker's connection, then its `producer.*`, then the connector's `producer.override.*`.
+// Computes the options of a connector's producer, consumer and admin client. Later sources win: the worker's connection, the
+// worker's `producer.*` keys, and the connector's `producer.override.*` keys, and likewise for the other two. A connector's
+// author is less trusted than the worker's operator, so overrides of the connection are checked.
 import { type ClientOptions, type ConsumerOptions, optionsFromProperties, type ProducerOptions } from "@moldau/client";
 import { type Access, ConfigError, type Properties, withPrefix } from "@moldau/connect";
 import { type ClientConfig, clientKeys, type ClientRole, isConnectionKey } from "../keys/client-keys";
@@ -87,6 +89,7 @@ export async function resolveClients(
   };
 }
 
+/** Returns one client's connection and configuration, or undefined after it has added errors to `findings`. */
 async function resolveClient<R extends ClientRole>(
   role: R,
   properties: Properties,
@@ -149,6 +152,10 @@ function withoutCredentials({ bootstrap, tls }: Connection): Connection {
   return { bootstrap, tls: typeof tls === "object" ? { ca: tls.ca, caPassphrase: tls.caPassphrase } : tls };
 }
 
+/**
+ * Applies the connection keys among Java client properties to `base`. TLS and SASL settings that they do not replace are
+ * inherited.
+ */
 async function connectionOf(
   base: Connection,
   properties: Properties,

@@ -1,4 +1,7 @@
-// Builds what a connector's configuration describes. Validation and tasks share this code, so that they cannot disagree.
+// Builds what a connector's configuration describes: its plug-in, transforms, converters and clients. Validation and tasks
+// share this code, so that they cannot disagree. Errors and warnings are collected in `Findings`, by key.
+//
+// A capture is a change capture source with `capture=true`, which keeps one compacted topic equal to each table.
 import { isHiddenFromPattern, JavaPattern } from "@moldau/base";
 import { type Admin, createAdmin } from "@moldau/client";
 import { ConfigError } from "@moldau/connect";
@@ -54,13 +57,14 @@ export async function openConnector(properties: Properties, scope: Scope): Promi
   return connector;
 }
 
+/** Validates the configuration as far as possible, and builds the connector if it has no errors. */
 export async function assemble(given: Properties, scope: Scope): Promise<Assembly> {
   const { worker, log, signal } = scope;
   const findings = new Findings();
   const className = given["connector.class"]?.trim();
   const find = async () => (await worker.catalog).find(className!, ["source", "sink"]) as ConnectorPlugin;
   const plugin = className ? await findings.attempt({ key: "connector.class" }, find) : undefined;
-  // A custom connector may have a key of that name too.
+  // A custom connector may have its own key `capture`, so the plug-in must also have `release`, as those for change capture do.
   const capturesTables = plugin?.kind === "source" && plugin.release !== undefined && isCapture(given);
   if (capturesTables) checkCapture(given, findings);
   const properties = capturesTables ? asCapture(given) : given;
@@ -68,15 +72,14 @@ export async function assemble(given: Properties, scope: Scope): Promise<Assembl
   findings.parse({ config: definition }, properties, { isForeign: () => true });
   if (plugin === undefined) return { findings };
 
-  const isForeign = (key: string) =>
-    Object.hasOwn(definition, key) ||
-    SECTIONS.test(key) ||
-    (plugin.kind === "source" && key.startsWith("topic.creation."));
+  const isTopicCreationKey = (key: string) => plugin.kind === "source" && key.startsWith("topic.creation.");
+  // The runtime reads these keys, so they are not reported as unknown keys of the plug-in.
+  const isForeign = (key: string) => Object.hasOwn(definition, key) || SECTIONS.test(key) || isTopicCreationKey(key);
   const ignoredKeys = [...(plugin.ignoredKeys ?? []), ...IGNORED_KEYS];
   const config = findings.parse({ ...plugin, ignoredKeys }, properties, { isForeign });
   const known = Object.fromEntries(Object.entries(properties).filter(([key]) => Object.hasOwn(definition, key)));
   const parsed = parseSection({ config: { ...connectorKeys, ...sourceKeys, ...sinkKeys } }, known, "");
-  // An invalid key has no value.
+  // The remaining checks need the common keys, and an invalid key has no value.
   if (parsed.errors.some(({ key }) => key !== "name")) return { findings, plugin };
   const common = parsed.config;
   if (plugin.keepsNulls) findings.defaults = KEEPING_NULLS;

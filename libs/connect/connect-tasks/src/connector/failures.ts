@@ -1,3 +1,5 @@
+// Classifies and describes the errors of a task. An error that one record has caused becomes a `BadRecord`, which
+// `errors.tolerance` can skip. Outages are retried, and other errors fail the task.
 import { KafkaError } from "@moldau/base";
 import { isOutage } from "@moldau/extensions";
 import { type IncomingRecord, KafkaClientError } from "@moldau/client";
@@ -143,6 +145,7 @@ function remedyOf({ step, record, cause }: BadRecord): string {
     : "When the cause is fixed, the task continues with this record.";
 }
 
+/** Converts an error to the plain data that a task's thread reports to the main thread. */
 export function failureOf(error: unknown): Failure {
   if (error instanceof BadRecord) {
     return { message: `${error.message} ${remedyOf(error)}`, stack: stackOf(error.cause), record: error.record };

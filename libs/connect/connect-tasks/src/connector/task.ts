@@ -18,13 +18,17 @@ const CLIENT_ATTEMPTS_UNREPORTED = 4;
 /** What the loops of sources and sinks share: their counters, and what happens after an error. */
 export class Task<P extends ConnectorPlugin = ConnectorPlugin> {
   counters = zeroCounters();
+  /** The loop of a source or sink sets `lag` and `tables`, which supply those parts of each report. */
   lag: () => Pick<Report, "lagSeconds" | "lagRecords"> = () => ({});
   tables: (() => readonly TableStatus[] | undefined) | undefined;
   tracer: Tracer | undefined;
   /** Set by a capture, which continues after a bad row of one of its tables. It returns whether the record is such a row. */
   onBadRecord: ((error: BadRecord) => boolean) | undefined;
   readonly deadLetters: DeadLetterQueue | undefined;
-  /** Each commit first flushes the incidents, because the task will not see their cause again after the commit. */
+  /**
+   * Incidents are problems that are stored in the cluster for an operator, such as missed records. Each commit first flushes
+   * them, because the task will not see their cause again after the commit.
+   */
   readonly incidents: Pick<WorkloadReporter, "flush">;
   readonly isTolerant: boolean;
   private lastError: TaskError | undefined;
@@ -43,7 +47,9 @@ export class Task<P extends ConnectorPlugin = ConnectorPlugin> {
     this.deadLetters = new DeadLetterQueue(connector, place.taskId, () => void this.counters.deadLetters++);
   }
 
-  /** Sends a record to the dead-letter topic, if there is one. It throws the error unless errors are tolerated. */
+  /**
+   * Skips a bad record, and sends it to the dead-letter topic if there is one. It throws the error unless errors are tolerated.
+   */
   skip(error: BadRecord, letter: () => Letter): void {
     if (!this.onBadRecord?.(error) && !this.isTolerant) throw error;
     const { common, scope } = this.connector;

@@ -1,4 +1,5 @@
-// A sampled record has a span at its source and one at each sink. The main thread keeps and exports them.
+// Creates the OpenTelemetry spans of a Connect task. A sampled record has a span at its source and one at each sink. The main
+// thread keeps and exports them.
 import type { Header, IncomingRecord } from "@moldau/client";
 import type { RequestTrace } from "@moldau/connect";
 import {
@@ -37,8 +38,9 @@ export class Tracer {
   }
 
   /**
-   * A request has one parent: its first sampled record. It appears in the traces of the others as a span with a link. The spans name
-   * only the host, because a path or a query may contain a secret.
+   * Traces a sink's HTTP request, which carries several records. Each record with a span gets a child span for the request. The
+   * request's `traceparent` can name only one of them, that of the first sampled record, so the others link to it. The spans
+   * name only the host, because a path or a query may contain a secret.
    */
   startRequest(
     entries: readonly { incoming: IncomingRecord; span: Span | undefined }[],
@@ -51,7 +53,7 @@ export class Tracer {
       return span!.child(method, { kind: "client", attributes });
     });
     const contexts = sampled.map(({ incoming }) => traceHeadersOf(incoming.headers));
-    // The span of a record that is only being watched must not change the request.
+    // A record can also have a span only because a user is watching traces. Such a span must not change the request's headers.
     const index = contexts.findIndex((context) => parseTraceparent(context?.traceparent ?? "")?.sampled);
     const first = spans[index];
     if (first) for (const other of spans) if (other !== first) other.link(first.traceparent);

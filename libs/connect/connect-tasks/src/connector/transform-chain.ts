@@ -24,7 +24,10 @@ const conditionKeys = {
   negate: { type: "boolean", default: false, documentation: "Whether the predicate is inverted." },
 } as const satisfies ConfigDefinition;
 
-/** Applies a connector's transforms in order (KIP-66, KIP-585). The result throws `BadRecord`. */
+/**
+ * Builds the function that applies a connector's transforms in order (KIP-66, KIP-585), and that throws `BadRecord` if one
+ * fails. Errors of the configuration go to `findings`.
+ */
 export async function createTransformChain(
   aliases: { readonly transforms: readonly string[]; readonly predicates: readonly string[] },
   properties: Properties,
@@ -33,7 +36,11 @@ export async function createTransformChain(
 ): Promise<ApplyTransform> {
   const catalog = await scope.worker.catalog;
 
-  async function select<P extends Transform | Predicate>(prefix: string, kind: P["kind"], own: ConfigDefinition) {
+  async function findAndConfigure<P extends Transform | Predicate>(
+    prefix: string,
+    kind: P["kind"],
+    own: ConfigDefinition,
+  ) {
     const type = findings.parse({ config: typeKey }, properties, { prefix, isForeign: () => true })?.type;
     const where = { key: `${prefix}type`, prefix };
     const plugin = type && (await findings.attempt(where, () => catalog.find(type, [kind]) as P));
@@ -48,19 +55,20 @@ export async function createTransformChain(
 
   const tests = new Map<string, Test | undefined>();
   for (const alias of aliases.predicates) {
-    const found = await select<Predicate>(`predicates.${alias}.`, "predicate", {});
+    const found = await findAndConfigure<Predicate>(`predicates.${alias}.`, "predicate", {});
     tests.set(alias, found && (await findings.attempt(found.where, () => found.plugin.create(found.config))));
   }
 
   const links: Link[] = [];
   for (const alias of aliases.transforms) {
     const prefix = `transforms.${alias}.`;
-    const found = await select<Transform>(prefix, "transformation", conditionKeys);
+    const found = await findAndConfigure<Transform>(prefix, "transformation", conditionKeys);
     if (found === undefined) continue;
     const { plugin, config, where } = found;
     const apply = await findings.attempt(where, () => plugin.create(config, withPrefix(properties, prefix), scope.log));
     const { predicate, negate } = parseSection({ config: conditionKeys }, properties, prefix).config;
-    if (predicate ? !tests.has(predicate) : negate) {
+    const lacksPredicate = predicate ? !tests.has(predicate) : negate;
+    if (lacksPredicate) {
       const message = `${prefix}predicate must be one of the names in the key predicates.`;
       findings.errors.push({ key: `${prefix}predicate`, message });
     }

@@ -80,7 +80,7 @@ async function previewSource(connector: Connector<SourceConnector>, preview: Pre
     reject: (input, cause) => preview.addError(new BadRecord(pollStep(connector), cause, placeOfSource(input))),
   });
   const items = source[Symbol.asyncIterator]();
-  // A converter with a registry would register the schema.
+  // Converters that use a registry, which are those with `check`, would register the schema. A dry run must change nothing.
   const mayConvert = !codec.steps.key.converter.check && !codec.steps.value.converter.check;
   const transform = async (given: SourceRecord) => {
     const record = connector.transform(given);

@@ -1,4 +1,5 @@
-// The offsets API (KIP-875). A sink's offsets are those of its consumer group.
+// Lists, alters and resets a connector's offsets (KIP-875). A sink's offsets are those of its consumer group. A source's are in
+// the offsets topic, together with entries of its internal state (`isState`), which this API hides.
 import { hasCode, KafkaError } from "@moldau/base";
 import {
   ConfigError,
@@ -58,7 +59,7 @@ export async function alterOffsets(connector: Connector, given: unknown): Promis
 export async function resetOffsets(connector: Connector): Promise<void> {
   if (!isSource(connector)) {
     await informSink(connector);
-    // Such a sink has no group.
+    // A sink with `openFeed` fetches its own input, so it has no consumer group.
     if ("openFeed" in connector.plugin) return;
     return withEmptyGroup(connector, () => resetGroup(connector));
   }
@@ -113,6 +114,7 @@ async function informSink(
   if (plugin.kind === "sink") await withinTimeLimit(scope, () => plugin.alterOffsets?.(context, partitions));
 }
 
+/** Retries the change while the sink's group still has members. */
 async function withEmptyGroup({ scope, clients }: Connector, change: () => Promise<void>): Promise<void> {
   for (let attempt = 1; ; attempt++) {
     try {

@@ -22,6 +22,10 @@ const REPLAY_KEYS = {
   "errors.retry.timeout": "10000",
 };
 
+/**
+ * Replays the dead letters up to the current end of their topic. `contextOf` reads the `__connect.errors.*` headers of a
+ * letter.
+ */
 export async function replay(properties: Properties, scope: Scope): Promise<Replay> {
   const connector = await openFirstTask({ ...properties, ...REPLAY_KEYS }, scope);
   const { admin, clients, common, name } = connector;

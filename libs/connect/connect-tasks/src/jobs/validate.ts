@@ -6,6 +6,10 @@ import { describePlugin } from "../thread/plugins";
 import { briefly, type Scope } from "../thread/scope";
 import { withinTimeLimit } from "./task-configs";
 
+/**
+ * Validates a connector's configuration, and returns the problems in total and by key. With `connect`, it also tests the
+ * connections to the external system and the registry.
+ */
 export async function validate(
   properties: Properties,
   scope: Scope,
@@ -17,6 +21,7 @@ export async function validate(
   }
   const { errors, warnings } = findings;
   const definitions = new Map<string, KeyInfo | undefined>(findings.keys.map((key) => [key.name, key]));
+  // A key with a problem is listed even if it has no definition.
   for (const { key } of [...errors, ...warnings]) definitions.set(key, definitions.get(key));
   const messagesOf = (problems: readonly ConfigProblem[], name?: string) =>
     problems.filter(({ key }) => key === (name ?? key)).map(({ message }) => message);

@@ -1,5 +1,10 @@
-// Gives the tables of a copy the definitions in the source's catalog. The sink follows the definitions in its events by itself, so
-// this is for tables without an event since their migration, and for the work that would hold up the sink's other tables.
+// Brings the tables of a copy up to date after a migration of the source database. A copy is a change capture source and a JDBC
+// sink that replicate a database. The sink follows the table definitions in its events by itself. This job handles tables
+// without an event since their migration, and work that would hold up the sink's other tables: rebuilding a table, and
+// comparing its rows.
+//
+// A table's example is a sample record with its current schema. Problems are stored in the cluster as incidents of the sink,
+// and resolved when the table has followed.
 import { mkdtemp, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
@@ -34,23 +39,23 @@ const ROUNDS_MAX = 3;
 /** Returns the tables that need another attempt. */
 export async function followSchemas(source: Connector, input: InputOf<"followSchemas">): Promise<string[]> {
   const job = await SchemaJob.open(source, input);
-  const left = [] as string[];
-  const due = new Map<string, Due>();
+  const unfinished = [] as string[];
+  const outdated = new Map<string, OutdatedTable>();
   const attempt = (name: string, work: () => Promise<void>): Promise<void> =>
     work().catch((error: unknown) => {
-      left.push(name);
+      unfinished.push(name);
       source.scope.log.info(`The copy of ${name} has not followed its source's schema yet. ${messageOf(error)}`);
     });
   for (const name of input.gone) job.resolve(name);
   for (const name of input.tables)
     await attempt(name, async () => {
       const found = await job.inspect(name);
-      if (found) due.set(name, found);
+      if (found) outdated.set(name, found);
     });
-  if (due.size > 0) await job.untilCaptured();
-  for (const [name, found] of due) await attempt(name, () => job.follow(name, found));
+  if (outdated.size > 0) await job.untilCaptured();
+  for (const [name, found] of outdated) await attempt(name, () => job.follow(name, found));
   await job.flush();
-  return left;
+  return unfinished;
 }
 
 /** Rebuilds the copy of one table with the types of a new copy, and then repairs it. Rows that only the copy has are saved and deleted. */
@@ -60,7 +65,7 @@ export async function resync(source: Connector, input: InputOf<"verify">): Promi
   return verifyOrRepair(source, { ...input, repairs: "all", savesRows: true });
 }
 
-interface Due {
+interface OutdatedTable {
   readonly example: SinkRecord;
   readonly isNew: boolean;
 }
@@ -108,7 +113,7 @@ class SchemaJob {
   }
 
   /** Returns undefined if the table needs nothing. */
-  async inspect(name: string): Promise<Due | undefined> {
+  async inspect(name: string): Promise<OutdatedTable | undefined> {
     const example = await this.exampleOf(name);
     const state = example && this.options.repair.schemas ? await this.schemas.inspect(example) : "followed";
     // The sink saves rows before it records a definition, so this order misses none.
@@ -123,7 +128,8 @@ class SchemaJob {
     await untilCaptured(this.source, await this.catalog!.mark());
   }
 
-  async follow(name: string, { example, isNew }: Due): Promise<void> {
+  /** Alters the sink's table, and rebuilds or repairs it if that is not enough. Throws if the table needs another attempt. */
+  async follow(name: string, { example, isNew }: OutdatedTable): Promise<void> {
     const { schemas } = this;
     if (isNew) await this.untilWritten(example.originalTopic);
     if (!isDeepStrictEqual((await this.exampleOf(name))?.valueSchema, example.valueSchema))

@@ -1,4 +1,6 @@
-// The ways in which a consumer passes over records: its offset leaves the log, the log is truncated, or it starts at the end of a new partition.
+// Reports or prevents the three ways in which a sink's consumer can pass over records: its offset leaves the log, the log is
+// truncated, or it starts at the end of a new partition. An incident is a problem that is stored in the cluster for an
+// operator.
 import { type LogTruncation, LogTruncationError } from "@moldau/client";
 import { type PartitionOffset, reportIncident, type TopicPartition } from "@moldau/connect";
 import { incident } from "@moldau/problems";
@@ -15,6 +17,7 @@ export function reportReset({ name, scope, clients }: Connector, lost: Partition
     offset,
     nextOffset,
   });
+  // A reset back to the start of the log repeats records but skips none, so it is only logged.
   if (nextOffset <= offset && clients.consumer.offsetReset === "earliest") scope.log.warn(missed.message);
   else reportIncident(scope.log, missed);
 }

@@ -1,5 +1,9 @@
-// Implements `SinkContext.readAfterMove`. Kafka does not record when partitions were added, but a record from before is not where
-// its key belongs now. The last partition has no such records, so it shows which partitioner the producers use.
+// Implements `SinkContext.readAfterMove`. After partitions are added to a topic, a key's newer records can be in another
+// partition than its older ones, and a sink could write them in the wrong order. For a given record, this reads the later
+// records of the partition to which its key belongs now.
+//
+// Kafka does not record when partitions were added, but a record from before is not where its key hashes to now. The last
+// partition has no such records, so it shows which partitioner the producers use.
 import { crc32 } from "node:zlib";
 import { murmur2 } from "@moldau/base";
 import type { IncomingRecord } from "@moldau/client";
@@ -64,6 +68,7 @@ export class MovedKeyReader {
     return ranges.filter(({ start, end }) => start < end);
   }
 
+  /** Returns the partitions to which the keys of these records have moved, each with the time from which it must be read. */
   private async destinationsOf(records: readonly IncomingRecord[]): Promise<Map<string, Destination>> {
     for (const topic of new Set(records.map(({ topic }) => topic))) await this.refresh(topic);
     const destinations = new Map<string, Destination>();
@@ -71,7 +76,8 @@ export class MovedKeyReader {
       const { count, hashes } = this.layouts.get(topic)!;
       if (key === null || timestampMs < 0 || own >= count - 1) continue;
       const partitions = hashes.map((hash) => hash(key) % count);
-      for (const partition of partitions.includes(own) ? [] : partitions) {
+      if (partitions.includes(own)) continue;
+      for (const partition of partitions) {
         const name = partitionName({ topic, partition });
         if (timestampMs < (destinations.get(name)?.sinceMs ?? Infinity))
           destinations.set(name, { topic, partition, sinceMs: timestampMs });
@@ -80,6 +86,7 @@ export class MovedKeyReader {
     return destinations;
   }
 
+  /** Updates a topic's partition count, and rules out the hash functions that contradict its last partition. */
   private async refresh(topic: string): Promise<void> {
     const { admin, clients } = this.connector;
     const known = this.layouts.get(topic);

@@ -1,4 +1,5 @@
-// Finds the buffered records that a sink should write soon. Once its topic has deleted such a record, a crash would lose it.
+// A sink may buffer records for a long time, for example to write large files. If the topic's retention deletes such a record
+// first, a crash would lose it. This finds the partitions whose buffered records the sink should write now.
 import type { TopicPartition } from "@moldau/connect";
 import type { Connector } from "../connector/connector";
 import { messageOf, sentence } from "../connector/failures";
@@ -10,6 +11,7 @@ interface Retention {
 }
 
 const REFRESH_MS = 30_000;
+const REFRESH_AFTER_FAILURE_MS = 10 * REFRESH_MS;
 const ASSUMED: Retention = { ms: 86_400_000, bytes: Infinity };
 /** Records that are already old when they arrive may wait this long, so that a backlog does not become tiny files. */
 const BACKLOG_WAIT_MS = 60_000;
@@ -25,7 +27,8 @@ export class RetentionWatch {
     return partitions.flatMap(({ topic, partition, sinceMs, timestampMs, bytes }) => {
       const retention = this.retentionOf(topic);
       const ageMs = nowMs - (timestampMs < 0 ? sinceMs : Math.min(timestampMs, sinceMs));
-      const isOld = ageMs >= retention.ms / 2 && nowMs - sinceMs >= Math.min(BACKLOG_WAIT_MS, retention.ms / 4);
+      const hasWaited = nowMs - sinceMs >= Math.min(BACKLOG_WAIT_MS, retention.ms / 4);
+      const isOld = ageMs >= retention.ms / 2 && hasWaited;
       return isOld || bytes >= retention.bytes / 2 ? { topic, partition } : [];
     });
   }
@@ -39,7 +42,7 @@ export class RetentionWatch {
     this.topics.set(topic, known);
     void this.describe(topic).then((retention) => {
       known.retention = retention ?? known.retention;
-      known.refreshAtMs = performance.now() + (retention ? 1 : 10) * REFRESH_MS;
+      known.refreshAtMs = performance.now() + (retention ? REFRESH_MS : REFRESH_AFTER_FAILURE_MS);
     });
     return known.retention;
   }

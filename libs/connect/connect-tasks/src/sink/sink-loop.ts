@@ -42,7 +42,7 @@ export class SinkLoop {
   private readonly consumer: Consumer;
   private readonly retention: RetentionWatch;
   private readonly added: AddedPartitions;
-  /** Set with `errors.isolate.partitions`. */
+  /** With `errors.isolate.partitions`, a bad record pauses only its own partition instead of failing the task. */
   private readonly blocked: BlockedPartitions | undefined;
   /** The positions that have left the log, by partition, until the consumer has found the next one. */
   private readonly outOfRange = new Map<string, PartitionOffset>();
@@ -131,6 +131,7 @@ export class SinkLoop {
     if (paused.length > 0) this.consumer.pause(paused);
   }
 
+  /** Handles one poll: passes the records to the sink unless it is backing off after an error, and commits if that is due. */
   private async step(polled: readonly IncomingRecord[]): Promise<void> {
     const { task, writer, scope } = this;
     const records = polled.filter((record) => this.progress.has(record));
@@ -157,6 +158,7 @@ export class SinkLoop {
       await task.deadLetters?.flush();
   }
 
+  /** Reports each offset that was out of range, once the offset at which the consumer continues is known. */
   private reportResets(records: readonly IncomingRecord[]): void {
     for (const [name, lost] of this.outOfRange) {
       const next = [...records, ...this.positions()].find((each) => partitionName(each) === name);
@@ -188,6 +190,7 @@ export class SinkLoop {
     return this.consumer.assignment().map(({ topic, partition, position }) => ({ topic, partition, offset: position }));
   }
 
+  /** Tells the sink about its new partitions, and seeks to the offsets that it chooses. */
   private async announce(): Promise<void> {
     const { writer, consumer } = this;
     const partitions = [...this.unannounced];

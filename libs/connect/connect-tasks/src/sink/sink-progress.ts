@@ -104,6 +104,7 @@ export class SinkProgress {
 
   uncommitted(): PartitionOffset[] {
     return this.all().flatMap(({ topic, partition, handled, accepted, confirmed, committed }) => {
+      // If the sink has confirmed all that it has accepted, the skipped records after those can be committed too.
       const offset = confirmed === accepted ? handled : confirmed;
       return offset < 0 || offset === committed ? [] : { topic, partition, offset };
     });

@@ -174,6 +174,10 @@ export class SinkWriter {
     }
   }
 
+  /**
+   * Converts the next records into one batch. An error that is not tolerated ends the batch, and is thrown only once its record
+   * is the first, so that the records before it are written.
+   */
   private async convertBatch(): Promise<void> {
     const { task, unconverted } = this;
     const sizeMax = Math.max(1, this.sink.batchSizeMax ?? BATCH_RECORDS);
@@ -206,6 +210,7 @@ export class SinkWriter {
     }
   }
 
+  /** Passes the first batch to the sink. If the sink rejects its data, the batch is halved, until the bad record is alone. */
   private async putFirst(): Promise<void> {
     const batch = this.batches[0]!;
     this.rejected = new Map();

@@ -1,4 +1,6 @@
-// The two ways in which a source's offsets are stored: after its records, or in one transaction with them (KIP-618).
+// The two ways in which a source's offsets are stored: after its records, or in one transaction with them (KIP-618). A source
+// yields items. An item is a record, or, without a topic, only an offset. Changes of the source's internal state are stored
+// like offsets, together with the next one.
 import { assert, timerMs } from "@moldau/base";
 import { createProducer, createTransactionalProducer } from "@moldau/client";
 import { formatJson, type OffsetState, type Position, type SourceConnector, type SourceItem } from "@moldau/connect";
@@ -171,7 +173,7 @@ export class TransactionalCommits implements Commits {
   private readonly producer;
   private readonly intervalMs: number;
   private readonly needsOffset: boolean;
-  private readonly needsEnd: boolean;
+  private readonly hasConnectorBoundaries: boolean;
   private state: "closed" | "open" | "committing" = "closed";
   private committed: Promise<void> = Promise.resolve();
   private committedMs = -Infinity;
@@ -201,7 +203,7 @@ export class TransactionalCommits implements Commits {
     this.pending = new PendingOffsets(store.state);
     const boundary = common["transaction.boundary"];
     this.intervalMs = boundary === "interval" ? boundaryIntervalMs(common, scope) : POLL_INTERVAL_MS;
-    this.needsEnd = boundary === "connector";
+    this.hasConnectorBoundaries = boundary === "connector";
     // A source that does not declare exactly-once may never give an offset, so its transactions cannot wait for one.
     this.needsOffset = plugin.exactlyOnce?.(context.config) ?? false;
   }
@@ -225,11 +227,15 @@ export class TransactionalCommits implements Commits {
 
   after(item: SourceItem, endsBatch: boolean): Promise<void> | undefined {
     this.pending.add(item);
-    this.isAtBoundary = this.needsEnd
-      ? Boolean(item.endsTransaction) || (item.topic === undefined && this.isAtBoundary)
-      : !this.needsOffset || Boolean(item.sourceOffset);
-    this.canCommit = this.isAtBoundary && (endsBatch || this.needsEnd);
+    this.isAtBoundary = this.endsAtBoundary(item);
+    this.canCommit = this.isAtBoundary && (endsBatch || this.hasConnectorBoundaries);
     return this.isDue && this.canCommit ? this.commit() : undefined;
+  }
+
+  private endsAtBoundary(item: SourceItem): boolean {
+    if (!this.hasConnectorBoundaries) return !this.needsOffset || Boolean(item.sourceOffset);
+    // An item without a record does not move the task away from a boundary.
+    return Boolean(item.endsTransaction) || (item.topic === undefined && this.isAtBoundary);
   }
 
   sourceEnded(): Promise<void> {

@@ -1,4 +1,6 @@
-// Source offsets in Kafka's format: the key `["connector",{partition}]` has the value `{offset}`, and null deletes it.
+// Reads and writes a source connector's offsets, in Kafka's format: the key `["connector",{partition}]` has the value
+// `{offset}`, and null deletes it. The same topic holds the source's internal state, as entries with special partitions. Some
+// of those are signals: commands for the source, such as a request for a snapshot.
 import { type ClientOptions, createAdmin, createProducer, type OutgoingRecord } from "@moldau/client";
 import { formatJson, isStruct, OffsetState, parseJson, type Position, type Value } from "@moldau/connect";
 import type { ConnectorOffset } from "../api";
@@ -44,6 +46,7 @@ export class OffsetStore {
   readonly state = new OffsetState((partition) => this.get(partition));
   /** The offset from which to read the signals that are sent after `load`. */
   signalsStart: (Location & { readonly offset: number }) | undefined;
+  /** The worker's offsets topic, and the connector's own. */
   private readonly shared: Location;
   private readonly own: Location | undefined;
   private readonly stored = new Map<string, Stored>();
@@ -175,6 +178,7 @@ export class OffsetStore {
     const id = partitionId(entry.partition);
     this.keys.set(id, (this.keys.get(id) ?? new Set<string>()).add(entry.key));
     const other = this.stored.get(id);
+    // The connector's own topic is read last, and wins. Within one topic, the newer of two keys for a partition wins.
     if (other?.location !== entry.location || other.timestampMs <= entry.timestampMs) this.stored.set(id, entry);
   }
 

@@ -14,6 +14,7 @@ interface Signal {
   readonly receipt: Parameters<SourceState["set"]>;
 }
 
+/** A partition from which signals are read. `signalOf` returns undefined for other records. */
 interface Channel {
   readonly reader: ClientOptions;
   readonly topic: string;
@@ -29,7 +30,10 @@ export async function sendSignal(connector: Connector, signal: object): Promise<
   await new OffsetStore(connector).alter([{ partition, offset: { value: JSON.stringify(signal) } }]);
 }
 
-/** Implements `SourceContext.openSignals`. The store must be loaded. */
+/**
+ * Implements `SourceContext.openSignals`. It follows the worker's offsets topic and, if `kafka` names one, a signal topic in
+ * Debezium's format. It resolves with a function that takes the waiting signals. The store must be loaded.
+ */
 export async function openSignals(
   connector: Connector,
   store: OffsetStore,

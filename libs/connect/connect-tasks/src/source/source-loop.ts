@@ -1,4 +1,6 @@
-// Takes a source's items while there is room, and passes them to the writer.
+// Runs a source task: takes the items that the connector yields while the producer has room, and passes them to the writer. An
+// item is a record, or only an offset. `Commits` decides when offsets are stored. A capture, which is a source with one topic
+// for each table of a database, also has a `CaptureTask` that manages those topics.
 import { setImmediate } from "node:timers/promises";
 import type { Position, SourceConnector, SourceContext, SourceItem } from "@moldau/connect";
 import { CaptureTask } from "../capture/capture-task";
@@ -91,6 +93,10 @@ export async function closeItems(items: Items, scope: Scope): Promise<void> {
   );
 }
 
+/**
+ * The loop over the source's items. Its calls return a promise only if they must wait, so that a record usually costs no
+ * `await`.
+ */
 async function pump(
   items: Items,
   { commits, capture }: { commits: Commits; capture: CaptureTask | undefined },

@@ -1,4 +1,5 @@
-// The path of one source record: transforms, converters, producer.
+// The path of one source record: transforms, converters, producer. A record that fails in one of them is skipped, becomes a
+// dead letter or fails the task, as `errors.tolerance` says.
 import { hasCode, KafkaError, topicNameProblem } from "@moldau/base";
 import type { DeliveryListener, Header, Producer, ProducerQueue, RecordPlace } from "@moldau/client";
 import { ConfigError, type ConnectRecord, isStruct, type Position, type SourceRecord } from "@moldau/connect";
@@ -41,6 +42,10 @@ class Delivery implements DeliveryListener {
   value: Uint8Array | null;
   headers: readonly Header[];
   span: Span | undefined;
+  /**
+   * For a capture, the records between the same two commits of the database. Their acknowledgements give that commit's end
+   * offsets.
+   */
   stretch: Stretch | undefined;
 
   constructor(
@@ -143,8 +148,9 @@ export class SourceWriter {
   ): Promise<void> | undefined {
     const delivery = new Delivery(this, record, serialized, sourceOffset);
     const topic = this.topics.get(record.topic);
-    const isKnown = topic && (delivery.bytes <= topic.bytesMax || performance.now() - topic.checkedMs < LIMIT_VALID_MS);
-    if (isKnown) return void this.enqueue(delivery, topic);
+    const hasUsableLimit =
+      topic && (delivery.bytes <= topic.bytesMax || performance.now() - topic.checkedMs < LIMIT_VALID_MS);
+    if (hasUsableLimit) return void this.enqueue(delivery, topic);
     return this.prepare(record.topic).then((prepared) => this.enqueue(delivery, prepared));
   }
 
@@ -178,6 +184,7 @@ export class SourceWriter {
     }
   }
 
+  /** Waits for a converter's registry, and repeats the conversion during an outage. */
   private async writeLater(
     given: SourceRecord,
     record: ConnectRecord,

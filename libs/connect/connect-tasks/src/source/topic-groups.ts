@@ -24,7 +24,10 @@ const groupKeys = {
   exclude: patterns,
 } as const satisfies ConfigDefinition;
 
-/** The first group that matches applies, and the last one matches all topics. None if the connector has no such keys. */
+/**
+ * Reads the `topic.creation.*` keys. The first group that matches a topic applies, and the last one, `default`, matches all.
+ * The list is empty if the connector has no such keys.
+ */
 export function readTopicGroups(names: readonly string[], properties: Properties, findings: Findings): TopicGroup[] {
   const keys = Object.keys(properties).filter((key) => key.startsWith(PREFIX) && key !== `${PREFIX}groups`);
   const all = [...names.filter((name) => name !== "default"), "default"];

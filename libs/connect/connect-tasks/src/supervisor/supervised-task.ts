@@ -1,4 +1,4 @@
-// Runs a task in one thread after another.
+// Runs a Connect task in a worker thread, and restarts it in a new thread after a failure, with a growing pause.
 //   starting → running     the thread reports RUNNING or PAUSED
 //   running  → waiting     the task fails, runs out of memory or hangs: FAILED
 //   waiting  → starting    the pause is over, or `restart` is called
@@ -103,10 +103,11 @@ export class SupervisedTask implements RunningTask {
       const failure = await execution;
       this.run = undefined;
       if (run.isEnding || performance.now() - startMs > pauses.maxMs) failures = 0;
-      if (failure !== undefined && run.isEnding) this.log("warn", run.redact(failure.message));
-      else if (failure !== undefined && mustStayFailed(failure, previous))
-        await this.pauseAfter(failure, run, Infinity);
-      else if (failure !== undefined) await this.pauseAfter(failure, run, backoffMs(pauses, failures++, Math.random()));
+      if (failure !== undefined) {
+        if (run.isEnding) this.log("warn", run.redact(failure.message));
+        else if (mustStayFailed(failure, previous)) await this.pauseAfter(failure, run, Infinity);
+        else await this.pauseAfter(failure, run, backoffMs(pauses, failures++, Math.random()));
+      }
       previous = failure;
       if (!this.isStopping) this.totals.restarts++;
     }

@@ -9,8 +9,9 @@ const GRACE_MS = 45_000;
 export const REPLAY_MS = 3_600_000;
 
 /**
- * Keeps the thread of a short job for a few seconds. A new connector is therefore validated, divided into tasks and started in one
- * thread, which loads the connector's driver once.
+ * The worker threads that run plug-in code. A thread that has finished a short job, such as a validation, is kept for a few
+ * seconds. A new connector is therefore validated, divided into tasks and started in one thread, which loads the connector's
+ * driver once.
  */
 export class ThreadPool {
   private readonly threads = new Set<Thread>();
@@ -62,8 +63,8 @@ export class ThreadPool {
     const outcome = await thread.run(job, listener);
     clearTimeout(timer);
     // Plug-in code may still be running after a timeout, and after it has been stopped in the middle of its data.
-    const isClean = job.name !== "dryRun" && job.name !== "replay" && performance.now() - startMs < ownLimitMs;
-    if (isClean && thread.isAlive) this.idle.set(thread, setTimeout(() => this.retire(thread), IDLE_MS).unref());
+    const isReusable = job.name !== "dryRun" && job.name !== "replay" && performance.now() - startMs < ownLimitMs;
+    if (isReusable && thread.isAlive) this.idle.set(thread, setTimeout(() => this.retire(thread), IDLE_MS).unref());
     else this.retire(thread);
     return outcome;
   }

@@ -15,6 +15,10 @@ function linkLocalAddresses(): BlockList {
   return list;
 }
 
+/**
+ * Returns the checks that keep a connector's configuration from reaching the worker's files or a cloud's metadata service.
+ * `path` resolves with the real path if connectors may use it, and both checks throw ConfigError otherwise.
+ */
 export function createAccess(
   config: Pick<RuntimeConfig, "connector.allowed.paths" | "connector.allow.link.local" | "plugin.path">,
 ): Access {

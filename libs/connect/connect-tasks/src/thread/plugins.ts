@@ -20,7 +20,10 @@ export type Plugin = SourceConnector | SinkConnector | Transform | Predicate | c
 const BUILT_IN = [postgres, mysql, jdbc, objectStore, search, http, file, datagen, converters, transforms];
 const KINDS: readonly unknown[] = ["source", "sink", "transformation", "predicate"] satisfies Plugin["kind"][];
 
-/** A file or folder that cannot be loaded is a problem of the catalog, so that other connectors keep working. */
+/**
+ * Returns the built-in plug-ins and those in the folders of `plugin.path`. A file or folder that cannot be loaded is only
+ * listed as a problem of the catalog, so that other connectors keep working.
+ */
 export async function loadPlugins(paths: readonly string[]): Promise<Catalog<Plugin>> {
   const builtIn = BUILT_IN.flatMap((each): readonly Plugin[] => each.plugins);
   const plugins = new Map(builtIn.map((plugin) => [plugin.name, plugin]));
@@ -32,7 +35,8 @@ export async function loadPlugins(paths: readonly string[]): Promise<Catalog<Plu
       for (const { file, exports } of await loadModules(path, { "moldau/connect": connect }, report)) {
         for (const plugin of [exports, ...Object.values(exports)].flat().filter(isPlugin)) {
           const known = plugins.get(plugin.name) ?? plugin;
-          if (known === plugin || (builtIn.includes(known) && isReplaceable(known))) plugins.set(plugin.name, plugin);
+          const replacesBuiltIn = builtIn.includes(known) && isReplaceable(known);
+          if (known === plugin || replacesBuiltIn) plugins.set(plugin.name, plugin);
           else problems.push(`plugin.path: ${file} defines ${plugin.name}, but another plug-in has that name.`);
         }
       }

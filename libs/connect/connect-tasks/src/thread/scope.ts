@@ -18,7 +18,10 @@ export interface ThreadServices extends Omit<ThreadData, "client"> {
   confirmOwnership(): Promise<void>;
 }
 
-/** The lifetime of one job: the commands that it has received, its first failure, and what must be closed at its end. */
+/**
+ * The lifetime of one job in a worker thread, such as a task or a validation: the commands that it has received, its first
+ * failure, and what must be closed at its end. `emit` sends an event to the main thread.
+ */
 export class Scope {
   readonly log: Log = {
     debug: (message) => this.emit({ type: "log", level: "debug", message: String(message) }),

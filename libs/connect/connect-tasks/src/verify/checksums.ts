@@ -32,7 +32,10 @@ const STATEMENT_MS = 200;
 /** If none of so many ranges is equal, a column probably has a type that spells its values differently. */
 const TRIAL_RANGES = 6;
 
-/** Returns undefined if the checksums cannot tell. */
+/**
+ * Walks through the table in ranges of keys, whose size adapts to the duration of the statements. Adjacent ranges that differ
+ * are merged. Returns undefined if the checksums cannot tell.
+ */
 export async function compareChecksums(
   { table, copy, fields }: Sides,
   onRows: (rows: number) => void,
@@ -48,6 +51,8 @@ export async function compareChecksums(
     const roundTripMs = performance.now() - beganMs;
     const range = { after, last };
     const wanted = await table.of(range, fields);
+    // The duration of the checksum is estimated without the network, by subtracting the round trip of each of the two
+    // statements.
     const tookMs = performance.now() - beganMs - 2 * roundTripMs;
     const found = await copy.of(range);
     if (after && last && found.rows === 0) return undefined;

@@ -1,4 +1,6 @@
-// The two kinds of copies: a topic, and the table of a sink.
+// A verification compares a database table with a copy of it: either the topic that a change capture source writes, or the
+// table that a JDBC sink writes from that topic. `Copy` gives both kinds one interface. The table's rows pass through the same
+// transforms and converters as real records, so that both sides have the same form.
 import type { IncomingRecord } from "@moldau/client";
 import {
   type ComparableRow,
@@ -44,6 +46,7 @@ export type Sample = Readonly<Record<"original" | "transformed", ConnectRecord>>
 /** The table was altered or truncated during a comparison. Another attempt may succeed. */
 export class TableChangedError extends Error {}
 
+/** Identifies the table that an event or tombstone comes from, by its schema or database and its name. */
 function originOf(record: ConnectRecord): string | undefined {
   const source =
     record.value === null ? tombstoneOrigin(record) : (changeEventOf(record)?.source as Struct | undefined);

@@ -1,4 +1,6 @@
-// Finds out what the topic knows of the rows that only a copy has. An application may have added them.
+// A repair finds extra rows, which a sink's table has and the source's table lacks. Such a row may be a missed delete, but an
+// application may also have added it. This reads the source's topic to tell the two apart. The keys may not fit in memory, so
+// they are matched in temporary files.
 import { mkdtemp } from "node:fs/promises";
 import { join } from "node:path";
 import type { IncomingRecord } from "@moldau/client";
@@ -11,6 +13,7 @@ import { KeyedFiles } from "./keyed-files";
 
 export interface ExtraRow {
   readonly key: string;
+  /** The text by which the sink finds the row in its table. */
   readonly locator: string;
 }
 

@@ -1,4 +1,5 @@
-// Compares a table with a sink's table, and changes the rows that differ, while the sink continues.
+// One round of a repair: compares a source's table with the sink's table (the copy), and changes the rows that differ, while
+// the sink continues. Extra rows, which only the copy has, are deleted first. Then missing and different rows are written.
 //
 // A row is changed only if its key has had no event since the comparison began. That is checked last in the transaction, when
 // the row is locked. An event that follows the check is therefore written after the commit, and the newer value always remains.
@@ -92,6 +93,7 @@ export class RepairRound {
     else await this.remove(extra, repair.delete.bind(repair));
   }
 
+  /** Deletes the extra rows that have a tombstone in the topic. The others are saved before their deletion, or are kept. */
   private async removeWithCaution(extra: ExtraRows, caution: Caution): Promise<void> {
     const { repair } = this.options;
     let archive: RowArchive | string | undefined;
@@ -102,7 +104,7 @@ export class RepairRound {
       else {
         archive ??= (await repair.openArchive?.()) ?? "the sink cannot save them";
         if (typeof archive === "string") this.keptBecause = archive;
-        else await this.remove(rows, announcing(archive, caution));
+        else await this.remove(rows, deletionWithArchive(archive, caution));
       }
     }
   }
@@ -188,7 +190,7 @@ export class RepairRound {
  * Returns a deletion that saves the rows, and calls `onSaving` before the commit, so that no crash can remove rows without an
  * incident.
  */
-function announcing(archive: RowArchive, caution: Caution): CopyRepair["delete"] {
+function deletionWithArchive(archive: RowArchive, caution: Caution): CopyRepair["delete"] {
   return (table, locators, mayCommit) =>
     archive.remove(table, locators, async () => {
       if (!(await mayCommit())) return false;

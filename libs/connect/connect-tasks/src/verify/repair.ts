@@ -1,4 +1,6 @@
-// Verifies a sink's table, and repairs it if a user has requested that, or the sink lists it as pending.
+// Compares a source's table with the table that a JDBC sink writes, and repairs the latter if a user has requested that, or if
+// the sink lists it as pending because it had to leave out a change. The outcome is stored in the cluster as incidents of the
+// sink.
 //
 // The table stays pending until a comparison finds nothing more to change, so a repair that is interrupted begins again.
 import { mkdtemp, rm } from "node:fs/promises";
@@ -82,7 +84,7 @@ class Verifier {
   async verify(table: string, directory: string): Promise<Verification> {
     const { source, sink, request, readers } = this;
     const open = () => optionsOfJob(source, { ...request, table, directory }, sink, readers);
-    const isOwn = request.repairs && sink?.context.config[SOURCE_CONNECTOR_KEY] === source.name;
+    const repairsOwnSink = request.repairs && sink?.context.config[SOURCE_CONNECTOR_KEY] === source.name;
     try {
       const schemas = async () => (this.repair ??= await openRepair(sink!)).schemas;
       const repair = () =>
@@ -90,7 +92,7 @@ class Verifier {
           await readers.close();
           throw error;
         });
-      if (sink && (request.repairs === "all" || isOwn))
+      if (sink && (request.repairs === "all" || repairsOwnSink))
         return await despiteMigration(source, { table, schemas }, repair);
       return await compare(source, await open());
     } catch (error) {
@@ -165,6 +167,10 @@ export async function openRepair({ name, plugin, context, scope }: Connector): P
   );
 }
 
+/**
+ * Runs repair rounds while they find fewer rows each time, and ends with a comparison that changes nothing. `end` then clears
+ * the table's pending state. It returns false if the sink has left out further changes meanwhile, and the loop continues.
+ */
 async function repairTable(source: Connector, options: RepairOptions) {
   const { name, sink, repair, isRequested, savesRows, onSaving } = options;
   const repaired = { written: 0, deleted: 0 };
@@ -178,13 +184,17 @@ async function repairTable(source: Connector, options: RepairOptions) {
     } = await repair.begin(name, { isRequested });
     const makesProgress = rounds.length < 2 || rounds.at(-1)!.found < rounds.at(-2)!.found;
     const directory = await mkdtemp(join(options.directory, "round-"));
-    const own = { ...options, directory, sparesDisk: isPending && !isRequested, deletes: reason === undefined };
+    const roundOptions = {
+      ...options,
+      directory,
+      sparesDisk: isPending && !isRequested,
+      deletes: reason === undefined,
+    };
     const caution = isRequested && !savesRows ? undefined : { removesForeignRows: isTakenOver || savesRows, onSaving };
-    const round =
-      (isPending || isRequested) && makesProgress && rounds.length < REPAIRS_MAX
-        ? new RepairRound(source, { ...own, caution })
-        : undefined;
-    const found = await (round?.run() ?? compare(source, own)).finally(() => {
+    const needsRepair = isPending || isRequested;
+    const mayRepair = makesProgress && rounds.length < REPAIRS_MAX;
+    const round = needsRepair && mayRepair ? new RepairRound(source, { ...roundOptions, caution }) : undefined;
+    const found = await (round?.run() ?? compare(source, roundOptions)).finally(() => {
       // The changes remain, also if this round or a later one fails.
       if (round && round.written + round.deleted > 0)
         source.scope.log[round.deleted > 0 ? "warn" : "info"](
@@ -201,7 +211,7 @@ async function repairTable(source: Connector, options: RepairOptions) {
     const obstacle = rounds.at(-1)?.obstacle;
     if (obstacle && found.rows.missing + found.rows.different > 0) throw new Error(obstacle);
     if (!(await end({ hasExtraRows: found.rows.extra > 0 }))) continue;
-    if (!isPending && !isRequested) return { result: found, wasPending: false };
+    if (!needsRepair) return { result: found, wasPending: false };
     const cause = (round ?? rounds.at(-1))?.keptBecause ?? reason;
     const note = cause && found.rows.extra > 0 ? `The extra rows are kept, because ${cause}.` : undefined;
     const result: Verification = { ...found, repaired, note };

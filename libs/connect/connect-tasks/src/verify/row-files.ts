@@ -1,4 +1,6 @@
-// Matches the rows of a table and of its copy by key.
+// Matches the rows of a table and of its copy (a topic, or a sink's table) by key, and counts their differences. The rows may
+// not fit in memory, so they are written to temporary files, which are then read back one group of keys at a time. A cell is
+// the text of one column, and a locator is the text by which a sink finds its row.
 import type { ComparableRow } from "@moldau/connect";
 import type { RowDifference, Verification } from "../api";
 import { digestOf } from "./hashes";
@@ -113,6 +115,9 @@ export class RowFiles {
     if (!isBefore(place, this.truncation)) this.truncation = place;
   }
 
+  /**
+   * Classifies each key as equal, missing, extra or different. A key that differs but has had an event counts only as changing.
+   */
   async compare(
     columns: readonly string[],
     onProgress: (keys: number) => void,
@@ -127,7 +132,8 @@ export class RowFiles {
       for (const [key, { table, copy, hasEvent, tableRows }] of part) {
         const wanted = table?.cells;
         const found = isBefore(copy?.place, this.truncation) ? undefined : copy?.cells;
-        // Compaction removes a truncate event, and the rows before it would return.
+        // Only a truncate event hides this record. Compaction removes that event, and the row would return, so its key is
+        // reported.
         if (!wanted && !found && copy?.cells && !hasEvent) onDifference?.(key);
         if (!wanted && !found) continue;
         const differing =
@@ -139,6 +145,7 @@ export class RowFiles {
           if (onDifferences) unreported.push({ kind, key, locator: copy?.locator });
           if (differences.length < DIFFERENCES_MAX) differences.push({ kind, key, columns: differing });
         }
+        // Several rows of the table share this key, and the copy can hold only one of them. The others are missing.
         if (!hasOneRowPerKey || tableRows < 2) continue;
         rows[hasEvent ? "changing" : "missing"] += tableRows - 1;
         if (!hasEvent && kind !== "missing" && differences.length < DIFFERENCES_MAX)

@@ -1,4 +1,5 @@
-// Compares a table with its copy while both change.
+// Compares a database table with its copy while both change. The copy is the topic of a change capture source, or the table that
+// a sink writes from it. Checksums first narrow the comparison to ranges of keys, if both databases support them.
 //
 // The topic's end offsets are noted before either side is read, and again once the source has captured all changes up to the end
 // of the reading. A key without an event between these offsets has not changed on either side, so any difference in it is real.
@@ -28,6 +29,7 @@ export interface CompareOptions {
   readonly sparesDisk?: boolean;
   /** Whether to create the sink's table if the source's is empty, and so has no event from which the sink would. */
   readonly createsTable?: boolean | undefined;
+  /** Waits until the source has stored an offset that satisfies `isReached`. */
   untilStored(this: void, isReached: (offset: Position) => boolean): Promise<void>;
   /** Called before either side is read. */
   onRanges?(ranges: readonly Range[]): void;
@@ -68,7 +70,7 @@ export async function optionsOfJob(
 export async function compare(source: Connector, options: CompareOptions): Promise<Verification> {
   const { scope, admin, clients, transform } = source;
   const { table, name, readers, untilStored, onProgress } = options;
-  // The files of a copy are not read back, so the topic from which they were written stands for them.
+  // A sink that writes files cannot be read back, so the topic from which they were written stands for them.
   const sink = options.createsTable && options.sink && !canBeRead(options.sink) ? undefined : options.sink;
   const sample = await sampleOf(source, table);
   if (sample === undefined) throw new ConfigError(`${name} has no rows to compare.`);
@@ -122,12 +124,12 @@ export async function compare(source: Connector, options: CompareOptions): Promi
     count(entries.length);
   }
 
-  const meanwhile = (await caughtUp()).map((range) => ({
+  const writtenMeanwhile = (await caughtUp()).map((range) => ({
     ...range,
     start: before.find(({ partition }) => partition === range.partition)?.end ?? range.start,
   }));
   count = counter("Reading the latest changes");
-  for await (const records of readRanges(clients.consumer, meanwhile, scope.signal)) {
+  for await (const records of readRanges(clients.consumer, writtenMeanwhile, scope.signal)) {
     await add((await copy.keysOf(records)).map((key) => ({ side: "event", key })));
     count(records.length);
   }
