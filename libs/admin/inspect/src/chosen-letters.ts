@@ -1,4 +1,5 @@
-// The dead letters of a redrive that sends only some of them.
+// A redrive sends dead letters back to their topics. These functions find the letters for a redrive of only some of them, which
+// are chosen by job id or by offset. Each letter is returned as a range of one offset.
 import { hasCode, KafkaError } from "@moldau/base";
 import type { Admin, TopicDescription } from "@moldau/client";
 import { JOB_ID_HEADER } from "@moldau/extensions";

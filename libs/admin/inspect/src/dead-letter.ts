@@ -66,7 +66,10 @@ export function ownHeaders(headers: readonly Header[], kind: DeadLetterOrigin["k
   return headers.filter(({ name }) => !name.startsWith(prefix) && !(kind === "client" && retryHeaders.test(name)));
 }
 
-/** A source connector's dead letter has not passed the connector's transforms and converters, unless it has bytes. */
+/**
+ * Whether the dead letter is a source connector's record from before its transforms and converters, which only that connector
+ * can write.
+ */
 export function needsConnector(headers: readonly Header[]): boolean {
   return (textIn(headers, `${writers.connect.prefix}encoding`) ?? "bytes") !== "bytes";
 }

@@ -1,4 +1,5 @@
-// The requests behind the health checks. A request that fails becomes a finding, so that it never looks like a passed check.
+// Collects the facts for `moldau cluster health` with admin requests. A request that fails becomes a finding in `gaps`, so that
+// it never looks like a passed check. The pipeline is Moldau's own report on its processes, applications and connectors.
 import { hasCode, KafkaError } from "@moldau/base";
 import { HEALTH_CHECKS, type HealthCheckName, type HealthFinding, type MirrorStatus } from "@moldau/extensions";
 import type { Admin, BrokerLogDirs, TopicDescription } from "@moldau/client";
@@ -52,6 +53,7 @@ export async function readHealthFacts(admin: Admin): Promise<HealthFacts & { top
       ),
     ),
   );
+  // The sizes of disks are hidden from a tenant's users, so only a missing size is a reason to ask for the tenant.
   const lacksSizes = logDirs.flat().some((broker) => broker?.dirs.some(({ totalBytes }) => totalBytes < 0));
   return {
     ...cluster,

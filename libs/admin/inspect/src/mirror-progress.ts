@@ -1,4 +1,5 @@
-// How far a mirror is from its source. The cluster reports only the present lag, so an estimate needs two samples.
+// The progress of a mirror, which copies topics from another cluster: the share that is copied, and the time until it has
+// caught up. The cluster reports only the present lag, so that estimate needs two samples.
 import type { MirroredTopicStatus, MirrorStatus } from "@moldau/extensions";
 import type { Admin } from "@moldau/client";
 import { partitionName, isBehind, isMirrored } from "@moldau/health";

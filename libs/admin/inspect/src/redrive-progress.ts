@@ -1,7 +1,8 @@
-// How far the dead letters of a topic have been sent back. The positions are the committed offsets of a consumer group
-// without members: one group for the whole topic, and one for each share group whose letters were sent back alone.
-// The offset's metadata has the ids of the topic and the cluster. While a run works on a partition, it also names the run, and the
-// records that it is sending.
+// Stores how far a redrive has sent the dead letters of a topic back. The positions are the committed offsets of a consumer
+// group without members: one group for the whole topic, and one for each share group whose letters were sent back alone.
+//
+// The offset's metadata is `TOPIC_ID {"clusterId":…,"run":…,"sending":…}`. `run` is set while a run works on the partition, and
+// `sending` describes the records that it is about to send.
 import { randomUUID } from "node:crypto";
 import type { Admin, TopicDescription } from "@moldau/client";
 import { REDRIVE_GROUP_PREFIX } from "@moldau/extensions";

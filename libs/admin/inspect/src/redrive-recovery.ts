@@ -1,5 +1,6 @@
-// Finds out which records an interrupted redrive has sent, by looking for them in their topics. A transaction cannot replace this:
-// consumers and share groups read aborted records by default, and would get those twice.
+// A redrive sends dead letters back to their topics. This finds out which records an interrupted one has sent, by comparing
+// digests of the letters with the records in the target partitions. A transaction cannot replace this: consumers and share
+// groups read aborted records by default, and would get those twice.
 import { createHash } from "node:crypto";
 import { hasCode, KafkaError } from "@moldau/base";
 import { JOB_DEDUPLICATION_HEADER, JOB_DELAY_HEADER } from "@moldau/extensions";
@@ -44,6 +45,7 @@ export async function findSent(
   from: { topic: string; partition: number; shareGroupId: string | undefined },
   sending: Sending,
 ): Promise<{ offsets: Set<number>; unreadable: string[] }> {
+  /** The offsets of the letters that have not been found yet, by the digest of their record. */
   const missing = new Map<string, number[]>();
   const restorer = new LetterRestorer(admin);
   for await (const letter of retained(admin, { ...from, ...sending })) {

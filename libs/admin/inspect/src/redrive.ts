@@ -54,6 +54,8 @@ const CHUNK_RECORDS = 500;
 const CHUNK_BYTES = 4 * 1024 * 1024;
 /** A chunk's target partitions are stored in an offset's metadata, which has at most 4,096 characters by default. */
 const CHUNK_TARGETS_LENGTH = 1_500;
+/** The characters that one stored target takes besides its topic's name. */
+const TARGET_OVERHEAD_LENGTH = 30;
 const SKIPPED_LISTED = 100;
 const DENIED_REMEDY = "; get the Write permission on that topic, or send the records to another one";
 const GROUPS_CACHED = 1_000;
@@ -93,6 +95,10 @@ export async function redrive(clients: RedriveClients, options: RedriveOptions):
   return run.result;
 }
 
+/**
+ * One run. It collects letters into a chunk, stores the chunk's target partitions, sends it, and moves the position. A `Claim`
+ * keeps other runs off the partition. With `isChosen`, the user has selected the letters, and no position is stored.
+ */
 class Redrive {
   readonly result: RedriveResult = { sent: 0, sentByTopic: [], skipped: 0, skippedLetters: [], isComplete: true };
   private readonly restorer: LetterRestorer;
@@ -152,6 +158,7 @@ class Redrive {
     return !this.result.isComplete;
   }
 
+  /** Adds the letter's record to the chunk, unless the letter is skipped or was already sent. */
   private async add(letter: IncomingRecord): Promise<void> {
     const { groupId, isChosen, to, redrivesMax = DEFAULT_REDRIVES_MAX } = this.options;
     const origin = deadLetterOrigin(letter);
@@ -174,11 +181,12 @@ class Redrive {
     if (headers.some(({ name }) => name === JOB_ID_HEADER))
       headers.push({ name: JOB_DEDUPLICATION_HEADER, value: Buffer.from("0") });
     headers.push({ name: REDRIVE_HEADER, value: Buffer.from(String(redrives + 1)) });
+    // The record returns to its partition if that exists. Otherwise its key decides, and records without one rotate.
     const own = target.name === origin.topic ? target.partitions[origin.partition ?? -1]?.partition : undefined;
     const count = target.partitions.length;
     const other = key === null ? Math.floor(letter.offset / CHUNK_RECORDS) % count : partitionOfKey(key, count);
     const at = { topic: target.name, partition: own ?? other };
-    if (!this.chunkTargets.has(partitionName(at))) this.chunkTargetsLength += at.topic.length + 30;
+    if (!this.chunkTargets.has(partitionName(at))) this.chunkTargetsLength += at.topic.length + TARGET_OVERHEAD_LENGTH;
     this.chunkTargets.set(partitionName(at), at);
     this.chunk.push({ offset: letter.offset, record: { ...at, key, value, headers } });
     this.chunkBytes += [key, value, ...headers.map((h) => h.value)].reduce((sum, part) => sum + (part?.length ?? 0), 0);
@@ -225,7 +233,7 @@ class Redrive {
     const chunk = this.chunk.splice(0);
     // Unless this call returns, the stored progress must stay as it is.
     this.hasFailed = true;
-    if (chunk.length > 0) await this.announce(next);
+    if (chunk.length > 0) await this.storeTargets(next);
     this.chunkTargets.clear();
     this.chunkBytes = this.chunkTargetsLength = 0;
     const errors = await Promise.all(chunk.map(({ record }) => this.send(record)));
@@ -247,7 +255,7 @@ class Redrive {
   }
 
   /** Stores where the chunk's records can be found, in addition to those of an interrupted run. */
-  private async announce(end: number): Promise<void> {
+  private async storeTargets(end: number): Promise<void> {
     if (this.claim === undefined) return;
     const earlier = this.sending ?? { start: this.position, end, timestampMs: Date.now(), targets: [] };
     const known = new Set(earlier.targets.map(([topic, partition]) => partitionName({ topic, partition })));

@@ -70,6 +70,7 @@ export function rankPartitions(ranges: readonly PartitionRange[]): PartitionSkew
   const total = sorted.reduce((sum, { records }) => sum + records, 0);
   const middle = (sorted.length - 2) / 2;
   return sorted.map((row, rank) => {
+    // This indexes the sorted partitions without the current one, and `middle` is the center of that list.
     const other = (index: number) => sorted[index < rank ? index : index + 1]?.records ?? 0;
     const median = (other(Math.floor(middle)) + other(Math.ceil(middle))) / 2;
     const isHot = row.records >= Math.max(HOT_RECORDS_MIN, HOT_RATIO * median) && row.records > total / sorted.length;

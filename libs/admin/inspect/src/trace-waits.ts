@@ -1,4 +1,6 @@
-// The waits of a record are derived from the spans around them, because its timestamp may be an event time.
+// Adds to a trace the times in which a record only waited, in a topic or in a producer's buffer. No process records those, so
+// they are derived from the gaps between the spans that write and read the record. The record's timestamp cannot be used,
+// because it may be an event time. A step is one such write or read.
 import { CLI, type Span } from "./span";
 
 /** The service of the derived steps. */
@@ -54,9 +56,10 @@ function stepsOf(spans: readonly Span[], byId: ReadonlyMap<string, Span>): Step[
   // A delivery ends the wait only for a consumer that has no spans here, as `moldau trace` has.
   const isOnlyRead = (span: Span) =>
     span.name === "deliver" && !processed.has(recordOf(span)) && byId.get(span.parentSpanId)?.service !== CLI;
+  const isStep = (span: Span) => isWrite(span) || isProcessing(span) || isOnlyRead(span);
   const steps = new Map(
     spans
-      .filter((span) => span.parentSpanId !== "" && (isWrite(span) || isProcessing(span) || isOnlyRead(span)))
+      .filter((span) => span.parentSpanId !== "" && isStep(span))
       .map((span) => [span, { span, topics: new Set<string>() }]),
   );
   for (const span of spans) {
@@ -75,8 +78,8 @@ function gapStartOf({ span, topics: [topic = ""] }: Step, parent: Span | undefin
   // One consumer's wait does not depend on the others, and no write waits for its own consumer, whose clock may be behind.
   const causes = earlier.filter((step) => isWrite(step.span) || (isWrite(span) && !step.topics.has(topic)));
   const siblings = causes.filter((step) => step.span.parentSpanId === span.parentSpanId);
-  const own = isWrite(span) ? [] : siblings.filter(({ topics }) => topics.has(topic));
+  const writesToSameTopic = isWrite(span) ? [] : siblings.filter(({ topics }) => topics.has(topic));
   const enclosing = parent ? [{ span: parent }, ...siblings] : causes;
-  const before = own.length > 0 ? own : enclosing;
+  const before = writesToSameTopic.length > 0 ? writesToSameTopic : enclosing;
   return before.length === 0 ? Infinity : Math.max(...before.map((step) => endOf(step.span)));
 }

@@ -1,4 +1,5 @@
-// Spans of several processes, put together into traces. Pure functions.
+// Assembles the spans of several processes into traces, for `moldau trace`. It arranges them as a tree, corrects for the skew
+// between the processes' clocks, and finds the slowest part. These are pure functions.
 import { CLI, type Span } from "./span";
 import { BETWEEN, withWaits } from "./trace-waits";
 
@@ -43,16 +44,16 @@ function byTraceId(spans: readonly Span[]): Map<string, Span[]> {
 
 function traceOf(traceId: string, spans: readonly Span[]): Trace {
   const known = new Set(spans.map(({ spanId }) => spanId));
-  const below = new Map<string, Span[]>();
+  const childrenByParent = new Map<string, Span[]>();
   for (const span of spans) {
     // A span whose parent is unknown, such as a span of the application's producer, becomes a root.
     const above = known.has(span.parentSpanId) ? span.parentSpanId : "";
-    below.set(above, [...(below.get(above) ?? []), span]);
+    childrenByParent.set(above, [...(childrenByParent.get(above) ?? []), span]);
   }
   const parts: Part[] = [];
   const place = (span: Span, depth: number, shiftMs: number, above?: Part): void => {
     const startMs = span.startMs + shiftMs;
-    const children = (below.get(span.spanId) ?? []).sort((a, b) => a.startMs - b.startMs);
+    const children = (childrenByParent.get(span.spanId) ?? []).sort((a, b) => a.startMs - b.startMs);
     const shifts = children.map((child) => shiftMs + skewOf(span, child));
     const busy = children.map((child, i): Interval => {
       const from = child.startMs + shifts[i]!;
@@ -65,7 +66,7 @@ function traceOf(traceId: string, spans: readonly Span[]): Trace {
     parts.push(part);
     children.forEach((child, i) => place(child, depth + 1, shifts[i]!, part));
   };
-  for (const span of (below.get("") ?? []).sort((a, b) => a.startMs - b.startMs)) place(span, 0, 0);
+  for (const span of (childrenByParent.get("") ?? []).sort((a, b) => a.startMs - b.startMs)) place(span, 0, 0);
   const startMs = Math.min(...parts.map((part) => part.startMs));
   const endMs = Math.max(...parts.map((part) => part.startMs + part.durationMs));
   const blamed = parts.filter(({ name, service }) => name !== IDLE && service !== CLI);
@@ -126,11 +127,9 @@ export function subjectsOf({ parts }: Trace, kind: keyof TraceFilter): string[] 
 
 /** Whether the trace passes through everything that the filter names. */
 export function passesThrough(trace: Trace, { topic, query, connector }: TraceFilter): boolean {
-  return (
-    (!topic || subjectsOf(trace, "topic").includes(topic)) &&
-    (!query || subjectsOf(trace, "query").some((id) => id.toUpperCase() === query.toUpperCase())) &&
-    (!connector || subjectsOf(trace, "connector").includes(connector))
-  );
+  if (topic && !subjectsOf(trace, "topic").includes(topic)) return false;
+  if (query && !subjectsOf(trace, "query").some((id) => id.toUpperCase() === query.toUpperCase())) return false;
+  return !connector || subjectsOf(trace, "connector").includes(connector);
 }
 
 /** Whether the part is the time between two spans, such as a record's wait in a topic. */

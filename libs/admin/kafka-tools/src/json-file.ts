@@ -1,3 +1,4 @@
+// Reads the JSON files that tools such as kafka-reassign-partitions and kafka-delete-records take as input.
 import { ToolError } from "./tool-error";
 
 type Json = null | boolean | number | string | Json[] | { [key: string]: Json };

@@ -69,7 +69,10 @@ const fixes: ReadonlyMap<number, string> = new Map([
   [KafkaError.UNSUPPORTED_VERSION, "the cluster's version does not support this operation"],
 ]);
 
-/** The client names its own options first, then Kafka's keys in parentheses; the command line can set only Kafka's keys. */
+/**
+ * Rewrites a message of the client for the command line. The client names its own options in backticks, each followed by
+ * Kafka's key in parentheses. Users of the command line can set only those keys, so only they remain.
+ */
 export function inProperties(message: string): string {
   const text = message
     .replace(/omit `\w+` \(([^)]*)\)/, "set $1")

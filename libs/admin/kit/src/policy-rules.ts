@@ -6,7 +6,8 @@ const RANGE = new RegExp(String.raw`^(${NUMBER})?\.\.(${NUMBER})?$`);
 
 /** Text that is not a range or a number is a list of values. */
 export function parsePolicyRule(text: string): PolicyConfigRule {
-  const [range, min, max] = RANGE.exec(new RegExp(`^${NUMBER}$`).test(text) ? `${text}..${text}` : text) ?? [];
+  const isOneNumber = new RegExp(`^${NUMBER}$`).test(text);
+  const [range, min, max] = RANGE.exec(isOneNumber ? `${text}..${text}` : text) ?? [];
   if (range === undefined) return { values: text.split(",").map((each) => each.trim()) };
   return { ...(min && { min: Number(min) }), ...(max && { max: Number(max) }) };
 }

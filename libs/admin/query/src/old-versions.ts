@@ -1,4 +1,5 @@
-// Warns when the rows of a topic are versions or events, although a statement probably means the current rows.
+// `moldau query` shows every record of a topic as a row. This warns when those are change events, or several versions of a key
+// in a compacted topic, because the user probably means the current rows.
 import type { Admin } from "@moldau/client";
 import { type Database, quoteName } from "./duckdb/database";
 import { identityOf } from "./duckdb/topic-view";
@@ -13,6 +14,7 @@ export async function oldVersionsWarning(
   database: Database,
 ): Promise<string | undefined> {
   const { fields } = spool.value.shapes.objects;
+  // Connect's JSON converter may wrap an event as { schema, payload }.
   const event = (fields.has("schema") && fields.get("payload")?.fields) || fields;
   if (formats.value === "auto" && ["op", "after", "source"].every((name) => event.has(name)))
     return `${topic} has change events; for the rows of the database's table, pass --value-format ${topic}=debezium`;

@@ -1,3 +1,4 @@
+// The options of `moldau query`, and the plan that follows from them for each topic of the statement.
 import { usageError } from "@moldau/admin-kit";
 
 /** A range of record timestamps: `sinceMs` is inclusive, and `untilMs` is exclusive. An open end is infinite. */

@@ -1,4 +1,5 @@
-// `moldau query`: parse the statement, spool each of its topics, define their views, and let DuckDB run it.
+// `moldau query` runs a SQL statement on topics with an embedded DuckDB. It finds the topics in the statement, decodes each
+// into a temporary JSON file (spools it), defines a view over each file, and lets DuckDB run the statement.
 import { rename } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
@@ -32,7 +33,10 @@ interface Run {
   readonly directory: string;
   readonly signal: AbortSignal;
   readonly warn: (message: string) => void;
-  /** Receives the columns that the statement may use, and whose times release 0.4 read as text. */
+  /**
+   * Receives the timestamp columns that the statement may use, and that release 0.4 read as text. A statement that was written
+   * for that release can fail on them, so its error then names the setting that restores the text.
+   */
   readonly formerTexts: Set<string>;
 }
 
@@ -64,7 +68,7 @@ export async function runQuery(session: Session, sql: string, options: QueryOpti
   } catch (error) {
     if (signal.aborted) session.exitCode = 130;
     else if ((error as NodeJS.ErrnoException).code !== "ENOSPC")
-      throw namingFormerTexts(error, formerTexts, session.terminal.env);
+      throw withCompatibilityHint(error, formerTexts, session.terminal.env);
     else throw new CliError("the disk has no room for the decoded records; narrow the time range, or pass --temp-dir");
   } finally {
     database?.close();
@@ -117,7 +121,7 @@ async function defineTopics(
   });
 }
 
-function namingFormerTexts(error: unknown, columns: ReadonlySet<string>, env: NodeJS.ProcessEnv): unknown {
+function withCompatibilityHint(error: unknown, columns: ReadonlySet<string>, env: NodeJS.ProcessEnv): unknown {
   if (columns.size === 0 || !isCliError(error) || !/^(?:Binder|Conversion|Invalid Input) Error/.test(error.message))
     return error;
   return new CliError(

@@ -147,5 +147,6 @@ function isAboutPlannedTopic(warning: string, config: Fields, plan: readonly Cha
 function createsMatch({ type, name, declared }: Change, pattern: string): boolean {
   const prefix = type === "connector" ? declared?.fields["topic.prefix"] : undefined;
   if (prefix) return pattern.replace(/^\^|\\/g, "").startsWith(prefix);
-  return declared !== undefined && (type === "topic" || type === "sql") && new JavaPattern(pattern).matches(name);
+  const providesTopic = type === "topic" || type === "sql";
+  return declared !== undefined && providesTopic && new JavaPattern(pattern).matches(name);
 }

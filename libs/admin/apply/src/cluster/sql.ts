@@ -31,7 +31,7 @@ type CatalogEntry = Definition & {
   /** The CREATE TABLES FROM CAPTURE that has declared it. */
   partOf?: string;
 };
-/** What a statement would create now. `difference` describes how that differs from the existing stream or table. */
+/** What a statement would create now. `difference` is a difference from the existing one that CREATE OR REPLACE cannot remove. */
 type Preview = { tableTopic?: string; columns?: string; difference?: string };
 type Located<T> = T & { script: number; line: number };
 

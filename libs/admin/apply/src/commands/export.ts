@@ -32,8 +32,8 @@ export async function runExport(session: Session, words: readonly string[], flag
   const named = words.map(typeNamedBy);
   // Without its tenant, an exported user would become a user of the cluster.
   const needsTenants = named.some((type) => ["tenant", "member", "user", "acl"].includes(type));
-  const isWanted = (type: ResourceType) =>
-    named.length === 0 || named.includes(type) || (needsTenants && (type === "tenant" || type === "member"));
+  const implied: ResourceType[] = needsTenants ? ["tenant", "member"] : [];
+  const isWanted = (type: ResourceType) => named.length === 0 || named.includes(type) || implied.includes(type);
   const warn = warningsOf(session);
   const addresses = await addressesOf(session, flags);
   const connection = new Connection(addresses, warn);

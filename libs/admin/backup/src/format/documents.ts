@@ -1,4 +1,6 @@
-// The JSON files of a backup: snapshots/NUMBER.json for each finished one, unfinished.json while one is made.
+// Reads and writes the JSON files of a backup. Each run of `moldau backup` adds a snapshot, snapshots/NUMBER.json, which lists
+// the settings and the record files. While a run is in progress, the checkpoint unfinished.json lists the files so far, so that
+// it can be resumed.
 import { type CallOptions, type ObjectStore, ObjectStoreError } from "@moldau/object-store";
 import { BackupError, some } from "../backup-error";
 import { sha256, snapshotOfPath } from "./record-files";
@@ -6,7 +8,10 @@ import { type Checkpoint, filesOf, type Snapshot } from "./snapshot";
 
 const FORMAT = "moldau-backup";
 const VERSION = 1;
-/** An earlier release would restore the ACLs of the tenants' users without their memberships. */
+/**
+ * A snapshot with tenants has this version, so that a release without tenants rejects it. That release would restore the ACLs
+ * of the tenants' users without their memberships.
+ */
 const VERSION_WITH_TENANTS = 2;
 export const CHECKPOINT_PATH = "unfinished.json";
 
@@ -35,16 +40,20 @@ export async function createSnapshot(
 ): Promise<boolean> {
   const path = snapshotPath(snapshot.number);
   const bytes = documentOf(snapshot);
+  // The result is undefined if there is no such file, and false if another backup has written it.
   const isOwn = async () => (await store.get(path, { signal }))?.equals(bytes);
-  // Some stores ignore the condition and others reject it. With such stores, the reads leave only a brief window for a
-  // collision.
+  // `swap` writes only if the file does not exist. Some stores ignore that condition and others reject it. With such stores,
+  // the reads before and after it leave only a brief window for a collision.
   if ((await isOwn()) === false) return false;
   try {
     return (await store.swap(path, bytes, { expected: null, signal })) !== undefined;
   } catch (error) {
     if (!(error instanceof ObjectStoreError)) throw error;
   }
-  return (await isOwn()) ?? store.put(path, bytes, { signal }).then(() => true);
+  const isStoredOwn = await isOwn();
+  if (isStoredOwn !== undefined) return isStoredOwn;
+  await store.put(path, bytes, { signal });
+  return true;
 }
 
 async function readDocument<T extends Checkpoint>(

@@ -1,4 +1,5 @@
-// Records are stored as in a log segment: batches of format v2, with the offsets that they had in the cluster.
+// Writes and reads the record files of a backup. Records are stored as in a log segment: batches of format v2, with the offsets
+// that they had in the cluster. A file's path is records/SNAPSHOT/TOPIC-PARTITION/FIRST_OFFSET.CHECKSUM.log.
 import { createHash } from "node:crypto";
 import type { IncomingRecord, TopicPartitionName } from "@moldau/client";
 import { compress, decompress } from "@moldau/compression";

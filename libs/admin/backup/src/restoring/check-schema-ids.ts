@@ -1,4 +1,6 @@
-// Records that are restored without their registry's topic are decoded with the target's schemas.
+// A record names its schema by an id of the schema registry. If records are restored without the registry's topic, consumers
+// decode them with the target cluster's schemas, in which the same id may mean something else. This check rejects such a
+// restore.
 import type { Admin } from "@moldau/client";
 import { schemaOf, type TextRecord, textRecordOf } from "@moldau/workloads";
 import { BackupError, some } from "../backup-error";

@@ -1,4 +1,6 @@
-// A restore can stop only the connectors whose config topic it writes. Those that the target already has get an incident.
+// A restore renumbers the records of a topic, so the stored offsets of a connector that uses it become wrong. The restore can
+// stop only the connectors whose config topic it writes. Connectors that already run in the target cluster get an incident
+// instead: a problem that is stored in their workload record, the cluster's description of a connector and its topics.
 import type { Incident, WorkloadRecord } from "@moldau/extensions";
 import { type Findings, printable } from "@moldau/workloads";
 import { incident } from "@moldau/problems";
@@ -8,7 +10,10 @@ const UNCHECKED =
   "The cluster's own connectors were not checked. Reset the offsets of a source that writes a restored topic, " +
   "and of a sink that stores offsets in its target, with `moldau connect offsets NAME --reset`.";
 
-/** `live` are the target's records. Each record in `damaged` has only its new incident. */
+/**
+ * `live` are the target's workload records, and `reviewed` the workloads that the restore stops. Each record in `damaged` has
+ * only its new incident.
+ */
 export function reviewLiveConnectors(
   { plan, liveTopics }: PlannedRestore,
   { live, reviewed, atMs }: { live: readonly WorkloadRecord[]; reviewed: Findings["workloads"]; atMs: number },
@@ -30,6 +35,10 @@ export function reviewLiveConnectors(
   return { damaged, notes: notes.map(printable) };
 }
 
+/**
+ * Returns the incident for a source that writes a restored topic, or for a sink that reads one and stores its offsets outside
+ * Kafka.
+ */
 function damageOf(record: WorkloadRecord, restored: ReadonlySet<string>): Omit<Incident, "atMs"> | undefined {
   const isSink = record.groups.length > 0;
   const topics = (isSink ? record.inputs : record.outputs).filter((name) => restored.has(name));

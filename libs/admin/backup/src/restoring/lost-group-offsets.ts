@@ -6,8 +6,9 @@ import type { Watcher } from "../work";
 const GROUP_TOPICS = new Set(["__consumer_offsets", "__share_group_state"]);
 
 /**
- * After all brokers have lost their disks, the partitions with the groups' offsets wait for the volumes, so no group can be restored.
- * A restore that replaces deleted topics shows that the volumes are given up, and ends that wait. Any other restore only reports it.
+ * After all brokers have lost their disks, the partitions with the groups' offsets stay offline in case the volumes return, so
+ * no group can be restored. A restore under the original names shows that the volumes are given up, so it elects leaders with
+ * empty logs. A dry run or a restore with a prefix only throws.
  */
 export async function giveUpLostGroupOffsets(
   admin: Admin,

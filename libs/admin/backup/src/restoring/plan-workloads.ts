@@ -1,4 +1,6 @@
-// Decides which workload records a restore writes. An incident follows the data that it affects, under any name.
+// Decides which workload records a restore writes. A workload record is the cluster's description of an application, query,
+// queue or connector: its groups, its input, output and state topics, and its incidents. An incident is a stored problem, such
+// as lost input, and names the topics whose data it affects. It follows that data into the restored topics, under any name.
 import { type Incident, isRepartitionTopic, withDerivedTopics, type WorkloadRecord } from "@moldau/extensions";
 import { incident } from "@moldau/problems";
 import type { Snapshot } from "../format/snapshot";
@@ -24,7 +26,10 @@ export function lostInputsOf({ topics, groups, shareGroups = [] }: Contents): Ma
   return lost;
 }
 
-/** Returns the workload records to restore. The names in `restored` have the prefix already. */
+/**
+ * Returns the workload records to restore. The names in `restored` have the prefix already. `isWhole` means that no topics were
+ * selected or renamed.
+ */
 export function planWorkloads(
   { workloads = [], time }: Pick<Snapshot, "workloads" | "time">,
   restored: Contents,
@@ -45,14 +50,16 @@ export function planWorkloads(
     const hasState = copiesOf(record.stateTopics).length > 0;
     // A workload can continue in the restored cluster if its state or an output was restored. Offsets alone suffice for an
     // application, but not for a query or connector, which also needs the definition that its service has stored.
-    const canContinue = hasState || copiesOf(record.outputs).length > 0 || (hasOffsets && record.service === undefined);
+    const isApplicationWithOffsets = hasOffsets && record.service === undefined;
+    const canContinue = hasState || copiesOf(record.outputs).length > 0 || isApplicationWithOffsets;
     const incidents = earlier.flatMap((each) => {
       const affected = each.topics ?? record.outputs;
       const copies = copiesOf(withDerivedTopics(affected, workloads));
       // An incident says that data is wrong, so it follows that data: into a restored topic that it affects, and into the state,
       // from which wrong results would follow. One that affects no topic concerns only the workload itself.
-      const concernsRestoredData = copies.length > 0 || hasState || (canContinue && affected.length === 0);
-      return concernsRestoredData ? { ...each, topics: copies } : [];
+      const concernsRestoredData = copies.length > 0 || hasState;
+      const concernsRestoredWorkload = canContinue && affected.length === 0;
+      return concernsRestoredData || concernsRestoredWorkload ? { ...each, topics: copies } : [];
     });
     if (canContinue && prefix === "") return { ...record, incidents: [...incidents, ...gaps] };
     // Under a prefix, or without its data, the workload does not run here. An ended record still warns the readers of the copies.

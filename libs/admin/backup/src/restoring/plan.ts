@@ -29,8 +29,8 @@ export interface RestoreOptions extends Selection, Watcher {
 }
 
 /**
- * The snapshot as the cluster is to get it. With `topics` or `prefix`, the settings of the whole cluster are left
- * alone, and only the restored share groups get theirs.
+ * Returns the plan: the snapshot, reduced to the selection and renamed with the prefix. With `topics` or `prefix`, the settings
+ * of the whole cluster are left alone, and only the restored share groups get theirs.
  */
 export function planRestore(snapshot: Snapshot, options: RestoreOptions): Snapshot {
   const { prefix = "", without = [] } = options;
@@ -76,7 +76,8 @@ export function planRestore(snapshot: Snapshot, options: RestoreOptions): Snapsh
 }
 
 /**
- * Returns whether this restore has begun before, the topics still to be created, and the cluster's other topics.
+ * Checks the plan against the cluster. Returns whether this restore has begun before, the topics still to be created, and the
+ * cluster's other topics. An unfinished restore shows by its marker, a topic that it creates first and deletes last.
  * @throws BackupError with the reason against it
  */
 export async function checkRestore(

@@ -1,5 +1,6 @@
-// A topic's size limits apply to compressed batches, and a backup does not know the codec of the original producer. A
-// record that the topic once accepted can therefore be too large in the restore's usual codec.
+// Produces the records of a restore. A topic's size limits apply to compressed batches, and a backup does not know the codec of
+// the original producer. A record that the topic once accepted can therefore be too large in lz4. Such a record is sent in a
+// stronger codec, and if that is not enough, the topic's limits are raised for the duration of the restore.
 import { hasCode, KafkaError } from "@moldau/base";
 import { type Admin, type ClientOptions, createProducer, type Producer, type TopicPartitionName } from "@moldau/client";
 import { Codec } from "@moldau/record-batch";

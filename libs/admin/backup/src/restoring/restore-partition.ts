@@ -1,4 +1,5 @@
-// A restored partition has no gaps: the n-th saved record gets offset n.
+// Restores one partition, and reads it back. A restored partition has no gaps: the n-th saved record gets offset n. Its end
+// offset therefore shows where an interrupted restore continues, and the groups' offsets must be translated.
 import type { Admin, TopicPartitionName } from "@moldau/client";
 import { BackupError } from "../backup-error";
 import { readRecordFile, type SavedRecord } from "../format/record-files";
@@ -55,7 +56,7 @@ export async function restorePartition(
     if (verified !== range.to) throw differs(verified);
   };
 
-  const written = await offsetOf(admin, at, "latest");
+  const existingEnd = await offsetOf(admin, at, "latest");
   const untranslated = [...positions].sort((a, b) => b.offset - a.offset);
   const awaitUploads = isTiered ? await openUploadWindow(admin, at, signal) : undefined;
   let nextOffset = 0;
@@ -63,10 +64,10 @@ export async function restorePartition(
     // One batch at a time: a later one that passed a failed one would leave a hole that no second attempt can fill.
     for await (const records of readRecordFile(stored, file, { signal })) {
       signal.throwIfAborted();
-      const presentCount = Math.max(0, written - nextOffset);
+      const presentCount = Math.max(0, existingEnd - nextOffset);
       if (presentCount > 0) unverified.push(records.slice(0, presentCount));
       if (presentCount < records.length) {
-        if (verified < written) await verify();
+        if (verified < existingEnd) await verify();
         const absent = records.slice(presentCount);
         await writer.write(at, absent, signal);
         unverified.push(absent);

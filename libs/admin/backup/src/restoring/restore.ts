@@ -1,3 +1,8 @@
+// Restores a snapshot of a backup into a cluster. All checks come first. Then the topics are created with temporary settings
+// that delete nothing, filled and verified. Then they get their own settings.
+//
+// The progress is kept in a marker topic, so that the same command can continue after a failure. The marker is empty while
+// topics are filled, has one record once all records are verified, and is deleted at the end.
 import { hasCode, KafkaError } from "@moldau/base";
 import { type Admin, createAdmin } from "@moldau/client";
 import { REDRIVE_GROUP_PREFIX } from "@moldau/extensions";
@@ -56,7 +61,8 @@ const FROM_THE_START =
   /^(compression\.|remote\.storage\.enable$|local\.retention\.|segment\.bytes$|min\.insync\.replicas$|max\.message\.bytes$)/;
 
 /**
- * Writes a snapshot into a cluster and reads it back. After a failure, the same call continues; marker.ts has the states.
+ * Writes a snapshot into a cluster and reads it back. The result lists the workloads, such as connectors and queries, that need
+ * attention.
  */
 export async function restore(
   store: ObjectStore,
@@ -80,7 +86,9 @@ export async function restore(
     const tenants = await checkTenants(admin, plan.tenants ?? [], options);
     const planned = { snapshot, plan, stored, liveTopics };
     await checkSchemaIds({ admin, reader }, planned, options);
-    const { workloads, rebuilds, notes, appends, markers } = await reviewSnapshot(planned, options);
+    // The review finds workloads that cannot simply continue. `appends` and `workloadMarkers` are the records and empty topics that it
+    // wants written for them.
+    const { workloads, rebuilds, notes, appends, markers: workloadMarkers } = await reviewSnapshot(planned, options);
     const live = (await admin.describeWorkloads())?.workloads ?? [];
     const connectors = options.prefix
       ? { damaged: [], notes: [] }
@@ -117,7 +125,9 @@ export async function restore(
     const temporary = await temporaryConfigs(admin, `${marker.topic}-trial`);
     if (!hasBegun) await admin.createTopic({ name: marker.topic, partitions: 1, configs: WHILE_FILLED, ...AS_RESTORE });
     if (!isVerified) {
-      await forEachAbortable(markers, options, (name) => admin.createTopic({ name, partitions: 1, ...AS_RESTORE }));
+      await forEachAbortable(workloadMarkers, options, (name) =>
+        admin.createTopic({ name, partitions: 1, ...AS_RESTORE }),
+      );
       await forEachAbortable(missing, options, (topic) => createTopic(admin, topic, temporary, options));
       const advance = progressOf(options, recordsIn(filesOf(plan.topics)));
       await writeRecordsAndOffsets({ admin, writer, reader, stored, advance }, plan, options);
@@ -157,6 +167,7 @@ async function checkTemporaryTopics(admin: Admin, topics: readonly NewTopic[], w
   });
 }
 
+/** Returns the settings of a topic while it is filled, with those of `WHERE_ALLOWED` that a dry run of a creation accepts. */
 async function temporaryConfigs(admin: Admin, name: string): Promise<Record<string, string>> {
   const configs: Record<string, string> = { ...WHILE_FILLED };
   for (const [key, value] of Object.entries(WHERE_ALLOWED)) {
@@ -194,6 +205,7 @@ async function createTopic(
   );
 }
 
+/** Restores the partitions, which translates the groups' offsets in `plan` in place, and then commits those offsets. */
 async function writeRecordsAndOffsets(restoring: Restoring, plan: Snapshot, options: RestoreOptions): Promise<void> {
   const partitions = plan.topics.flatMap(({ name: topic, partitions, configs }) =>
     partitions.map(({ files }, partition) => ({

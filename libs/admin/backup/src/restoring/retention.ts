@@ -10,7 +10,10 @@ const UNITS_MS = new Map([
   ["log.retention.minutes", 60_000],
 ]);
 
-/** The source's built-in values that a topic needs as its own, because the target's defaults would keep fewer records. */
+/**
+ * A saved topic without these keys had Kafka's built-in values. Returns those that it needs as its own settings, because the
+ * target's defaults would keep fewer records.
+ */
 export function protectingConfigs(
   entries: readonly ConfigEntry[],
   isGiven: (key: string) => boolean,

@@ -1,4 +1,8 @@
-// Describes a snapshot for the review of its workloads.
+// Finds out whether the workloads of a snapshot (streams applications, queries and connectors) can continue after its restore.
+// `reviewWorkloads` decides that, and this file describes the restored topics and groups for it.
+//
+// A backup is not atomic. A topic or group is `exact` if it did not change while the backup read its offsets. The snapshot's
+// `activity` lists those that did.
 import { STOPPED_BY_RESTORE } from "@moldau/extensions";
 import {
   ALWAYS,

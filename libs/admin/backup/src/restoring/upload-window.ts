@@ -1,4 +1,5 @@
-// A restore can write faster than brokers upload. A tiered topic that is larger than the disks would then fill them.
+// A restore can write faster than brokers upload to tiered storage, and a topic that is larger than the disks would then fill
+// them. The upload window limits the bytes of a partition that are restored but not yet uploaded.
 import { setTimeout as delay } from "node:timers/promises";
 import { hasCode, KafkaError } from "@moldau/base";
 import type { Admin, TopicPartitionName } from "@moldau/client";

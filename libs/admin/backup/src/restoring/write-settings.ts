@@ -10,7 +10,12 @@ const ACLS_PER_REQUEST = 1000;
 
 /** Adds configurations, quotas, the tenants' limits, topic policies and ACLs. A value that is set in the cluster stays. */
 export async function writeSettings(admin: Admin, settings: Settings, watcher: Watcher): Promise<void> {
-  function unset<T extends string | number>(of: string, saved: Record<string, T>, present: Record<string, T> = {}) {
+  /** Returns the saved values that the cluster has not set, or undefined if there are none. It warns about those that differ. */
+  function missingValues<T extends string | number>(
+    of: string,
+    saved: Record<string, T>,
+    present: Record<string, T> = {},
+  ) {
     for (const [key, value] of Object.entries(saved)) {
       if ((present[key] ?? value) === value) continue;
       watcher.onWarning?.(`${key} of ${of} stays ${present[key]}; the backup has ${value}`);
@@ -21,19 +26,19 @@ export async function writeSettings(admin: Admin, settings: Settings, watcher: W
 
   await forEachAbortable(settings.configs, watcher, async ({ resource, values }) => {
     const present = valuesOf(ownEntries(resource.type, await admin.describeConfigs(resource)));
-    const changes = unset(resource.name ? `${resource.type} ${resource.name}` : "all brokers", values, present);
+    const changes = missingValues(resource.name ? `${resource.type} ${resource.name}` : "all brokers", values, present);
     if (changes) await admin.alterConfigs(resource, changes, AS_RESTORE);
   });
   await forEachAbortable(settings.quotas, watcher, async ({ entity, quotas }) => {
     const [present] = await admin.describeClientQuotas(entity, { strict: true });
-    const changes = unset(JSON.stringify(entity), quotas, present?.quotas);
+    const changes = missingValues(JSON.stringify(entity), quotas, present?.quotas);
     if (changes) await admin.alterClientQuotas(entity, changes);
   });
   const limited = (settings.tenants ?? []).filter(({ isDeleted }) => !isDeleted);
   const tenants = limited.length > 0 ? await presentTenants(admin) : undefined;
   await forEachAbortable(limited, watcher, async ({ name, limits }) => {
     type Limits = Record<string, number>;
-    const changes = unset(`tenant ${name}`, limits as Limits, tenants?.get(name)?.limits as Limits | undefined);
+    const changes = missingValues(`tenant ${name}`, limits as Limits, tenants?.get(name)?.limits as Limits | undefined);
     if (changes) await admin.alterTenant(name, changes);
   });
   await writePolicies(admin, settings.policies ?? [], watcher);

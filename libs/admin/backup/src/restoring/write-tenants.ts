@@ -1,4 +1,6 @@
-// Tenants and their members are restored before anything else, so that no user of a tenant ever is a user of the cluster.
+// Restores tenants and topic policies. A tenant owns the topics, groups and users with its prefix, and its members are users
+// that are assigned to it. Both are restored before anything else, because a user without its tenant would be a user of the
+// whole cluster.
 import { hasCode, KafkaError } from "@moldau/base";
 import type { Admin, TenantDescription, TopicPolicy } from "@moldau/client";
 import { BackupError, some, unless } from "../backup-error";

@@ -1,3 +1,6 @@
+// Makes a backup. Each run adds a snapshot, which lists the cluster's settings, the groups' offsets and the record files of
+// each partition. Files of earlier snapshots are used again. While records are copied, a checkpoint lists the files so far, so
+// that an interrupted run can continue.
 import {
   type Admin,
   type ClientOptions,
@@ -43,6 +46,7 @@ export interface BackupOptions extends Selection, Watcher {
   fileBytes?: number;
 }
 
+/** `offsets` is the number of offsets to read. `isBlocked` means that an open transaction hides the end of the log. */
 type PlannedPartition = PartitionToSave & { topic: SavedTopic; offsets: number; isBlocked: boolean };
 type Copied = { newRecords: number; newBytes: number };
 
@@ -93,14 +97,15 @@ async function addSnapshot(
     !stored.damageOf(file) && (!options.full || snapshotOfPath(file.path) === number);
   const topics = await planTopics(admin, isUsable, earlier?.topics ?? [], options);
   const checkpoint = { number, clusterId, topics };
-  const plan = (schemas: boolean) =>
+  const planWhere = ({ holdsSchemas }: { holdsSchemas: boolean }) =>
     planPartitions(
       admin,
-      topics.filter(({ name }) => SCHEMA_TOPICS.test(name) === schemas),
+      topics.filter(({ name }) => SCHEMA_TOPICS.test(name) === holdsSchemas),
       options,
     );
   // The end offsets of the topics with schemas and their keys are read last, so that each saved record has its schema.
-  const partitions = [...(await plan(false)), ...(await plan(true))];
+  const partitions = [...(await planWhere({ holdsSchemas: false })), ...(await planWhere({ holdsSchemas: true }))];
+  // The activity lists the topics and groups that have changed since they were read, for which the snapshot is not exact.
   const activity = await findActivity(admin, { groups: settings.groups, partitions }, options);
   const copied = await copyRecords(admin, store, { checkpoint, partitions }, options);
 

@@ -1,4 +1,5 @@
-// Reads everything except topics. A feature that the cluster lacks is saved as empty; a missing permission is an error.
+// Reads everything that a backup saves except topics. A feature that the cluster lacks is saved as empty; a missing permission
+// is an error. Among tenants, an offer lets another tenant read a topic, and an alias is that reader's name for it.
 import { hasCode, KafkaError } from "@moldau/base";
 import type { Admin, ConfigResourceName, TenantDescription } from "@moldau/client";
 import { BackupError, some, unless } from "../backup-error";

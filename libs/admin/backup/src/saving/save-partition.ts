@@ -30,7 +30,10 @@ export interface PartitionToSave {
 const ATTEMPTS_MAX = 5;
 const CONNECTOR_KEY = Buffer.from(ConnectConfigKey.connector);
 
-/** Begins again, with the files that still count, if retention deletes records before they are read. */
+/**
+ * Copies the records of a partition that the files of earlier backups lack. It begins again if retention deletes records before
+ * they are read.
+ */
 export async function savePartition(saving: Saving, partition: PartitionToSave, signal: AbortSignal): Promise<void> {
   for (let attempt = 1; ; attempt++) {
     try {
@@ -45,7 +48,8 @@ async function save(saving: Saving, { at, endOffset, saved }: PartitionToSave, s
   const { admin, reader, store, snapshot, fileBytes } = saving;
   async function* read(range: { from: number; to: number }) {
     for await (const records of reader.read(at, range, signal)) {
-      // Only the records whose keys fit are decoded.
+      // Connector configurations may contain passwords, so the backup notes them for a warning. Only likely records are
+      // decoded.
       const candidates = records.filter(({ key }) => key && CONNECTOR_KEY.every((byte, i) => key[i] === byte));
       if (candidates.map(textRecordOf).some(isConnectorConfig)) saved.hasConnectors = true;
       yield records;
@@ -71,7 +75,7 @@ async function save(saving: Saving, { at, endOffset, saved }: PartitionToSave, s
   // After an unclean election, the same offsets may have other records.
   if (saved.files.length > 0 && !(await isStillThere(saved.files.at(-1)!))) saved.files = [];
 
-  // Deleted records must not come back with a restore.
+  // Deleted records must not come back with a restore, so a file that begins before the log's start is written again.
   const first = saved.files[0];
   if (first && first.firstOffset < startOffset) {
     const rest = [];

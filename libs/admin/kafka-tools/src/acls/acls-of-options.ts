@@ -1,3 +1,4 @@
+// Turns the options of kafka-acls into resources and their ACL entries.
 import type { Acl, AclFilter, AclOperation, AclResourceType } from "@moldau/client";
 import { CLUSTER, operationsOn, roles } from "@moldau/admin-kit";
 import type { Options } from "../options";

@@ -81,14 +81,14 @@ export const aclsTool: KafkaTool = {
 function check(options: Options): void {
   const servers = ["bootstrap-server", "bootstrap-controller"].filter((flag) => options.has(flag));
   if (servers.length !== 1) {
-    const [which] = servers.length === 0 ? ["One"] : ["Only one"];
-    throw new ToolUsageError(`${which} of --bootstrap-server or --bootstrap-controller must be specified`);
+    const howMany = servers.length === 0 ? "One" : "Only one";
+    throw new ToolUsageError(`${howMany} of --bootstrap-server or --bootstrap-controller must be specified`);
   }
   if (actions.filter((action) => options.has(action)).length !== 1) {
     throw new ToolUsageError("Command must include exactly one action: --list, --add, --remove. ");
   }
-  const people = ["allow-host", "allow-principal", "deny-host", "deny-principal"];
-  rejectCombination(options, "list", "producer", "consumer", ...people);
+  const principalAndHostFlags = ["allow-host", "allow-principal", "deny-host", "deny-principal"];
+  rejectCombination(options, "list", "producer", "consumer", ...principalAndHostFlags);
   for (const role of ["producer", "consumer"]) {
     rejectCombination(options, role, "operation", "deny-principal", "deny-host");
   }
@@ -100,8 +100,9 @@ function check(options: Options): void {
   if (has("idempotent") && !has("producer")) {
     throw new ToolUsageError("The --idempotent option is only available if --producer is set");
   }
-  const other = !has("producer") && (has("cluster") || has("transactional-id"));
-  if (has("consumer") && (!has("topic") || !has("group") || other)) {
+  const hasTopicAndGroup = has("topic") && has("group");
+  const hasStrayResource = !has("producer") && (has("cluster") || has("transactional-id"));
+  if (has("consumer") && (!hasTopicAndGroup || hasStrayResource)) {
     throw new ToolUsageError(
       "With --consumer you must specify a --topic and a --group and no --cluster or --transactional-id option should be specified.",
     );

@@ -1,8 +1,9 @@
+// Reads a controller's own files for `kafka-metadata-quorum add-controller`.
 import type { QuorumEndpoint } from "@moldau/client";
 import { parseProperties, type Terminal } from "@moldau/admin-kit";
 import { ToolError } from "../tool-error";
 
-const ask = "Is this a valid controller configuration file?";
+const VALID_FILE_QUESTION = "Is this a valid controller configuration file?";
 
 /**
  * Reads the controller to add from its configuration file: node id, directory id from its meta.properties, and the endpoints of
@@ -13,13 +14,14 @@ export async function controllerOf(
   terminal: Terminal,
 ): Promise<{ id: number; directoryId: string; endpoints: QuorumEndpoint[] }> {
   const nodeId = properties.get("node.id");
-  if (nodeId === undefined) throw new ToolError(`node.id not found in configuration file. ${ask}`);
-  if (!(Number(nodeId) >= 0)) throw new ToolError(`node.id was negative in configuration file. ${ask}`);
+  if (nodeId === undefined) throw new ToolError(`node.id not found in configuration file. ${VALID_FILE_QUESTION}`);
+  if (!(Number(nodeId) >= 0)) throw new ToolError(`node.id was negative in configuration file. ${VALID_FILE_QUESTION}`);
   if (!(properties.get("process.roles") ?? "").includes("controller")) {
-    throw new ToolError(`process.roles did not contain 'controller' in configuration file. ${ask}`);
+    throw new ToolError(`process.roles did not contain 'controller' in configuration file. ${VALID_FILE_QUESTION}`);
   }
   const directory = properties.get("metadata.log.dir") ?? properties.get("log.dirs")?.trim().split(",")[0]?.trim();
-  if (directory === undefined) throw new ToolError(`Neither metadata.log.dir nor log.dirs were found. ${ask}`);
+  if (directory === undefined)
+    throw new ToolError(`Neither metadata.log.dir nor log.dirs were found. ${VALID_FILE_QUESTION}`);
   return {
     id: Number(nodeId),
     directoryId: await directoryIdOf(directory, terminal),
@@ -51,7 +53,7 @@ function endpointsOf(properties: ReadonlyMap<string, string>): QuorumEndpoint[] 
     }
   }
   const names = properties.get("controller.listener.names");
-  if (names === undefined) throw new ToolError(`controller.listener.names was not found. ${ask}`);
+  if (names === undefined) throw new ToolError(`controller.listener.names was not found. ${VALID_FILE_QUESTION}`);
   return names.split(",").map((name) => {
     const found = listeners.get(name.trim().toUpperCase());
     if (found === undefined) {

@@ -68,6 +68,7 @@ function timestampOf(text: string): number | OffsetSpec {
         "Please use -1 or latest / -2 or earliest / -3 or max-timestamp / -4 or earliest-local / -5 or latest-tiered / -6 or earliest-pending-upload, or a specified long format timestamp",
     );
   }
+  // -1 selects specs[0], -2 selects specs[1], and so on. Any other number is passed on as a timestamp.
   return specs[-Number(text) - 1] ?? Number(text);
 }
 

@@ -199,7 +199,7 @@ async function abort({ options, withAdmin }: ToolRun): Promise<void> {
       "The transaction to abort must be identified either with --start-offset (for brokers on 3.0 or above) or with --producer-id, --producer-epoch, and --coordinator-epoch (for older brokers)",
     );
   }
-  const older = (flag: string): number => {
+  const requiredInteger = (flag: string): number => {
     const value = options.integer(flag);
     if (value === undefined) throw new ToolError(`Missing required argument --${flag}`);
     return value;
@@ -210,8 +210,8 @@ async function abort({ options, withAdmin }: ToolRun): Promise<void> {
         ? {
             ...at,
             producerId: producerId!,
-            producerEpoch: older("producer-epoch"),
-            coordinatorEpoch: Math.max(0, older("coordinator-epoch")),
+            producerEpoch: requiredInteger("producer-epoch"),
+            coordinatorEpoch: Math.max(0, requiredInteger("coordinator-epoch")),
           }
         : await openAt(admin, at, startOffset);
     await withFailureText(

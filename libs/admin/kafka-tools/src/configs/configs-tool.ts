@@ -8,7 +8,7 @@ import { changesOf } from "./changes";
 import { checkEntities, entitiesOf } from "./entities";
 import { alterQuotas, describeQuotas } from "./quotas";
 import { alterResource, describeResources } from "./resources";
-import { alterAccount, changeAccount, describeAccounts } from "./scram";
+import { alterAccount, isAccountChange, describeAccounts } from "./scram";
 
 /** Kafka's tool prints these errors as a single line, all others with the exception's name. */
 const terse = ["UnsupportedVersionException", "InvalidConfigurationException"];
@@ -87,7 +87,7 @@ async function act(tool: ToolRun, admin: Admin, entities: ReturnType<typeof enti
     return describeAccounts(tool, admin, entities);
   }
   const changes = await changesOf(tool);
-  if (changeAccount(entities, changes)) await alterAccount(admin, entities, changes);
+  if (isAccountChange(entities, changes)) await alterAccount(admin, entities, changes);
   else if (quotas) await alterQuotas(admin, entities, changes);
   else await alterResource(admin, type, entities.names[0]!, changes);
   const name = entities.names[0]!;

@@ -8,9 +8,19 @@ export interface Entities {
   names: string[];
 }
 
-const known = ["topics", "clients", "users", "brokers", "ips", "client-metrics", "groups", "broker-loggers"] as const;
+const entityTypes = [
+  "topics",
+  "clients",
+  "users",
+  "brokers",
+  "ips",
+  "client-metrics",
+  "groups",
+  "broker-loggers",
+] as const;
 
-const named: readonly (readonly [flag: string, type: string])[] = [
+/** Short forms of --entity-type with --entity-name: `--topic orders` selects the topic `orders`. */
+const nameFlags: readonly (readonly [flag: string, type: string])[] = [
   ["topic", "topics"],
   ["client", "clients"],
   ["user", "users"],
@@ -20,7 +30,8 @@ const named: readonly (readonly [flag: string, type: string])[] = [
   ["client-metrics", "client-metrics"],
   ["group", "groups"],
 ];
-const defaults: readonly (readonly [flag: string, type: string])[] = [
+/** Short forms of --entity-type with --entity-default. */
+const defaultFlags: readonly (readonly [flag: string, type: string])[] = [
   ["client-defaults", "clients"],
   ["user-defaults", "users"],
   ["broker-defaults", "brokers"],
@@ -30,14 +41,21 @@ const defaults: readonly (readonly [flag: string, type: string])[] = [
 const withDefault = ["users", "clients", "brokers", "ips"];
 
 export function entitiesOf(options: Options): Entities {
-  const present = (pairs: typeof named): typeof named => pairs.filter(([flag]) => options.has(flag));
+  const present = (pairs: typeof nameFlags): typeof nameFlags => pairs.filter(([flag]) => options.has(flag));
   const general = options.given.flatMap(({ flag, value }) => {
     if (flag === "entity-name") return [value ?? ""];
     return flag === "entity-default" ? [""] : [];
   });
   return {
-    types: [...options.values("entity-type"), ...[...present(named), ...present(defaults)].map(([, type]) => type)],
-    names: [...general, ...present(named).map(([flag]) => options.required(flag)), ...present(defaults).map(() => "")],
+    types: [
+      ...options.values("entity-type"),
+      ...[...present(nameFlags), ...present(defaultFlags)].map(([, type]) => type),
+    ],
+    names: [
+      ...general,
+      ...present(nameFlags).map(([flag]) => options.required(flag)),
+      ...present(defaultFlags).map(() => ""),
+    ],
   };
 }
 
@@ -57,10 +75,10 @@ export function checkEntities(options: Options, { types, names }: Entities): voi
   if (servers.length === 0) {
     throw new ToolError("Either --bootstrap-server or --bootstrap-controller must be specified.");
   }
-  const unknown = types.find((type) => !(known as readonly string[]).includes(type));
+  const unknown = types.find((type) => !(entityTypes as readonly string[]).includes(type));
   if (unknown !== undefined) {
     throw new ToolError(
-      `Invalid entity type ${unknown}, the entity type must be one of ${known.join(", ")} with a --bootstrap-server or --bootstrap-controller argument`,
+      `Invalid entity type ${unknown}, the entity type must be one of ${entityTypes.join(", ")} with a --bootstrap-server or --bootstrap-controller argument`,
     );
   }
   if (types.length === 0) throw new ToolError("At least one entity type must be specified");
@@ -68,7 +86,7 @@ export function checkEntities(options: Options, { types, names }: Entities): voi
     throw new ToolError("Only 'users' and 'clients' entity types may be specified together");
   }
   const general = ["entity-name", "entity-type", "entity-default"].some((flag) => options.has(flag));
-  if (general && [...named, ...defaults].some(([flag]) => options.has(flag))) {
+  if (general && [...nameFlags, ...defaultFlags].some(([flag]) => options.has(flag))) {
     throw new ToolError("--entity-{type,name,default} should not be used in conjunction with specific entity flags");
   }
   if (servers.length > 1) {

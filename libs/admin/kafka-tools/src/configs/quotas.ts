@@ -1,3 +1,4 @@
+// Describes and alters the quotas of users, clients and IP addresses for kafka-configs.
 import type { Admin, QuotaEntity, QuotaFilter } from "@moldau/client";
 import type { ToolRun } from "../tool";
 import { ToolError } from "../tool-error";
@@ -56,8 +57,8 @@ function checkKeys(types: readonly string[], add: ReadonlyMap<string, string>, r
     }
     return;
   }
-  const users = types.length === 1 && types[0] === "users";
-  const [what, whom] = users ? ["quota and SCRAM credential configs", "users"] : ["quota configs", "clients"];
+  const isUsersOnly = types.length === 1 && types[0] === "users";
+  const [what, whom] = isUsersOnly ? ["quota and SCRAM credential configs", "users"] : ["quota configs", "clients"];
   const refuse = (verb: string, unknown: readonly string[], collection: string): void => {
     if (unknown.length === 0) return;
     throw new ToolError(
@@ -65,6 +66,7 @@ function checkKeys(types: readonly string[], add: ReadonlyMap<string, string>, r
     );
   };
   const unknown = (names: Iterable<string>): string[] => [...names].filter((key) => !clientQuotas.includes(key));
+  // Kafka's messages contain these names of Scala collections.
   refuse("added", unknown(add.keys()), "Set");
   refuse("deleted", unknown(remove), "ArrayBuffer");
 }

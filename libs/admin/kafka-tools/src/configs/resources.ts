@@ -1,3 +1,5 @@
+// Describes and alters the configuration of topics, brokers, broker loggers, client metrics and groups for kafka-configs.
+// `type` is the plural that --entity-type takes. An empty `name` means the default entity (--entity-default).
 import { KafkaError } from "@moldau/base";
 import type { Admin, ConfigEntry, ConfigResourceName, ConfigResourceType } from "@moldau/client";
 import { hasCode } from "@moldau/admin-kit";
@@ -12,6 +14,12 @@ const resourceTypes: Readonly<Record<string, ConfigResourceType>> = {
   "client-metrics": "client-metrics",
   groups: "group",
 };
+
+const DYNAMIC_TOPIC_CONFIG = 1;
+const DYNAMIC_BROKER_CONFIG = 2;
+const DYNAMIC_DEFAULT_BROKER_CONFIG = 3;
+const DYNAMIC_CLIENT_METRICS_CONFIG = 7;
+const DYNAMIC_GROUP_CONFIG = 8;
 
 /** Names of ConfigSource in Kafka's client. Source: ConfigEntry.ConfigSource. */
 const sources: Readonly<Record<number, string>> = {
@@ -41,13 +49,13 @@ async function configsOf(admin: Admin, type: string, name: string, all: boolean)
 function ownSource(type: string, name: string): number | undefined {
   switch (type) {
     case "topics":
-      return 1;
+      return DYNAMIC_TOPIC_CONFIG;
     case "brokers":
-      return name === "" ? 3 : 2;
+      return name === "" ? DYNAMIC_DEFAULT_BROKER_CONFIG : DYNAMIC_BROKER_CONFIG;
     case "client-metrics":
-      return 7;
+      return DYNAMIC_CLIENT_METRICS_CONFIG;
     case "groups":
-      return 8;
+      return DYNAMIC_GROUP_CONFIG;
     default:
       return undefined;
   }
@@ -113,7 +121,7 @@ async function listed(admin: Admin, type: ConfigResourceType): Promise<string[]>
   }
 }
 
-/** All changes in one request. Keys to delete must exist. */
+/** Sends all changes in one request. Throws if a change names a broker logger that does not exist. */
 export async function alterResource(admin: Admin, type: string, name: string, { add, remove }: Changes): Promise<void> {
   if (type === "broker-loggers") {
     const known = new Set((await configsOf(admin, type, name, false)).map((entry) => entry.name));

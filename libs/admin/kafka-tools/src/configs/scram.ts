@@ -13,7 +13,7 @@ const ITERATIONS_MIN = 4096;
 const isScram = (key: string): key is ScramMechanism => mechanisms.includes(key);
 
 /** Whether the changes are about an account, not about quotas. Throws if they are about both. */
-export function changeAccount({ types, names }: Entities, { add, remove }: Changes): boolean {
+export function isAccountChange({ types, names }: Entities, { add, remove }: Changes): boolean {
   const keys = [...add.keys(), ...remove];
   if (types.length !== 1 || types[0] !== "users" || !keys.some(isScram)) return false;
   if (names.includes("")) {

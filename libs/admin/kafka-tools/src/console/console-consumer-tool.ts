@@ -236,14 +236,16 @@ async function consume(
   autoCommit: boolean,
 ): Promise<void> {
   const { options, terminal } = tool;
+  // A negative value of these two options means no limit.
   const max = options.integer("max-messages") ?? -1;
   const timeout = options.integer("timeout-ms") ?? -1;
   const interrupted = terminal.interrupted();
   let count = 0;
   let lastRecordMs = terminal.nowMs();
   let lastCommitMs = lastRecordMs;
+  const wantsMore = (): boolean => max < 0 || count < max;
   try {
-    while ((max < 0 || count < max) && !interrupted.aborted && !terminal.output.gone.aborted) {
+    while (wantsMore() && !interrupted.aborted && !terminal.output.gone.aborted) {
       const idleMs = terminal.nowMs() - lastRecordMs;
       if (timeout >= 0 && idleMs > timeout) break;
       const wait = timeout < 0 ? POLL_MS : Math.max(1, Math.min(POLL_MS, timeout - idleMs + 1));

@@ -1,3 +1,4 @@
+// Translates the group properties of Kafka's Java consumer, such as group.protocol, into the options of Moldau's consumer.
 import type { ConsumerOptions } from "@moldau/client";
 import { ToolError } from "../tool-error";
 

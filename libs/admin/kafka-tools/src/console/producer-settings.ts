@@ -1,3 +1,4 @@
+// Translates the properties of Kafka's Java producer, such as acks, into the options of Moldau's producer.
 import type { ProducerOptions, TransactionalProducerOptions } from "@moldau/client";
 import { ToolError } from "../tool-error";
 

@@ -1,3 +1,4 @@
+// kafka-consumer-groups --delete-offsets.
 import { KafkaError, kafkaErrorName } from "@moldau/base";
 import type { Admin, TopicPartitionName } from "@moldau/client";
 import { isKafkaClientError } from "@moldau/admin-kit";

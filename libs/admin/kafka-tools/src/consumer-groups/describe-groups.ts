@@ -1,3 +1,4 @@
+// kafka-consumer-groups --describe.
 import { KafkaError } from "@moldau/base";
 import type { Admin, CommittedOffset, GroupDescription, TopicPartitionName } from "@moldau/client";
 import { row, widthOf } from "../columns";

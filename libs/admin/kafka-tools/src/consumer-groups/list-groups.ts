@@ -1,3 +1,4 @@
+// kafka-consumer-groups --list.
 import type { Admin } from "@moldau/client";
 import { row, widthOf } from "../columns";
 import type { ToolRun } from "../tool";

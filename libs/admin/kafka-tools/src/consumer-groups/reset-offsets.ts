@@ -1,3 +1,6 @@
+// kafka-consumer-groups --reset-offsets, with helpers that the tools for share groups and streams use too.
+// A scenario is the option that selects the new offsets, such as --to-earliest. A plan is the list of new offsets for one
+// group.
 import type { Admin, KafkaClientErrorShape, OffsetSpec, TopicPartitionName } from "@moldau/client";
 import { parseDatetime, parseDuration } from "@moldau/admin-kit";
 import { row } from "../columns";

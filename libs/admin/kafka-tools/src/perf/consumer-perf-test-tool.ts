@@ -52,7 +52,7 @@ async function run(tool: ToolRun): Promise<void> {
     print(`${detailed ? "time, threadId" : "start.time, end.time"}, ${COLUMNS}, ${FETCH_COLUMNS}`);
   }
   const client = await tool.clientOptions({ clientId: "perf-consumer-client", configFlag: "consumer.config" });
-  let joinedMs = 0;
+  let rebalanceMs = 0;
   const startMs = terminal.nowMs();
   const startWall = terminal.wallMs();
   let joinStartMs = startMs;
@@ -66,7 +66,7 @@ async function run(tool: ToolRun): Promise<void> {
       joinStartMs = terminal.nowMs();
     },
     onAssigned: () => {
-      joinedMs += terminal.nowMs() - joinStartMs;
+      rebalanceMs += terminal.nowMs() - joinStartMs;
     },
   });
   const read = { records: 0, bytes: 0 };
@@ -83,7 +83,7 @@ async function run(tool: ToolRun): Promise<void> {
   }
   if (detailed) return showMetrics();
   const elapsed = terminal.nowMs() - startMs;
-  const fetchMs = Math.round(elapsed) - Math.round(joinedMs);
+  const fetchMs = Math.round(elapsed) - Math.round(rebalanceMs);
   const megabytes = read.bytes / MEGABYTE;
   print(
     [
@@ -93,7 +93,7 @@ async function run(tool: ToolRun): Promise<void> {
       (megabytes / (elapsed / 1000)).toFixed(4),
       read.records,
       (read.records / (elapsed / 1000)).toFixed(4),
-      Math.round(joinedMs),
+      Math.round(rebalanceMs),
       fetchMs,
       (megabytes / (fetchMs / 1000)).toFixed(4),
       (read.records / (fetchMs / 1000)).toFixed(4),
@@ -147,7 +147,19 @@ function detail(
   const rate = ((1000 * megabytes) / elapsedMs).toFixed(4);
   const perSecond = ((1000 * (read.records - last.records)) / elapsedMs).toFixed(4);
   const all = (read.bytes / MEGABYTE).toFixed(4);
-  return [javaTime(wallMs, ":"), 0, all, rate, read.records, perSecond, 0, Math.round(elapsedMs), rate, perSecond].join(
-    ", ",
-  );
+  // Rebalances are not timed per interval, so the fetch rates in the last two columns equal the overall rates.
+  const threadId = 0;
+  const rebalanceMs = 0;
+  return [
+    javaTime(wallMs, ":"),
+    threadId,
+    all,
+    rate,
+    read.records,
+    perSecond,
+    rebalanceMs,
+    Math.round(elapsedMs),
+    rate,
+    perSecond,
+  ].join(", ");
 }

@@ -56,10 +56,11 @@ async function run(tool: ToolRun): Promise<void> {
   const producer = createProducer({ ...client, acks: acks === "1" ? 1 : -1, idempotent: acks === "all", lingerMs: 0 });
   const consumer = createConsumer({ ...client, offsetReset: "latest", maxWaitMs: 0 });
   try {
-    await consumer.assign(await ends(tool, admin, topic));
+    await consumer.assign(await endOffsets(tool, admin, topic));
     const latencies: number[] = [];
     for (let i = 0; i < Number(count) && !terminal.interrupted().aborted; i++) {
-      const value = Buffer.alloc(Number(size), 65 + Math.floor(Math.random() * 26));
+      const randomLetter = "A".charCodeAt(0) + Math.floor(Math.random() * 26);
+      const value = Buffer.alloc(Number(size), randomLetter);
       const begin = terminal.nowMs();
       await producer.send({ topic, value });
       const records = await consumer.poll(POLL_MS);
@@ -90,7 +91,7 @@ async function run(tool: ToolRun): Promise<void> {
 }
 
 /** End offsets of all partitions; creates the topic if it does not exist. */
-async function ends({ print }: ToolRun, admin: Admin, topic: string) {
+async function endOffsets({ print }: ToolRun, admin: Admin, topic: string) {
   if (!(await admin.listTopics()).some(({ name }) => name === topic)) {
     print(`Topic "${topic}" does not exist. Will create topic with 1 partition(s) and replication factor = 1`);
     await admin.createTopic({ name: topic, partitions: 1, replicationFactor: 1 });

@@ -126,7 +126,7 @@ async function run(tool: ToolRun): Promise<void> {
         await transactional?.commitTransaction();
         begunMs = undefined;
       }
-      // Let the event loop process responses.
+      // Let the event loop process responses after every 256 records.
       if ((i & 0xff) === 0xff) await new Promise((resolve) => setImmediate(resolve));
       await pause(i + 1);
       const line = latencies.report(terminal.nowMs(), REPORT_MS);

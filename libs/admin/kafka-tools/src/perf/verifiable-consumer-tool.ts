@@ -70,18 +70,18 @@ async function run(tool: ToolRun): Promise<void> {
     tool.print(JSON.stringify({ timestamp: terminal.wallMs(), name, ...fields }));
   const named = (partitions: readonly TopicPartitionName[]) =>
     partitions.map(({ topic: name, partition }) => ({ topic: name, partition }));
-  let held: TopicPartitionName[] = [];
+  let assignedPartitions: TopicPartitionName[] = [];
   const consumer = createConsumer({
     ...client,
     groupId,
     offsetReset: policy,
     ...membership,
     onAssigned: (partitions) => {
-      held.push(...partitions);
+      assignedPartitions.push(...partitions);
       event("partitions_assigned", { partitions: named(partitions) });
     },
     onRevoked: (partitions) => {
-      held = held.filter(
+      assignedPartitions = assignedPartitions.filter(
         (at) => !partitions.some((gone) => gone.topic === at.topic && gone.partition === at.partition),
       );
       event("partitions_revoked", { partitions: named(partitions) });
@@ -94,7 +94,7 @@ async function run(tool: ToolRun): Promise<void> {
   } finally {
     await consumer.close({ commit: options.has("enable-autocommit") });
     // Java's client revokes its partitions when it is closed.
-    if (held.length > 0) event("partitions_revoked", { partitions: named(held) });
+    if (assignedPartitions.length > 0) event("partitions_revoked", { partitions: named(assignedPartitions) });
     event("shutdown_complete");
   }
 }
@@ -103,11 +103,11 @@ async function run(tool: ToolRun): Promise<void> {
 async function membershipProperties(tool: ToolRun): Promise<Map<string, string>> {
   const { options } = tool;
   const properties = await tool.properties("consumer.config");
-  const isNew = options.value("group-protocol")!.toLowerCase() === "consumer";
+  const usesConsumerProtocol = options.value("group-protocol")!.toLowerCase() === "consumer";
   const given = [
     ["group.protocol", options.value("group-protocol")],
-    ["group.remote.assignor", isNew ? options.value("group-remote-assignor") : undefined],
-    ["partition.assignment.strategy", isNew ? undefined : options.value("assignment-strategy")],
+    ["group.remote.assignor", usesConsumerProtocol ? options.value("group-remote-assignor") : undefined],
+    ["partition.assignment.strategy", usesConsumerProtocol ? undefined : options.value("assignment-strategy")],
     ["group.instance.id", options.value("group-instance-id")],
     ["session.timeout.ms", options.value("session-timeout")],
   ] as const;

@@ -1,3 +1,4 @@
+// kafka-reassign-partitions --execute.
 import { brokerLocations, placementProblem } from "@moldau/admin-kit";
 import { messageOf } from "../java-error";
 import type { ToolRun } from "../tool";

@@ -1,3 +1,4 @@
+// kafka-reassign-partitions --generate.
 import { KafkaError } from "@moldau/base";
 import type { Admin } from "@moldau/client";
 import { brokerLocations, hasCode } from "@moldau/admin-kit";

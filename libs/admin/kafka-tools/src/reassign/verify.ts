@@ -1,3 +1,4 @@
+// kafka-reassign-partitions --verify and --list.
 import { KafkaError } from "@moldau/base";
 import type { Admin } from "@moldau/client";
 import { hasCode } from "@moldau/admin-kit";

@@ -1,3 +1,4 @@
+// kafka-share-groups --delete and --delete-offsets.
 import { isKafkaClientError } from "@moldau/admin-kit";
 import type { Admin } from "@moldau/client";
 import { row, widthOf } from "../columns";

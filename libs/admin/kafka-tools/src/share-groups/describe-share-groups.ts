@@ -1,3 +1,4 @@
+// kafka-share-groups --describe.
 import type { Admin, ShareGroupDescription } from "@moldau/client";
 import { row, widthOf } from "../columns";
 import { byTopicAndPartition } from "../consumer-groups/topic-scope";

@@ -1,3 +1,4 @@
+// kafka-share-groups --reset-offsets. A scenario is the option that selects the new offsets, such as --to-earliest.
 import { parseDatetime } from "@moldau/admin-kit";
 import type { Admin } from "@moldau/client";
 import { row, widthOf } from "../columns";

@@ -1,3 +1,4 @@
+// kafka-streams-groups --describe.
 import type { Admin, StreamsAssignment, StreamsGroupDescription } from "@moldau/client";
 import { row, widthOf } from "../columns";
 import { keyOf, offsetsAt } from "../consumer-groups/reset-offsets";
@@ -21,16 +22,13 @@ export async function describeStreamsGroup(tool: ToolRun, admin: Admin, id: stri
 }
 
 function printTable({ options, print }: ToolRun, columns: readonly Column[], rows: readonly Cells[]): void {
-  const shown = [...columns.keys()].filter((index) => options.has("verbose") || !columns[index]![2]);
+  const isShown = ([, , isVerboseOnly]: Column): boolean => options.has("verbose") || !isVerboseOnly;
+  const shown = [...columns.keys()].filter((index) => isShown(columns[index]!));
   const widths = shown.map((index) => {
-    const [, least] = columns[index]!;
-    return (
-      least &&
-      widthOf(
-        least,
-        rows.map((cells) => String(cells[index])),
-      )
-    );
+    const [, widthMin] = columns[index]!;
+    if (widthMin === 0) return 0;
+    const texts = rows.map((cells) => String(cells[index]));
+    return widthOf(widthMin, texts);
   });
   for (const cells of [columns.map(([title]) => title), ...rows])
     print(

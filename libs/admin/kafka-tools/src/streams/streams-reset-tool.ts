@@ -87,6 +87,7 @@ async function reset(tool: ToolRun, admin: Admin): Promise<void> {
   tool.exitCode = (await resetOffsets(tool, admin, groupId, topics)) ? 0 : 1;
   await deleteInternalTopics(tool, admin, groupId, deletable);
   const startsAgain = options.has("input-topics") && !options.has("internal-topics") && !options.has("dry-run");
+  // The application will process all its input again, so the stored incidents of its earlier run are resolved.
   if (startsAgain && tool.exitCode === 0 && (await isAtBeginning(admin, groupId, topicList(tool, "input-topics"))))
     await admin.changeWorkload({ action: "resolve", workload: { kind: "streams", name: groupId } });
 }
@@ -257,6 +258,7 @@ async function atTime(
 
 /** Names chosen by Kafka Streams: `<application>-…-changelog`, `-repartition`, and those of foreign-key joins. */
 export function isStreamsTopic(name: string, application: string): boolean {
+  // A restore from a backup can leave this empty topic, which keeps the application from starting.
   if (name === application + STOPPED_BY_RESTORE) return true;
   return name.startsWith(`${application}-`) && hasStateTopicName(name);
 }

@@ -125,21 +125,21 @@ function check(tool: ToolRun): void {
     }
     requireOptions(options, "partitions");
   }
-  const only = (flag: string, ...allowed: readonly string[]): void =>
+  const allowOnlyWith = (flag: string, ...allowed: readonly string[]): void =>
     rejectCombination(options, flag, ...actions.filter((action) => !allowed.includes(action)));
-  only("config", "alter", "create");
-  only("partitions", "alter", "create");
-  only("replication-factor", "create");
-  only("replica-assignment", "alter", "create");
+  allowOnlyWith("config", "alter", "create");
+  allowOnlyWith("partitions", "alter", "create");
+  allowOnlyWith("replication-factor", "create");
+  allowOnlyWith("replica-assignment", "alter", "create");
   if (options.has("create")) rejectCombination(options, "replica-assignment", "partitions", "replication-factor");
   for (const report of reports) {
-    only(report, "describe");
+    allowOnlyWith(report, "describe");
     rejectCombination(options, report, "topics-with-overrides");
   }
-  only("topics-with-overrides", "describe");
-  only("if-exists", "alter", "delete", "describe");
-  only("if-not-exists", "create");
-  only("exclude-internal", "list", "describe");
+  allowOnlyWith("topics-with-overrides", "describe");
+  allowOnlyWith("if-exists", "alter", "delete", "describe");
+  allowOnlyWith("if-not-exists", "create");
+  allowOnlyWith("exclude-internal", "list", "describe");
 }
 
 /** Names that match `--topic`, sorted; throws if there are none but one is required. */
@@ -213,7 +213,7 @@ async function remove(tool: ToolRun, admin: Admin): Promise<void> {
 
 async function describe(tool: ToolRun, admin: Admin): Promise<void> {
   const { options } = tool;
-  const names = await wanted(options, admin);
+  const names = await selectedTopics(options, admin);
   const topics = await admin.describeTopicPartitions(names, options.integer("partition-size-limit-per-response"));
   for (const line of await describeTopics(admin, topics, {
     reports: reports.filter((report) => options.has(report)),
@@ -223,7 +223,7 @@ async function describe(tool: ToolRun, admin: Admin): Promise<void> {
   }
 }
 
-async function wanted(options: Options, admin: Admin): Promise<string[]> {
+async function selectedTopics(options: Options, admin: Admin): Promise<string[]> {
   const id = options.value("topic-id");
   if (id === undefined || id === ZERO_UUID) return matching(options, admin);
   const topics = await admin.describeTopics();

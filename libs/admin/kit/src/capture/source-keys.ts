@@ -1,4 +1,5 @@
-// The keys of the connector that reads a database for a capture or a copy.
+// Derives the configuration of a Debezium-compatible change capture connector from a database's URL, for `moldau capture` and
+// `moldau connect copy`.
 import { usageError } from "../errors";
 import type { DatabaseUrl } from "./database-url";
 
@@ -46,12 +47,13 @@ export function sourceKeys(
   { name, tables, hasOneSchema = false }: { name: string; tables: readonly string[]; hasOneSchema?: boolean },
 ): Keys {
   const isPostgres = source.kind === "postgresql";
-  const isLimited = isPostgres && tables.length === 0 && (hasOneSchema || source.parameters.has("currentSchema"));
+  const wantsOneSchema = hasOneSchema || source.parameters.has("currentSchema");
+  const filtersBySchema = isPostgres && tables.length === 0 && wantsOneSchema;
   return {
     ...(isPostgres ? postgresKeys(source, name) : mysqlKeys(source)),
     ...connectionKeys(source),
     "topic.prefix": name,
-    ...(isLimited && { "schema.include.list": escaped(namespaceOf(source)) }),
+    ...(filtersBySchema && { "schema.include.list": escaped(namespaceOf(source)) }),
     ...(tables.length > 0 && { "table.include.list": tableList(tables, namespaceOf(source)) }),
     "producer.override.compression.type": "lz4",
   };

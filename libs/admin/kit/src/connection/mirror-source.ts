@@ -1,3 +1,5 @@
+// Reads how a mirror connects to the cluster that it copies (its source), from a Kafka client's properties file. The mirror
+// runs in the cluster, so the files and variables that the properties name are resolved here and sent along.
 import { existsSync } from "node:fs";
 import { readdir, readFile, stat } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";

@@ -70,19 +70,23 @@ export async function registryOptions(
     [...properties].flatMap(([key, value]) => (key.startsWith(prefix) ? [[key.slice(prefix.length), value]] : [])),
   );
   const read = (key: string) => settings.get(key) ?? properties.get(key);
-  const own = urlsOf(settings.get("url") ?? "", service);
+  const configuredUrls = urlsOf(settings.get("url") ?? "", service);
   const hosts = urlsOf(bootstrap.join(), service).map(hostOf);
   const preset = target.tls && hosts.includes(THIS_MACHINE) ? defaultUrl.replace("http:", "https:") : defaultUrl;
   const urls = urlsOf(given || terminal.env[variable] || settings.get("url") || preset, service);
-  const isKnown = urls.every((url) => own.some(({ origin }) => origin === url.origin) || hosts.includes(hostOf(url)));
-  const isExposed = target.tls && urls.some((url) => url.protocol === "http:" && hostOf(url) !== THIS_MACHINE);
+  const isTrustedAddress = urls.every(
+    (url) => configuredUrls.some(({ origin }) => origin === url.origin) || hosts.includes(hostOf(url)),
+  );
+  const isPlainHttpToOtherMachine =
+    target.tls && urls.some((url) => url.protocol === "http:" && hostOf(url) !== THIS_MACHINE);
   const hasOwnTls = [...settings.keys()].some((key) => key.startsWith("ssl."));
+  const clusterLogin = isPlainHttpToOtherMachine ? undefined : loginOf(target.sasl);
   return {
     url: urls.map(String),
-    auth: isKnown ? (registryCredentials(read) ?? (isExposed ? undefined : loginOf(target.sasl))) : undefined,
+    auth: isTrustedAddress ? (registryCredentials(read) ?? clusterLogin) : undefined,
     tls: hasOwnTls
       ? (await readSettings(settings.set("security.protocol", "SSL"), terminal)).tls
-      : isKnown && target.tls,
+      : isTrustedAddress && target.tls,
   };
 }
 

@@ -21,19 +21,21 @@ const withGroup = ["group", ...withoutGroup];
 export function offsetRows(text: string): OffsetRow[] {
   const rows: OffsetRow[] = [];
   let separator: string | undefined;
-  let named: readonly string[] | undefined;
+  let headerColumns: readonly string[] | undefined;
   text.split(/\r\n|\r|\n/).forEach((line, i) => {
     // The first line of some spreadsheets' files tells them how to open it.
     if (i === 0 && /^"?sep=.?"?$/i.test(line)) return;
     const found = separator ?? separators.find((each) => cellsOf(line, each).length >= 3);
     const cells = cellsOf(line, found ?? ",");
     if (cells.length === 0) return;
-    if (line.startsWith("#") && !(cells.length === 4 && isWhole(cells[2]!))) return;
+    // A group id may begin with #, so a line that looks like a row with a group is not a comment.
+    const isRowWithGroup = cells.length === 4 && isWhole(cells[2]!);
+    if (line.startsWith("#") && !isRowWithGroup) return;
     const names = cells.map((cell) => cell.toLowerCase());
-    if (separator === undefined && withoutGroup.every((column) => names.includes(column))) named = names;
+    if (separator === undefined && withoutGroup.every((column) => names.includes(column))) headerColumns = names;
     else {
-      const columns = named ?? (cells.length === 4 ? withGroup : withoutGroup);
-      const isComplete = named !== undefined || cells.length === columns.length;
+      const columns = headerColumns ?? (cells.length === 4 ? withGroup : withoutGroup);
+      const isComplete = headerColumns !== undefined || cells.length === columns.length;
       const cell = (column: string) => (isComplete ? cells[columns.indexOf(column)] : undefined);
       rows.push({
         at: { line: i + 1, text: line },

@@ -6,7 +6,10 @@ const unitsMs = { s: 1_000, m: 60_000, h: 3_600_000, d: 86_400_000 } as const;
 /** ISO 8601, such as 2026-11-21T09:30 or 2026-11-21T09:30:00.000+01:00; without a zone it is UTC, as in Kafka's tools. */
 export function parseDatetime(option: string, text: string): number {
   const match = /^\d{4}-\d\d-\d\d(T\d\d:\d\d(:\d\d(\.\d{1,3})?)?(Z|[+-]\d\d:?\d\d)?)?$/.exec(text);
-  const ms = match === null ? NaN : Date.parse(match[1] === undefined || match[4] !== undefined ? text : `${text}Z`);
+  const [, time, , , zone] = match ?? [];
+  // JavaScript reads a date alone as UTC, but a time without a zone as local.
+  const needsZone = time !== undefined && zone === undefined;
+  const ms = match === null ? NaN : Date.parse(needsZone ? `${text}Z` : text);
   // `Date` would accept February 30 as a day in March, so the date must survive a round trip.
   if (Number.isNaN(ms) || !new Date(text.slice(0, 10)).toISOString().startsWith(text.slice(0, 10)))
     throw usageError(`${option} ${text} is not a time; write it like 2026-11-21T09:30:00.000 (UTC) or …+01:00`);

@@ -1,4 +1,5 @@
-// Chooses the DuckDB type that holds every value of a shape, which is the summary of a field's values (see shape.ts).
+// `moldau query` writes a topic's records to a JSON file, which DuckDB reads. This chooses each column's DuckDB type from its
+// shape, the summary of all values that the field has had. The shape's `kinds` are described in shape.ts and time-text.ts.
 import { quoteName } from "../duckdb/database";
 import type { Kind, Shape } from "./shape";
 import { parsedTimestamp } from "./time-text";
@@ -66,6 +67,7 @@ export function columnTypeOf(shape: Shape, path: readonly string[], warn: Warn):
         types,
         (inner) => `STRUCT(${inner.map((type, i) => `${quoteName(names[i]!)} ${type}`).join(", ")})`,
         (struct) => {
+          // This rebuilds the struct from its parsed fields: CASE WHEN s IS NOT NULL THEN struct_pack("a" := (s)."a", …) END.
           const fields = names
             .map(quoteName)
             .map((name, i) => `${name} := ${(types[i]!.parse ?? String)(`(${struct}).${name}`)}`);
@@ -86,6 +88,7 @@ export function isStruct({ fields }: Shape): boolean {
   );
 }
 
+/** Builds a list, map or struct type from the types of its members. `parse` applies only if a member needs it. */
 function containerType(
   inner: readonly ColumnType[],
   print: (types: string[]) => string,
@@ -104,9 +107,12 @@ function eachParsed(list: string, { parse }: ColumnType): string {
 
 function textTypeOf(kinds: ReadonlySet<Kind>, warn: (problem: string) => void): ColumnType {
   const sql = stringTypeOf(kinds);
-  if (sql === "VARCHAR" && !kinds.has("text") && (kinds.has("local") || kinds.has("instant")))
+  const hasTimestamps = kinds.has("local") || kinds.has("instant");
+  if (sql === "VARCHAR" && !kinds.has("text") && hasTimestamps)
     warn("has times that no single type holds, so it is text; cast it to TIMESTAMPTZ before comparing or sorting it");
-  const isIrregular = sql.startsWith("TIMESTAMP") && (kinds.has("java") || (kinds.has("nanos") && kinds.has("offset")));
+  // A cast rejects Java's forms of a timestamp, and ignores the offset of one with nanoseconds.
+  const defeatsCast = kinds.has("java") || (kinds.has("nanos") && kinds.has("offset"));
+  const isIrregular = sql.startsWith("TIMESTAMP") && defeatsCast;
   return { ...fromText(sql), parse: isIrregular ? (text) => parsedTimestamp(text, sql) : undefined };
 }
 
@@ -122,8 +128,8 @@ function numberTypeOf(
   { kinds, wholeDigits, declaredDigits, scale }: Shape,
   warn: (problem: string) => void,
 ): ColumnType {
-  const needsDecimal =
-    kinds.has("decimal") || kinds.has("long-fraction") || (kinds.has("long-integer") && kinds.has("double"));
+  const fitsNeitherBigintNorDouble = kinds.has("long-integer") && kinds.has("double");
+  const needsDecimal = kinds.has("decimal") || kinds.has("long-fraction") || fitsNeitherBigintNorDouble;
   if (!needsDecimal) {
     if (kinds.has("double")) return plain("DOUBLE");
     return plain(kinds.has("int32") && !kinds.has("int64") ? "INTEGER" : "BIGINT");

@@ -1,4 +1,6 @@
-// The types of registered schemas as shapes, and their values as data.
+// Applies registered schemas to the columns of `moldau query`. `declare` adds a schema's types to a shape, the summary of a
+// field from which its DuckDB type is chosen. The readers convert decoded values to a `Datum`, in which dates and times are ISO
+// 8601 text.
 import {
   jsonReader,
   logicalInput,
@@ -70,7 +72,10 @@ const SCALARS: Record<Exclude<DataType["kind"], "ARRAY" | "MAP" | "STRUCT"> | Me
   "local-timestamp-nanos": timestamp(9, ""),
 };
 
-/** Only with "connect" do the names of Debezium's types apply. */
+/**
+ * Where a type comes from: Avro or Protobuf, JSON Schema, or Kafka Connect's data. Only in the last do Debezium's type names
+ * apply.
+ */
 export type Origin = "schema" | "json-schema" | "connect";
 
 const LOGICAL_KINDS: Partial<Record<LogicalType["kind"], readonly Kind[]>> = {

@@ -1,5 +1,6 @@
-// A shape summarizes all values that one field has had in the records of a topic. Types are chosen after the last record, so no
-// sample can mislead.
+// `moldau query` needs a column type for each field of a topic's records. A shape summarizes all values that one field has had:
+// their kinds, their digits, and the shapes of their members. The type is chosen from it after the last record, so no sample
+// can mislead.
 import { compareNumbers, ExactNumber } from "@moldau/schema-codecs";
 import { type TimeKind, timeKindsOf } from "./time-text";
 
@@ -54,6 +55,7 @@ export class Shape {
   readonly fields = new Map<string, Shape>();
   entry: Shape | undefined;
   element: Shape | undefined;
+  /** The largest absolute value of an integer so far. Smaller ones add no digits. */
   private magnitude = -1;
 
   constructor(
@@ -143,7 +145,10 @@ export class Shape {
       this.kinds.add("number");
       if ((value | 0) !== value) this.kinds.add("int64");
       this.observeDigits(String(value));
-    } else if (value === 2 ** 31) this.kinds.add("int64");
+    } else if (value === 2 ** 31) {
+      // -(2 ** 31) has the same magnitude, but fits in 32 bits.
+      this.kinds.add("int64");
+    }
   }
 
   private observeBigInt(value: bigint): void {

@@ -2,9 +2,13 @@
 import { isoPartsOf } from "@moldau/rows";
 
 /**
- * `nanos`, `distant`, `offset`, `java` and `formerly-text` qualify a timestamp. A `distant` one is out of range for nanoseconds:
- * DuckDB's type for nanoseconds covers only the years 1678 to 2261. Release 0.4 read a
- * timestamp of the kind `formerly-text` as text.
+ * What an ISO 8601 text is: a `date`, a `time`, or a timestamp without a zone (`local`) or with one (`instant`). The other
+ * kinds qualify it:
+ * - `nanos`: it has digits below microseconds.
+ * - `distant`: it is outside the years 1678 to 2261, which DuckDB's type for nanoseconds covers.
+ * - `offset`: its zone is not Z.
+ * - `java`: it has no seconds, or a zone name in brackets, as java.time prints it.
+ * - `formerly-text`: release 0.4 read it as text, which MOLDAU_COMPATIBILITY can restore for queries that depend on that.
  */
 export type TimeKind =
   | "date"
@@ -30,15 +34,17 @@ export function timeKindsOf(text: string): readonly TimeKind[] | undefined {
   if (Number(fraction.slice(6)) !== 0) kinds.push("nanos");
   if (zone !== undefined && zone !== "Z") kinds.push("offset");
   if ((hasTime && !hasSeconds) || zone?.endsWith("]")) kinds.push("java");
-  if (kinds.includes("java") || (kinds.includes("offset") && (kinds.includes("nanos") || !zone!.includes(":"))))
-    kinds.push("formerly-text");
+  const hasUnusualOffset = kinds.includes("offset") && (kinds.includes("nanos") || !zone!.includes(":"));
+  if (kinds.includes("java") || hasUnusualOffset) kinds.push("formerly-text");
   return kinds;
 }
 
 /** An expression for a timestamp that a cast would reject, as in Java's forms, or whose offset it would ignore. */
 export function parsedTimestamp(text: string, type: string): string {
+  // This drops a zone name and adds missing seconds: 2024-05-01T10:15+02:00[Europe/Paris] becomes 2024-05-01T10:15:00+02:00.
   const regular = String.raw`regexp_replace(split_part(${text}, '[', 1), '^(.{16})([Z+-]|$)', '\1:00\2')`;
   if (type !== "TIMESTAMP_NS") return `${regular}::${type}`;
+  // The whole seconds are converted with their offset, and the fraction is then added as nanoseconds.
   const second = String.raw`regexp_replace(${regular}, '\.\d+', '')::TIMESTAMPTZ`;
   return String.raw`make_timestamp_ns(epoch_us(${second}) * 1000 + rpad(regexp_extract(${text}, '\.(\d+)', 1), 9, '0')::BIGINT)`;
 }

@@ -1,4 +1,4 @@
-// Data as JSON that DuckDB reads without loss.
+// Prints decoded keys and values as JSON that DuckDB reads without loss, for the file from which `moldau query` reads a topic.
 import { ExactNumber } from "@moldau/schema-codecs";
 import type { Datum } from "./shape";
 
@@ -10,7 +10,10 @@ export function wellFormed(json: string): string {
   return json.includes("\\u") ? json.replace(ESCAPE, (escape, half?: string) => (half ? "\\ufffd" : escape)) : json;
 }
 
-/** Bytes as the JSON string that DuckDB casts to a BLOB. */
+/**
+ * Returns bytes as the JSON string that DuckDB casts to a BLOB. Printable ASCII stays, and other bytes, quotes and backslashes
+ * become \xNN.
+ */
 export function blobJson(bytes: Uint8Array): string {
   const text = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString("latin1");
   return `"${text.replace(/[^ !#-[\]-~]/g, (byte) => `\\\\x${byte.charCodeAt(0).toString(16).padStart(2, "0")}`)}"`;

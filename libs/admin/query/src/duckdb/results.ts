@@ -1,5 +1,5 @@
-// DuckDB writes every result to a file first. So a statement that fails late prints no partial result, and a slow reader of the
-// output holds no memory.
+// Runs the statement of `moldau query`, and prints its result or saves it as a file. DuckDB writes every result to a file
+// first. So a statement that fails late prints no partial result, and a slow reader of the output holds no memory.
 import { createReadStream } from "node:fs";
 import { extname } from "node:path";
 import {
@@ -116,6 +116,7 @@ async function copy(result: Result, select: string, path: string, format: string
   }
 }
 
+/** Returns a function that formats a batch of the file's JSON lines. A table's head is printed with the first batch. */
 function printerOf(
   style: OutputFormat,
   columns: readonly Column[],

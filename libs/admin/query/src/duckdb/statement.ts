@@ -1,4 +1,6 @@
-// Finds the topics of a statement in the syntax tree of DuckDB's parser.
+// Finds the topics that a statement of `moldau query` reads, in the syntax tree of DuckDB's parser. Users write topic names
+// such as a.b-c without quotes, which SQL rejects or reads as a qualified name. `analyze` therefore quotes one such name at a
+// time, and parses again, until none is left.
 import { CliError, usageError } from "@moldau/admin-kit";
 import { type Database, quoteName, quoteText } from "./database";
 

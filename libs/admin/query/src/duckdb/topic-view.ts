@@ -1,5 +1,7 @@
-// Defines a view over the file of a decoded topic (see spool-topic.ts). DuckDB streams the file for each scan, so no table has to
-// fit in memory.
+// Defines the DuckDB view of a topic for `moldau query`. The topic has been decoded into a file (the spool), which DuckDB
+// streams for each scan, so no table has to fit in memory. Each line is a record, with these members:
+//   p partition, o offset, t timestamp, h headers, k key, v value if it is an object, w any other value, x set for a tombstone
+// A member's wire type is the type with which it is read from the JSON, before it is cast to the column's type.
 import { type ColumnType, columnTypeOf, isStruct, type Warn } from "../columns/column-types";
 import type { TopicPlan } from "../options";
 import type { PartDecoder } from "../records/part-decoder";
@@ -25,6 +27,10 @@ interface Member {
   readonly columns: readonly Column[];
 }
 
+/**
+ * Returns a statement such as:
+ *   CREATE VIEW "orders" AS SELECT v."total" AS "total", …, p AS "_partition", … FROM read_json('0.jsonl', columns = {…})
+ */
 export function viewOf({ topic, isLatest }: TopicPlan, spool: Spool, warn: Warn): string {
   const key = bareMember("k", "_key", spool.key, warn);
   const objects = objectMember(spool.value, warn);
@@ -75,6 +81,7 @@ function cast(expression: string, { sql, wire, parse }: ColumnType): string {
   return sql === wire ? expression : `CAST(${parse?.(expression) ?? expression} AS ${sql})`;
 }
 
+/** Makes one column of a key, or of the values that are not objects. */
 function bareMember(member: string, name: string, decoder: PartDecoder, warn: Warn): Member {
   if (decoder.isRaw) {
     const isText = decoder.format !== "binary" && decoder.shapes.isText;
@@ -84,6 +91,7 @@ function bareMember(member: string, name: string, decoder: PartDecoder, warn: Wa
   return { wire: type.wire, columns: [{ name, expression: cast(member, type) }] };
 }
 
+/** Makes a column of each field of the values that are objects, or one column if they are maps. */
 function objectMember({ shapes: { objects } }: PartDecoder, warn: Warn): Member | undefined {
   if (objects.entry) {
     const type = columnTypeOf(objects, ["value"], warn);
@@ -112,8 +120,8 @@ function withUniqueNames(columns: readonly Column[], reserved: readonly Column[]
   return columns.map((column) => {
     const base = column.name.replaceAll("\0", "");
     let name = base;
-    const isFree = () =>
-      name !== "" && !taken.has(name.toLowerCase()) && (name === column.name || !own.has(name.toLowerCase()));
+    const isOfOtherColumn = () => name !== column.name && own.has(name.toLowerCase());
+    const isFree = () => name !== "" && !taken.has(name.toLowerCase()) && !isOfOtherColumn();
     for (let number = 1; !isFree(); number++) name = `${base}_${number}`;
     taken.add(name.toLowerCase());
     if (name !== column.name) warn([column.name], `is the column ${name}, because its own name is not available`);

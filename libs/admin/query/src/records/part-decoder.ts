@@ -1,4 +1,6 @@
-// Decodes the keys or the values of a topic in one format.
+// Decodes one part of a topic's records, the keys or the values, for `moldau query`. It also collects their shapes, the
+// summaries from which the column types are chosen, and prints each part for the JSON file that DuckDB reads (the spool). A
+// part is framed if it names a schema of the registry.
 import { isUtf8 } from "node:buffer";
 import { describeError, isRegistryError } from "@moldau/admin-kit";
 import type { IncomingRecord } from "@moldau/client";
@@ -41,7 +43,7 @@ export class PartDecoder {
       this.connect = new ConnectPart(format === "debezium" && shapes.part === "value", schemas, shapes);
   }
 
-  /** `samples` are records of the topic, which decide the format `auto`. */
+  /** For the format `auto`, the majority of `samples`, which are records of the topic, decides. */
   static async create(
     { topic, part, format }: { topic: string; part: Part; format: Format },
     samples: readonly IncomingRecord[],

@@ -1,4 +1,6 @@
-// Keys or values that name their schema in a registry. Each record is read with its own version.
+// Decodes keys or values that name their schema in a registry, for `moldau query`. Each record is read with its own version,
+// and resolved against the subject's latest one (`target`). Each schema's types are added to the shapes, from which the column
+// types are chosen.
 import { isRegistryError } from "@moldau/admin-kit";
 import { BoundedMap } from "@moldau/base";
 import type { IncomingRecord } from "@moldau/client";

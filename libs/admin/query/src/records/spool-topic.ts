@@ -1,4 +1,4 @@
-// Decodes a topic into a file with one line of JSON for each record:
+// Decodes a topic into the file from which DuckDB reads it for `moldau query` (the spool). It has one line of JSON for each record:
 //   {"p": partition, "o": offset, "t": timestamp, "h": headers, "k": key, "v": object, "w": other value, "x": true for a tombstone}
 import { open } from "node:fs/promises";
 import { CliError, isRegistryError, plural, printable } from "@moldau/admin-kit";
@@ -143,6 +143,10 @@ class Lines {
       yield `skipped ${plural(this.keylessCount, "record")} of ${topic} without a key, because of --latest`;
   }
 
+  /**
+   * Decodes one part and passes it to `next`, without a promise unless a schema must be loaded. `key` is the decoded key, if
+   * any.
+   */
   private decode(
     part: Part,
     record: IncomingRecord,
