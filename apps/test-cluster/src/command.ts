@@ -28,6 +28,7 @@ export async function testClusterCommand(args: readonly string[]): Promise<numbe
   const program = definition();
   const names = program.commands.map((command) => command.name());
   const [first = "-"] = args;
+  // Without a subcommand, the command starts a cluster. The arguments after -- are then the program to run.
   const isStart = first.startsWith("-");
   if (!isStart && !names.includes(first)) throw unknownCommand(first, names);
   const end = isStart && args.includes("--") ? args.indexOf("--") : args.length;

@@ -34,10 +34,11 @@ export async function runCluster({ options, api, servicesHost, command }: Launch
   ]);
   try {
     // The other flags are checked when they are parsed.
-    if ([options.sasl, options.sql, options.connect].some(isObject)) validate(testkit.options, options);
+    if ([options.sasl, options.sql, options.connect].some(isGivenAsJson)) validate(testkit.options, options);
   } catch (error) {
     throw new UsageError((error as Error).message);
   }
+  // The API listens before the cluster starts. Its requests wait for the promise that `onStarted` resolves.
   let onStarted: (remote: RemoteCluster) => void;
   const listener = await listenForOperations(api, new Promise((resolve) => (onStarted = resolve)));
   await using cluster = await startCluster(fromJson(testkit.options, options) as TestClusterOptions);
@@ -70,6 +71,6 @@ function reachable(host: string): string {
   return host === "0.0.0.0" || host === "::" ? "127.0.0.1" : host;
 }
 
-function isObject(option: unknown): boolean {
+function isGivenAsJson(option: unknown): boolean {
   return option !== undefined && option !== true;
 }

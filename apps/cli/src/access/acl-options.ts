@@ -1,3 +1,4 @@
+// The options of `moldau acl`, and their translation into ACLs and ACL filters.
 import type { Acl, AclFilter, AclOperation, AclResourceType } from "@moldau/client";
 import type { Command } from "commander";
 import { CLUSTER, collect, operationsOn, roles, usageError } from "@moldau/admin-kit";
@@ -89,7 +90,10 @@ function operationsIn(texts: readonly string[] = [], type: AclResourceType): Acl
     });
 }
 
-/** Filters for what the options name, whatever the operations. */
+/**
+ * Returns filters for the resources, users and hosts that the options name, whatever the operations. With `match`, a resource's
+ * name also finds the prefixed and wildcard ACLs that apply to it.
+ */
 export function filtersOf(options: AclOptions, match: boolean): AclFilter[] {
   const resources: AclFilter[] = resourcesOf(options).map((resource) =>
     match && resource.patternType === "literal" ? { ...resource, patternType: "match" } : resource,

@@ -1,3 +1,5 @@
+// `moldau balancer`. The balancer runs in the active controller, and moves replicas by itself, as far as its mode allows. Each
+// move has a goal, such as `repair`. Advised moves are those that a higher mode would start.
 import { CliError, examples, fields, plural, type Session, table } from "@moldau/admin-kit";
 import { type BalancerMode, type BalancerMove, type BalancerStatus, obstacleText } from "@moldau/extensions";
 import type { Admin } from "@moldau/client";

@@ -1,3 +1,6 @@
+// `moldau broker decommission`. The controller drains the broker: it moves all replicas away, and unregisters the broker once
+// it has stopped. The command starts that and follows it. Siblings are the further nodes of the same `moldau server
+// --processes`, which are drained with it.
 import { CliError, examples, plural, type Session, wholeNumber } from "@moldau/admin-kit";
 import { type BalancerStatus, obstacleText } from "@moldau/extensions";
 import type { Admin } from "@moldau/client";

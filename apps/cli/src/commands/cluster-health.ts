@@ -1,3 +1,6 @@
+// `moldau cluster health`. The scope `cluster` lets only the cluster itself decide the exit status. The scope `all` adds the
+// pipeline: the services, queries, connectors and queues that use it. MOLDAU_COMPATIBILITY (`usesFormerDefault`) keeps failed
+// workloads and open incidents from changing the status, for scripts that were written for earlier releases.
 import { usesFormerDefault, withNodeNames } from "@moldau/base";
 import { type HealthFinding, SERVICE_KINDS, type ServiceKind } from "@moldau/extensions";
 import { examineHealth, type Health, type HealthOptions } from "@moldau/inspect";
@@ -79,7 +82,8 @@ async function run(session: Session, options: Options): Promise<void> {
     text: () => textOf(health, names) + (options.checks ? `\n\n${checksText(health)}` : ""),
   });
   await pointToExplain(session, findingsOf(health, [...health.problems, ...health.warnings]));
-  if (scope === "cluster" ? !isHealthyExceptForDenials(health) : health.status !== "healthy") session.exitCode = 1;
+  const passes = scope === "cluster" ? isHealthyExceptForDenials(health) : health.status === "healthy";
+  if (!passes) session.exitCode = 1;
   if (scope === "all") await noteIncidentStatus(session, health);
 }
 

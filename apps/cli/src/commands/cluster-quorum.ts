@@ -3,6 +3,7 @@ import type { Admin, QuorumEndpoint, QuorumReplica } from "@moldau/client";
 import type { Command } from "commander";
 import { examples, fields, plural, type Session, table, usageError } from "@moldau/admin-kit";
 
+/** The zero UUID in Base64, which a replica has if its directory id is not known. */
 const UNKNOWN_DIRECTORY = "A".repeat(22);
 
 /** The metadata quorum: voters and observers, and changes of them (KIP-853). */

@@ -1,3 +1,6 @@
+// `moldau cluster replicas`. If no replica of a partition is known to be complete, the controller keeps it offline and waits
+// for absent replicas that may have more records (the awaited ones). This command compares the replicas' logs, can end that
+// wait with an unclean election, and lists or acknowledges the records that were lost.
 import { CliError, describeError, examples, type Session, table } from "@moldau/admin-kit";
 import { countText, KafkaError } from "@moldau/base";
 import type { ComparedPartition, ComparedReplica, ReplicaComparison, ReplicaSilence } from "@moldau/extensions";
@@ -7,6 +10,7 @@ import { type Command, Option } from "commander";
 import { withTopic } from "../nearest";
 import { bytes } from "../terminal/progress";
 
+/** The reasons why a replica's log is not known. */
 const SILENCES: Record<ReplicaSilence, string> = {
   down: "the broker is down",
   unregistered: "the broker is not registered",
@@ -128,7 +132,8 @@ function rowOf(partition: ComparedPartition, { brokerId, state, log }: ComparedR
   const head = [partitionName(partition), brokerId, state];
   if (typeof log === "string") {
     const note = `${partition.awaited.includes(brokerId) ? "awaited: " : ""}${SILENCES[log]}`;
-    return [...head, ...Array<undefined>(5), note];
+    const unknownFigures = Array<undefined>(5);
+    return [...head, ...unknownFigures, note];
   }
   const notes = [
     ...(partition.emptied?.includes(brokerId) ? ["its log is missing"] : []),

@@ -1,3 +1,6 @@
+// `moldau cluster upload` asks all leaders to upload their committed records to the bucket of tiered storage now, and waits for
+// them. The request is an extension of DescribeLogDirs. It is repeated with the same id, and each response reports the
+// progress.
 import { randomUUID } from "node:crypto";
 import { CliError, examples, type Session, wholeNumber } from "@moldau/admin-kit";
 import type { Admin } from "@moldau/client";
@@ -47,11 +50,9 @@ async function run(session: Session, admin: Admin, { verify = false, wait }: Opt
   const upload = { id: randomUUID(), verify };
   const deadlineMs = terminal.nowMs() + wait * 1000;
   let data = await progressOf(admin, upload);
-  for (
-    let [lastRunningMs, reportedCount] = [terminal.nowMs(), 0];
-    data.unfinished.length > 0;
-    data = await progressOf(admin, upload)
-  ) {
+  let lastRunningMs = terminal.nowMs();
+  let reportedCount = 0;
+  while (data.unfinished.length > 0) {
     if (data.unfinished.some(({ isRunning }) => isRunning)) lastRunningMs = terminal.nowMs();
     if (interrupted.aborted || terminal.nowMs() >= Math.min(deadlineMs, lastRunningMs + SETTLE_MS)) break;
     if (data.unfinished.length !== reportedCount) {
@@ -59,6 +60,7 @@ async function run(session: Session, admin: Admin, { verify = false, wait }: Opt
       await session.note(`partitions left: ${reportedCount}`);
     }
     await terminal.sleep(POLL_MS, interrupted);
+    data = await progressOf(admin, upload);
   }
   const { uploaded, unfinished } = data;
   if (uploaded + unfinished.length === 0)

@@ -5,12 +5,14 @@ import { mistypedBrokerKeys, withConfigKeys } from "../nearest";
 
 const types = ["topic", "broker", "broker-logger", "group", "client-metrics"] as const;
 
-/** The sources of a value, for people. */
+const STATIC_BROKER_CONFIG = 4;
+
+/** The names of Kafka's ConfigSource values, for people. */
 const sources: ReadonlyMap<number, string> = new Map([
   [1, "topic"],
   [2, "this broker"],
   [3, "all brokers"],
-  [4, "its file"],
+  [STATIC_BROKER_CONFIG, "its file"],
   [5, "default"],
   [6, "logger"],
   [7, "client metrics"],
@@ -124,7 +126,9 @@ async function describe(
 ): Promise<void> {
   const entries = await session.withAdmin((admin) => admin.describeConfigs(resource));
   if (options.key !== undefined) return describeKey(session, resource, entries, options.key);
-  const shown = options.all ? entries : entries.filter(({ isDefault, source }) => !isDefault && source !== 4);
+  const shown = options.all
+    ? entries
+    : entries.filter(({ isDefault, source }) => !isDefault && source !== STATIC_BROKER_CONFIG);
   const data = shown.map(dataOf).sort((a, b) => (a.key < b.key ? -1 : 1));
   await session.print({
     data,
@@ -191,10 +195,12 @@ async function change(
     const keys = Object.keys(changes).filter((key) => changes[key] !== null);
     for (const warning of await mistypedBrokerKeys(keys)) await session.terminal.notes.write(`moldau: ${warning}\n`);
   }
-  const said = Object.entries(changes).map(([key, value]) => (value === null ? `${key} unset` : `${key}=${value}`));
+  const changeTexts = Object.entries(changes).map(([key, value]) =>
+    value === null ? `${key} unset` : `${key}=${value}`,
+  );
   await session.print({
     data: { type: resource.type, name: shownName(resource), changes, dryRun },
     text: () =>
-      `${dryRun ? "would be changed" : "changed"} on ${resource.type} ${shownName(resource)}: ${said.join(", ")}`,
+      `${dryRun ? "would be changed" : "changed"} on ${resource.type} ${shownName(resource)}: ${changeTexts.join(", ")}`,
   });
 }

@@ -1,3 +1,5 @@
+// `moldau doctor` examines a cluster from a client's machine. It first tests the connections, then collects facts about the
+// cluster, and prints the findings that `diagnose` derives from them.
 import { formatAddress, usesFormerDefault } from "@moldau/base";
 import type { Admin } from "@moldau/client";
 import { assessHealth, readHealthFacts } from "@moldau/inspect";
@@ -121,6 +123,7 @@ async function examine(session: Session, admin: Admin, adminPorts: readonly stri
       if (value) minInSync.set(name, Number(value));
     }),
   );
+  // MOLDAU_COMPATIBILITY can keep failed workloads and open incidents from counting as errors, as in earlier releases.
   const health = assessHealth(facts, {
     advises: true,
     toleratesWorkloads: usesFormerDefault("failedWorkloadStatus", terminal.env),

@@ -1,3 +1,5 @@
+// `moldau explain` prints entries of the catalog of problems, which has the cause and the remedy of everything that health
+// checks and alerts report.
 import { CliError, examples, fields, type Session, tableText } from "@moldau/admin-kit";
 import { nearestName } from "@moldau/base";
 import type { CatalogEntry } from "@moldau/problems";

@@ -1,3 +1,5 @@
+// The commands that list, cancel and expedite the jobs of a queue. A queue is a share group, and a job is a record that the
+// group has not finished. A job is named by its position, TOPIC:PARTITION:OFFSET, or by the id that its producer gave it.
 import type { JobChanges, JobPosition, JobSelection, QueuedJob } from "@moldau/client";
 import { JOB_STATES } from "@moldau/extensions";
 import { type Command, InvalidArgumentError, Option } from "commander";
@@ -148,7 +150,8 @@ function changeManyJobs(parent: Command, session: Session): void {
       )
       .action(async (groupId: string, positions: JobPosition[], { state, id = [], execute }: SelectionOptions) => {
         const named = [...positions, ...id.map((jobId) => ({ jobId }))];
-        if ((state === undefined) === (named.length === 0))
+        const hasOneSelection = (state !== undefined) !== named.length > 0;
+        if (!hasOneSelection)
           throw usageError("select the jobs either with --state, or by TOPIC:PARTITION:OFFSET and --id");
         if (state !== undefined && !execute) {
           const jobs = await countJobs(session, groupId, state);

@@ -31,12 +31,12 @@ export function groupWatch(parent: Command, session: Session): void {
 async function run(session: Session, id: string, { interval, count = Infinity }: Options): Promise<void> {
   const { terminal } = session;
   const interrupted = terminal.interrupted();
-  const over = AbortSignal.any([interrupted, terminal.output.gone]);
+  const stopped = AbortSignal.any([interrupted, terminal.output.gone]);
   await session.withAdmin(async (admin) => {
     let before: { group: Lagging; atMs: number } | undefined;
-    for (let shown = 0; shown < count && !over.aborted; shown++) {
-      if (shown > 0) await terminal.sleep(interval * 1000, over);
-      if (over.aborted) return;
+    for (let shown = 0; shown < count && !stopped.aborted; shown++) {
+      if (shown > 0) await terminal.sleep(interval * 1000, stopped);
+      if (stopped.aborted) return;
       const atMs = terminal.wallMs();
       const group = await describeGroup(admin, id, atMs);
       if (group.type === "share") {
@@ -68,15 +68,15 @@ function linesOf(
   const { output } = session.settings();
   const seconds = before === undefined ? 0 : (atMs - before.atMs) / 1000;
   const rate =
-    before === undefined || seconds <= 0 ? null : (sum(group, "committed") - sum(before.group, "committed")) / seconds;
+    before === undefined || seconds <= 0 ? null : (committedSum(group) - committedSum(before.group)) / seconds;
   if (output !== "table") {
     const { groupId, state, lag, lagSeconds } = group;
     const members = group.members.length;
     return `${JSON.stringify({ timeMs: atMs, groupId, state, members, lag, lagSeconds, readPerSecond: rate })}\n`;
   }
-  const known = before === undefined ? -Infinity : before.atMs;
+  const previousMs = before === undefined ? -Infinity : before.atMs;
   const rebalances = (group.type === "streams" ? [] : group.rebalances)
-    .filter(({ startedAtMs, tookMs }) => tookMs !== null && startedAtMs + tookMs >= known && before !== undefined)
+    .filter(({ startedAtMs, tookMs }) => tookMs !== null && startedAtMs + tookMs >= previousMs && before !== undefined)
     .map(({ generation, tookMs, reason }) => {
       const took = showSeconds((tookMs ?? 0) / 1000);
       return `${showTime(atMs)}  rebalanced to generation ${generation} in ${took}: ${printable(reason)}\n`;
@@ -92,6 +92,6 @@ function linesOf(
   return `${rebalances.join("")}${words.join("  ")}\n`;
 }
 
-function sum({ partitions }: Lagging, of: "committed"): number {
-  return partitions.reduce((total, partition) => total + (partition[of] ?? 0), 0);
+function committedSum({ partitions }: Lagging): number {
+  return partitions.reduce((total, partition) => total + (partition.committed ?? 0), 0);
 }

@@ -1,3 +1,5 @@
+// `moldau mirror create` and `update`. A mirror copies topics and groups from another cluster, its source, with the same
+// offsets.
 import { CliError, examples, fields, plural, type Session, usageError, table } from "@moldau/admin-kit";
 import type { MirrorPreview, NewMirror } from "@moldau/extensions";
 import { type Command, Option } from "commander";

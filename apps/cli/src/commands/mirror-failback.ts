@@ -1,7 +1,11 @@
 /**
- * `moldau mirror failback`. Each step follows from the mirrors of both clusters, so the command can be repeated:
+ * `moldau mirror failback` returns the work to a former primary cluster (this one), after its standby has taken over. A mirror
+ * copies another cluster's topics, and has ended once its own cluster owns them, by a promotion or a failover. During a cut-over,
+ * a mirror forwards local writes to its source.
  *
- * 1. This cluster gets a reverse mirror, which sets its unmirrored records aside and catches up.
+ * Each step follows from the mirrors of both clusters, so the command can be repeated:
+ *
+ * 1. This cluster gets a reverse mirror, which moves the records that the standby lacks to separate topics, and catches up.
  * 2. The standby stops its connectors and queries.
  * 3. The reverse mirror is promoted. If that is declined, the standby continues its work, and a cut-over begins.
  * 4. The standby follows this cluster again, and the reverse mirror is deleted.
@@ -167,6 +171,7 @@ async function takeBack(
     await warnAboutDifferences(session, before);
     await step(session, "stopping the connectors and queries of the standby");
     await requestMirror(standby, { action: "hand-back", name: former.name }).catch((error: unknown) => {
+      // A standby before release 0.6 does not know the action `hand-back`.
       if (!hasCode(error, KafkaError.INVALID_REQUEST)) throw error;
       throw new CliError(
         `the standby needs release 0.6 for this command; or stop its services, run moldau mirror promote ${name} here, and moldau mirror standby ${former.name} there`,
@@ -179,7 +184,7 @@ async function takeBack(
       throw error;
     });
     if (after === undefined) return false;
-    if (!hasEnded(after)) return giveWay(run, former, after);
+    if (!hasEnded(after)) return leaveWorkAtStandby(run, former, after);
   }
   const owned = await untilOwned(session, here, { name, interrupted });
   if (owned) assertOwned(session, owned.topics);
@@ -211,7 +216,7 @@ async function untilServicesStop(
  * Handles a declined promotion. Applications still use the standby, so it resumes, and a cut-over lets them move here one at a
  * time.
  */
-async function giveWay(
+async function leaveWorkAtStandby(
   { session, here, standby }: Failback,
   former: MirrorStatus,
   reverse: MirrorStatus,

@@ -1,3 +1,5 @@
+// `moldau mirror list` and `status`. A mirror copies topics and groups from another cluster, its source, with the same offsets.
+// The cluster reports only the present lag, so these commands take several samples to estimate the remaining time.
 import { CliError, examples, plural, type Session, showTime } from "@moldau/admin-kit";
 import type { MirrorStatus } from "@moldau/extensions";
 import type { Admin } from "@moldau/client";
@@ -143,8 +145,8 @@ async function show(session: Session, samples: Samples, flags: Flags): Promise<v
 
 async function watch(session: Session, samples: Samples): Promise<void> {
   const { terminal } = session;
-  const over = AbortSignal.any([terminal.interrupted(), terminal.output.gone]);
-  while (!over.aborted) {
+  const ended = AbortSignal.any([terminal.interrupted(), terminal.output.gone]);
+  while (!ended.aborted) {
     const reports = await samples.reportsOf(await samples.take());
     if (reports.length === 0) throw new CliError(NO_MIRRORS);
     const timeMs = terminal.wallMs();
@@ -155,7 +157,7 @@ async function watch(session: Session, samples: Samples): Promise<void> {
           : JSON.stringify({ timeMs, ...dataOf(report) });
       await terminal.output.write(`${line}\n`);
     }
-    await terminal.sleep(SAMPLE_MS, over);
+    await terminal.sleep(SAMPLE_MS, ended);
   }
 }
 
@@ -181,6 +183,7 @@ export async function untilCaughtUp(
 }
 
 async function follow({ terminal }: Session, samples: Samples, interrupted: AbortSignal) {
+  // The first line of progress comes after SAMPLE_MS, when an estimate is possible.
   let reportedMs = terminal.wallMs() - REPORT_MS + SAMPLE_MS;
   while (!interrupted.aborted) {
     const mirrors = await samples.take();

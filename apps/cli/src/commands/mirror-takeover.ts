@@ -1,5 +1,6 @@
-// The commands that make this cluster the owner of mirrored topics. The cluster does the work; the commands only start it and
-// report its progress.
+// The commands that make this cluster the owner of the topics that a mirror has copied from another cluster (its source). A
+// promotion first copies the source's last records, and is declined while applications still use the source. A failover does
+// not need the source, and can lose records. The cluster does the work; the commands only start it and report its progress.
 import {
   CliError,
   collect,

@@ -1,3 +1,6 @@
+// `moldau mirror`, and its simple subcommands. A mirror copies topics and groups from another cluster, its source, with the
+// same offsets. Its topics reject local writes, until a cut-over forwards them to the source, or a promotion or failover makes
+// this cluster their owner. A standby is a cluster that mirrors another one in order to take over if that fails.
 import { CliError, examples, plural, printable, type Session } from "@moldau/admin-kit";
 import type { MirrorRequest, MirrorStatus } from "@moldau/extensions";
 import { isMirrored } from "@moldau/inspect";

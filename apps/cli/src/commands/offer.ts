@@ -1,3 +1,6 @@
+// `moldau offer` shares a topic between tenants. The owner offers the topic to another tenant, the reader. The reader accepts
+// it under an alias, which is the topic's name for its clients. A topic is written as OWNER/TOPIC, and its full name is the
+// owner's prefix and the topic.
 import type { Admin } from "@moldau/client";
 import type { Command } from "commander";
 import { examples, type Session, table, usageError } from "@moldau/admin-kit";

@@ -53,17 +53,18 @@ async function setReplication(
   named: string[],
   { all, ...options }: ReplicationOptions,
 ): Promise<void> {
-  if ((all ?? false) === named.length > 0) throw usageError("name topics, or use --all");
-  const { topics, stores, draining } = await session.withAdmin(async (admin) => ({
+  const hasNames = named.length > 0;
+  if ((all ?? false) === hasNames) throw usageError("name topics, or use --all");
+  const { topics, brokerIds, draining } = await session.withAdmin(async (admin) => ({
     topics: all ? (await admin.listTopics()).map(({ name }) => name) : named,
     // Include brokers without replicas: new ones are a common reason to add replicas.
-    stores: (await readClusterLoad(admin)).brokers.map(({ nodeId }) => nodeId),
+    brokerIds: (await readClusterLoad(admin)).brokers.map(({ nodeId }) => nodeId),
     draining: await drainingBrokers(admin),
   }));
   if (topics.length === 0) throw new CliError("there are no topics");
   await reassignTopics(session, topics, {
     ...options,
-    brokers: options.brokers ?? stores.filter((id) => !draining.includes(id)).join(","),
+    brokers: options.brokers ?? brokerIds.filter((id) => !draining.includes(id)).join(","),
     replicationFactor,
   });
 }

@@ -1,3 +1,5 @@
+// `moldau policy`. A topic policy is a set of rules for the names, sizes and configurations of topics, which the controller
+// checks when a topic is created or altered.
 import {
   CliError,
   collect,
@@ -106,6 +108,7 @@ export function policyCommands(program: Command, session: Session): void {
 
 type ReadRequest = Extract<PolicyRequest, { action: "describe" | "violations" }>;
 
+/** A tenant's user may read only the policies that apply to its tenant, which takes another request. */
 async function readPolicies(admin: Admin, request: ReadRequest): Promise<PolicyResponse> {
   if ((await admin.ownTenant()) === undefined) return admin.policies(request);
   const own = await admin.policies({ action: "own" });

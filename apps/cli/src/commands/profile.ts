@@ -73,7 +73,7 @@ export function profileCommands(parent: Command, session: Session): void {
 }
 
 /** The keys whose values are paths. These are saved as absolute paths, because later commands may run in another folder. */
-const paths = /\.location$/;
+const PATH_KEY = /\.location$/;
 /** librdkafka's `probe` and references to config providers are not paths. */
 const isPath = (value: string): boolean => !/^\s*(probe\s*)?$|\$\{/.test(value);
 
@@ -86,7 +86,8 @@ async function save(session: Session, program: Command, name: string, options: S
   if (servers === undefined) throw usageError("the address is missing; give it with --bootstrap");
   settings.set("bootstrap.servers", parseBootstrap(servers).join());
   for (const [key, value] of await settingsOf(session, options)) settings.set(key, value);
-  for (const [key, value] of settings) if (paths.test(key) && isPath(value)) settings.set(key, resolve(value.trim()));
+  for (const [key, value] of settings)
+    if (PATH_KEY.test(key) && isPath(value)) settings.set(key, resolve(value.trim()));
   // Rejects what could not be used later.
   await readSettings(settings, terminal);
   await terminal.saveFile(path, formatProperties(settings));
@@ -135,7 +136,8 @@ async function storeOf({ terminal }: Session, name: string, path: string): Promi
 }
 
 async function use(session: Session, name: string | undefined, { none = false }: { none?: boolean }): Promise<void> {
-  if ((name === undefined) !== none) throw usageError("name a profile, or give --none");
+  const hasName = name !== undefined;
+  if (hasName === none) throw usageError("name a profile, or give --none");
   if (name !== undefined) await readProfile(session.terminal, name);
   await chooseProfile(session.terminal, name);
   await session.print({

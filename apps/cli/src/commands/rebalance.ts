@@ -1,3 +1,6 @@
+// `moldau rebalance` plans an even distribution of replicas, leaders and bytes in the client, and executes it as ordinary
+// reassignments. Unlike the controller's balancer, it also works with Apache Kafka. Brokers that are being decommissioned
+// (draining) get no replicas.
 import { planRebalance, type PlannedMove, type RebalancePlan } from "@moldau/balancer";
 import type { Admin } from "@moldau/client";
 import { partitionName } from "@moldau/inspect";

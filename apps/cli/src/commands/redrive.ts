@@ -1,3 +1,5 @@
+// `moldau group redrive` and `moldau topic redrive`. A redrive sends dead letters back to the topics from which they came, so
+// that they are processed again.
 import type { Admin } from "@moldau/client";
 import { deadLetterTopicOf, redrive, RedriveError, type RedriveResult } from "@moldau/inspect";
 import type { Command } from "commander";

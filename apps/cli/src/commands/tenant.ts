@@ -1,3 +1,6 @@
+// `moldau tenant`. A tenant owns the topics, groups and users whose names begin with its prefix. Its users see those names
+// without the prefix, as if they had a cluster of their own. The impact of a change lists the existing topics and clients that
+// it affects.
 import { KafkaError } from "@moldau/base";
 import type { Admin } from "@moldau/client";
 import { type Command, Option } from "commander";

@@ -140,6 +140,7 @@ async function planOf(session: Session, admin: Admin, topics: readonly string[],
   await warnOfPlacement(session, moves, running);
   return moves;
 
+  /** Distributes the replicas over --brokers, or else over the brokers that have replicas and are not being decommissioned. */
   function spread(): number[][] {
     // A broker without replicas may have been drained on purpose.
     const holders = new Set(all.flatMap((topic) => topic.partitions.flatMap(({ replicas }) => replicas)));
@@ -228,9 +229,10 @@ async function waitFor(session: Session, admin: Admin, moves: readonly Move[]): 
 
 async function ongoing(admin: Admin, topics: readonly string[], options: Options): Promise<Reassignment[]> {
   const only = options.partitions === undefined ? undefined : parsePartitions([options.partitions]);
+  const isChosenTopic = (topic: string) => topics.length === 0 || topics.includes(topic);
+  const isChosenPartition = (partition: number) => only === undefined || only.includes(partition);
   return (await admin.listReassignments()).filter(
-    ({ topic, partition }) =>
-      (topics.length === 0 || topics.includes(topic)) && (only === undefined || only.includes(partition)),
+    ({ topic, partition }) => isChosenTopic(topic) && isChosenPartition(partition),
   );
 }
 

@@ -1,3 +1,6 @@
+// `moldau trace` shows where requests and records spend their time. Each process keeps its recent spans, which this command
+// reads from the admin ports and the HTTP services, joins into traces, and draws. By default, it first has the processes sample
+// their requests for a few seconds. A probe is a request or record that the command sends itself.
 import { GENERATED_NODE_IDS, withNodeNames } from "@moldau/base";
 import { labelOf, passesThrough, type Span, type Trace, type TraceFilter, tracesOf, workMs } from "@moldau/inspect";
 import type { Command } from "commander";
@@ -65,7 +68,8 @@ export function trace(parent: Command, session: Session): void {
 async function run(session: Session, topic: string | undefined, options: Options): Promise<void> {
   const { terminal } = session;
   const admin = options.admin ?? [terminal.env.MOLDAU_ADMIN || ADMIN];
-  if (options.write && (topic === undefined || options.last || options.id !== undefined))
+  const showsEarlierTraces = options.last || options.id !== undefined;
+  if (options.write && (topic === undefined || showsEarlierTraces))
     throw usageError("--write needs a topic, and excludes --last and --id");
   const services = { urls: options.service ?? [], problems: new Set<string>() };
   const hasUser = /SASL|SSL/i.test((await session.target()).properties.get("security.protocol") ?? "");
@@ -82,7 +86,9 @@ async function run(session: Session, topic: string | undefined, options: Options
   };
   if (topic !== undefined && !options.last)
     await session.withAdmin((client) => withTopic(client, topic, () => client.describeTopics([topic]), "create"));
-  const traces = options.write ? [await ofRecord(session, read, topic!)] : await sample(session, read, options);
+  const traces = options.write
+    ? [await traceOfTestRecord(session, read, topic!)]
+    : await sample(session, read, options);
   const wanted = options.request?.toLowerCase();
   const found = traces
     .filter(({ parts }) => wanted === undefined || parts.some(({ name }) => name.toLowerCase() === `kafka.${wanted}`))
@@ -91,7 +97,7 @@ async function run(session: Session, topic: string | undefined, options: Options
   const isNarrowed = [options.last, options.id, options.request, options.query, options.connector].some(Boolean);
   if (found.length === 0 && topic !== undefined && !isNarrowed) {
     await session.note(`${topic} had no requests, so a request for its end offsets is traced; --write traces a record`);
-    found.push(await completed(session, read, await traceEndOffsets(session, topic)));
+    found.push(await traceOfProbe(session, read, await traceEndOffsets(session, topic)));
   }
   for (const problem of services.problems) await terminal.notes.write(`warning: ${problem}\n`);
   const drawn = found.slice(0, options.count);
@@ -141,13 +147,13 @@ async function sample(session: Session, read: ReadSpans, { seconds, last, id }: 
   return tracesOf([...sampled, ...(await read({})).filter(({ traceId }) => ids.has(traceId))]);
 }
 
-async function ofRecord(session: Session, read: ReadSpans, topic: string): Promise<Trace> {
+async function traceOfTestRecord(session: Session, read: ReadSpans, topic: string): Promise<Trace> {
   // Find out that the port is wrong before writing anything.
   await read({ traceId: "none" });
-  return completed(session, read, await traceRecord(session, topic));
+  return traceOfProbe(session, read, await traceRecord(session, topic));
 }
 
-async function completed(session: Session, read: ReadSpans, { traceId, spans }: Probe): Promise<Trace> {
+async function traceOfProbe(session: Session, read: ReadSpans, { traceId, spans }: Probe): Promise<Trace> {
   await session.terminal.sleep(SETTLE_MS, new AbortController().signal);
   return tracesOf([...spans, ...(await read({ traceId }))])[0]!;
 }

@@ -29,12 +29,12 @@ export function txnAbort(parent: Command, session: Session): void {
 
 async function run(session: Session, id: string | undefined, options: Options): Promise<void> {
   const { topic, partition, producerId } = options;
-  const hanging = topic !== undefined && partition !== undefined && producerId !== undefined;
-  const named = [topic, partition, producerId].some((option) => option !== undefined);
-  if (id !== undefined && named)
+  const hasAllOptions = topic !== undefined && partition !== undefined && producerId !== undefined;
+  const hasAnyOption = [topic, partition, producerId].some((option) => option !== undefined);
+  if (id !== undefined && hasAnyOption)
     throw usageError("a transactional id cannot be combined with --topic, -p and --producer-id");
   if (id !== undefined) return abortById(session, id);
-  if (!hanging) throw usageError("name a transactional id, or use all of --topic, -p and --producer-id");
+  if (!hasAllOptions) throw usageError("name a transactional id, or use all of --topic, -p and --producer-id");
   return abortHanging(session, { topic, partition, producerId });
 }
 

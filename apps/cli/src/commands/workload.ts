@@ -1,3 +1,6 @@
+// `moldau workload`. Services, queries, connectors, streams applications and queues each declare a workload record in the
+// cluster's metadata, with their groups and topics. Its `target` is the state that it is expected to be in. An incident is a
+// problem, such as lost input, that stays in the record and is reported until it is resolved or acknowledged.
 import { CliError, examples, fields, plural, printable, type Session, tableText, usageError } from "@moldau/admin-kit";
 import {
   openIncidentsOf,

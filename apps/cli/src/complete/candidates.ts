@@ -22,7 +22,11 @@ export interface Completion {
   target: TargetFlags & { registry?: string };
 }
 
-/** `words` are those after `moldau`; the last one is being typed and may be empty. */
+/**
+ * Returns the shell completions for the last of `words`, which are those after `moldau`. That word is being typed, and may be
+ * empty. The earlier words are scanned first, to find the subcommand, the number of its arguments, and an option that awaits
+ * its value.
+ */
 export function complete(program: Command, words: readonly string[]): Completion {
   const current = words.at(-1) ?? "";
   let command = program;

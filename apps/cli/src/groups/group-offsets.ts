@@ -15,9 +15,9 @@ export interface GroupOffsets {
 /** A group that does not exist is a consumer group, unless `isShare` is set. */
 export async function offsetsOfGroup(admin: Admin, groupId: string, isShare: boolean): Promise<GroupOffsets> {
   const [described] = await admin.describeGroups([groupId]);
-  const other = described?.state === "Dead" ? undefined : described;
-  const share = other === undefined ? await shareGroupOf(admin, groupId) : undefined;
-  const group = other ?? share ?? (await streamsGroupOf(admin, groupId));
+  const consumerGroup = described?.state === "Dead" ? undefined : described;
+  const share = consumerGroup === undefined ? await shareGroupOf(admin, groupId) : undefined;
+  const group = consumerGroup ?? share ?? (await streamsGroupOf(admin, groupId));
   const status = { state: group?.state ?? "Dead", members: group?.members.length ?? 0 };
   if (share === undefined && !isShare) {
     return {

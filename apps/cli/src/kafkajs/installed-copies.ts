@@ -1,4 +1,5 @@
-// Finds the copies of kafkajs that a project's code can load.
+// Moldau has a drop-in replacement for the npm package kafkajs. This finds all copies of kafkajs, original or replaced, that a
+// project's code can load, in the layouts of npm, pnpm and Yarn.
 import { existsSync, opendirSync, readdirSync, readFileSync, realpathSync } from "node:fs";
 import { basename, dirname, join, relative } from "node:path";
 import { type Manifest, readManifest } from "./manifest";
@@ -37,6 +38,7 @@ export function findCopies(project: string): InstalledCopies {
     const manifest = readManifest(folder);
     if (!manifest) return;
     if (manifest.name === "kafkajs" || manifest.name === "moldau-kafkajs") {
+      // The replacement from release 0.5.0 is named moldau-kafkajs, and lacks the field `moldau`.
       const moldau = manifest.moldau ?? (manifest.name === "kafkajs" ? null : "0.5.0");
       found.copies.push({ path: relative(root, folder), version: manifest.version ?? "", moldau });
     }
@@ -80,6 +82,7 @@ function isReadableFolder(path: string): boolean {
   }
 }
 
+/** Whether each alternative of the package's range for kafkajs is below version 2, such as ^1.15.0 or >=1 <2. */
 export function needsVersion1({ dependencies, optionalDependencies, peerDependencies }: Manifest): boolean {
   const range = dependencies?.kafkajs ?? optionalDependencies?.kafkajs ?? peerDependencies?.kafkajs;
   return (

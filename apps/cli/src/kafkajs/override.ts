@@ -1,4 +1,5 @@
-// Makes a project's package manager install a tarball wherever kafkajs is required.
+// Makes a project's package manager install a tarball, Moldau's replacement for kafkajs, wherever kafkajs is required. Each of
+// npm, pnpm and Yarn has its own setting for such an override.
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { parseDocument } from "yaml";

@@ -1,4 +1,6 @@
-// What a failover has left at the source, by partition.
+// The report of `moldau mirror failover`: which records may be missing, now that this cluster has taken over the topics that it
+// copied from another one (the source). A partition's handover holds its offsets at that moment, and its `stop` says why its
+// copy had stopped earlier, if it had.
 import { plural, table } from "@moldau/admin-kit";
 import type { MirrorHandover, MirroredTopicStatus, MirrorOptions } from "@moldau/extensions";
 import { namesText, paragraphs, secondsCell } from "./words";
@@ -8,15 +10,15 @@ export async function handoverText(
   { deletedTopics }: MirrorOptions,
 ): Promise<string> {
   // The mirror took such a topic over when the source deleted it, so it is a loss only if the copy was behind then.
-  const isKept = ({ partitions }: MirroredTopicStatus) =>
+  const wasDeletedAtSource = ({ partitions }: MirroredTopicStatus) =>
     deletedTopics === "keep" &&
     partitions.some(({ handover }) => handover?.stop?.kind === "deleted") &&
     !partitions.some(({ handover }) => handover && missingRecords(handover));
-  const kept = topics.filter(isKept).map(({ name }) => name);
+  const kept = topics.filter(wasDeletedAtSource).map(({ name }) => name);
   const keptText =
     kept.length > 0 && `The source had deleted these topics, and their copies were kept: ${namesText(kept)}.`;
   const all = topics
-    .filter((topic) => !isKept(topic))
+    .filter((topic) => !wasDeletedAtSource(topic))
     .flatMap(({ name, partitions }) =>
       partitions.flatMap(({ partition, handover }) => (handover ? [{ name, partition, ...handover }] : [])),
     );

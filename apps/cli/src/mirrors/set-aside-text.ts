@@ -1,4 +1,6 @@
-// What to do with the topics `NAME.unmirrored-N` after a failback. Producing the wrong ones again would duplicate records.
+// During a failback, a former primary cluster moves the records that its standby never received to topics named
+// `NAME.unmirrored-N`: it sets them aside. This text tells the user what to do with those topics. Original records may be
+// produced again, but results that a query or application derives from them would then be duplicated.
 import { isSetAsideTopic, SET_ASIDE_SUFFIX, ZERO_UUID } from "@moldau/base";
 import { hasStateTopicName, type MirroredTopicStatus, type WorkloadRecord } from "@moldau/extensions";
 import { namesText, paragraphs } from "./words";

@@ -1,3 +1,6 @@
+// The text of `moldau mirror list` and `status`. A mirror copies topics and groups from another cluster, its source, with the
+// same offsets. It has ended once this cluster owns the topics. A stopped partition needs an administrator, while other
+// failures are retried.
 import { fields, plural, printable, showSeconds, showTime, table } from "@moldau/admin-kit";
 import { addTo } from "@moldau/base";
 import type { MirroredGroupState, MirrorPhase, MirrorStatus } from "@moldau/extensions";
@@ -75,7 +78,8 @@ export function progressLine(report: MirrorReport): string {
   if (!hasEnded(mirror)) words.push(`lag ${lagText(mirror)}`, `${bytes(mirror.bytesPerSecond)}/s`);
   const stopped = stoppedPartitionsOf(mirror).length;
   const ofSource = mirror.notes.find(({ kind, level }) => kind === "source" && level === "problem");
-  const [failure = hasEnded(mirror) ? undefined : ofSource?.message] = retriedFailuresOf(mirror).keys();
+  const [partitionFailure] = retriedFailuresOf(mirror).keys();
+  const failure = partitionFailure ?? (hasEnded(mirror) ? undefined : ofSource?.message);
   const remarks = [progressText(report), stopped > 0 && `${stopped} stopped`, failure && `retrying: ${failure}`];
   const pending = mirror.notes.filter(({ isPending, isEmpty }) => isPending ?? isEmpty).map(({ message }) => message);
   return printable([...words, ...remarks.filter(Boolean), ...pending].join("  "));

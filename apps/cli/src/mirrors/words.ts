@@ -1,4 +1,5 @@
-// Words that several mirror commands print. A source chooses names and messages, so all text passes through `printable`.
+// Text that several `moldau mirror` commands print. Names and messages can come from the mirrored cluster, so `printable`
+// escapes them.
 import { type Cell, plural, printable, showSeconds } from "@moldau/admin-kit";
 import type { MirrorNote, MirrorStatus } from "@moldau/extensions";
 import { hasEnded, isBehind, stoppedPartitionsOf } from "@moldau/inspect";
@@ -41,6 +42,7 @@ export function phaseText(mirror: MirrorStatus): string {
   return mirror.isPaused && !hasEnded(mirror) ? `${mirror.phase}, paused` : mirror.phase;
 }
 
+/** Returns the advice that is printed after `Next:`. A mirror has ended once it was promoted or failed over. */
 export function nextStep(mirror: MirrorStatus): string {
   const { name, phase, isPaused, topics, notes } = mirror;
   const command = (verb: string) => `moldau mirror ${verb} ${name}`;
@@ -58,11 +60,8 @@ export function nextStep(mirror: MirrorStatus): string {
   if (notes.some(({ level }) => level === "problem")) return "solve the problems, which prevent a promotion";
   if (phase === "draining") return `${command("promote")} waits for the promotion`;
   if (phase === "forwarding") return `point all applications at this cluster, then run ${command("promote")}`;
-  if (
-    (topics.length === 0 && !notes.some(({ isEmpty }) => isEmpty)) ||
-    mirror.lagRecords === null ||
-    isBehind(mirror)
-  ) {
+  const awaitsTopics = topics.length === 0 && !notes.some(({ isEmpty }) => isEmpty);
+  if (awaitsTopics || mirror.lagRecords === null || isBehind(mirror)) {
     return `${command("status")} --wait waits until the mirror has caught up`;
   }
   return `to move applications here, run ${command("cutover")}; a standby needs nothing more`;

@@ -1,4 +1,5 @@
-// Polls until there is a reason to stop. States: reading → (count reached | end reached | interrupted | reader gone).
+// The loop of `moldau consume`. It polls and prints until it has reached the count or the end, the user interrupts it, or the
+// reader of its output is gone, as after `| head`.
 import { KafkaError } from "@moldau/base";
 import type { Consumer, IncomingRecord } from "@moldau/client";
 import { partitionName } from "@moldau/inspect";

@@ -55,6 +55,11 @@ export interface ProduceRun {
   onProgress?(records: number, inputBytes: number): void;
 }
 
+const CARRIAGE_RETURN = 0x0d;
+/** What a pending record counts against `inFlightBytesMax` besides its line. */
+const RECORD_OVERHEAD_BYTES = 100;
+const PROGRESS_RECORDS = 256;
+
 /** Errors of a single record: the next one may succeed. After any other error, reading stops. */
 const recordFailures = [
   KafkaError.MESSAGE_TOO_LARGE,
@@ -75,9 +80,10 @@ export async function produceLines(run: ProduceRun): Promise<ProduceOutcome> {
   const settled = (size: number): void => {
     inFlightRecords--;
     inFlightBytes -= size;
-    if (wake && (stopped || !isFull() || inFlightRecords === 0)) wake();
+    if (wake === undefined) return;
+    if (stopped || !isFull() || inFlightRecords === 0) wake();
   };
-  const changed = async (): Promise<void> => {
+  const nextWake = async (): Promise<void> => {
     await new Promise<void>((resolve) => (wake = resolve));
     wake = undefined;
   };
@@ -89,11 +95,11 @@ export async function produceLines(run: ProduceRun): Promise<ProduceOutcome> {
   try {
     for await (const whole of count > 0 ? run.lines : []) {
       const lineNumber = ++read;
-      const line = run.isText && whole.at(-1) === 0x0d ? whole.subarray(0, -1) : whole;
+      const line = run.isText && whole.at(-1) === CARRIAGE_RETURN ? whole.subarray(0, -1) : whole;
       if (run.skipsEmpty && line.length === 0) continue;
       sent++;
       const record = run.recordOf(line);
-      const size = line.length + 100;
+      const size = line.length + RECORD_OVERHEAD_BYTES;
       inFlightRecords++;
       inFlightBytes += size;
       run.send(record).then(
@@ -112,11 +118,11 @@ export async function produceLines(run: ProduceRun): Promise<ProduceOutcome> {
         },
       );
       inputBytes += line.length + 1;
-      if ((sent & 0xff) === 0) run.onProgress?.(sent, inputBytes);
-      while (isFull() && !stopped) await changed();
+      if (sent % PROGRESS_RECORDS === 0) run.onProgress?.(sent, inputBytes);
+      while (isFull() && !stopped) await nextWake();
       if (run.batch !== undefined && sent % run.batch.records === 0) {
         await run.flush().catch(() => undefined);
-        while (inFlightRecords > 0) await changed();
+        while (inFlightRecords > 0) await nextWake();
         if (!stopped) await run.batch.end(outcome);
       }
       if (stopped || sent >= count) break;
@@ -127,7 +133,7 @@ export async function produceLines(run: ProduceRun): Promise<ProduceOutcome> {
   }
   // Each record's failure is handled by its own send.
   await run.flush().catch(() => undefined);
-  while (inFlightRecords > 0) await changed();
+  while (inFlightRecords > 0) await nextWake();
   if (readFailure) throw readFailure.error;
   return outcome;
 }

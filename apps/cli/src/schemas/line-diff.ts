@@ -23,6 +23,8 @@ export function lineDiff(before: readonly string[], after: readonly string[]): s
 /** Finds the edits by the longest common subsequence. */
 function edits(a: readonly string[], b: readonly string[]): string[] {
   if (a.length * b.length > CELLS_MAX) return [...a.map((line) => `-${line}`), ...b.map((line) => `+${line}`)];
+  // common[i][j] is the length of the longest common subsequence of a from i on and b from j on. It reads as -1 outside the
+  // table.
   const common = Array.from({ length: a.length + 1 }, () => new Uint16Array(b.length + 1));
   const from = (i: number, j: number) => common[i]?.[j] ?? -1;
   for (let i = a.length - 1; i >= 0; i--) {

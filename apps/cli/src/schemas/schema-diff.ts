@@ -3,7 +3,10 @@ import { CliError, type Session } from "@moldau/admin-kit";
 import { lineDiff } from "./line-diff";
 import { type FileOptions, readable, readSchemaFile, versionIn } from "./schema-file";
 
-/** Compares versions or files in their canonical text, so that layout makes no difference. */
+/**
+ * `moldau schema diff`. It compares two versions or files (`sides`) in their canonical text, so that layout makes no
+ * difference.
+ */
 export async function diffSchemas(
   session: Session,
   registry: RegistryClient,
@@ -39,6 +42,10 @@ export async function diffSchemas(
   });
 }
 
+/**
+ * Returns the old and the new side. A single version or file is compared with the latest version, and none means the last two
+ * versions.
+ */
 async function bothSides(
   registry: RegistryClient,
   subject: string,

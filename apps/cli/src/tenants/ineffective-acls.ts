@@ -1,4 +1,5 @@
-// Warns of ACLs that have less effect than their author expects, because of tenants.
+// Warns of ACLs that have less effect than their author expects, because of tenants. A tenant's users can use only the names
+// with its prefix, and its administrators are not bound by a DENY for all users unless the tenant is strict.
 import type { Acl, Admin, TenantDescription } from "@moldau/client";
 import { resourceInWords } from "../access/describe-acl";
 import { visibleTenants } from "./visible-tenants";

@@ -1,6 +1,6 @@
 // Provides the operator with each namespace that it serves, and with the watch of the custom resources in it. With a namespace
 // selector, one watch covers all namespaces. Otherwise, each namespace that the settings list has its own. `formerNamespaces`
-// are no longer listed, but are still observed.
+// are those that the last upgrade has removed from the list, whose resources still get a status.
 import { standingOf } from "../core/grants";
 import { isTerminating, type KubeObject } from "../core/objects";
 import { coreKind } from "../kubernetes/api";

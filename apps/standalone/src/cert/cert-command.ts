@@ -14,6 +14,7 @@ import { show, table } from "./show";
 
 type RoleName = (typeof roleNames)[number];
 
+/** A node that has joined with a token keeps its private key, so its folder here has only the certificate and the CA. */
 const COPY_TO_JOINED = "copy its two files next to the tls.key of that node";
 
 function wholeNumber(minimum: number, maximum: number) {
@@ -32,7 +33,10 @@ function rolesOf(text: string): RoleName[] {
   });
 }
 
-/** `moldau cert`: works on files alone, except for `token` and `join`. */
+/**
+ * Runs `moldau cert`. Its subcommands work on files alone, except for `token` and `join`, with which a new node fetches its
+ * certificate over the network. Each subcommand's action only stores its work in `run`, which is awaited after the parsing.
+ */
 export async function certCommand(args: readonly string[]): Promise<void> {
   let run: (() => Promise<void>) | undefined;
   const say = (text: string): void => void process.stdout.write(`${text}\n`);

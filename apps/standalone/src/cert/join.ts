@@ -1,3 +1,6 @@
+// `moldau cert join`: a new node fetches its certificate from a running `moldau cert token`, the inviter. The token holds the
+// inviter's address, a secret, and the fingerprints of the inviter's certificate and of the cluster's CA. The node's private
+// key never leaves this machine.
 import { generateKeyPairSync, X509Certificate } from "node:crypto";
 import { existsSync } from "node:fs";
 import { request } from "node:https";

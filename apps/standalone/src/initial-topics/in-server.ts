@@ -1,5 +1,6 @@
-// A server sends its initial topics straight to the controller. A client in its container would have no credentials, and
-// might not reach the advertised address.
+// Creates the initial topics, which an environment variable (`VARIABLE`) lists, when a server starts. The gateway sends the
+// requests straight to the controller, because a client in its container would have no credentials, and might not reach the
+// advertised address.
 import { setTimeout as delay } from "node:timers/promises";
 import { KafkaError, kafkaErrorName } from "@moldau/base";
 import type { Role, RoleContext, RunningRole } from "@moldau/host";
@@ -7,9 +8,10 @@ import { ApiKey, Reader, readCreateTopicsResponse, Writer, writeCreateTopicsRequ
 import { NODE_PRINCIPAL } from "@moldau/security";
 import { type InitialTopic, initialTopics, VARIABLE } from "./variable";
 
-const VERSION = 7;
+const CREATE_TOPICS_VERSION = 7;
 const TIMEOUT_MS = 10_000;
 const RETRY_MS = 2_000;
+const READY_POLL_MS = 25;
 /** The errors that are retried, because the other brokers may not have started yet. */
 const TRANSIENT: readonly number[] = [
   KafkaError.INVALID_REPLICATION_FACTOR,
@@ -31,6 +33,7 @@ export function withInitialTopics(role: Role): Role {
       let pending = initialTopics(process.env, (text) => log.warn(text));
       let wasAttempted = false;
       let isStopped = false;
+      // An attempt resolves with the topic if it must be retried, and otherwise with an empty list.
       const attempt = async (topic: InitialTopic): Promise<InitialTopic[]> => {
         const { errorCode, errorMessage } = await create(topic, context).catch((error: Error) => ({
           errorCode: KafkaError.NOT_CONTROLLER,
@@ -44,7 +47,11 @@ export function withInitialTopics(role: Role): Role {
         return isRetried ? [topic] : [];
       };
       void (async () => {
-        for (; pending.length > 0 && !isStopped; await delay(wasAttempted ? RETRY_MS : 25, undefined, { ref: false })) {
+        for (
+          ;
+          pending.length > 0 && !isStopped;
+          await delay(wasAttempted ? RETRY_MS : READY_POLL_MS, undefined, { ref: false })
+        ) {
           if (running.notReady().length > 0) continue;
           pending = (await Promise.all(pending.map(attempt))).flat();
           wasAttempted = true;
@@ -74,7 +81,7 @@ async function create(
   writeCreateTopicsRequest(
     writer,
     { topics: [{ name, numPartitions: partitions, replicationFactor, configs: entries }], timeoutMs: TIMEOUT_MS },
-    VERSION,
+    CREATE_TOPICS_VERSION,
   );
   const sender = {
     clientId: "moldau-gateway",
@@ -83,13 +90,17 @@ async function create(
     listener: "",
     byDelegationToken: false,
   };
-  const reply = await peers
-    .controller()
-    .handle(
-      { apiKey: ApiKey.CreateTopics, apiVersion: VERSION, body: writer.toBytes(), targetNodeId: -1, ...sender },
-      { traceparent: "", deadlineMs: TIMEOUT_MS, callerNodeId: nodeId },
-    );
+  const reply = await peers.controller().handle(
+    {
+      apiKey: ApiKey.CreateTopics,
+      apiVersion: CREATE_TOPICS_VERSION,
+      body: writer.toBytes(),
+      targetNodeId: -1,
+      ...sender,
+    },
+    { traceparent: "", deadlineMs: TIMEOUT_MS, callerNodeId: nodeId },
+  );
   if (reply.errorCode) return { errorCode: reply.errorCode, errorMessage: null };
   if (reply.metadataOffset !== undefined) await observer.waitFor(reply.metadataOffset, TIMEOUT_MS);
-  return readCreateTopicsResponse(new Reader(reply.body), VERSION).topics[0]!;
+  return readCreateTopicsResponse(new Reader(reply.body), CREATE_TOPICS_VERSION).topics[0]!;
 }

@@ -1,3 +1,6 @@
+// `moldau recover-quorum`. A controller that has lost its disk does not vote until it has caught up with a leader, so a quorum
+// in which most have lost theirs never elects one. This command reinstates such voters, so that the controller with the most
+// complete remaining log can win.
 import { setTimeout as delay } from "node:timers/promises";
 import { Command, InvalidArgumentError } from "commander";
 import { loadConfig } from "@moldau/config";

@@ -1,4 +1,5 @@
-// `moldau up --restore`. The controller performs the restore; this file configures it and prints its report.
+// `moldau up --restore` creates a cluster from the bucket of its tiered storage. The controller performs the restore; this file
+// configures it and prints its report. With --read-only, writes go to a local overlay folder instead of the bucket.
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";

@@ -40,6 +40,7 @@ interface Child {
   name: string;
   process?: ChildProcess;
   state: ChildState;
+  /** The pending status requests, by request id. */
   waiting: Map<number, PendingStatus>;
   /** The pending requests for traces, reports and nodes, by request id. */
   asked: Map<number, (answer: FromChild) => void>;
@@ -55,12 +56,17 @@ interface PendingStatus {
 
 type ChildStatus = { notReady: string[]; addresses: string[]; warnings?: string[]; metrics: string };
 
+/** The exit status of a child that rejects its configuration or data. */
+const EXIT_REFUSED = 2;
 const restartDelayMs = 1_000;
 const statusTimeoutMs = 2_000;
 const metricsTimeoutMs = 20_000;
 const stopOrder: readonly RoleName[] = ["gateway", "coordinator", "broker", "controller"];
 
-/** Runs each node of a local cluster as a separate operating-system process. */
+/**
+ * Runs each node of `moldau up --split` as a separate operating-system process, and restarts those that die. It asks them for
+ * their status, metrics and traces over Node's IPC channel.
+ */
 export class Supervisor {
   private readonly children: Child[];
   private nextStatusId = 1;
@@ -144,7 +150,7 @@ export class Supervisor {
     }
     const how = signal ? `was terminated by ${signal}` : `exited with status ${code}`;
     const log = this.logFile(child);
-    if (code === 2) {
+    if (code === EXIT_REFUSED) {
       this.refuse(new UsageError(reason || `${child.name} ${how}; see ${log}`));
       return;
     }

@@ -59,7 +59,11 @@ interface Cluster extends AdminSource, Omit<ClusterSource<FinishedSpan>, "traces
 const readyPollMs = 25;
 const PID_FILE = "up.pid";
 
-/** `moldau up`: runs a local cluster until SIGINT or SIGTERM. */
+/**
+ * `moldau up`: runs a local cluster until SIGINT or SIGTERM. It plans the nodes and validates all settings before it writes
+ * anything. It then locks the data directory, starts the nodes (in this process, or with --split in one process each), opens
+ * the admin port and the HTTP services, applies the resources of --apply, and prints the ready line.
+ */
 export async function upCommand(args: readonly string[]): Promise<void> {
   const options = parseUpArguments(args);
   if (!options) return;
@@ -83,6 +87,7 @@ export async function upCommand(args: readonly string[]): Promise<void> {
     ...restoreSettings(options, userConfig),
   ]);
   const deployment = { ...options, overrides, ...(secure && { clientListener: "SASL_SSL" }) };
+  // A plan is one node, with its roles and settings.
   const plans = planTopology(await chooseFreePorts(deployment));
   for (const plan of plans) for (const [key, value] of secure?.settingsOf(plan) ?? []) plan.config.set(key, value);
   for (const plan of plans) useOwnCertificate(plan);
@@ -97,7 +102,7 @@ export async function upCommand(args: readonly string[]): Promise<void> {
   if (exposure) writeStandard(2, `warning: ${exposure}\n`);
   for (const warning of await checkConnectFlags(options.connect)) writeStandard(2, `warning: ${warning}\n`);
   const apply = await resourcesToApply(options);
-  const release = await claimDataDirectory(options.dataDir);
+  const releaseDataDirectory = await claimDataDirectory(options.dataDir);
   for (const note of options.notes) writeStandard(2, `note: ${note}\n`);
   announceRestore(configs[0]!.config);
   const password = await secure?.create(plans);
@@ -151,7 +156,7 @@ export async function upCommand(args: readonly string[]): Promise<void> {
         await cluster.stop();
         await admin?.close();
         await telemetry.shutdown();
-        await release();
+        await releaseDataDirectory();
       };
       try {
         const console = mountConsole(() => import("@moldau/console"), {
@@ -204,7 +209,7 @@ export async function upCommand(args: readonly string[]): Promise<void> {
       return { stop, stopAdvances, reopenLogs: () => cluster.reopenLogs?.() };
     });
   } finally {
-    await release();
+    await releaseDataDirectory();
   }
 }
 
@@ -322,8 +327,8 @@ async function claimDataDirectory(dataDir: string): Promise<() => Promise<void>>
 }
 
 /**
- * Earlier releases lock only the brokers' directories. Check those first, so that the controller of such a cluster is not
- * disturbed.
+ * A cluster of an earlier release holds no lock on `run`, only on its brokers' directories. Those locks are tested before
+ * anything starts, so that the controller of such a cluster is not disturbed.
  */
 async function refuseNodesInUse(dataDir: string): Promise<void> {
   for (const name of readdirSync(dataDir)) {

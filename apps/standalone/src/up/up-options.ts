@@ -233,6 +233,7 @@ export function parseUpArguments(args: readonly string[]): UpArguments | undefin
   const dataDir = resolve(inHomeDirectory(given.data));
   const stored = storedNodeCounts(dataDir);
   const notes: string[] = [];
+  // A data directory with more nodes than wanted decides their number, unless the user has given one explicitly.
   const countOf = (nodes: keyof typeof stored, wanted: number): number => {
     if (stored[nodes] <= wanted) return wanted;
     const isGiven = command.getOptionValueSource(nodes) === "cli" && given[nodes] !== "auto";
@@ -247,6 +248,7 @@ export function parseUpArguments(args: readonly string[]): UpArguments | undefin
     given.brokers === "auto" ? Math.min(BROKERS_MAX, automaticProcessCount()) : given.brokers,
   );
   const split = given.split || (isAuto && brokers > 1);
+  const hasStandaloneGateways = (split && !isAuto) || given.gateways > 1;
   return {
     split,
     controllers: countOf("controllers", given.controllers),
@@ -271,7 +273,7 @@ export function parseUpArguments(args: readonly string[]): UpArguments | undefin
     servesTenants: given.serveTenants,
     sql: { functionsDir: given.sqlFunctions, memoryMb: given.sqlMemory, postgresPort: given.postgresPort },
     connect: { allowedPaths: given.connectAllow, pluginPaths: given.connectPlugins, configFile: given.connectConfig },
-    advertise: given.advertise ?? ((split && !isAuto) || given.gateways > 1 ? "ports" : "self"),
+    advertise: given.advertise ?? (hasStandaloneGateways ? "ports" : "self"),
     racks: given.racks?.split(",").filter(Boolean) ?? [],
     restart: given.restart,
     configFile: given.config,

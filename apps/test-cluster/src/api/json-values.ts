@@ -1,5 +1,6 @@
-// Converts the testkit's values that JSON cannot represent: bytes and Infinity. Bytes are a string if they are UTF-8, and
-// otherwise `{"base64": "…"}`.
+// The HTTP API of `moldau test-cluster` passes the arguments and results of the testkit's methods as JSON. This converts the
+// values that JSON cannot represent. Infinity is the string "Infinity". Bytes are a string if they are UTF-8, and otherwise
+// `{"base64": "…"}`.
 import { isUtf8 } from "node:buffer";
 import { INFINITY_PATTERN, type Schema } from "./definition";
 

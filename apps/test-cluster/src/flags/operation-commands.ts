@@ -1,4 +1,6 @@
-// A command for each operation of the API, for shell scripts.
+// Derives a subcommand of `moldau test-cluster` from each operation of a running test cluster's HTTP API, for shell scripts.
+// For example, `failRequests` becomes `fail-requests`. An operation's positional parameters become arguments, and its options
+// become flags.
 import { once } from "node:events";
 import { type IncomingMessage, request } from "node:http";
 import { text } from "node:stream/consumers";

@@ -1,4 +1,5 @@
-// Node cannot be notified when a parent process exits, so this process polls.
+// A test cluster must end when the program that started it has ended, even if that was killed. Node cannot be notified when a
+// parent process exits, so this process polls.
 import { execFileSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 
@@ -22,7 +23,10 @@ export function watchCallers(onGone: () => void): void {
   }, POLL_MS);
 }
 
-/** npx, and the shell between it and this process, keep running when their caller is killed. */
+/**
+ * Returns the further processes to watch under npx, up to the caller of npx. npx, and the shell between it and this process,
+ * keep running when their caller is killed.
+ */
 function callersOfNpx(parentId: number): number[] {
   if (process.env["npm_command"] !== "exec") return [];
   const isNpx = ({ commandLine }: ProcessFacts): boolean => /^npm exec (-\S+ )*moldau\b/.test(commandLine);

@@ -35,6 +35,7 @@ export async function statusCommand(args: readonly string[]): Promise<void> {
   const command = statusDefinition();
   if (!parseCommand(command, args, (message) => new UsageError(message))) return;
   const local = await statusOf(dataDirOf(command));
+  // Without --data and without a local cluster, the command may be running in the container of a `moldau server`.
   const mayBeServer = local.state === "stopped" && command.getOptionValueSource("data") === "default";
   const status = mayBeServer ? await statusOfContainer(local) : local;
   const isJson = command.opts<{ output: string }>().output === "json";

@@ -57,7 +57,11 @@ interface Launch extends Pick<ServicePortOptions, "requestMs" | "http2"> {
   open(events: { onWork(hasWork: boolean): void }): Promise<Service>;
 }
 
-/** The HTTP services of `moldau up`. */
+/**
+ * The HTTP services of `moldau up`: the schema registry, the REST proxy, SQL and Connect. Their ports listen from the start,
+ * but a service is loaded and opened only by its first request. One that has stored work, such as queries or connectors, is
+ * opened without a request and kept open.
+ */
 export class HttpServices {
   /** The URLs of the services that listen, which are also in `DATA/run/NAME.url`. */
   readonly urls: Partial<Record<ServiceName, string>> = {};
@@ -147,6 +151,7 @@ export class HttpServices {
     await within(STOP_MS, Promise.all(this.ports.map((port) => port.close())), 0);
   }
 
+  /** A standby cluster holds a mirrored copy of the service's work, which must not run there until the standby takes over. */
   private async unlessStandby(name: ServiceName, open: () => Promise<Service>): Promise<Service> {
     const topic = this.launches[name].workTopic;
     if (topic === undefined) return open();

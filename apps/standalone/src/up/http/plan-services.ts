@@ -3,8 +3,8 @@ import { type Config, listenerSecurity } from "@moldau/config";
 import { isForControllers, isEveryAddress, parseListeners, UsageError } from "@moldau/host";
 
 /**
- * The HTTP services of `moldau up`. An optional service is left out where it cannot be served, unless its port is
- * named, so that a command line from before the service existed still works.
+ * The HTTP services of `moldau up`. Where an optional service cannot be served safely, it is left out with a note, unless the
+ * user has named its port. The other services make the start fail.
  */
 export const services = {
   registry: { title: "schema registry", port: 8081, command: "registry", isOptional: false },
@@ -69,7 +69,8 @@ export function planServices(
   const isWanted = ({ name, isNamed }: ServicePlan) => isNamed || (name === "sql" && serviceFlags.needsSql === true);
   const required = plans.filter((plan) => isWanted(plan) || !services[plan.name].isOptional);
   const expected = isSecure ? "SASL_SSL" : "PLAINTEXT";
-  if (listeners.some(({ name }) => listenerSecurity(gateway, name).protocol !== expected)) {
+  const hasCustomSecurity = listeners.some(({ name }) => listenerSecurity(gateway, name).protocol !== expected);
+  if (hasCustomSecurity) {
     const name = required.find((plan) => isWanted(plan) || !isLocal(host))?.name;
     if (name === undefined) {
       const commands = plans.map((plan) => `moldau ${services[plan.name].command}`).join(", ");

@@ -91,7 +91,7 @@ export function findSecureCluster(
   };
 }
 
-function isFor(folder: string, roles: NodePlan["roles"], clusterId: string): boolean {
+function hasCertificateFor(folder: string, roles: NodePlan["roles"], clusterId: string): boolean {
   if (!existsSync(folder)) return false;
   const identity = identityOf(readCertificate(folder).subjectAltName);
   return identity?.clusterId === clusterId && roles.every((role) => identity.roles.includes(role));
@@ -135,7 +135,7 @@ async function createCertificates(folder: string, plans: readonly NodePlan[], cl
   for (const { nodeId, roles } of plans) {
     const name = `node-${nodeId}`;
     // The certificate is reissued if another deployment mode has changed the node's roles, or new data has changed the cluster id.
-    if (isFor(join(folder, name), roles, clusterId)) continue;
+    if (hasCertificateFor(join(folder, name), roles, clusterId)) continue;
     rmSync(join(folder, name), { recursive: true, force: true });
     await issueInto(folder, name, nodeRequest({ clusterId, roles, nodeId }, []));
   }
