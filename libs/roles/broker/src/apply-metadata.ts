@@ -50,12 +50,17 @@ export interface MetadataApplierOptions {
   metrics: BrokerMetrics;
   throttles: ReplicationThrottles;
   tiering: Tiering;
+  /** The operator has allowed a start with metadata that are older than the logs, so unknown logs are kept instead of deleted. */
   acceptsOlderMetadata: boolean;
 }
 
 /**
- * Applies metadata changes to this broker: opens and deletes logs, leads or follows partitions, takes over topic configuration and
- * shard owners. The work is proportional to the change.
+ * Applies metadata changes to this broker: it opens and deletes logs, leads or follows partitions, and takes over topic
+ * configuration and the owners of coordinator shards. The work is proportional to the change.
+ *
+ * A `HostedPartition` is one replica on this broker. Changes of its role run one after another in `hosted.step`, and
+ * `hosted.settle()` carries out their effects. An incarnation is one run of the broker's process. A stray log is one that
+ * the broker finds on its disk at the start, although the replica is no longer assigned to it.
  */
 export class MetadataApplier {
   readonly #options: MetadataApplierOptions;
@@ -170,6 +175,7 @@ export class MetadataApplier {
     }
   }
 
+  /** Tells each leader which brokers are active in which epoch. The epoch -1 stands for a broker that is fenced or shutting down. */
   #applyNodes(image: MetadataImage): void {
     const nowMs = this.#options.context.clock.nowMs();
     const epochOf = (nodeId: number) => {
@@ -287,7 +293,8 @@ export class MetadataApplier {
         return hosted.settle();
       }
       const nowMs = context.clock.nowMs();
-      // Only tiered storage acts on this state: the leader would wait for the store again after each restart.
+      // After an unclean election, the leader of a partition in tiered storage reports its recovery to the controller.
+      // Otherwise it would wait for the store again after each restart. Other partitions ignore this state.
       const isRecovering = image.leaderRecoveryState === LeaderRecoveryState.RECOVERING && tiering.leads(hosted);
       const assignment = { leaderId, leaderEpoch, partitionEpoch, replicas, isr, adding, elr, isRecovering };
       const transition = hosted.replica.assign(assignment, nowMs);
@@ -327,6 +334,7 @@ export class MetadataApplier {
       .some(({ path, offline }) => path === log.directory && offline !== undefined);
   }
 
+  /** Tells a partition of a coordinator's internal topic the epoch of its owner, so that it can fence earlier owners. */
   #grantOwner(hosted: HostedPartition, image: MetadataImage): void {
     const owner = image.shardOwner(hosted.topicId, hosted.partition);
     if (owner) hosted.replica.grantOwner(owner.ownerEpoch);
@@ -361,6 +369,10 @@ export class MetadataApplier {
     if (!image.topicsByName.has(topic)) metrics.forgetTopic(topic);
   }
 
+  /**
+   * Takes a replica offline at once, and fails its requests with `error`. Its log is deleted later, or set aside if it is a
+   * stray, when nothing uses it and another replica has verified its own copy.
+   */
   #remove(hosted: HostedPartition, error: KafkaErrorCode, { isStray = false } = {}): void {
     const { topicId, partition } = hosted;
     const { context, store, partitions, fetchers, moves, strays } = this.#options;
@@ -374,8 +386,8 @@ export class MetadataApplier {
       .then(() => lastUpload)
       .then(() => moves.end(hosted))
       .then(() => awaitIntactReplica(context, hosted.log, this.#stopping.signal))
-      .then(async (isSpare) => {
-        if (isSpare) await (isStray ? strays.add(topicId, partition) : store.deleteLog(topicId, partition));
+      .then(async (mayDelete) => {
+        if (mayDelete) await (isStray ? strays.add(topicId, partition) : store.deleteLog(topicId, partition));
       })
       .catch((failure: unknown) =>
         context.telemetry.log.error(

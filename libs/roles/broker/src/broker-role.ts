@@ -87,6 +87,11 @@ export function createBrokerRole(tiering: TieringOptions = {}): Role<"broker"> {
   return { name: "broker", start: (context) => startBroker(context, tiering) };
 }
 
+/**
+ * Starts a broker: it opens the logs, registers with the controller, builds its components, and offers the Broker service.
+ * An incarnation is one run of the process. The `facts` from the log directories tell the controller whether earlier
+ * incarnations may have lost records, which decides whether this broker's replicas can be elected safely.
+ */
 async function startBroker(context: RoleContext<"broker">, tieringOptions: TieringOptions): Promise<RunningRole> {
   const { config, clock, disk, incarnationId, observer, services, telemetry } = context;
   const directories = logDirectories(context);
@@ -105,7 +110,8 @@ async function startBroker(context: RoleContext<"broker">, tieringOptions: Tieri
   // This stays undefined until the logs are open. A directory may fail before then.
   let running: BrokerParts | undefined = undefined;
   const store = await openStore(context, directories, clusterId, (event) => {
-    // Otherwise this broker would stay eligible to lead, and the complete replicas would truncate their logs to match.
+    // The registration must report lost logs. Otherwise this broker would stay eligible to lead them, and the complete
+    // replicas would truncate their logs to match.
     if (event.type === "logsLost") facts = withLostLogs(facts, event);
     if (event.type === "directoryOffline") onDirectoryOffline(context, event.directory, running);
     if (event.type === "directoryFull") running?.registration.heartbeatNow();
@@ -262,21 +268,21 @@ function register(
   clusterId: string,
   facts: DirectoryFacts,
 ): NodeRegistration {
-  const idsOf = (working: boolean) =>
+  const directoryIds = ({ working }: { working: boolean }) =>
     store
       .directories()
       .filter(({ offline, directoryId }) => (offline === undefined) === working && directoryId !== undefined)
       .map(({ directoryId }) => directoryId!);
   const { previousNodeEpoch, previousIncarnationIds, lostLogs, hasCopiedDirs } = facts;
   return startNodeRegistration(context, "broker", {
-    logDirs: idsOf(true),
+    logDirs: directoryIds({ working: true }),
     clusterId,
     previousNodeEpoch,
     previousIncarnationIds,
     lostLogs,
     hasCopiedDirs,
     appliedMetadata: applied,
-    offlineLogDirs: () => idsOf(false),
+    offlineLogDirs: () => directoryIds({ working: false }),
     demotions: () => ({
       fullLogDirs: store.directories().flatMap(({ isFull, directoryId }) => (isFull ? (directoryId ?? []) : [])),
       partitions: [...partitions.demoted].map(partitionKey),
@@ -354,6 +360,7 @@ function createParts(context: RoleContext<"broker">, base: BrokerBase): BrokerPa
   };
 }
 
+/** Collects what the request handlers share. */
 function createCore(context: RoleContext<"broker">, parts: BrokerParts): BrokerCore {
   const { nodeId, clock, disk, observer, telemetry, config } = context;
   const { partitions, store, timers, metrics, registration, throttles } = parts;

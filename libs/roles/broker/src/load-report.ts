@@ -54,6 +54,10 @@ export class LoadReporter {
     if (traffic) traffic.consumedBytes += bytes;
   }
 
+  /**
+   * Reports the traffic since the last call, and the log sizes that the controller does not know. If `previousId` names the
+   * last report, the controller has received it, and only changes are sent. Otherwise all partitions are examined.
+   */
   async report({ previousId }: LoadRequest): Promise<LoadReply> {
     const { clock, incarnationId } = this.#context;
     const nowMs = clock.monotonicMs();
@@ -71,10 +75,10 @@ export class LoadReporter {
       const counted = traffic?.get(hosted);
       if (hosted.isRemoved || (counted === undefined && !hosted.replica.isLeader)) continue;
       const { sizeBytes } = hosted.log;
-      const known = this.#sizes.get(hosted);
-      const isKnown =
-        known === undefined ? sizeBytes === 0 && hosted.replica.logEndOffset === 0 : isContinued && known === sizeBytes;
-      if (counted === undefined && isKnown) continue;
+      const reportedBytes = this.#sizes.get(hosted);
+      const isUnused = sizeBytes === 0 && hosted.replica.logEndOffset === 0;
+      const controllerKnowsSize = reportedBytes === undefined ? isUnused : isContinued && reportedBytes === sizeBytes;
+      if (counted === undefined && controllerKnowsSize) continue;
       this.#sizes.set(hosted, sizeBytes);
       const { topicId, partition } = hosted;
       partitions.push({ topicId, partition, sizeBytes, producedBytes: 0, consumedBytes: 0, ...counted });
@@ -102,6 +106,7 @@ export class LoadReporter {
     }
   }
 
+  /** Yields the progress of the replicas that the balancer is copying to this broker, and of the moves between its directories. */
   *#copies(): Generator<ReplicaCopy> {
     const { observer, nodeId } = this.#context;
     for (const { topicId, partition, from, to } of ownMovesOf(observer.image).values()) {

@@ -12,7 +12,10 @@ interface Observed {
   transactionTimeoutMaxMs: number;
 }
 
-/** Gauges over all partitions, computed at each scrape. Returns a function that removes them. */
+/**
+ * Registers the gauges over a broker's partitions, which are computed at each scrape, and returns a function that removes
+ * them. Brokers that share a process share the gauges, so `all` has one entry for each of them.
+ */
 export const partitionGauges = sharedGauges<Observed>((metrics, all) => {
   registerGauges(metrics, function* () {
     for (const some of all) yield* some.partitions.all();
@@ -94,54 +97,54 @@ function registerGauges(metrics: Metrics, all: () => Iterable<HostedPartition>):
     },
   );
 
-  const each = (name: string, help: string, value: (hosted: HostedPartition) => number | undefined) =>
+  const perPartition = (name: string, help: string, value: (hosted: HostedPartition) => number | undefined) =>
     metrics.gauge(name, help, ["topic", "partition"], function* () {
       for (const hosted of all()) {
         const reading = value(hosted);
         if (reading !== undefined) yield [[hosted.topic, String(hosted.partition)], reading] as const;
       }
     });
-  const led = (value: (hosted: HostedPartition) => number) => (hosted: HostedPartition) =>
+  const onLeader = (value: (hosted: HostedPartition) => number) => (hosted: HostedPartition) =>
     hosted.replica.isLeader ? value(hosted) : undefined;
-  each("kafka_log_log_size", "Size of the partition's log in bytes.", ({ log }) => log.sizeBytes);
-  each(
+  perPartition("kafka_log_log_size", "Size of the partition's log in bytes.", ({ log }) => log.sizeBytes);
+  perPartition(
     "kafka_log_log_logstartoffset",
     "Log start offset.",
     ({ remote, replica }) => (remote ?? replica).logStartOffset,
   );
-  each("kafka_log_log_logendoffset", "Log end offset.", ({ replica }) => replica.logEndOffset);
-  each(
+  perPartition("kafka_log_log_logendoffset", "Log end offset.", ({ replica }) => replica.logEndOffset);
+  perPartition(
     "kafka_topic_partition_current_offset",
     "High watermark on the leader.",
-    led(({ replica }) => replica.highWatermark),
+    onLeader(({ replica }) => replica.highWatermark),
   );
-  each(
+  perPartition(
     "kafka_topic_partition_oldest_offset",
     "Log start offset on the leader.",
-    led((hosted) => hosted.logStartOffset),
+    onLeader((hosted) => hosted.logStartOffset),
   );
   for (const name of ["kafka_topic_partition_replicas", "kafka_cluster_partition_replicascount"]) {
-    each(
+    perPartition(
       name,
       "Replicas of the partition.",
-      led(({ replica }) => replica.replicas.length),
+      onLeader(({ replica }) => replica.replicas.length),
     );
   }
-  each(
+  perPartition(
     "kafka_topic_partition_in_sync_replica",
     "Replicas in the ISR.",
-    led(({ replica }) => replica.isr.size),
+    onLeader(({ replica }) => replica.isr.size),
   );
-  const where = (name: string, what: string, is: (hosted: HostedPartition) => boolean) =>
-    each(
+  const leaderFlag = (name: string, what: string, is: (hosted: HostedPartition) => boolean) =>
+    perPartition(
       name,
       `1 where ${what}.`,
-      led((hosted) => (is(hosted) ? 1 : 0)),
+      onLeader((hosted) => (is(hosted) ? 1 : 0)),
     );
-  where("kafka_topic_partition_under_replicated_partition", "a replica is out of the ISR", isUnderReplicated);
-  where("kafka_topic_partition_leader_is_preferred", "the preferred replica is the leader", isLedByPreferred);
-  where("kafka_cluster_partition_underminisr", "the ISR is below min ISR", ({ replica }) => replica.isUnderMinIsr);
-  where("kafka_cluster_partition_atminisr", "the ISR is at min ISR", isAtMinIsr);
+  leaderFlag("kafka_topic_partition_under_replicated_partition", "a replica is out of the ISR", isUnderReplicated);
+  leaderFlag("kafka_topic_partition_leader_is_preferred", "the preferred replica is the leader", isLedByPreferred);
+  leaderFlag("kafka_cluster_partition_underminisr", "the ISR is below min ISR", ({ replica }) => replica.isUnderMinIsr);
+  leaderFlag("kafka_cluster_partition_atminisr", "the ISR is at min ISR", isAtMinIsr);
 }
 
 function isAtMinIsr({ replica }: HostedPartition): boolean {

@@ -73,6 +73,7 @@ export class TenantStorage {
     this.#meter.stop();
   }
 
+  /** Whether this is an internal topic of one of the tenant's services, and the tenant has not used up `SERVICE_RESERVE`. */
   #isWithinReserve(topic: string): boolean {
     const tenant = tenantOwning(this.context.observer.image, topic);
     const limit = tenant?.limits.storedBytes;

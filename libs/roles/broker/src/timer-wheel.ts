@@ -1,5 +1,6 @@
 import type { Clock, Timer } from "@moldau/base";
 
+// The wheel is a ring of slots, one for each tick of SLOT_MS. A timer is kept in the slot of its due tick, modulo SLOTS.
 const SLOT_MS = 10;
 const SLOTS = 512;
 

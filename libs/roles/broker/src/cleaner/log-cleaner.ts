@@ -68,6 +68,7 @@ export class LogCleaner {
   readonly #uncleanable = new Map<PartitionLog, { bytes: number; settings?: TopicSettings }>();
   /** When each log that ran out of disk space is tried again (monotonic ms). */
   readonly #notBeforeMs = new WeakMap<PartitionLog, number>();
+  /** The compactions in progress. A round compacts one log once. */
   readonly #rounds = new Set<Promise<void>>();
   readonly #purgeLimits: PurgeLimits;
   readonly #stopping = new AbortController();
@@ -155,6 +156,7 @@ export class LogCleaner {
       this.#dirtiestRatio = Math.max(0, ...candidates.map(({ dirtiness }) => dirtiness.ratio));
       this.#maxDelayMs = Math.max(0, ...candidates.map(({ dirtiness }) => dirtiness.delayMs));
       const next = dirtiestOf(candidates);
+      // The purge limit keeps the tombstones and transaction markers that other replicas may still need.
       const purgeLimit = next && (await this.#purgeLimits.of(next.hosted.log, this.#stopping.signal));
       if (!next || this.#stopped || next.hosted.isRemoved || next.hosted.log.isBeingCleaned) return;
       // A move to another directory began while the other logs were checked.

@@ -1,6 +1,7 @@
 // A leader rejects a record if another record with the same job id was written within the topic's `moldau.deduplication.ms`. It
 // rejects the whole batch and names the duplicates (KIP-467), so the log never contains a duplicate, and the producer sends the
 // other records again.
+// A job id is a header with which a producer identifies a record of a queue.
 import { KafkaError } from "@moldau/base";
 import type { PreparedBatch } from "@moldau/compression";
 import { DEDUPLICATION_KEY } from "@moldau/extensions";
@@ -39,7 +40,10 @@ export class Deduplication implements IdMemory {
     );
   }
 
-  /** Returns undefined if there is nothing to compare. The caller holds back the partition's later appends. */
+  /**
+   * Reads the job ids of a batch, and brings the partition's table up to date for the comparison. Returns undefined if there
+   * is nothing to compare. The caller holds back the partition's later appends.
+   */
   async prepare(
     core: BrokerCore,
     hosted: HostedPartition,

@@ -14,6 +14,8 @@ import { idsOf, type RecordId } from "./batch-ids";
 
 const PAGE_BYTES = 256 * 1024;
 const COMMIT_WAIT_MS = 5_000;
+/** The producer id of an owner that is not transactional, or whose transaction is known to have committed. */
+const SETTLED = -1;
 /** A rebuild reads the whole table, so a full one is not rebuilt for each batch. */
 const FULL_REBUILD_MS = 1_000;
 
@@ -46,11 +48,13 @@ export interface IdMemory {
 }
 
 /**
- * The recent job ids of a partition at its leader, for one leader epoch and one period. The log is the only stored state: it has no
- * duplicates, so a new leader gets the same table by reading the records of the last period.
+ * The table of the job ids that a partition has received within its deduplication period (`moldau.deduplication.ms`). A job
+ * id is a record header, and the owner of an id is the first record that had it. The leader keeps the table in memory, for
+ * one leader epoch. The log has no duplicates, so a new leader gets the same table by reading the records of the last
+ * period.
  *
- * `prepare` does everything that has to wait. `judge` and `onWritten` then run in one step with the write, so that no other batch
- * comes between them.
+ * `prepare` does everything that has to wait. `judge` and `onWritten` then run in one step with the write, so that no other
+ * batch comes between them.
  */
 export class PartitionIds {
   readonly periodMs: number;
@@ -108,9 +112,10 @@ export class PartitionIds {
     let endOffset = 0;
     for (const record of records) {
       const owner = this.#ids.get(record, nowMs);
-      // The owner is the earlier record with this id. Its producer id is -1 unless its transaction's outcome is still unknown.
-      const isOwn = owner?.producerId === header.producerId && isTransactional(header.attributes);
-      if (owner !== undefined && owner.producerId >= 0 && !(isOwn && this.#isOpen(owner)))
+      // An owner in another transaction may still be aborted, so the producer must retry. Within its own open transaction, the
+      // record is a duplicate.
+      const isSameProducer = owner?.producerId === header.producerId && isTransactional(header.attributes);
+      if (owner !== undefined && owner.producerId >= 0 && !(isSameProducer && this.#isOpen(owner)))
         return { rejection: UNDECIDED, endOffset: 0 };
       if (owner !== undefined || inBatch.has(record.text))
         recordErrors.push({ batchIndex: record.index, message: duplicateJobMessage(owner?.offset) });
@@ -130,7 +135,7 @@ export class PartitionIds {
     records: readonly RecordId[],
     { baseOffset, nowMs, appendTimeMs }: { baseOffset: number; nowMs: number; appendTimeMs?: number | undefined },
   ): void {
-    const producerId = isTransactional(header.attributes) ? header.producerId : -1;
+    const producerId = isTransactional(header.attributes) ? header.producerId : SETTLED;
     for (const record of records) {
       const timestampMs = appendTimeMs ?? record.timestampMs;
       const untilMs = Math.min(timestampMs, nowMs) + record.periodMs;
@@ -234,7 +239,7 @@ export class PartitionIds {
       // A rebuild may have dropped the id meanwhile.
       if (this.#ids.get(record, nowMs) === undefined) continue;
       if (batch.isAborted) this.#ids.forget(record, owner.offset);
-      else this.#ids.set(record, { ...owner, producerId: -1 });
+      else this.#ids.set(record, { ...owner, producerId: SETTLED });
     }
     return undefined;
   }
@@ -244,6 +249,7 @@ export class PartitionIds {
     return open.some((each) => each.producerId === producerId && each.firstOffset <= offset);
   }
 
+  /** Returns whether the table can take this many ids, if necessary after dropping the expired ones and growing. */
   #makeRoom(count: number): boolean {
     if (this.#ids.hasRoomFor(count)) return true;
     const nowMs = this.core.clock.monotonicMs();

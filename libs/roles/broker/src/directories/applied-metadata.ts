@@ -11,7 +11,7 @@ const ACCEPT_KEY = "moldau.broker.accept.older.metadata";
 /** A burst of metadata changes shares one write. */
 const WRITE_DELAY_MS = 200;
 
-/** The content of the file. Release 0.5 writes no `topicIds`. */
+/** The content of the file. A file from release 0.5 has no `topicIds`, and so proves no deletion. */
 interface StoredPosition extends MetadataPosition {
   /** The topics that existed at that position. */
   topicIds?: Uuid[] | undefined;
@@ -30,9 +30,9 @@ export class AppliedMetadata {
   readonly acceptsOlder: boolean;
   #position: MetadataPosition | undefined;
   /** The position that the previous incarnation stored. It is cleared when the first registration is accepted. */
-  #former: StoredPosition | undefined;
+  #previous: StoredPosition | undefined;
   /** The topics of a position that the controller has proven to be in its log. */
-  #formerTopicIds: ReadonlySet<Uuid> = new Set();
+  #provenTopicIds: ReadonlySet<Uuid> = new Set();
   #timer: NodeJS.Timeout | undefined;
   #writing: Promise<unknown> = Promise.resolve();
   #unsubscribe: (() => void) | undefined;
@@ -57,11 +57,11 @@ export class AppliedMetadata {
       const found = parse(await readText(disk, path).catch(() => ""));
       if (found === undefined) continue;
       stored.push({ path, ...found });
-      if (found.offset > (applied.#former?.offset ?? -1)) applied.#former = found;
+      if (found.offset > (applied.#previous?.offset ?? -1)) applied.#previous = found;
     }
     requireOneHistory(stored);
-    if (applied.#former !== undefined) {
-      const { topicIds: _, ...position } = applied.#former;
+    if (applied.#previous !== undefined) {
+      const { topicIds: _, ...position } = applied.#previous;
       applied.#position = position;
     }
     return applied;
@@ -84,6 +84,10 @@ export class AppliedMetadata {
     });
   }
 
+  /**
+   * Returns what the broker's registration tells the controller: its position or, if older metadata are accepted and it has
+   * none yet, the latest leader epoch of each log.
+   */
   describe(): Pick<RegisterNodeRequest, "appliedMetadata" | "logEpochs"> {
     if (this.#position || !this.acceptsOlder) return { appliedMetadata: this.#position };
     const logs = [...this.store.logs()].flatMap(({ topicId, partition, leaderEpochs }) =>
@@ -92,18 +96,24 @@ export class AppliedMetadata {
     return { logEpochs: { logs } };
   }
 
-  /** Handles the controller's acceptance of a registration that named `position`. */
+  /**
+   * Handles the controller's acceptance of a registration that named `position`. `isProven` means that the controller has
+   * found that entry in its own log.
+   */
   onAccepted(position: MetadataPosition | undefined, isProven: boolean): void {
-    const former = this.#former;
-    this.#former = undefined;
-    if (isProven && position?.offset === former?.offset && Array.isArray(former?.topicIds))
-      this.#formerTopicIds = new Set(former.topicIds);
+    const previous = this.#previous;
+    this.#previous = undefined;
+    if (isProven && position?.offset === previous?.offset && Array.isArray(previous?.topicIds))
+      this.#provenTopicIds = new Set(previous.topicIds);
   }
 
-  /** Call this only when the metadata include this incarnation's registration, and so are newer than the stored position. */
+  /**
+   * Whether the topic existed at the stored position and has been deleted since. Call this only when the metadata include
+   * this run's registration, and so are newer than that position.
+   */
   provesDeletionOf(topicId: Uuid): boolean {
     const { image, isRolledBack } = this.context.observer;
-    return this.#formerTopicIds.has(topicId) && !isRolledBack && !image.topicsById.has(topicId);
+    return this.#provenTopicIds.has(topicId) && !isRolledBack && !image.topicsById.has(topicId);
   }
 
   onRollback(): void {

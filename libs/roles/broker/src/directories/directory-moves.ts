@@ -17,7 +17,9 @@ const RATE = "replica.alter.log.dirs.io.max.bytes.per.second";
 const PREFERRED_MAX = 10_000;
 
 /**
- * Moves replicas between the log directories of this broker, and remembers the directories that were requested for future replicas.
+ * Moves replicas between the log directories of this broker (AlterReplicaLogDirs). A move copies the log to a future log in
+ * the target directory, which then replaces it. A request for a replica that the broker does not have yet is remembered, and
+ * decides where its log is created. Moves that the cluster's balancer has started have a throttle of their own.
  * Source: KIP-113; ReplicaManager.alterReplicaLogDirs.
  */
 export class DirectoryMoves {
@@ -31,7 +33,7 @@ export class DirectoryMoves {
   /** The directory for a replica that this broker does not have yet, by `topic-partition`. */
   readonly #preferred = new BoundedMap<string, string>(PREFERRED_MAX);
   /** Requests are handled one at a time. */
-  readonly #turns = new Semaphore(1);
+  readonly #requests = new Semaphore(1);
   #stopped = false;
 
   constructor(
@@ -77,7 +79,7 @@ export class DirectoryMoves {
    * - REPLICA_NOT_AVAILABLE: this broker has no such replica; if it gets one, it will be created in that directory.
    */
   alter(replica: { topic: string; partition: number; path: string }): Promise<KafkaErrorCode> {
-    return this.#turns.run(async () => {
+    return this.#requests.run(async () => {
       const error = await this.#alter(replica).catch((failure: unknown) => {
         if (!(failure instanceof StorageError)) throw failure;
         this.#context.telemetry.log.warn(
@@ -125,6 +127,7 @@ export class DirectoryMoves {
     const directory = this.#store.directories().find((each) => each.path === resolve(path));
     if (!directory) return KafkaError.LOG_DIR_NOT_FOUND;
     if (directory.offline) return KafkaError.KAFKA_STORAGE_ERROR;
+    // The zeros stand in for the unique id in the directory's name, of which only the length matters here.
     if (futureDirectory(topic, partition, "0".repeat(32)) === undefined) return KafkaError.INVALID_TOPIC_EXCEPTION;
     const topicId = this.#context.observer.image.topicsByName.get(topic)?.id;
     if (topicId !== undefined) await this.#partitions.openingOf(topicId, partition);

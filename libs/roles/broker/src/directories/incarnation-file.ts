@@ -90,11 +90,13 @@ export async function survivingIncarnations(
   const file = parse(text);
   if (file === undefined) return NONE;
   const bootId = await disk.bootId();
-  if (!isSynced && !file.synced && (bootId === "" || file.bootId !== bootId)) return NONE;
+  // Unsynced writes survive in the page cache only if the machine has not restarted.
+  const isSameBoot = bootId !== "" && file.bootId === bootId;
+  if (!isSynced && !file.synced && !isSameBoot) return NONE;
   return {
     brokerEpoch: file.brokerEpoch,
     incarnationIds: file.incarnationIds.slice(-INCARNATIONS_KEPT),
-    // Release 0.5 writes no committed ends.
+    // A file from release 0.5 has no `committedEnds`.
     lostLogs: file.lostLogs && Object.assign({ committedEnds: [] }, file.lostLogs),
   };
 }

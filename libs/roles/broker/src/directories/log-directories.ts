@@ -1,3 +1,5 @@
+// Opens a broker's log directories at its start, and finds out whether they may have lost records since its last run. An
+// incarnation is one run of the broker's process.
 import { basename, join } from "node:path";
 import type { Uuid } from "@moldau/base";
 import { findInBatch, rewrite, unpack } from "@moldau/compression";
@@ -34,6 +36,7 @@ export interface DirectoryFacts {
   hasCopiedDirs?: boolean;
 }
 
+/** Adds the logs that the store has found shortened or empty to the losses that are already known. */
 export function withLostLogs(
   facts: DirectoryFacts,
   { logs, emptied, committedEnds }: Extract<StoreEvent, { type: "logsLost" }>,
@@ -51,7 +54,10 @@ export function logDirectories({ config }: Pick<RoleContext, "config">): string[
   return several.length > 0 ? several : [config.text("log.dir")];
 }
 
-/** Unreadable directories are skipped here: the store reports them when it opens them. */
+/**
+ * Reads the cluster id, and the evidence of each directory about earlier incarnations. An incarnation counts as complete
+ * only if all directories agree on it. Unreadable directories are skipped here: the store reports them when it opens them.
+ */
 export async function inspectDirectories(disk: Disk, directories: readonly string[]): Promise<DirectoryFacts> {
   let clusterId: string | undefined;
   const found: SurvivingIncarnations[] = [];
@@ -60,14 +66,14 @@ export async function inspectDirectories(disk: Disk, directories: readonly strin
     const meta = await read("meta.properties");
     clusterId ??= meta === undefined ? undefined : readMetaProperties(meta)?.clusterId;
     const marker = await read(".kafka_cleanshutdown");
-    const stopped = marker === undefined ? undefined : readCleanShutdown(marker);
-    if (stopped === undefined) found.push(await survivingIncarnations(disk, directory));
+    const cleanStopEpoch = marker === undefined ? undefined : readCleanShutdown(marker);
+    if (cleanStopEpoch === undefined) found.push(await survivingIncarnations(disk, directory));
     // The broker stopped before it had registered.
-    else if (stopped < 0) found.push(await survivingIncarnations(disk, directory, { isSynced: true }));
+    else if (cleanStopEpoch < 0) found.push(await survivingIncarnations(disk, directory, { isSynced: true }));
     else {
       // Without this checkpoint, a removed or shortened log would go unnoticed.
       const canVerify = readOffsets((await read(RECOVERY_POINT_FILE)) ?? "") !== undefined;
-      found.push({ brokerEpoch: canVerify ? stopped : -1, incarnationIds: [] });
+      found.push({ brokerEpoch: canVerify ? cleanStopEpoch : -1, incarnationIds: [] });
     }
   }
   const epoch = found[0]?.brokerEpoch ?? -1;

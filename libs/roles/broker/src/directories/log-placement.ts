@@ -42,10 +42,10 @@ export class LogPlacement {
     if (!copy && !isAnyOffline()) return true;
     // Metadata from before this start may name an older directory.
     await registered;
-    const known = this.#directoryOf(topicId, partition);
-    if (signal.aborted || known === undefined) return false;
-    const isOnline = store.directories().some(({ directoryId, offline }) => directoryId === known && !offline);
-    if (!isOnline && isAnyOffline() && known !== ZERO_UUID) {
+    const assignedId = this.#directoryOf(topicId, partition);
+    if (signal.aborted || assignedId === undefined) return false;
+    const isOnline = store.directories().some(({ directoryId, offline }) => directoryId === assignedId && !offline);
+    if (!isOnline && isAnyOffline() && assignedId !== ZERO_UUID) {
       const paths = store.directories().flatMap(({ path, offline }) => (offline ? path : []));
       const message = `its log is in an offline directory (${paths.join(", ")})`;
       throw new StorageError(KafkaError.KAFKA_STORAGE_ERROR, paths[0]!, message);
@@ -71,9 +71,9 @@ export class LogPlacement {
     if (existing && (existing.topicId ?? log.topicId) === log.topicId) return store.createLog(log);
     const working = store.directories().filter(({ offline }) => !offline);
     const wanted = moves.takePreferred(log.topic, log.partition);
-    const known = this.#directoryOf(log.topicId, log.partition);
+    const assignedId = this.#directoryOf(log.topicId, log.partition);
     const given =
-      working.find(({ path }) => path === wanted) ?? working.find(({ directoryId }) => directoryId === known);
+      working.find(({ path }) => path === wanted) ?? working.find(({ directoryId }) => directoryId === assignedId);
     if (given) return store.createLog({ ...log, directory: given.path });
     const load = ({ path, logCount }: DirectoryStatus) => logCount + (this.#creating.get(path) ?? 0);
     const [least] = working.sort((a, b) => Number(a.isFull) - Number(b.isFull) || load(a) - load(b));

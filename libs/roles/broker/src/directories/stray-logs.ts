@@ -62,7 +62,7 @@ export class StrayLogs {
     const byLeader = new Map<NodeId, Stray[]>();
     for (const stray of this.#waiting) {
       if (!image.topicsById.has(stray.topicId)) this.#delete(stray);
-      const leader = leaderIfWhole(image, stray);
+      const leader = leaderIfAllInSync(image, stray);
       if (leader === NO_NODE) continue;
       if (!byLeader.has(leader)) byLeader.set(leader, []);
       byLeader.get(leader)!.push(stray);
@@ -117,8 +117,11 @@ export class StrayLogs {
   }
 }
 
-/** The partition's leader if all its replicas are in sync and none is demoted; otherwise `NO_NODE`. */
-function leaderIfWhole(image: MetadataImage, { topicId, partition }: Stray): NodeId {
+/**
+ * Returns the partition's leader if all its replicas are in sync, and none is demoted for damage or a full disk. Otherwise
+ * returns `NO_NODE`.
+ */
+function leaderIfAllInSync(image: MetadataImage, { topicId, partition }: Stray): NodeId {
   const state = image.partition(topicId, partition);
   if (state === undefined) return NO_NODE;
   const isSound = (id: NodeId) => state.isr.includes(id) && !isDemoted(image, topicId, state, id);

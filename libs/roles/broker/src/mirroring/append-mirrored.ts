@@ -1,3 +1,5 @@
+// A mirror copies the topics of another cluster, its source, with the same offsets. A fetcher in a gateway reads the source's
+// batches, and sends them to the local leader with this request.
 import { KafkaError, type KafkaErrorCode } from "@moldau/base";
 import { type AppendPartition, type AppendReply, type AppendRequest, newAppendResult } from "@moldau/contracts";
 import { isOwnProducerId, mirrorsOf } from "@moldau/metadata";
@@ -93,10 +95,15 @@ function readBatches(
   if (sizeBytes === 0 || sizeBytes < records.length) {
     return [KafkaError.CORRUPT_MESSAGE, `The source's batch at or after offset ${endOffset} is damaged.`];
   }
-  // Followers would drop these batches, and the takeover needs an epoch that they do not have.
+  // The source's epochs must stay below the local leader epoch. Followers would drop batches of a later one, and when this
+  // cluster takes the topic over, it needs an epoch that no copied batch has.
   return epoch < replica.leaderEpoch ? undefined : [KafkaError.UNKNOWN_LEADER_EPOCH, ""];
 }
 
+/**
+ * Updates the metrics, and records which producers still write at the source. During a cut-over, gateways forward the
+ * batches of local producers to the source, so a batch without a producer id may be from either side.
+ */
 function noteCopied(core: BrokerCore, hosted: LedMirror, batches: readonly ReplicatedBatch[]): void {
   const { mirror, cells } = hosted;
   const { image } = core.observer;

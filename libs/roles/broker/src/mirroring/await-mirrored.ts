@@ -1,3 +1,5 @@
+// A mirror copies the topics of another cluster, its source, with the same offsets. In a takeover, this cluster stops copying
+// and writes a seal, a control record that marks the end of the source's records.
 import { KafkaError } from "@moldau/base";
 import type { AwaitMirroredReply, AwaitMirroredRequest, ForwardedBatch } from "@moldau/contracts";
 import { isReadOnly } from "@moldau/metadata";
@@ -26,6 +28,7 @@ async function awaitOne(core: BrokerCore, batch: ForwardedBatch, waitMs: number)
   const { baseOffset } = batch;
   const watch = hosted.mirror.watch(core.clock.monotonicMs());
   const isCommitted = () => hosted.replica.highWatermark > baseOffset;
+  // The claim marks the batch as a local producer's. It is repeated, because the batch may be copied before or during the wait.
   watch.claim(baseOffset);
   await untilCommitted(core, hosted, { isDone: () => isCommitted() || hasEndedBefore(hosted, baseOffset), waitMs });
   watch.claim(baseOffset);
@@ -40,12 +43,14 @@ async function awaitOne(core: BrokerCore, batch: ForwardedBatch, waitMs: number)
   }
 }
 
+/** Whether a takeover has ended the copying before this offset, so that the source's batch will never arrive. */
 function hasEndedBefore(hosted: LedMirror, offset: number): boolean {
   // The mirror may have been deleted during a wait.
   const { mirror } = hosted as Partial<LedMirror>;
   return !isReadOnly(mirror?.topic) && offset >= (ownSeal(hosted)?.endOffset ?? 0);
 }
 
+/** Whether the batch that was copied to this offset is the forwarded one. */
 async function hasBatch(hosted: LedMirror, { baseOffset, header }: ForwardedBatch): Promise<boolean> {
   const { lastCopied } = hosted.mirror;
   // The batch was deleted or compacted away after it had been written.

@@ -1,3 +1,7 @@
+// A mirror copies the topics of another cluster, its source, with the same offsets. Its fetchers run in gateways, and use this
+// one request for their exchanges with the local leaders. A query can report the source's offsets, wait for a commit, take the
+// dead letters that must be written at the source, or truncate a replica for a failback. The response has the partition's
+// offsets and lag, in which -1 means unknown.
 import { KafkaError } from "@moldau/base";
 import {
   type DescribeMirroredReply,
@@ -27,13 +31,14 @@ export function createDescribeMirrored(
     if (observer.image.offset < metadataOffset)
       await observer.waitFor(metadataOffset, METADATA_WAIT_MS).catch(() => undefined);
     if (observer.image.offset < metadataOffset)
-      return { partitions: partitions.map(() => failed(KafkaError.NOT_LEADER_OR_FOLLOWER)) };
+      return { partitions: partitions.map(() => emptyState(KafkaError.NOT_LEADER_OR_FOLLOWER)) };
     if (includesLastBatch) await core.partitions.whenReady(partitions);
     return { partitions: await mapInTurns(clock, partitions, (query) => describeOne(core, query, includesLastBatch)) };
   };
 }
 
-function failed(errorCode: number): MirroredPartitionState {
+/** Returns a state that has only an error code. Decoding no bytes gives the default of each field. */
+function emptyState(errorCode: number): MirroredPartitionState {
   return { ...MirroredPartitionState.decode(NO_BYTES), errorCode };
 }
 
@@ -44,14 +49,14 @@ async function describeOne(
 ): Promise<MirroredPartitionState> {
   const { truncationOffset, lettersOutcome } = query;
   if (truncationOffset !== undefined)
-    return { ...failed(KafkaError.NONE), ...(await truncateFrozen(core, query, truncationOffset)) };
+    return { ...emptyState(KafkaError.NONE), ...(await truncateFrozen(core, query, truncationOffset)) };
   const hosted = ledMirror(core, query);
-  if (typeof hosted === "number") return failed(hosted);
+  if (typeof hosted === "number") return emptyState(hosted);
   const { replica } = hosted;
   if (query.report && hosted.mirror.topic.state === "copying") applyReport(core, hosted, query.report);
   const isDone = () => replica.highWatermark >= query.awaitedOffset;
   await untilCommitted(core, hosted, { isDone, waitMs: query.maxWaitMs });
-  if (ledMirror(core, query) !== hosted) return failed(KafkaError.NOT_LEADER_OR_FOLLOWER);
+  if (ledMirror(core, query) !== hosted) return emptyState(KafkaError.NOT_LEADER_OR_FOLLOWER);
   const state = stateOf(core, hosted);
   if (lettersOutcome) hosted.mirror.letters.get(lettersOutcome.id)?.done(lettersOutcome);
   if (query.takesLetters) state.letters = hosted.mirror.takeLetters();
@@ -59,7 +64,7 @@ async function describeOne(
   try {
     return { ...state, lastBatchHeader: await lastBatchHeader(hosted) };
   } catch (error) {
-    if (error instanceof StorageError) return failed(error.code);
+    if (error instanceof StorageError) return emptyState(error.code);
     throw error;
   }
 }
@@ -109,6 +114,10 @@ function stateOf({ clock }: BrokerCore, hosted: LedMirror): MirroredPartitionSta
   };
 }
 
+/**
+ * Returns where the source's records end, once this cluster has taken the topic over and the seal that marks that end is
+ * committed.
+ */
 function committedEnd(hosted: LedMirror): MirrorEnd | undefined {
   const seal = ownSeal(hosted);
   if (seal === undefined || hosted.replica.highWatermark <= seal.lastOffset) return undefined;

@@ -1,4 +1,6 @@
 // Functions that the mirroring requests share. A `LedMirror` is a mirrored partition that this broker leads.
+// A mirror copies another cluster's topics with the same offsets. In a takeover, this cluster stops copying, and writes a seal
+// to mark the end of the source's records.
 import { type Clock, KafkaError, type KafkaErrorCode, type Uuid } from "@moldau/base";
 import { HEADER_BYTES } from "@moldau/record-batch";
 import { StorageError } from "@moldau/segment-store";

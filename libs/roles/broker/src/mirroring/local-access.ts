@@ -1,4 +1,7 @@
-// How a mirrored partition differs for this cluster's own clients and replicas.
+// How a mirrored partition, the copy of a partition in another cluster, differs for this cluster's own clients and replicas.
+// Its topic is read-only in the states `copying` and `saving`; in the latter, a failback saves the records that the new source
+// lacks. In the state `sealing`, this cluster is taking the topic over, and a partition is writable once its leader has
+// written the seal that ends the source's records. An `owned` topic is an ordinary one.
 import { KafkaError } from "@moldau/base";
 import { isReadOnly, mirrorsOf } from "@moldau/metadata";
 import type { EpochEnd } from "@moldau/partition";

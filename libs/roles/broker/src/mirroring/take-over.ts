@@ -1,4 +1,6 @@
 // In a takeover, a mirrored topic stops copying its source and becomes writable in this cluster.
+// The leader of each partition then writes a seal: a control record that marks the end of the source's records, after which
+// only the producer ids of this cluster are remembered.
 import {
   firstOwnProducerId,
   isReadOnly,

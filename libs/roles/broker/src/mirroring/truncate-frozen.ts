@@ -1,3 +1,6 @@
+// In a failback, a cluster becomes a mirror of the cluster that took its topics over. It first freezes them and saves the
+// records that the new source lacks. Each replica then removes those records, so that copying can continue at the same
+// offsets.
 import { KafkaError } from "@moldau/base";
 import type { MirroredPartitionQuery } from "@moldau/contracts";
 import type { BrokerCore } from "../broker-core";
@@ -5,8 +8,9 @@ import type { HostedPartition } from "../partitions/hosted-partition";
 import { onlyStorageErrors } from "../tiering/tiering";
 
 /**
- * Removes the records that the source lacks from one replica of a frozen topic. The metadata must name this offset or a later one,
- * which they do only between the saving of those records and the next leader epoch. A leader resigns until that epoch.
+ * Truncates one replica of a frozen topic to `offset`. The metadata must allow that with a truncation offset at or above it,
+ * which they have only between the saving of the records and the next leader epoch. A leader resigns until that epoch.
+ * `isTruncated` is false if the log cannot end there, because retention or compaction has already passed the offset.
  */
 export async function truncateFrozen(
   core: BrokerCore,

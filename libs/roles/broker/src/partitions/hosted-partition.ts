@@ -9,6 +9,9 @@
 // records.
 //
 // After each call of `replica`, `settle` carries out its effects. Only there does a waiting append get its result.
+//
+// A stream is a connection on which the leader pushes batches to a follower or a gateway. The low watermark is the lowest log
+// start offset of the in-sync replicas, for which DeleteRecords waits.
 import { assert, InFlightMap, InvariantError, KafkaError, type KafkaErrorCode, type Uuid } from "@moldau/base";
 import { type Effects, PartitionReplica, type ProducerSnapshotEntry } from "@moldau/partition";
 import type { PartitionLog } from "@moldau/segment-store";
@@ -83,6 +86,7 @@ export class HostedPartition {
   readonly partition: number;
   #log: PartitionLog;
   readonly replica: PartitionReplica;
+  /** The metric counters of the topic. */
   readonly cells: TopicCells;
   /** Whether this process has created the log, as it does after the loss of a disk. */
   readonly isNew: boolean;
@@ -284,13 +288,13 @@ export class HostedPartition {
   step(work: () => void | Promise<void>): void {
     if (!this.#step) {
       const result = work();
-      if (result) this.#follow(result);
+      if (result) this.#trackStep(result);
     } else {
-      this.#follow(this.#step.then(work));
+      this.#trackStep(this.#step.then(work));
     }
   }
 
-  #follow(work: Promise<void>): void {
+  #trackStep(work: Promise<void>): void {
     const step = work
       .catch((error: unknown) => {
         // The store reports its own failures.

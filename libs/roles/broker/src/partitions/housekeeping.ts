@@ -10,6 +10,7 @@ import type { SetAsideFiles } from "../replication/set-aside-files";
 import type { Partitions } from "./partitions";
 
 const TICK_MS = 1_000;
+const EVERY_TICK = 0;
 /** A tick may come slightly early, which must not delay a chore until the next one. */
 const TICK_JITTER_MS = 50;
 const SNAPSHOT_INTERVAL_MS = 60_000;
@@ -38,6 +39,10 @@ export class Housekeeping {
   readonly #partitions: Partitions;
   readonly #isrChanges: IsrChanges;
   readonly #chores: Chore[];
+  /**
+   * Whether any broker reported a full disk or a damaged replica at the last check. One more pass is needed after the last
+   * report ends.
+   */
   #hadDemotions = false;
   #isTenantFull = () => false;
   #timer: Repetition | undefined;
@@ -63,9 +68,9 @@ export class Housekeeping {
     const retentionMs = config.number("log.retention.check.interval.ms");
     const isAnyFull = () => store.directories().some(({ isFull }) => isFull) || this.#isTenantFull();
     this.#chores = [
-      chore(0, () => store.checkSpace()),
-      chore(0, () => store.runFlushes(clock.nowMs())),
-      chore(0, () => store.runDeletions(clock.nowMs())),
+      chore(EVERY_TICK, () => store.checkSpace()),
+      chore(EVERY_TICK, () => store.runFlushes(clock.nowMs())),
+      chore(EVERY_TICK, () => store.runDeletions(clock.nowMs())),
       chore(config.number("replica.high.watermark.checkpoint.interval.ms"), () => store.writeCheckpoints()),
       chore(
         () => (isAnyFull() ? Math.min(retentionMs, FULL_DISK_RETENTION_MS) : retentionMs),
@@ -76,8 +81,8 @@ export class Housekeeping {
       chore(SHRINK_INTERVAL_MS, () => store.shrinkBuffers()),
       chore(SNAPSHOT_INTERVAL_MS, () => this.#shortenReplays()),
       chore(config.number("replica.lag.time.max.ms") / 2, () => this.#lookForLaggards()),
-      chore(0, () => this.#watchFullFollowers()),
-      chore(0, () => strays.review()),
+      chore(EVERY_TICK, () => this.#watchFullFollowers()),
+      chore(EVERY_TICK, () => strays.review()),
     ];
   }
 

@@ -88,10 +88,15 @@ export class Partitions {
     return isBehind() ? this.#whenReady([address], isBehind) : this.whenReady([address]);
   }
 
+  /** Whether a partition that is not open may open soon: it is being opened, or this broker's metadata do not have it yet. */
   #isExpected(topicId: Uuid, partition: number): boolean {
     return this.#opening.get(topicId)?.has(partition) || !this.#observer.image.partition(topicId, partition);
   }
 
+  /**
+   * Waits first for the metadata, then for the partitions' logs to open, and then for their role changes. Each wait has a
+   * time limit.
+   */
   async #whenReady(addresses: readonly Address[], isBehind = () => false): Promise<void> {
     const unknown = ({ topicId, partition }: Address) => !this.#observer.image.partition(topicId, partition);
     const metadataTimer = this.#timeout(METADATA_WAIT_MS);

@@ -24,7 +24,8 @@ export async function loadProducers(hosted: ProducerStateOwner, nowMs: number): 
   const isOutdated = latest && !log.config.tiered && latest.offset < log.retainedOffset;
   const snapshot = isOutdated ? undefined : latest;
   replica.importProducers(snapshot?.entries ?? [], nowMs);
-  // Records below the local start of a tiered log still exist, so their producers and transactions count.
+  // The replay begins at the snapshot. Without one, it begins at the log start offset, except in a tiered log: the records
+  // below its local start still exist in the bucket, so their producers and transactions count.
   const from = Math.max(
     snapshot?.offset ?? 0,
     snapshot || log.config.tiered ? log.firstSegmentOffset : log.logStartOffset,
@@ -99,6 +100,7 @@ export class ProducerSnapshots {
     const writing = before
       .catch(() => undefined)
       .then(async () => {
+        // An empty append waits until the earlier ones are written.
         await log.append([]);
         if (this.#hosted.generation !== generation) return;
         await log.writeProducerSnapshot(offset, entries);

@@ -15,7 +15,11 @@ import type { LogRead, LogReadRequest } from "./log-read";
 const DOWNLOAD_WAIT_MS = 1_000;
 const UNKNOWN_EPOCH = -1;
 
-/** Reads batches from the local log, or from remote storage if they are below its start. Throws StorageError. */
+/**
+ * Reads batches from the local log, or from remote storage if they are below its start. `isCommitted` stands for
+ * `read_committed`: the result's `skipped` then lists the aborted transactions. If the batches must be downloaded first, the
+ * result is empty, and has the download in `loading`. Throws StorageError.
+ */
 export async function readLog(hosted: HostedPartition, wanted: LogReadRequest, isCommitted: boolean): Promise<LogRead> {
   if (!hosted.isRemote(wanted.fetchOffset)) {
     // Local retention may delete the segment, with its aborted transactions, during the read.
@@ -71,8 +75,9 @@ async function readLocally(log: PartitionLog, wanted: ReadRequest, isCommitted: 
     // reading them into memory.
     const mayLackOutcomes = isCommitted && log.hasIncompleteTransactions;
     const read = await log.read(mayLackOutcomes ? { ...wanted, acceptsFileRanges: false } : wanted);
-    if (!isCommitted || read.sizeBytes === 0 || (mayLackOutcomes && !hasTransactions(read)))
-      return { read, skipped: [] };
+    if (!isCommitted || read.sizeBytes === 0) return { read, skipped: [] };
+    if (mayLackOutcomes && !hasTransactions(read)) return { read, skipped: [] };
+    // `skipped` stays undefined unless the read is returned. After an error or a replacement, its memory is released.
     let skipped: readonly AbortedTransaction[] | undefined;
     try {
       const aborted = log.abortedTransactions({ from: wanted.fetchOffset, to: read.nextOffset });

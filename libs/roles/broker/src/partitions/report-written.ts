@@ -41,7 +41,7 @@ export function reportWritten(
 async function reportLater({ fsync, clock }: WriteSettings, hosted: HostedPartition, write: LogWrite): Promise<void> {
   const { generation, log, replica } = hosted;
   const { endOffset, sizeBytes, pushed } = write;
-  const reported = hosted.noteAppend();
+  const markReported = hosted.noteAppend();
   let isDurable = true;
   try {
     await write.written;
@@ -60,7 +60,7 @@ async function reportLater({ fsync, clock }: WriteSettings, hosted: HostedPartit
   // The store has taken the directory offline and reported it. This completes the requests that wait.
   if (!isDurable) hosted.fail();
   else if (hosted.generation === generation) report(hosted, write, clock.nowMs());
-  reported();
+  markReported();
 }
 
 function report(hosted: HostedPartition, { pushed, endOffset, sizeBytes }: LogWrite, nowMs: number): void {

@@ -8,7 +8,7 @@ export const SAMPLED_MAX = 100_000;
 interface Entry {
   readonly offset: number;
   readonly traceparent: string;
-  /** Monotonic. */
+  /** When the record was appended, on the monotonic clock. */
   readonly appendedMs: number;
   readonly owner: SampledOffsets;
 }

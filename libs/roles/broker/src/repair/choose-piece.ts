@@ -4,6 +4,10 @@ import type { ReadForRepairReply } from "@moldau/contracts";
 import { batchesOf, checkCrc, lastOffset } from "@moldau/record-batch";
 import { type EpochEntry, LeaderEpochs, type OffsetRange, type RepairPiece } from "@moldau/segment-store";
 
+/**
+ * What is compared of two replicas. `purgedOffset` is the offset up to which compaction has removed tombstones or
+ * transaction markers.
+ */
 export interface LogHistory {
   epochs: readonly EpochEntry[];
   logEndOffset: number;
@@ -59,12 +63,18 @@ export function offeredPiece(
     nextOffset = lastOffset(header) + 1;
     end = position + header.sizeBytes;
   }
-  // Without compaction, a gap is an accepted loss, or one that an earlier release has copied.
+  // A compacted replica is a poor source if it may still have deleted records. Without compaction, an empty piece is a gap in
+  // that replica too: a loss that an operator has accepted, or one that it copied from its leader. Another replica may have
+  // the records.
   const isLastResort = own.isCompacted ? missesPurged(reply, own.purgedOffset) : end === 0;
   return { to: end > 0 ? nextOffset : to, records: records.subarray(0, end), isLastResort };
 }
 
-/** What to do with the start of a range for which no replica has offered a good copy. */
+/**
+ * Decides about the start of a range for which no replica has offered a good copy. A poor copy is used, or the offsets
+ * become a gap, only if all replicas have responded or the operator has `accepted` the loss. Otherwise the range stays
+ * damaged.
+ */
 export function lastResort(
   range: OffsetRange,
   offers: readonly RepairPiece[],

@@ -14,6 +14,7 @@ export class LogChecker {
   /** When the last pass over all logs ended, or this broker started. */
   lastPassMs: number;
   readonly #stopping = new AbortController();
+  /** The checks that other brokers have requested. A broker polls with the same `checkId` until its check is complete. */
   readonly #requested = new WeakMap<PartitionLog, Map<NodeId, { checkId: string; done: Promise<boolean> }>>();
   readonly #slots = new Semaphore(REQUESTED_AT_ONCE);
 

@@ -25,6 +25,10 @@ export class RepairAttempt {
     this.#log = hosted.log;
   }
 
+  /**
+   * Finds records for the start of a damaged range. The piece ends at its `to`. Its `records` are undefined if no copy was
+   * found, and empty if those offsets have no records.
+   */
   async pieceOf(range: OffsetRange): Promise<RepairPiece> {
     const piece = await this.#find(range);
     const { logEndOffset } = this.#log;

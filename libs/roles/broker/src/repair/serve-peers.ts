@@ -7,6 +7,10 @@ import type { BrokerCore } from "../broker-core";
 
 const PIECE_BYTES = 1024 * 1024;
 
+/**
+ * Reports how far a log is compacted, and whether it is damaged. With a `checkId`, every batch is verified first. If the log
+ * is damaged, the caller is noted as a source for its repair.
+ */
 export function createInspectLog(core: BrokerCore): (request: InspectLogRequest) => Promise<InspectLogReply> {
   return async ({ brokerId, topicId, partition, checkId }) => {
     const log = core.store.log(topicId, partition);
@@ -18,6 +22,10 @@ export function createInspectLog(core: BrokerCore): (request: InspectLogRequest)
   };
 }
 
+/**
+ * Returns verified batches from the start of a range, with the leader epochs by which the caller checks that both logs agree
+ * there.
+ */
 export function createReadForRepair(core: BrokerCore): (request: ReadForRepairRequest) => Promise<ReadForRepairReply> {
   return async ({ topicId, partition, from, to }) => {
     const failure = (errorCode: number) => ({ errorCode, to, epochs: [], logEndOffset: -1, purgedOffset: 0 });
@@ -45,6 +53,10 @@ export function createReadForRepair(core: BrokerCore): (request: ReadForRepairRe
   };
 }
 
+/**
+ * Reads up to the next range that this log lacks. If it lacks `from` itself, the piece has no records, and says where that
+ * range ends.
+ */
 async function readPiece(log: PartitionLog, { from, to }: OffsetRange): Promise<RepairPiece> {
   const lacking = [
     { from: -Infinity, to: log.logStartOffset },

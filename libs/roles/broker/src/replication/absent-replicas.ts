@@ -16,11 +16,13 @@ interface Bound extends AbsentReplica {
 }
 
 /**
- * A leader notes its log's end when a follower's broker is fenced, because that follower has no committed record beyond it. If the
- * other brokers crash later, the controller need not wait for the absent one. Without the file, it merely waits.
+ * When all replicas of a partition have failed, the controller elects the most complete one, and waits for any absent
+ * replica that may have more. This class spares it the wait for a broker that failed long before the others. A leader notes
+ * its log's end when a follower's broker is fenced, because that follower has no committed record beyond it. The bounds are
+ * saved in a file; if that is lost, the controller merely waits.
  *
- * A follower that has not fetched from this leader may share later records with the absent broker, and commit them as the next leader.
- * So until all other followers have fetched, a bound ends with the election of the next leader.
+ * A follower that has not fetched from this leader may share later records with the absent broker, and commit them as the
+ * next leader. So until all other followers have fetched, a bound ends with the election of the next leader.
  */
 export class AbsentReplicas {
   readonly #save = new Coalesced(() => this.#write());
@@ -62,6 +64,7 @@ export class AbsentReplicas {
     )
       return;
     for (const brokerId of replica.replicas) {
+      // `absence` identifies one period for which the broker is fenced. It is undefined for a broker that is not.
       const absence = absenceOf(observer.image, brokerId);
       if (absence === undefined || brokerId === nodeId) continue;
       const bounds = this.of(hosted);

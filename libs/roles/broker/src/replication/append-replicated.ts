@@ -18,8 +18,9 @@ import { endFollowerSpans, keepSampled, startFollowerSpans } from "./trace-follo
 export type LeaderFacts = Pick<ReadResult, "highWatermark" | "logStartOffset" | "traceparent" | "sampled">;
 
 /**
- * Appends the batches that a leader has sent, and applies its offsets. Resolves when the batches are written; undefined if they
- * are written already, or if there are none.
+ * Appends the batches that a leader has sent to a follower, and applies the leader's high watermark and log start offset.
+ * `following` is the follower's fetch state for the partition. Resolves when the batches are written; undefined if they are
+ * written already, or if there are none.
  */
 export function appendReplicated(
   options: FetchOptions,
@@ -48,6 +49,7 @@ export function appendReplicated(
   return written;
 }
 
+/** Logs an error, and delays the partition's next fetch. */
 function pause({ context }: FetchOptions, following: Following, where: object, message: string): void {
   context.telemetry.log.error({ partition: following.hosted.name, ...where }, message);
   following.notBeforeMs = context.clock.monotonicMs() + RETRY_MS;

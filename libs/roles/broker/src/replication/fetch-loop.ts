@@ -29,6 +29,8 @@ const ROUND_PARTITIONS_MAX = 1_000;
 const FULL_DISK_RETRY_MS = 5_000;
 /** The timestamp with which ListOffsets returns the local log start offset. */
 const EARLIEST_LOCAL = -4;
+/** The timestamp with which ListOffsets returns the end of the log. */
+const LATEST = -1;
 
 /** The outcome of one fetch request. */
 export interface FetchRound {
@@ -55,8 +57,10 @@ export interface FetchLoopOwner {
 }
 
 /**
- * Fetches some partitions from one leader, in a loop. Each round is one Read with this node's id, which tells the
- * leader how far this broker's logs reach. Source: KIP-101, KIP-320, KIP-595, KIP-903.
+ * Fetches some partitions from one leader, in a loop. Each round is one Read with this node's id, which tells the leader how
+ * far this broker's logs reach. A `Following` is the fetch state of one partition in one leader epoch. A partition is busy
+ * while a step (`hosted.step`) changes its role or truncates its log, and is not fetched meanwhile.
+ * Source: KIP-101, KIP-320, KIP-595, KIP-903.
  */
 export class FetchLoop {
   readonly #context: RoleContext<"broker">;
@@ -302,6 +306,7 @@ export class FetchLoop {
           this.#truncate(following, { epoch: result.divergingEpoch, endOffset: result.divergingEndOffset });
           return undefined;
         }
+        // The leader has compacted away tombstones or markers that this replica never got, so its log must be copied again.
         if (result.purgedOffset !== undefined && missesPurged(hosted.log, result.purgedOffset)) {
           const { logStartOffset, purgedOffset } = result;
           hosted.step(() =>
@@ -335,6 +340,7 @@ export class FetchLoop {
       const bounds = { logEndOffset: log.logEndOffset, highWatermark: replica.highWatermark };
       const offset = truncationOffset(diverging, end.endOffset < 0 ? undefined : end, bounds);
       const { clock, observer, telemetry } = this.#context;
+      // Committed records are normally set aside before they are truncated. That is unnecessary if the leader has them too.
       let losesNothing = false;
       if (offset < bounds.highWatermark) {
         losesNothing = await leaderHasLastBatch(this.#context, hosted, { leaderId: this.#leaderId, offset });
@@ -378,7 +384,7 @@ export class FetchLoop {
       return found?.errorCode === KafkaError.NONE ? found.offset : undefined;
     };
     try {
-      const leaderEnd = await ask(-1);
+      const leaderEnd = await ask(LATEST);
       if (leaderEnd === undefined) return;
       if (leaderEnd < log.logEndOffset) {
         telemetry.log.warn(

@@ -15,9 +15,10 @@ export interface IsrGateOptions {
 }
 
 /**
- * Keeps a broker unready after its start until its own replicas are in sync, so that a rolling restart can stop the next broker
- * without knowing the cluster. If the readiness query sets `inSync`, the broker becomes unready again while the broker has fallen
- * behind by its own fault, so that a disruption budget counts it. The trouble of one broker must not make the others unready.
+ * Keeps a broker unready after its start until its own replicas are in sync, so that a rolling restart can stop the next
+ * broker without knowing the cluster. After that, the gate stays open, unless the readiness query sets `inSync`. The broker
+ * is then unready whenever it has fallen behind by its own fault, so that a Kubernetes disruption budget counts it. The
+ * trouble of one broker must not make the others unready.
  */
 export class IsrGate {
   #hasOpened = false;
@@ -25,7 +26,10 @@ export class IsrGate {
 
   constructor(private readonly options: IsrGateOptions) {}
 
-  /** Call this when the broker is otherwise ready; the time limit begins with the first call. */
+  /**
+   * Returns the reasons why the broker is not ready, or none. Call this when it is otherwise ready; the time limit begins
+   * with the first call.
+   */
   notReady({ inSync = false } = {}): string[] {
     const { clock, timeoutMs, warn } = this.options;
     if (timeoutMs === 0 || (this.#hasOpened && !inSync)) return [];

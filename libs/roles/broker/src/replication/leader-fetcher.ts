@@ -35,15 +35,20 @@ export class LeaderFetcher {
   readonly #stream: StreamFromLeader | undefined;
   /** The loop of each partition; undefined for the stream. */
   readonly #loopOf = new Map<HostedPartition, FetchLoop | undefined>();
-  #sorted = { atMs: 0, roundsAgo: 0 };
+  /** When the busy loop was last searched for idle partitions. */
+  #lastIdleCheck = { atMs: 0, roundsAgo: 0 };
   #isStopped = false;
 
   constructor(options: FetchOptions, leaderId: NodeId) {
     this.#options = options;
     this.#leader = { id: leaderId, isUnreachable: false };
     const responseBytesMax = () => options.settings.responseMaxBytes;
-    this.#joining = this.#newLoop({ waits: false, responseBytesMax, onRound: (round) => this.#sortJoined(round) });
-    this.#busy = this.#newLoop({ waits: true, responseBytesMax, onRound: (round) => this.#sortBusy(round) });
+    this.#joining = this.#newLoop({
+      waits: false,
+      responseBytesMax,
+      onRound: (round) => this.#afterJoiningRound(round),
+    });
+    this.#busy = this.#newLoop({ waits: true, responseBytesMax, onRound: (round) => this.#afterBusyRound(round) });
     this.#stream = usesStreams(options.context)
       ? new StreamFromLeader(options, leaderId, (dropped) => this.#put(dropped, this.#joining))
       : undefined;
@@ -110,18 +115,18 @@ export class LeaderFetcher {
     return loop;
   }
 
-  #sortJoined({ accepted }: FetchRound): void {
+  #afterJoiningRound({ accepted }: FetchRound): void {
     this.#put(takeFrom(this.#joining, accepted.filter(isBehind)), this.#busy);
     this.#putIdle(takeFrom(this.#joining, accepted));
   }
 
-  #sortBusy({ received }: FetchRound): void {
+  #afterBusyRound({ received }: FetchRound): void {
     // A response is filled in the order of its request, so the first partitions would starve the others (KIP-74).
     this.#busy.moveToEnd(received);
     const nowMs = this.#options.context.clock.monotonicMs();
     const roundsMax = this.#busy.size > IDLE_LOOP_PARTITIONS ? IDLE_AFTER_ROUNDS : Infinity;
-    if (++this.#sorted.roundsAgo < roundsMax && nowMs - this.#sorted.atMs < SORT_INTERVAL_MS) return;
-    this.#sorted = { atMs: nowMs, roundsAgo: 0 };
+    if (++this.#lastIdleCheck.roundsAgo < roundsMax && nowMs - this.#lastIdleCheck.atMs < SORT_INTERVAL_MS) return;
+    this.#lastIdleCheck = { atMs: nowMs, roundsAgo: 0 };
     const isIdle = ({ inSync, lastRecordsMs, emptyRounds }: Following) =>
       inSync && (nowMs - lastRecordsMs > IDLE_AFTER_MS || emptyRounds >= roundsMax);
     this.#putIdle(takeFrom(this.#busy, this.#busy.partitions().filter(isIdle)));

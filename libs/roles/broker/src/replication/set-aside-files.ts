@@ -4,7 +4,10 @@ import { listSetAside, type LogStore, type SetAsideFile } from "@moldau/segment-
 import type { HostedPartition } from "../partitions/hosted-partition";
 import type { LossReports } from "./loss-reports";
 
-/** Truncates the logs of followers, and keeps the records that may have been committed for a limited time. */
+/**
+ * Truncates the logs of followers. After an unclean election, that can remove committed records. Such records are not
+ * deleted, but set aside in files from which an operator can recover them until `moldau.set.aside.retention.ms` has passed.
+ */
 export class SetAsideFiles {
   readonly #files = new Set<SetAsideFile>();
 
@@ -43,6 +46,7 @@ export class SetAsideFiles {
     this.#files.add(file);
     const { log } = this.context.telemetry;
     const { path, from, to, committedTo } = file;
+    // The file has the offsets [from, to), of which those below `committedTo` were committed.
     if (committedTo === from) log.info({ partition, from, to, path }, "unconfirmed records were set aside");
     else {
       const message = "committed records are lost: the elected leader does not have them; they were set aside";

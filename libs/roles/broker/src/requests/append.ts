@@ -71,7 +71,7 @@ class AppendCall implements AppendOwner {
   #begunMs: number;
   #pending: number;
   #hasFailed = false;
-  #hasMoved = false;
+  #hasLeaderMoved = false;
   /** The timer, which is set once the request has to wait. */
   #timer: WheelTimer | undefined;
   #resolve: ((reply: AppendReply) => void) | undefined;
@@ -112,7 +112,7 @@ class AppendCall implements AppendOwner {
 
   onResult(errorCode: KafkaErrorCode): void {
     this.#hasFailed ||= errorCode !== KafkaError.NONE;
-    this.#hasMoved ||= errorCode === KafkaError.NOT_LEADER_OR_FOLLOWER;
+    this.#hasLeaderMoved ||= errorCode === KafkaError.NOT_LEADER_OR_FOLLOWER;
     if (--this.#pending > 0) return;
     this.#timer?.cancel();
     this.#resolve?.(this.#reply());
@@ -150,12 +150,13 @@ class AppendCall implements AppendOwner {
   #reply(): AppendReply {
     const core = this.#core;
     const partitions = this.#appends.map(resultOf);
-    // After an error, such as a timeout, a batch may still be in a log's queue.
+    // `requestIsFree` lets the caller reuse the memory of the request. After an error, such as a timeout, a batch may still be
+    // in a log's queue.
     if (!this.#hasFailed) this.#call.requestIsFree?.();
     if (this.#span !== undefined) this.#endSpan(this.#span, partitions);
     else if (core.clock.monotonicMs() - this.#arrivedMs > core.tracing.slowMs)
       recordSlowAppend(core, this.request, this.#arrivedMs, this.#begunMs);
-    return { partitions, metadataOffset: this.#hasMoved ? core.observer.image.offset : undefined };
+    return { partitions, metadataOffset: this.#hasLeaderMoved ? core.observer.image.offset : undefined };
   }
 
   #endSpan(span: Span, results: AppendReply["partitions"]): void {

@@ -88,7 +88,10 @@ export abstract class BatchAppend implements AppendWaiter {
     this.reject(TIMED_OUT);
   }
 
-  /** Lets `replica` decide about the batch, patches its offset and leader epoch in place, and writes it. */
+  /**
+   * Lets the partition's state machine (`replica`) decide about the batch, patches its offset and leader epoch in place, and
+   * writes it.
+   */
   write(hosted: HostedPartition, batch: ValidBatch): void {
     assert(this.#state === "preparing", "a batch must be written once, and not after its timeout");
     const { header, records: bytes, nowMs } = batch;
@@ -99,10 +102,10 @@ export abstract class BatchAppend implements AppendWaiter {
     } catch (error) {
       return this.reject(refusalOf(error));
     }
-    const unwritten =
+    const reasonNotToWrite =
       (hosted.mirror && localAppendOutcome(this.core, hosted, batch)) ??
       (batch.internal ? undefined : sizeRejection(bytes.length, settings));
-    if (unwritten) return this.reject(unwritten);
+    if (reasonNotToWrite) return this.reject(reasonNotToWrite);
     const maxTimestamp = settings.logAppendTime ? nowMs : (batch.maxTimestamp ?? header.maxTimestamp);
     const lastOffset = replica.assignedEndOffset + header.lastOffsetDelta;
     hosted.snapshots.beforeAppend({ sizeBytes: bytes.length, maxTimestamp, lastOffset }, nowMs);

@@ -105,12 +105,18 @@ export class ClientAppend extends BatchAppend {
 
   async #readIds(hosted: HostedPartition, preparing: PreparedBatch | Promise<PreparedBatch>): Promise<PreparedBatch> {
     const prepared = await preparing;
-    const read = prepared.ok ? await this.#owner.deduplication.prepare(this.core, hosted, prepared) : undefined;
-    if (read === undefined || "table" in read) {
-      this.#ids = read;
+    const outcome = prepared.ok ? await this.#owner.deduplication.prepare(this.core, hosted, prepared) : undefined;
+    // An outcome with a table has the ids to compare. Any other outcome is a rejection.
+    if (outcome === undefined || "table" in outcome) {
+      this.#ids = outcome;
       return prepared;
     }
-    return { ok: false, error: read.error, message: read.message ?? "", recordErrors: read.recordErrors ?? [] };
+    return {
+      ok: false,
+      error: outcome.error,
+      message: outcome.message ?? "",
+      recordErrors: outcome.recordErrors ?? [],
+    };
   }
 
   /** Large batches, and batches that need a schema, are validated in a worker thread. The partition's later appends wait meanwhile. */
@@ -150,6 +156,7 @@ export class ClientAppend extends BatchAppend {
       span: this.#span,
       sampled: sampled?.records,
     };
+    // Only a coordinator's appends have an owner epoch.
     const isClientsTransaction = isTransactional(header.attributes) && !isControl(header.attributes) && ownerEpoch < 0;
     const produceVersion = produceVersionOf(request);
     if (!isClientsTransaction || !this.core.verification.concerns(produceVersion)) return this.write(hosted, batch);

@@ -19,6 +19,7 @@ export function createDescribeReplicas(
 ): (request: DescribeReplicasRequest) => Promise<DescribeReplicasReply> {
   return async (request) => {
     const files = request.includeSetAside ? await core.setAside.list() : [];
+    // These files have records that a truncation has set aside. Those with the most committed records are listed first.
     files.sort((a, b) => b.committedTo - b.from - (a.committedTo - a.from));
     const batches: ReplicaBatch[][] = [];
     for (const address of request.partitions) batches.push(await batchesAt(core, address));
@@ -46,6 +47,10 @@ export function createDescribeReplicas(
   };
 }
 
+/**
+ * Returns the offsets and the CRC of the batch at each requested offset, by which the controller can tell whether two logs
+ * differ.
+ */
 async function batchesAt(
   core: BrokerCore,
   { topicId, partition, batchOffsets }: ReplicaAddress,

@@ -18,6 +18,9 @@ const LATEST_TIERED = -5;
 const EARLIEST_PENDING_UPLOAD = -6;
 
 const MARKER_BYTES_MAX = 256;
+/** The `replicaId` of a consumer. */
+const CONSUMER = -1;
+const READ_COMMITTED = 1;
 
 type Lookup = Pick<OffsetsRequest, "replicaId" | "isolationLevel" | "notesEnds"> & { timeoutMs?: number };
 
@@ -59,8 +62,8 @@ async function listOne(core: BrokerCore, request: Lookup, asked: OffsetsPartitio
   const { replica, log } = hosted;
   const error = replica.checkLeader(asked.currentLeaderEpoch);
   if (error !== KafkaError.NONE) return resultOf(error);
-  const consumerKind = request.isolationLevel === 1 ? "committed" : "uncommitted";
-  const reader: ReaderKind = request.replicaId === -1 ? consumerKind : "log-end";
+  const consumerKind = request.isolationLevel === READ_COMMITTED ? "committed" : "uncommitted";
+  const reader: ReaderKind = request.replicaId === CONSUMER ? consumerKind : "log-end";
   const latest = replica.latestOffset(reader);
   const tiers = hosted.settings.tier.isTiered ? new RemoteOffsets(hosted) : undefined;
   try {
@@ -74,6 +77,9 @@ async function listOne(core: BrokerCore, request: Lookup, asked: OffsetsPartitio
     }
     if (timestamp === LATEST) {
       if (latest.error !== KafkaError.NONE) return resultOf(latest.error);
+      // Coordinators measure the lag of groups with three extensions of LATEST. `writtenOffset` asks when that record was
+      // written, `notesEnds` keeps the end offset as a sample for such estimates, and `markersMax` leaves out up to that many
+      // trailing transaction markers.
       if (asked.writtenOffset !== undefined) {
         const offset = asked.writtenOffset;
         return resultOf(KafkaError.NONE, { offset, timestamp: await writtenAtMs(hosted, offset, latest.offset) });

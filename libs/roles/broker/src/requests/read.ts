@@ -1,5 +1,8 @@
 // Serves `Broker.Read`. The request's `replicaId` identifies the reader: a follower's node id, -1 for a consumer, or -2 for a
 // coordinator.
+//
+// A pass reads each partition once, through the steps in `readOne`. A partition is busy while its role changes or its log is
+// truncated or moved. Only a move, which keeps the records, lets reads continue.
 import { KafkaError, type KafkaErrorCode, offAbort, onAbort } from "@moldau/base";
 import {
   newReadResult,
@@ -79,7 +82,8 @@ export function createRead(core: BrokerCore): (request: ReadRequest, call: CallC
     const canWait = pass.hosted.length + pass.withheld.length > 0;
     // As in Kafka, a reader that does not wait for new records still waits for a download.
     const lacksDownload = pass.loading.length > 0 && pass.bytes === 0 && request.maxWaitMs >= 0 && !pass.urgent;
-    const mustWait = lacksDownload || (request.maxWaitMs > 0 && pass.bytes < pass.minBytes && !pass.urgent && canWait);
+    const lacksBytes = request.maxWaitMs > 0 && pass.bytes < pass.minBytes && !pass.urgent && canWait;
+    const mustWait = lacksDownload || lacksBytes;
     if (mustWait && !call.signal?.aborted) {
       const wait = span?.child("wait for data");
       await untilReadable(core, request, pass, call);
@@ -101,6 +105,7 @@ export function createRead(core: BrokerCore): (request: ReadRequest, call: CallC
   };
 }
 
+/** Returns how far this reader may read, and which growth of the log wakes it. */
 function readerOf(request: ReadRequest): { kind: ReaderKind; events: ReadEvents } {
   if (request.replicaId !== -1) return { kind: "log-end", events: "written" };
   return request.isolationLevel === 1
@@ -399,11 +404,8 @@ async function readRecords(one: PartitionRead, upToOffset: number): Promise<Loca
       : readLog(hosted, wanted, isCommitted));
     if (loading) pass.loading.push(loading);
     // The log was truncated, or the leader epoch changed, during the read: the offsets and the bytes may not match (KAFKA-18723).
-    if (
-      hosted.generation !== generation ||
-      replica.leaderEpoch !== leaderEpoch ||
-      (hosted.isBusy && !hosted.isMoving)
-    ) {
+    const isChanging = hosted.isBusy && !hosted.isMoving;
+    if (hosted.generation !== generation || replica.leaderEpoch !== leaderEpoch || isChanging) {
       read.release();
       return reject(one, epochError(one) || KafkaError.NOT_LEADER_OR_FOLLOWER);
     }

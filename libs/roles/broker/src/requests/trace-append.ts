@@ -30,6 +30,7 @@ export function traceAppend(
 ): (error?: string) => void {
   const { tracing, clock, nodeId } = core;
   if (sampled.length > 0) (hosted.sampled ??= new SampledOffsets(tracing, clock)).add(sampled, append);
+  // A sampled record from another trace than the request's names its parent span there in `appendParent`.
   const others = [...new Set(sampled.map(({ appendParent }) => appendParent))]
     .filter((parent) => parent !== "")
     .map((parent) => tracing.open("broker append", parent, { attributes: { "moldau.node.id": nodeId } }));

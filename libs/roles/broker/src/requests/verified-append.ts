@@ -4,6 +4,9 @@ import type { QueuedBatch, HostedPartition, Refusal } from "../partitions/hosted
 import type { BatchAppend, ValidBatch } from "./batch-append";
 import { addsPartitions, errorForProducer } from "./transaction-verification";
 
+/** A verification is identified by a number from `beginVerification`. This value stands for a batch that has none. */
+const NO_VERIFICATION = 0;
+
 /**
  * Appends a client's transactional batch after verifying that it belongs to its transaction: at once if the transaction is open in this
  * partition, else when the coordinator has confirmed it. Later batches of the same producer wait behind it to keep their order, and share
@@ -42,10 +45,12 @@ export function appendVerified(
     let verification = first;
     let error = await core.verification.ask(transaction, { topicId, partition });
     while (error === KafkaError.CONCURRENT_TRANSACTIONS && adds && (await core.verification.pause(retryDeadlineMs))) {
-      // The previous transaction's marker invalidates a verification that began before it, so a new one begins. 0 means that none
-      // is needed.
-      verification = begin() ?? 0;
-      error = verification === 0 ? KafkaError.NONE : await core.verification.ask(transaction, { topicId, partition });
+      // The previous transaction's marker invalidates a verification that began before it, so a new one begins if it is needed.
+      verification = begin() ?? NO_VERIFICATION;
+      error =
+        verification === NO_VERIFICATION
+          ? KafkaError.NONE
+          : await core.verification.ask(transaction, { topicId, partition });
     }
     verifying.delete(producerId);
     let refusal: Refusal | undefined;
@@ -67,7 +72,7 @@ export function appendVerified(
     }
     const verification = begin();
     // Without a transactional id there is no coordinator to ask: the batch is rejected unless its transaction is open.
-    if (verification === undefined || transactionalId === "") return write(0);
+    if (verification === undefined || transactionalId === "") return write(NO_VERIFICATION);
     const behind: QueuedBatch[] = [];
     verifying.set(producerId, behind);
     void verify(verification, behind);

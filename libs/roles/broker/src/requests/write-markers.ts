@@ -26,13 +26,14 @@ export function createWriteMarkers(core: BrokerCore): (request: WriteMarkersRequ
     const results: PartitionResult[][] = markers.map(() => []);
     let batch: MarkerWrite[] = [];
     const write = async (): Promise<void> => {
-      for (const [i, result] of (await writeBatch(core, batch, endMs)).entries()) results[batch[i]!.at]!.push(result);
+      for (const [i, result] of (await writeBatch(core, batch, endMs)).entries())
+        results[batch[i]!.markerIndex]!.push(result);
       batch = [];
     };
-    for (const [at, marker] of markers.entries()) {
+    for (const [markerIndex, marker] of markers.entries()) {
       const template = templateOf(marker, core.clock.nowMs());
       for (const asked of marker.partitions) {
-        batch.push({ at, asked, marker, template });
+        batch.push({ markerIndex, asked, marker, template });
         if (batch.length === AT_ONCE) await write();
       }
     }
@@ -49,12 +50,12 @@ export async function writeMarker(
   timeoutMs: number,
 ): Promise<PartitionResult> {
   const template = templateOf(marker, core.clock.nowMs());
-  return writeOne(core, { at: 0, asked, marker, template }, core.clock.monotonicMs() + timeoutMs);
+  return writeOne(core, { markerIndex: 0, asked, marker, template }, core.clock.monotonicMs() + timeoutMs);
 }
 
-/** One marker for one partition. `at`: the marker's index in the request. */
+/** One marker for one partition. `template` is the marker's control batch, which all its partitions share. */
 interface MarkerWrite {
-  readonly at: number;
+  readonly markerIndex: number;
   readonly asked: TopicPartitionRef;
   readonly marker: TransactionMarker;
   readonly template: Uint8Array;

@@ -13,7 +13,9 @@ export function noteEnd(hosted: HostedPartition, nowMs: number, endOffset: numbe
 }
 
 /**
- * Returns -1 if the record does not exist yet. For a record that is no longer on the disk, this is the time of the first one that is.
+ * Estimates when the record at `offset` was written: from the sampled end offsets if they reach back that far, and otherwise
+ * from its batch's timestamp. Returns -1 if the record does not exist yet. For a record that is no longer on the disk, this
+ * is the time of the first one that is.
  * @throws StorageError
  */
 export async function writtenAtMs(hosted: HostedPartition, offset: number, endOffset: number): Promise<number> {

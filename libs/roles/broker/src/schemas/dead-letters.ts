@@ -1,5 +1,6 @@
-// The dead-letter topic has a fixed name: if a topic's configuration chose it, the permission to alter one topic would allow
-// writing to any topic.
+// A dead letter is the copy of a record that schema validation or a share group could not accept. The broker writes it to
+// another topic, whose leader may be another broker. For schema validation, that topic has a fixed name: if a topic's
+// configuration chose it, the permission to alter one topic would allow writing to any topic.
 import { isRetriable, isTrue, KafkaError, kafkaErrorName, type Uuid } from "@moldau/base";
 import { newAppendResult } from "@moldau/contracts";
 import type { RoleContext } from "@moldau/host";
@@ -62,11 +63,10 @@ export function onlyDeadLetters(
 ): Broker["append"] {
   return async (request, call) => {
     const names = request.partitions.map(({ topicId }) => observer.image.topicsById.get(topicId)?.name);
-    if (
-      names.every(
-        (name) => name !== undefined && (name.endsWith(SUFFIX) || acceptsShareDeadLetters(observer.image, name)),
-      )
-    ) {
+    const isDeadLetterTopic = (name: string | undefined) =>
+      name !== undefined && (name.endsWith(SUFFIX) || acceptsShareDeadLetters(observer.image, name));
+    if (names.every(isDeadLetterTopic)) {
+      // The caller must not gain the privileges of a coordinator, or write within a transaction.
       const partitions = request.partitions.map((asked) => ({ ...asked, ownerEpoch: -1, claimOffset: -1 }));
       return append({ ...request, partitions, internal: false, transactionalId: "" }, call);
     }

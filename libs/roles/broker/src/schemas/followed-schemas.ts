@@ -15,7 +15,10 @@ const READ_BYTES = 1024 * 1024;
 const CONSUMER = -1;
 const LATEST = -1;
 
-/** Keeps a validating thread up to date from one registry's topic. No registry has to run for that. */
+/**
+ * Reads the topic in which a schema registry stores its schemas, and passes them to the worker thread that validates
+ * batches. The registry itself need not be running.
+ */
 export class FollowedSchemas {
   #position = { topicId: "", offset: 0 };
   #triedMs = -Infinity;
@@ -42,6 +45,7 @@ export class FollowedSchemas {
     }
     const position = this.#position;
     const findings = await this.thread.check(batch);
+    // An unknown schema may have been registered just now. The batch is checked again if the topic has new records.
     if (!findings?.missesSchema) return findings;
     await this.#catchUp();
     return this.#position === position ? findings : this.thread.check(batch);

@@ -11,7 +11,10 @@ const THREADS_MAX = 8;
 
 type Batch = Omit<BatchToCheck, "schemaTopic">;
 
-/** The schemas of the cluster and of its tenants, each followed from the first batch that needs them. */
+/**
+ * Validates batches against the right schema registry. The cluster and each tenant have their own, and a source is the topic
+ * in which one of them stores its schemas. A source is read from the first batch that needs it.
+ */
 export class SchemaSources {
   /** The followed schemas, by the topic of the schemas. */
   readonly #followed = new Map<string, FollowedSchemas>();
@@ -22,7 +25,10 @@ export class SchemaSources {
     this.#clusterSchemaTopic = context.config.string("moldau.schema.topic");
   }
 
-  /** Returns undefined if all records are valid. Rejects if that cannot be determined now. */
+  /**
+   * Checks the batch with the first of its topic's sources that has the subject. Returns undefined if all records are valid,
+   * and rejects if that cannot be determined now.
+   */
   async check(batch: Batch): Promise<Findings | undefined> {
     const { image } = this.context.observer;
     const sources = schemaSourcesOf(image, { topic: batch.topic, clusterSchemaTopic: this.#clusterSchemaTopic });

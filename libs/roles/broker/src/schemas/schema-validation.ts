@@ -36,6 +36,8 @@ export class SchemaValidation {
     if (!prepared.ok) return prepared;
     const { header, bytes } = prepared;
     const { topic, partition, replica } = hosted;
+    // A partition accepts any sequence number from a producer that it does not know. If that producer's first batch could not
+    // be validated, a later one must not overtake it.
     const isNew = header.producerId >= 0 && !replica.producers.has(header.producerId);
     if (isNew && !this.#firstBatches.admits(hosted, header, this.context.clock.monotonicMs())) {
       return refused(
@@ -58,6 +60,10 @@ export class SchemaValidation {
     return this.#sources.stop();
   }
 
+  /**
+   * Handles a batch with invalid records. If the topic diverts them, they become dead letters, and the rest is accepted.
+   * Otherwise, or if the dead letters cannot be written, the whole batch is rejected.
+   */
   async #actOn({ refusal, diversion }: Findings, hosted: HostedPartition, header: BatchHeader): Promise<PreparedBatch> {
     const sequence = hosted.replica.producers.check(header);
     // A duplicate is in the log already, even if the current schemas would reject it. Its header is enough to get the first

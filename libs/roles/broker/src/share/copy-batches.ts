@@ -24,9 +24,9 @@ interface Cut {
 }
 
 /**
- * Copies the batches of a response into a buffer of the pool, so that a slow client keeps no page in memory. Kafka always sends whole
- * batches, so members that take one record each receive a batch of 500 records 500 times. Here an uncompressed batch is cut to the
- * acquired records, and looks as it would after compaction.
+ * Copies the batches for a share group's fetch into a buffer of the pool, so that a slow client keeps no cached read in
+ * memory. Kafka always sends whole batches, so members that take one record each receive a batch of 500 records 500 times.
+ * Here an uncompressed batch is cut to the acquired records, and looks as it would after compaction.
  */
 export function copyBatches(parts: readonly BatchPart<StoredBatch>[], pool: BufferPool): Uint8Array {
   const cuts = parts.map(cutBatch);
@@ -69,7 +69,9 @@ function cutBatch({ batch, firstOffset, lastOffset }: BatchPart<StoredBatch>): C
     let start = cursor.recordEnd;
     let end = start;
     let recordCount = 0;
-    while ((cursor.index < 0 || cursor.offset < lastOffset) && cursor.next() && cursor.offset <= lastOffset) {
+    // The cursor's index is negative before the first record.
+    while (cursor.index < 0 || cursor.offset < lastOffset) {
+      if (!cursor.next() || cursor.offset > lastOffset) break;
       end = cursor.recordEnd;
       if (cursor.offset < firstOffset) start = end;
       else recordCount++;

@@ -92,6 +92,7 @@ export class DeadLetterWriter {
         host.metrics.failedDeadLetterRequests.cell(groupId).value++;
         const { offset } = letters[0]!;
         if (error instanceof RejectedLettersError) {
+          // The letters are sent one at a time, to find the one that the topic rejects.
           lettersMax = 1;
           if (letters.length > 1) continue;
           fromOffset = offset + 1;
@@ -145,6 +146,7 @@ export class DeadLetterWriter {
     if (drafts.length > 1) return;
     const header = { ...readBatchHeader(plain, 0), attributes: codec === Codec.none ? Codec.gzip : codec };
     const records = plain.subarray(HEADER_BYTES);
+    // This keeps the single record, and compresses it with the codec in `header`.
     yield await rewrite(new RecordCursor(header, records, 0, records.length), Uint8Array.of(1), undefined);
     this.host.log.warn(
       { groupId: this.source.key.groupId, partition: this.source.hosted.name },
@@ -207,13 +209,14 @@ export class DeadLetterWriter {
             }
           });
         }
-        const isWhole =
+        const isInGaplessBatch =
           batch !== undefined &&
           batch.baseOffset <= letter.offset &&
           batch.header.recordCount > batch.header.lastOffsetDelta;
         const original = originals.get(letter.offset);
-        // An offset that compaction has emptied fails with its batch if no consumer reports it as a gap. It is no record.
-        const isGap = original === undefined && page !== undefined && !isWhole && !letter.isRejected;
+        // An offset that compaction has emptied fails together with its batch, unless a consumer reports it as a gap. It has
+        // no record, so it gets no dead letter.
+        const isGap = original === undefined && page !== undefined && !isInGaplessBatch && !letter.isRejected;
         const draft = isGap ? undefined : this.#draftOf(letter, original);
         sizeBytes += draft === undefined ? 0 : estimateRecordBytes(draft);
         if (sizeBytes > BATCH_BYTES && drafts.length > 0) break;

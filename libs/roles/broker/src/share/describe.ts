@@ -1,3 +1,6 @@
+// Describes a share-partition, which is the state of one partition for one share group: how many of its records (jobs) are
+// waiting, running or delayed, how old they are, and how close they are to the topic's retention. A queue is a share group
+// with a dead-letter topic. An offset or time of -1 means unknown.
 import { KafkaError } from "@moldau/base";
 import type { SharePartitionDescription, TopicPartitionRef } from "@moldau/contracts";
 import { hasDeleteHorizon, isLogAppendTime } from "@moldau/record-batch";
@@ -39,6 +42,7 @@ export async function describeSharePartition(
   const { records, config, deadLetterProblem } = led;
   const endOffset = readableOffset(led.hosted, config.readCommitted);
   if (records === undefined) return { ...description, endOffset };
+  // The census counts the waiting and delayed jobs by reading the log.
   await takeCensus(partitions.host, led);
   const oldestTimestampMs = records.startOffset < endOffset ? await timestampAt(led, records.startOffset) : -1;
   const { waiting, delayed, firstWaitingOffsets } = records.census.counts(endOffset, nowOf(partitions.host));

@@ -9,6 +9,8 @@ const RETRY_MS = 100;
 const PATIENCE_MS = 10_000;
 /** The share coordinator stores a request as one record, so a larger write is sent in parts. */
 const PART_BYTES = 400_000;
+/** The estimated size of one range of offsets in a write, without its texts. */
+const RANGE_BYTES = 44;
 
 /**
  * A former leader that has not heard of its successor must not deliver a record whose accept the successor has confirmed. So a leader
@@ -135,7 +137,7 @@ export class DurableRecords {
     this.#isWriting = true;
     while (!this.isDurable && !this.#isClosed) {
       const startedMs = host.core.clock.monotonicMs();
-      const outcome = await host.persister.writes.call(options.key, this.#update);
+      const outcome = await host.persister.writes.call(options.key, this.#nextRequest);
       if (this.#isClosed) return;
       if (outcome.errorCode === KafkaError.NONE) this.#onWritten(startedMs);
       else if (isCoordinatorUnavailable(outcome.errorCode)) await this.#onUnavailable(startedMs);
@@ -144,7 +146,11 @@ export class DurableRecords {
     this.#isWriting = false;
   }
 
-  readonly #update = (): StateUpdate | undefined => {
+  /**
+   * Builds the next request when it is about to be sent: the next part of the write in progress, or the first part of a new
+   * write.
+   */
+  readonly #nextRequest = (): StateUpdate | undefined => {
     if (this.#isClosed) return undefined;
     const { key, leaderEpoch, stateEpoch } = this.options;
     const { startOffset, deliveryCompleteCount, batches } = (this.#write ??= this.records.takeWrite(nowOf(this.host))!);
@@ -154,7 +160,7 @@ export class DurableRecords {
     for (let bytes = 0; part.to < batches.length && bytes < PART_BYTES; part.to++) {
       const { failure = "", member = "" } = batches[part.to]!;
       // The size is an estimate, with three bytes for each character.
-      bytes += 44 + 3 * (failure.length + member.length);
+      bytes += RANGE_BYTES + 3 * (failure.length + member.length);
     }
     const stateBatches = batches.slice(part.from, part.to);
     return { partition, leaderEpoch, stateEpoch, startOffset, deliveryCompleteCount, stateBatches };

@@ -13,6 +13,14 @@ const UNFINISHED_MAX = 2_000_000;
 /** A share coordinator that returns no pages stores at most 32,000 ranges. */
 const UNPAGED_UNFINISHED_MAX = 10_000;
 
+/** Kafka's special timestamps for ListOffsets. */
+const LATEST = -1;
+const EARLIEST = -2;
+
+/**
+ * Translates a share group's configuration into the settings of its partitions. `isPaged` says whether the share coordinator
+ * returns a large state in pages; one of an earlier release does not.
+ */
 export function settingsOf(config: ShareGroupConfig, { isPaged }: { isPaged: boolean }): ShareSettings {
   return {
     lockDurationMs: config.recordLockDurationMs,
@@ -21,7 +29,8 @@ export function settingsOf(config: ShareGroupConfig, { isPaged }: { isPaged: boo
     unfinishedMax: isPaged ? UNFINISHED_MAX : UNPAGED_UNFINISHED_MAX,
     isPaused: config.isPaused,
     allowsRenewal: config.renewAcknowledgeEnable,
-    // Kafka needs `share.version` 2. Every release with share groups reads this state, so a lower level must not drop records.
+    // Kafka writes dead letters only from `share.version` 2 on. Here they do not depend on that level, because a lower one
+    // would drop records, and every release with share groups can read their state.
     hasDeadLetters: config.deadLetters !== undefined,
     retryBackoffMs: config.retryBackoff?.initialMs ?? 0,
     retryBackoffFactor: config.retryBackoff?.factor ?? 1,
@@ -42,9 +51,9 @@ export async function initialOffset(
     const found = await listOffset(core, reader, { topicId, partition, currentLeaderEpoch: -1, timestamp });
     return found.errorCode === KafkaError.NONE ? found.offset : undefined;
   };
-  if (reset.to === "earliest") return find(-2);
+  if (reset.to === "earliest") return find(EARLIEST);
   // The end is read first, so that a record which arrives during the search is not skipped.
-  const latest = await find(-1);
+  const latest = await find(LATEST);
   if (reset.to !== "by_duration" || latest === undefined) return latest;
   const offset = await find(Math.max(0, core.clock.nowMs() - reset.durationMs));
   return offset === -1 ? latest : offset;

@@ -36,8 +36,13 @@ const isLoading: Rejection = {
 const wasReset: Rejection = { error: KafkaError.NOT_LEADER_OR_FOLLOWER, message: "The group's offsets were reset." };
 
 /**
- * A share-partition at its leader, for one leader epoch. It loads the state, reads the log for the fetches in its queue, runs the one
- * timer for locks and pauses, and starts the writes of state changes and dead letters. Every event ends in `serve`.
+ * A share-partition (the state of one partition for one share group) at its leader, for one leader epoch. `records` makes
+ * the decisions about each record, and this class performs the I/O. It loads the state from the share coordinator, reads
+ * pages of the log for the fetches in its queue, runs the one timer for locks and pauses, and starts the writes of state
+ * changes and dead letters. Every event ends in `serve`.
+ *
+ * Records are delivered only under a lease, which each successful write renews, so that a deposed leader stops in time. A
+ * holder is the share session that has acquired a record.
  */
 export class LedSharePartition implements RecordSource {
   readonly key: SharePartitionId;
@@ -185,6 +190,7 @@ export class LedSharePartition implements RecordSource {
     const { host } = this;
     const startedMs = host.core.clock.monotonicMs();
     for (; this.checkLeader(); await sleep(host, RETRY_MS)) {
+      // A check needs only the state epoch, which a reset changes, so it requests a page beyond all ranges.
       const isCheck = this.#state !== undefined;
       const stored = await this.#readState(isCheck ? Number.MAX_SAFE_INTEGER : 0);
       if (this.#closedBy !== undefined) return;
@@ -343,6 +349,7 @@ export class LedSharePartition implements RecordSource {
     return false;
   }
 
+  /** Acquires records for one fetch, until it is full or has to wait for a read or for new records. */
   #fill(part: FetchPart, records: SharePartition): void {
     const { fetch } = part;
     const readable = readableOffset(this.hosted, this.#config.readCommitted);

@@ -1,5 +1,7 @@
 // Retention deletes no unfinished job of a queue. When records have expired, the leader first turns the waiting jobs among them into
 // dead letters, and a later retention check deletes what the queue has finished by then. Followers adopt the leader's log start offset.
+// A queue is a share group with a dead-letter topic, and its records are jobs. Clients declare queues as workload records in
+// the metadata.
 import { shareGroupConfigOf } from "@moldau/config";
 import type { WorkloadRecord } from "@moldau/extensions";
 import type { RoleContext } from "@moldau/host";
@@ -20,7 +22,10 @@ const POLL_MS = 20;
 
 const declared = new WeakMap<MetadataImage, ReturnType<typeof workloadsOf>>();
 
-/** The share groups of a topic that have dead letters. A queue that an earlier release has created is known only by its name. */
+/**
+ * Returns the groups of the queues that read this topic. A queue from a release without workload records is not declared, so
+ * a group with the name of its topic also counts.
+ */
 export function queuesOf({ observer: { image }, config }: RoleContext<"broker">, topic: string): string[] {
   if (!declared.has(image))
     declared.set(
@@ -105,6 +110,7 @@ export class QueueRetention {
         const { startOffset } = state.records;
         if (!state.isClosed && (await state.whenDurable()) === undefined) hold.finishedOffset = startOffset;
       } else if (led.isUninitialized) {
+        // The group has no start offset here, so it holds nothing back.
         hold.finishedOffset = endOffset;
         // The group of a stopped queue may have been deleted on purpose.
         const record = workloadOf(this.context.observer.image, { kind: "queue", name: led.key.groupId });

@@ -1,3 +1,5 @@
+// Reads the log for share groups. A page is the batches of one read, with the details that delivery needs: hashes of the keys
+// for ordering by key, the delays from the records' headers, and hashes of their job ids. A job is a record of a queue.
 import { CompressionError, unpack } from "@moldau/compression";
 import { murmur2 } from "@moldau/base";
 import { JOB_DELAY_HEADER, JOB_ID_HEADER, readJobDelayMs } from "@moldau/extensions";
@@ -83,7 +85,7 @@ export async function readPage(hosted: HostedPartition, request: PageRequest): P
     }
   }
   const endOffset = request.withKeys ? endForKeys(offset, read) : read.nextOffset;
-  const details = await openRecords(batches, request, endOffset);
+  const details = await readRecordDetails(batches, request, endOffset);
   return { firstOffset: offset, batches, ...details, sizeBytes: read.sizeBytes, release: read.release };
 }
 
@@ -142,13 +144,14 @@ function isAborted(
 }
 
 /** Reads the keys, delays and ids that the request needs. It may end the page before `endOffset`. */
-async function openRecords(
+async function readRecordDetails(
   batches: readonly StoredBatch[],
   { offset: firstOffset, withKeys, withIds = false, onMalformedDelay }: PageRequest,
   endOffset: number,
 ): Promise<Pick<Page, "keys" | "delays" | "ids" | "endOffset">> {
   if (!withKeys && onMalformedDelay === undefined) return { endOffset };
   const within = batches.filter(({ isDeliverable, baseOffset }) => isDeliverable && baseOffset < endOffset);
+  // `keys` has a hash for each offset of the page, and NaN where there is no key.
   const keys = withKeys ? new Float64Array(within.length === 0 ? 0 : endOffset - firstOffset).fill(NaN) : undefined;
   const page = { keys, delays: [] as RecordDelay[], ids: [] as { offset: number; hash: number }[], endOffset };
   let hasHeaders = false;

@@ -18,7 +18,10 @@ const LOAD_WAIT_MS = 2_000;
 const CENSUS_READS_MAX = 4;
 const IDLE_BUFFER_BYTES = 8 * 1024 * 1024;
 
-/** The share-partitions that this broker has loaded. Created by the first request of a share group. */
+/**
+ * The share-partitions that this broker has loaded, by group. A share-partition is the state of one partition for one share
+ * group. This object is created by the first request of a share group.
+ */
 export class SharePartitions {
   readonly host: ShareHost;
   readonly #groups = new Map<string, Map<HostedPartition, LedSharePartition>>();
@@ -38,6 +41,8 @@ export class SharePartitions {
       log: rateLimited(context.telemetry.log),
     };
     this.#gateways = new GatewayWatch(context, (incarnationId) => {
+      // A holder is a share session, whose name begins with the id of its gateway's process. When that is gone, its records
+      // are released.
       for (const each of this.all()) each.release((holder) => holder.startsWith(incarnationId), "gateway gone");
     });
   }

@@ -44,7 +44,13 @@ export class ShareService {
     return (this.#loaded ??= new SharePartitions(this.context, this.core, this.#metrics));
   }
 
-  /** Applies the acknowledgements, and acquires records while they are written. Responds when both have ended. */
+  /**
+   * Serves ShareFetch and ShareAcknowledge for one share session, the `holder`. It applies the acknowledgements, and
+   * acquires records while they are written. It responds when both have ended.
+   *
+   * A worker that has lost its session can reclaim the records that it is still processing. Such a request acquires from no
+   * other partitions, and releases the member's records that the worker no longer names.
+   */
   async share(request: ShareRequest, call: CallContext): Promise<ShareReply> {
     const { groupId, holder, end } = request;
     const opening = this.core.partitions.whenReady(request.partitions);
@@ -84,9 +90,9 @@ export class ShareService {
         const offsets = new Set([...reclaimed, ...kept].map(({ offset }) => offset));
         withhold(result, led.releaseForgotten(fetch, offsets));
       }
-      const stored = result.acquired.length > 0 ? led.whenLocksAreStored() : undefined;
-      if (stored instanceof Promise) pending.push(stored.then((rejection) => withhold(result, rejection)));
-      else withhold(result, stored);
+      const locksStored = result.acquired.length > 0 ? led.whenLocksAreStored() : undefined;
+      if (locksStored instanceof Promise) pending.push(locksStored.then((rejection) => withhold(result, rejection)));
+      else withhold(result, locksStored);
     });
     for (const written of pending) await written;
     opened.forEach((led, i) => {

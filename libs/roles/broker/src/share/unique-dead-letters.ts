@@ -44,6 +44,7 @@ export function withoutRepeatedLetters(core: BrokerCore, append: Broker["append"
 /** The identities of the last letters of a partition, for one leader epoch. */
 class RecentLetters {
   readonly leaderEpoch: number;
+  /** The identities are kept in two generations. When the newer one is full, it replaces the older one. */
   #newer = new Set<string>();
   #older = new Set<string>();
   #readOffset = 0;

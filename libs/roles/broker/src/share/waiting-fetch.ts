@@ -42,8 +42,9 @@ export interface FetchPart {
 }
 
 /**
- * A fetch in the queues of its share-partitions, which give it records in the order of arrival. It ends when it is full, or when it
- * has `minBytes` or its time is up, and no partition is about to give it more.
+ * A share group's fetch, waiting in the queues of its share-partitions, which give it records in the order of arrival. It
+ * ends when it is full. It also ends when it has `minBytes` or its time is up, and no partition is about to give it more. A
+ * worker is a member that uses the extensions for job queues.
  */
 export class WaitingFetch {
   readonly holder: string;
@@ -60,8 +61,9 @@ export class WaitingFetch {
   #graceMs = Infinity;
   #number = 0;
   /**
-   * The only part that may take records, until its lease and its page have arrived. Otherwise the partition that was served last, which
-   * still has both, would fill every fetch of a slow member.
+   * The partition whose turn it is, while it waits for a read of its log or for a write to the share coordinator. It has a
+   * head start, during which no other part takes records. Otherwise the partition that was served last, which needs neither,
+   * would fill every fetch of a slow member.
    */
   #favored: FetchPart | undefined;
   #headStart: WheelTimer | undefined;
@@ -130,9 +132,9 @@ export class WaitingFetch {
     parts.sort((a, b) => a.source.servedFetch - b.source.servedFetch);
     if (!this.request.isWorker || parts.length === 1) return;
     const nowMs = this.host.core.clock.nowMs();
-    const isCurrent = (part: FetchPart) =>
+    const isCaughtUp = (part: FetchPart) =>
       Math.abs(nowMs - part.source.servedTimestampMs) < BY_AGE_MS || !part.source.hasRecordsFor(part);
-    if (parts.every(isCurrent)) parts.sort((a, b) => a.source.servedTimestampMs - b.source.servedTimestampMs);
+    if (parts.every(isCaughtUp)) parts.sort((a, b) => a.source.servedTimestampMs - b.source.servedTimestampMs);
   }
 
   /** Returns false while another partition has a head start. The fetch calls `serve` when that has ended. */

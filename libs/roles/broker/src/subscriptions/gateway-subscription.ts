@@ -61,11 +61,16 @@ interface WaitingCall {
 export class GatewaySubscription {
   nextSequence = 0;
   readonly #core: BrokerCore;
+  /**
+   * Set if the gateway serves many consumers from one cache, and reads omitted records itself. Such a gateway names the
+   * partitions that its consumers follow. Otherwise the subscription has one isolation level, and must receive every record.
+   */
   readonly #sharesReads: true | undefined;
   /** The isolation levels with which an added partition begins. */
   readonly #followed: Followed;
   readonly #rackId: string;
   readonly #byHandle = new Map<number, Subscribed>();
+  /** The gateway's calls that wait for an update. It keeps several open, so that an update needs no round trip. */
   readonly #calls: WaitingCall[] = [];
   #changed: Subscribed[] = [];
   #updates: PartitionUpdate[] = [];

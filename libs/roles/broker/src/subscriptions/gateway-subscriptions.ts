@@ -7,7 +7,10 @@ import { GatewaySubscription } from "./gateway-subscription";
 /** Gateways call every second. A subscription ends after one to two such periods without a call. */
 const SILENCE_MS = 5_000;
 
-/** Serves `Broker.Subscribe`. */
+/**
+ * Serves `Broker.Subscribe`. A subscription is a gateway's standing request for the new records and offsets of the
+ * partitions that it caches. It consists of numbered calls, and ends if one is out of sequence.
+ */
 export class GatewaySubscriptions {
   readonly #byId = new Map<number, { subscription: GatewaySubscription; callerNodeId: NodeId }>();
   readonly #byCaller = new Map<NodeId, readonly GatewaySubscription[]>();
@@ -24,7 +27,10 @@ export class GatewaySubscriptions {
     return Promise.resolve({ updates: [], hasEnded: true });
   };
 
-  /** A gateway's append tells which Fetch requests the gateway has received. */
+  /**
+   * Passes on the fetch mark of a gateway's append. The mark counts the Fetch requests that the gateway has received, and
+   * the next update returns it to show for which of them the cache is recent enough.
+   */
   noteFetchMark(callerNodeId: NodeId, fetchMark: number): void {
     const subscriptions = this.#byCaller.get(callerNodeId);
     if (subscriptions !== undefined) for (const each of subscriptions) each.noteFetchMark(fetchMark);

@@ -12,8 +12,10 @@ import type { Store } from "./store";
 const OWNER_KEY = "cluster/owner";
 
 /**
- * Why the bucket does not belong to this cluster; undefined if it does. A missing manifest or an unknown topic means
- * nothing in the bucket of another cluster, or behind a wrong URL, or if the bucket has newer metadata than this broker.
+ * Checks that the bucket of tiered storage belongs to this cluster, and returns the error if it does not. The metadata and
+ * the bucket's owner object must have the same claim: an id, and a generation that each restore raises. Callers check this
+ * before they act on a missing manifest or an unknown topic, which mean nothing in another cluster's bucket, or in one with
+ * newer metadata.
  */
 export async function ownershipProblem(
   store: Store,
@@ -31,7 +33,8 @@ export async function ownershipProblem(
     const owner = bytes && decodeOwner(bytes);
     if (bytes && !owner) return new Error(`${OWNER_KEY} in ${location} is corrupt; the active controller replaces it`);
     if (owner?.generation === claim.generation && owner.id === claim.id) {
-      // An earlier version of the owner would make older disks look current. Its state has been deleted.
+      // The owner object names the latest copy of the metadata. If that copy has been deleted, the object is an earlier
+      // version, which would make outdated disks look current.
       const stateKey = checksState ? owner.state?.key : undefined;
       if (stateKey !== undefined && (await listObjects(store, { prefix: stateKey, signal, limit: 1 })).length === 0) {
         return new Fenced(`${stateKey} in ${location} is missing; the active controller replaces it`);

@@ -21,8 +21,10 @@ const PROBE_PREFIX = "probe-";
 const ABANDONED_AFTER_MS = 3_600_000;
 
 /**
- * Finds the objects for which no leader is responsible. Each broker looks for manifests of its partitions that no
- * longer use the bucket. The active broker with the lowest id also deletes the objects of deleted topics.
+ * Periodically finds the objects in the bucket of tiered storage for which no leader is responsible. A manifest is the
+ * object that lists one partition's segments. Each broker reports the manifests of existing partitions to `onManifest`, so
+ * that a leader can empty a partition that no longer uses the bucket. The active broker with the lowest id is in charge of
+ * deleting the objects of deleted topics, unless they are still retained for an undelete.
  */
 export class BucketSweep {
   readonly #shared: SharedTiering;
@@ -70,6 +72,7 @@ export class BucketSweep {
     const topics = new Map([...image.topicsById.values()].map((topic) => [topicKeyOf(topic.id), topic]));
     const retained = new Set(retainedTopicsOf(image).map(({ id }) => topicKeyOf(id)));
     const unknown = new Map<string, BucketPartition>();
+    // This visits a listed object. It always returns false, so that `listObjects` keeps none of the many entries in memory.
     const note = ({ key }: ObjectEntry) => {
       const found = partitionOfKey(key);
       if (found && retained.has(found.topicKey)) return false;

@@ -1,4 +1,7 @@
 // Brings a replica's log up to date from the bucket, so that it continues where the uploaded records end.
+// The bucket's manifest lists a partition's uploaded segments. In the mode `tiered`, old records exist only there, and in the
+// mode `copy`, the bucket has a backup of a log that stays complete on the disk. A tail is an extra object with the committed
+// records after an open transaction, which the manifest cannot list yet.
 import type { PartitionReader } from "@moldau/cluster-bucket";
 import { LeaderRecoveryState, type PartitionImage } from "@moldau/metadata";
 import {
@@ -36,6 +39,10 @@ import type { RemoteSegments } from "./remote-segments";
  */
 export type CatchUp = "none" | "optional" | "required";
 
+/**
+ * Decides whether a replica that is about to lead must catch up first. `isNew` means that this process created the log, and
+ * `mayBeSnapshot` that the disk may have been reverted to an earlier state.
+ */
 export function catchUpOf(
   { log, replica, settings, isNew, mayBePartial }: HostedPartition,
   image: PartitionImage,
@@ -71,24 +78,24 @@ export async function continueFromBucket(
 ): Promise<void> {
   const { hosted, objects, segments, shared } = led;
   const { logStartOffset, endOffset, mode } = manifest;
-  const isReplaced =
+  const mustReplaceLog =
     mode === "copy" ? isCopyAhead(manifest, hosted.log) : relationTo(manifest, hosted.log) !== "continues";
-  const isLonger = !isReplaced && hosted.log.logEndOffset > endOffset;
+  const logIsLonger = !mustReplaceLog && hosted.log.logEndOffset > endOffset;
   const reader = await objects.reader(shared.fetchQuota);
-  if (isReplaced || isUnclean) await shared.chores.run(() => reader.list());
+  if (mustReplaceLog || isUnclean) await shared.chores.run(() => reader.list());
   const hasTail =
-    (latestTail(reader.listing.keys(), manifest)?.endOffset ?? 0) > (isLonger ? hosted.log.logEndOffset : 0);
-  if (isLonger && !hasTail) return;
+    (latestTail(reader.listing.keys(), manifest)?.endOffset ?? 0) > (logIsLonger ? hosted.log.logEndOffset : 0);
+  if (logIsLonger && !hasTail) return;
   let index: SegmentIndex | undefined;
   try {
     if (endOffset > logStartOffset)
       index = await objects.index((await segments.segmentAt(manifest, endOffset - 1)).name);
   } catch (error) {
     // A complete log needs the index only for the outcomes of its open transactions.
-    if (!(error instanceof DamagedObject) || isReplaced || hasOpenTransaction(hosted.replica)) throw error;
+    if (!(error instanceof DamagedObject) || mustReplaceLog || hasOpenTransaction(hosted.replica)) throw error;
     shared.report(error, { doing: "read the state of producers", partition: hosted.name });
   }
-  if (isReplaced) {
+  if (mustReplaceLog) {
     const facts = { partition: hosted.name, logEndOffset: hosted.log.logEndOffset, remoteEndOffset: endOffset };
     const level = hosted.log.logEndOffset > 0 ? "warn" : "info";
     shared.context.telemetry.log[level](facts, "the log continues from the end of its records in remote storage");
@@ -96,7 +103,7 @@ export async function continueFromBucket(
     else await inStep(led, () => hosted.restartAt(endOffset, index?.producers ?? []));
   }
   const tail = hasTail ? await appendTail(led, reader, { manifest, before: index }) : undefined;
-  const last = tail ?? (isLonger ? undefined : index);
+  const last = tail ?? (logIsLonger ? undefined : index);
   // A mirror gets the markers from its source, or writes them with its seal.
   const state = hosted.mirror?.topic.state;
   const isSourceLog = state === "copying" || (state === "sealing" && !ownSeal(hosted));

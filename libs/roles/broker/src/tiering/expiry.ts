@@ -1,3 +1,6 @@
+// The manifest is the object that lists a partition's segments in the bucket; older entries move to pages. A leader claims it
+// before it writes, and each object's name has the number of the claim under which it was uploaded. An orphan is an object
+// that the manifest does not list. In the mode `copy`, the bucket has a backup of a log that stays complete on the disk.
 import { assert } from "@moldau/base";
 import {
   isOrphan,
@@ -141,7 +144,8 @@ export class Expiry {
     ]);
     const holder = { claimNumber: manifest.claim.number, referenced };
     await shared.chores.run(() => objects.delete(keys.filter((key) => isOrphan(key, holder))));
-    // An outdated manifest was continued. A rebuild would take the objects of its later claims for the latest ones.
+    // Objects of a later claim show that this leader has continued an outdated manifest. A rebuild would take them for the
+    // latest ones, so the claim's number is raised above theirs.
     const number = keys.reduce((max, key) => Math.max(max, parseObjectName(key)?.claimNumber ?? 0), 0);
     if (number <= holder.claimNumber) return;
     await writer.commit((current) => ({

@@ -1,4 +1,5 @@
-/** The uploads of replicas that no longer accept records: at a clean shutdown, and when a topic is deleted with a grace period. */
+// The last uploads to tiered storage of replicas that no longer accept records: at a clean shutdown, and when a topic is deleted
+// with a grace period.
 import { NO_NODE, type NodeId, offAbort, onAbort } from "@moldau/base";
 import { LeaderRecoveryState, type PartitionImage } from "@moldau/metadata";
 import type { LeaderTask } from "./leader-task";
@@ -24,7 +25,10 @@ export function isStalled({ leader, isr, leaderRecoveryState }: PartitionImage, 
   return leaderRecoveryState !== LeaderRecoveryState.RECOVERING && (leader === NO_NODE || isr.length < minInSync);
 }
 
-/** Uploads the records that the bucket lacks, repairs it in the remaining time, and logs what it still lacks. */
+/**
+ * Uploads the records that the bucket lacks, repairs it in the remaining time, and logs what it still lacks, with the
+ * `consequence`. After `timeoutMs`, `extensionMs` returns how much longer to wait for the unfinished tasks.
+ */
 export async function uploadLast(
   { context, signal }: SharedTiering,
   tasks: readonly LeaderTask[],

@@ -1,3 +1,6 @@
+// The tiered storage of one partition at its leader. The manifest is the object that lists the partition's segments in the
+// bucket, and the leader claims it with a conditional write, which fences earlier leaders. A sweep compares the manifest with
+// the bucket's objects, repairs damaged ones, and deletes those that it does not list.
 import { backoffMs, KafkaError } from "@moldau/base";
 import type { NumberKey } from "@moldau/config";
 import { within } from "@moldau/host";
@@ -210,6 +213,7 @@ export class LeaderTask {
       try {
         await this.hosted.whenIdle();
         await this.#prepare();
+        // The loop ends when no upload is due.
         while (await this.#uploader.uploadNext({ mayRoll: false, urgentOffset: replica.highWatermark }));
         if (this.#state === "active") this.tailOffset ??= await this.#uploader.uploadTail();
         if (repairs) await this.#repair({ readsLocal: false });
@@ -258,6 +262,7 @@ export class LeaderTask {
     if (requests.length > 0) this.#sweepDueMs = 0;
     let isStoreFull = false;
     let problem: string | undefined;
+    // A step that fails is reported as the partition's problem, and the round continues with the next step.
     const attempt = async <T>(doing: string, work: () => Promise<T>): Promise<T | undefined> => {
       try {
         return this.isStopped ? undefined : await work();
@@ -295,6 +300,7 @@ export class LeaderTask {
     this.#dueMs = Math.min(this.#dueMs, this.#nowMs() + this.#pauseMs());
   }
 
+  /** Takes the task from its initial state to `active`, as far as that is possible now. */
   async #prepare(): Promise<void> {
     const { writer, hosted } = this.#led;
     if (this.#state === "catching-up") {
@@ -356,6 +362,10 @@ export class LeaderTask {
     return undefined;
   }
 
+  /**
+   * Compares a newly claimed manifest with the local log. If they disagree, a copy is uploaded again, or the partition is
+   * stopped.
+   */
   async #check(manifest: Manifest): Promise<void> {
     const { hosted, writer, shared } = this.#led;
     const { logStartOffset } = hosted.log;

@@ -131,6 +131,10 @@ export class ManifestWriter {
     });
   }
 
+  /**
+   * Reads the manifest from the bucket. If it is lost, corrupt or outdated, or may lack the latest segments, it is rebuilt
+   * or extended from the list of the partition's objects.
+   */
   async #find(): Promise<Found> {
     const stored = await this.#objects.storedManifest();
     const written = this.#hasWritten ? this.#manifest : undefined;
@@ -152,6 +156,7 @@ export class ManifestWriter {
     return trusted && !extended ? stored : { manifest: extended ?? known, version, defect };
   }
 
+  /** Returns the manifest with this leader's claim. Throws `Fenced` if this leader may not claim it. */
   #claimedFrom(found: Manifest | undefined): Manifest {
     const claimant = this.#owner.claimant();
     const fencing = found && fencingOf(found, claimant);

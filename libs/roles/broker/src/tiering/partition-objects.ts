@@ -1,3 +1,6 @@
+// Access to one partition's objects in the bucket of tiered storage. The manifest lists the segments, and its older entries
+// are in pages. Each segment has an index, which divides it into chunks that are downloaded and verified separately.
+// `store.call` runs a request with a deadline.
 import type { PartitionReader } from "@moldau/cluster-bucket";
 import type { GetOptions, ObjectEntry, ObjectStore, ObjectStoreError } from "@moldau/object-store";
 import { crc32c } from "@moldau/record-batch";

@@ -9,7 +9,11 @@ import type { StopDeadline } from "./stop-deadline";
 
 const INTERVAL_MS_MIN = 1000;
 
-/** Writes this broker's `ProgressReport`. A failed write only makes a restore more cautious, so it is not retried. */
+/**
+ * Periodically writes a report to the bucket with the end offsets of the partitions that this broker leads, and how far each
+ * is uploaded. A restore from the bucket uses it to tell which records were lost. A failed write only makes a restore more
+ * cautious, so it is not retried.
+ */
 export class ProgressReports {
   readonly #shared: SharedTiering;
   readonly #partitions: Partitions;
@@ -32,6 +36,7 @@ export class ProgressReports {
     this.#running = this.#write({ isFinal: false }).finally(() => (this.#running = undefined));
   }
 
+  /** Notes the end of a partition's tail: the committed records after an open transaction, which a clean stop uploads separately. */
   noteTail(hosted: HostedPartition, endOffset: number | undefined): void {
     this.#tails.set(hosted, endOffset);
   }

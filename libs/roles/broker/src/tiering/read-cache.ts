@@ -17,8 +17,9 @@ export interface Cacheable<T> {
 }
 
 /**
- * A broker's chunks, indexes and pages in memory. The least recently used one is dropped first. Concurrent readers of
- * a key share one download. It is not on the disk, where it would compete with producers for I/O and the page cache.
+ * Caches what a broker has downloaded from tiered storage: chunks of segments, their indexes, and pages of manifests. The
+ * least recently used entry is dropped first, and concurrent readers of a key share one download. The cache is in memory,
+ * because on the disk it would compete with producers for I/O and the page cache.
  */
 export class ReadCache {
   readonly #limitBytes: () => number;

@@ -27,6 +27,8 @@ const DAMAGE_KEPT_MS = 5_000;
 const PROBLEM_KEPT_MS = 10 * 60_000;
 /** Limits what clients can make a partition remember: running loads, and the positions of sequential readers. */
 const OFFSETS_MAX = 256;
+/** The offset of work that is not a read of records, such as a search by timestamp. */
+const NO_OFFSET = -1;
 
 interface Failure {
   readonly offset: number;
@@ -51,7 +53,11 @@ interface ReadRepairs {
   around<T>(read: () => Promise<T>): Promise<T>;
 }
 
-/** The leader's view of the records below its local log start offset. */
+/**
+ * Reads a tiered partition's records below its local log start offset from the bucket. The manifest lists the remote
+ * segments, with its older entries in pages. A segment's index divides it into chunks, which are downloaded into the
+ * broker's cache.
+ */
 export class RemoteLog {
   readonly #shared: SharedTiering;
   readonly #hosted: LocalReplica;
@@ -102,14 +108,14 @@ export class RemoteLog {
   /** Why a recent read failed, unless its records have been deleted since. `Repairs` reports damaged objects. */
   get problem(): string | undefined {
     const failure = this.#failureWithin(PROBLEM_KEPT_MS);
-    return failure && !failure.isDamage && (failure.offset < 0 || failure.offset >= this.logStartOffset)
-      ? failure.message
-      : undefined;
+    if (!failure || failure.isDamage) return undefined;
+    const isDeleted = failure.offset >= 0 && failure.offset < this.logStartOffset;
+    return isDeleted ? undefined : failure.message;
   }
 
   /** @throws StorageError if the store fails */
   loadManifest(): Promise<Manifest> {
-    return this.#reporting(-1, () => this.#writer.read());
+    return this.#reporting(NO_OFFSET, () => this.#writer.read());
   }
 
   /**
@@ -151,12 +157,13 @@ export class RemoteLog {
    * @throws StorageError if the store fails
    */
   async offsetForTimestamp(timestamp: number, endOffset: number): Promise<TimestampMatch | undefined> {
-    const found = await this.#reporting(-1, async () => {
+    const found = await this.#reporting(NO_OFFSET, async () => {
       const manifest = await this.#writer.read();
       const { cache } = this.#shared;
       const startOffset = this.logStartOffset;
       const mayMatch = (extent: Extent) =>
         extent.maxTimestamp >= timestamp && extent.endOffset > startOffset && extent.baseOffset < endOffset;
+      // The final `undefined` stands for the newest segments, which the manifest lists itself.
       for (const page of [...manifest.pages.filter(mayMatch), undefined]) {
         const segments = page ? await cache.load(this.#segments.page(page)) : manifest.segments;
         for (const segment of segments.filter(mayMatch)) {
@@ -213,7 +220,7 @@ export class RemoteLog {
     return load;
   }
 
-  /** Reports a failure of `work`, and turns it into an error for the client. `offset` is -1 for a search. */
+  /** Reports a failure of `work`, and turns it into an error for the client. */
   async #reporting<T>(offset: number, work: () => Promise<T>): Promise<T> {
     const startBefore = this.manifest?.logStartOffset;
     try {

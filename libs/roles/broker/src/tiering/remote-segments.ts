@@ -14,7 +14,11 @@ const ENTRY_BYTES = 200;
 /** A sequential reader has up to this many chunks ahead of it, which hides the latency of the store. */
 const PREFETCHED_CHUNKS = 8;
 
-/** The pages, indexes and chunks of one partition, read through the broker's cache. */
+/**
+ * Reads one partition's objects in tiered storage through the broker's cache. An offset is found in three steps: the
+ * manifest, or one of the pages that hold its older entries, names the segment; the segment's index names the chunk; and the
+ * chunk has the batches. `page`, `index` and `chunk` only describe an item for the cache, and download nothing.
+ */
 export class RemoteSegments {
   readonly #shared: SharedTiering;
   readonly #objects: PartitionObjects;

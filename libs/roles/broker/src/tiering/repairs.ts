@@ -1,3 +1,6 @@
+// A partition's manifest lists its segments in the bucket of tiered storage, with its older entries in pages, and each segment
+// has an index. A check examines a segment at one of three depths: `list` only finds its objects in the bucket's listing,
+// `index` also reads its index, and `records` reads all of it. A loss is a segment with a missing or corrupt object.
 import type { PartitionReader } from "@moldau/cluster-bucket";
 import { type Loss, type Manifest, parseObjectName, relationTo, type RemoteSegment, summaryOf } from "@moldau/tiering";
 import { Semaphore } from "@moldau/timers";
@@ -60,7 +63,9 @@ export class Repairs {
         return await read();
       } catch (error) {
         const name = error instanceof DamagedObject ? parseObjectName(error.key)?.name : undefined;
-        if (name === undefined || tried.has(name) || (this.#losses.has(name) && !this.isDue)) throw error;
+        if (name === undefined || tried.has(name)) throw error;
+        // A recent check has already failed to repair this object.
+        if (this.#losses.has(name) && !this.isDue) throw error;
         tried.add(name);
         await this.#repair(name).catch(() => Promise.reject(error as Error));
       }
@@ -152,6 +157,7 @@ export class Repairs {
       damage && shared.report(damage, { doing: "find all segments in remote storage", partition: hosted.name });
   }
 
+  /** Rebuilds a segment's index, or uploads the segment again from the local log. Returns false if neither is possible. */
   async #replace(reader: PartitionReader, { key, segment }: Loss, place: Place): Promise<boolean> {
     const { hosted, shared } = this.#led;
     const { manifest } = place;

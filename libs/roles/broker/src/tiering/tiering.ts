@@ -48,7 +48,14 @@ const HANDOVER_WAIT_MS = 500;
 /** Within this time, a new leader advances its high watermark, or turns out to be stopping too. */
 const SUCCESSOR_MS = 200;
 
-/** A broker's tiered storage: a task for each partition that it leads and that uses the bucket, and the sweep. */
+/**
+ * A broker's tiered storage. It runs a `LeaderTask` for each partition that it leads and that uses the bucket, and the sweep
+ * that deletes the objects of deleted topics. A partition uses the bucket in the mode `tiered`, in which old records exist
+ * only there, or `copy`, a backup of a compacted or internal log.
+ *
+ * The bucket may have records that the local log lacks: after an unclean election, or if the disks are a copy or a snapshot.
+ * A new leader then catches up from the bucket before it leads, so that it does not reuse their offsets.
+ */
 export class Tiering {
   readonly growth = new DiskGrowth();
   readonly #context: RoleContext<"broker">;
@@ -115,10 +122,9 @@ export class Tiering {
     if (!failure) return;
     // A list needs the right bucket and credentials, but neither space nor the store's encryption key.
     const listed = () => listObjects(store, { prefix: "cluster/", signal, limit: 1 }).then(() => true, isUnavailable);
-    if (
-      isUnavailable(failure) ||
-      (!(failure instanceof UnsafeStore) && (await within(STARTUP_CHECK_MS, listed(), true)))
-    ) {
+    const isTemporary =
+      isUnavailable(failure) || (!(failure instanceof UnsafeStore) && (await within(STARTUP_CHECK_MS, listed(), true)));
+    if (isTemporary) {
       return telemetry.log.warn(`remote storage is unavailable, and uploads wait for it: ${failure.message}`);
     }
     await this.stop();
@@ -199,6 +205,7 @@ export class Tiering {
   admits(hosted: HostedPartition, image: PartitionImage, assignAgain: () => void): boolean {
     const { leader, leaderEpoch } = image;
     const before = this.#tasks.get(hosted);
+    // A partition that had a task and no longer uses the bucket gets the mode `disabled`, which deletes its objects.
     const mode = leader === this.#context.nodeId ? (this.#modeOf(hosted) ?? (before && "disabled")) : undefined;
     if (before && before.mode === mode && before.leaderEpoch === leaderEpoch) return before.mayLead;
     void this.#end(hosted);
@@ -206,8 +213,8 @@ export class Tiering {
     // A comparison of replicas can elect one that has never caught up. It is then alone in the ISR.
     const sharesIsr = image.isr.length > 1 && image.isr.includes(this.#context.nodeId);
     if (sharesIsr && this.#rejoining.has(hosted)) this.#current.add(hosted);
-    const isCopy = this.#hasCopiedDisks && !hosted.isNew && !this.#current.has(hosted);
-    const mayBeSnapshot = isCopy || (this.#wasKilled && !this.#current.has(hosted));
+    const isOnCopiedDisk = this.#hasCopiedDisks && !hosted.isNew && !this.#current.has(hosted);
+    const mayBeSnapshot = isOnCopiedDisk || (this.#wasKilled && !this.#current.has(hosted));
     if (mode === undefined || this.#abort.signal.aborted) return true;
     if (this.#awaitsTruncation(hosted)) return false;
     // No other broker can have led the partition in between.
@@ -218,7 +225,7 @@ export class Tiering {
       need === "none"
         ? undefined
         : {
-            isOptional: need === "optional" && !isCopy,
+            isOptional: need === "optional" && !isOnCopiedDisk,
             needsFence: need === "required" && image.replicas.length > 1,
             isUnclean: image.leaderRecoveryState === LeaderRecoveryState.RECOVERING,
             onDone: () => {

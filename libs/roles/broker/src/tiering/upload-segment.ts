@@ -1,3 +1,5 @@
+// Uploads a range of a partition's log to tiered storage as one segment. While the batches are sent, an inspector verifies
+// them and builds the segment's index: its chunks, its aborted transactions, and the state of the producers at its end.
 import type { Piece } from "@moldau/base";
 import type { Inspector, ObjectStore, ThreadedStore } from "@moldau/object-store";
 import type { AbortedTransaction, ProducerSnapshotEntry } from "@moldau/partition";
@@ -45,7 +47,10 @@ export async function uploadSegment(shared: SharedTiering, upload: SegmentUpload
   return { ...indexed, index };
 }
 
-/** Uploads the batches in [from, to) as a tail, which has no index. See `latestTail`. */
+/**
+ * Uploads the batches in [from, to) as a tail: committed records after an open transaction, which the manifest cannot list
+ * yet. A tail has no index.
+ */
 export async function uploadTail(shared: SharedTiering, upload: SegmentUpload): Promise<IndexedSegment> {
   return uploadBatches(shared, upload, { name: nameFor(shared, upload.before, upload.to), kind: "log-tail" });
 }
@@ -87,6 +92,7 @@ async function uploadBatches(
     nowMs,
   };
 
+  // The deadline measures only the store, so it is suspended while the log is read or the quota is awaited.
   async function* body(deadline: Deadline, acceptsFileRanges: boolean): AsyncGenerator<Piece> {
     deadline.suspend();
     for await (const piece of batchesIn(hosted, { from, to, acceptsFileRanges })) {

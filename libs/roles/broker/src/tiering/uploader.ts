@@ -18,7 +18,12 @@ import { DamagedObject, Fenced } from "./partition-objects";
 import type { Repairs } from "./repairs";
 import { uploadSegment, uploadTail } from "./upload-segment";
 
-/** Carries out a leader's uploads, one at a time: first the objects, then the manifest. */
+/**
+ * Carries out a leader's uploads to tiered storage, one at a time. It writes a segment's objects first, and then adds the
+ * segment to the manifest, the object that lists the partition's segments. An upload is a `range` of offsets, a `roll` that
+ * closes the active segment so that it can be uploaded, or a `recopy` that replaces the bucket's whole copy of a compacted
+ * log.
+ */
 export class Uploader {
   readonly #led: LedPartition;
   readonly #repairs: Repairs;
@@ -58,6 +63,7 @@ export class Uploader {
     const manifest = await writer.claim();
     const circumstances = { urgentOffset, settings: hosted.settings.tier, nowMs: shared.context.clock.nowMs() };
     const log = await this.#localLog();
+    // The start of this log was deleted, because its later records replace the earlier ones. The copy is replaced to match.
     const isOutdated =
       manifest.mode === "copy" &&
       isPruned(hosted) &&
@@ -126,7 +132,7 @@ export class Uploader {
     return uploaded;
   }
 
-  /** Appends the segment. The manifest always keeps its last segment outside of pages. */
+  /** Returns the manifest with the segment appended. If it lists enough segments for a page, those first move to a page object. */
   async #extended(manifest: Manifest, uploaded: IndexedSegment): Promise<Manifest> {
     const { shared, objects } = this.#led;
     const { segments, claim } = manifest;

@@ -26,8 +26,10 @@ const NO_RECORDS: readonly Uint8Array[] = [];
 type Connection = { at: "closed"; notBeforeMs: number } | { at: "opening" | "open"; sender: StreamSender };
 
 /**
- * The follower's end of the replication stream from one leader: appends what the leader pushes, and reports the partitions that have
- * moved: after the push if the stream is quiet, otherwise once in each event-loop iteration.
+ * The follower's end of the replication stream from one leader. On a stream, the leader pushes new batches instead of
+ * waiting for fetches. A partition joins it when it has caught up, gets a handle by which both ends name it, and falls back
+ * to fetching after any irregularity. The follower appends what is pushed, and reports its new offsets: after the push if
+ * the stream is quiet, and otherwise once in each event-loop iteration.
  */
 export class StreamFromLeader {
   readonly #options: FetchOptions;
@@ -174,6 +176,7 @@ export class StreamFromLeader {
   /** Resolves when the batches are written; undefined if there is nothing to wait for. */
   #take(replica: JoinedReplica, pushed: PushedPartition, records: readonly Uint8Array[]): Promise<void> | undefined {
     const { hosted } = replica.following;
+    // A reason makes the partition leave the stream. The empty string means that it stays.
     let reason = pushed.endReason;
     let written: Promise<void> | undefined;
     if (!replica.accepts(pushed)) reason ||= hosted.isBusy ? "follower-busy" : "gap";

@@ -17,8 +17,10 @@ const AWAITED_HIGH_WATERMARK_DELAY_MS = 5;
 const PUSH_BYTES = 1024 * 1024;
 
 /**
- * The leader's end of the replication stream of one follower. What its partitions append in one event-loop iteration is sent as one
- * push, unless the stream is quiet (`CoalescedWrite`). A partition to which nothing happens causes no work.
+ * The leader's end of the replication stream of one follower, on which it pushes new batches instead of waiting for fetches.
+ * The follower joins each partition under a handle, and reports its progress and the bytes that it has released from the
+ * flow-control window. What the partitions append in one event-loop iteration is sent as one push, or at once if the stream
+ * is quiet (`CoalescedWrite`). A partition to which nothing happens causes no work.
  */
 export class StreamToFollower implements StreamReceiver, PushQueue {
   readonly followerId: NodeId;
@@ -44,6 +46,7 @@ export class StreamToFollower implements StreamReceiver, PushQueue {
     this.#sender = sender;
     this.#window = new StreamWindow(windowBytes);
     this.#pushes = new CoalescedWrite(core.clock, () => this.flush());
+    // An empty push tells the follower that the stream is open.
     sender.send(pushAround({ partitions: [], windowBytes: 0 }, []));
   }
 
@@ -74,6 +77,7 @@ export class StreamToFollower implements StreamReceiver, PushQueue {
     else if (!this.#pushes.isDue && this.#delay === undefined) this.#startDelay();
   }
 
+  /** Keeps a batch's memory, which belongs to its append, valid until the next push is sent. */
   borrow(batch: PushedBatch): void {
     batch.borrow();
     this.#borrowed.push(batch);

@@ -23,7 +23,11 @@ export interface PushQueue {
   flush(): void;
 }
 
-/** The leader's side of one partition on a replication stream: collects what the next push says about it. */
+/**
+ * The leader's side of one partition on a replication stream, the connection on which it pushes batches to a follower. It
+ * collects the batches and offsets for the next push in `#next`. The partition's state machine (`FollowerStream`) decides
+ * whether a batch may be pushed, and ends the stream otherwise, after which the follower fetches again.
+ */
 export class StreamedReplica implements StreamListener {
   readonly handle: number;
   /** Whether the partition is queued for the next push. */
